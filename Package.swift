@@ -1,11 +1,6 @@
 // swift-tools-version: 6.2
 import PackageDescription
 
-/// Whether libFuzzer is told which places of our code an input reaches: `deploy/fuzz.sh` says so.
-///
-/// Those of others' code are three times as many, and would make each input dearer.
-let guided = Context.environment["WXKEEPER_GUIDED"] != nil
-
 /// Settings of every target.
 ///
 /// Warnings are errors only where the environment says so (the test command and CI do), so that a newer compiler's new
@@ -20,7 +15,6 @@ let settings: [SwiftSetting] =
         .enableUpcomingFeature("InferIsolatedConformances"),
         .strictMemorySafety(),
     ] + (Context.environment["WXKEEPER_STRICT"] == nil ? [] : [.treatAllWarnings(as: .error)])
-    + (guided ? [.unsafeFlags(["-sanitize=fuzzer", "-enable-testing"]), .define("COVERAGE_GUIDED")] : [])
 
 /// Settings of what only computes: the strict build has it optimised, or a world would take twenty times as long.
 let computing =
@@ -60,8 +54,6 @@ extension Target.Dependency {
     static let hummingbird: Self = .product(name: "Hummingbird", package: "hummingbird")
     static let hummingbirdTesting: Self = .product(name: "HummingbirdTesting", package: "hummingbird")
     static let lifecycle: Self = .product(name: "ServiceLifecycle", package: "swift-service-lifecycle")
-    static let lifecycleTestKit: Self = .product(
-        name: "ServiceLifecycleTestKit", package: "swift-service-lifecycle")
     static let logging: Self = .product(name: "Logging", package: "swift-log")
     static let mustache: Self = .product(name: "Mustache", package: "swift-mustache")
     static let nioCore: Self = .product(name: "NIOCore", package: "swift-nio")
@@ -74,24 +66,6 @@ extension Target.Dependency {
     static let yams: Self = .product(name: "Yams", package: "Yams")
 }
 
-/// What looks behind the doors of other rooms without being a test.
-///
-/// A release build has no such doors, unless it is told to: so these are there only where developers build.
-let fuzzing: [Target] =
-    Context.environment["WXKEEPER_STRICT"] == nil
-    ? []
-    : [
-        .executableTarget(
-            name: "keeper-fuzz",
-            dependencies: [
-                "KeeperConfiguration", "KeeperCore", "KeeperHTTP", "KeeperPorts", "LocalCluster", "RedisClient",
-                "RedisStores", "WeChatAPI", .argumentParser, .hummingbird, .logging, .nioCore, .nioEmbedded,
-            ],
-            path: "Tests/keeper-fuzz", exclude: ["Corpus"], swiftSettings: settings,
-            linkerSettings: guided ? [.unsafeFlags(["-sanitize=fuzzer"])] : []),
-        tests("FuzzingTests", ["keeper-fuzz", "LocalCluster"]),
-    ]
-
 let package = Package(
     name: "wxkeeper",
     platforms: [.macOS(.v15)],
@@ -99,7 +73,6 @@ let package = Package(
         .executable(name: "wxkeeper", targets: ["wxkeeper"]),
         .executable(name: "cluster-simulation", targets: ["cluster-simulation"]),
         .executable(name: "cluster-benchmark", targets: ["cluster-benchmark"]),
-        .executable(name: "epoll-floor", targets: ["epoll-floor"]),
     ],
     dependencies: [
         .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
@@ -114,7 +87,7 @@ let package = Package(
         .package(url: "https://github.com/swiftlang/swift-subprocess", from: "1.0.2", traits: []),
     ],
     targets: [
-        // Floor 0: the C doors.
+        // C libraries.
         .systemLibrary(name: "CHiredis", providers: [.apt(["libhiredis-dev"])]),
         .systemLibrary(name: "CCurl", providers: [.apt(["libcurl4-openssl-dev"])]),
         .systemLibrary(name: "CMemory"),
@@ -122,49 +95,43 @@ let package = Package(
         .systemLibrary(name: "CScheduling"),
         .systemLibrary(name: "CTerminal"),
 
-        // Floor 1: what decides, and the two clients with what they share.
+        // The core, and small libraries.
         room("KeeperCore", settings: computing),
         room("HostNames"),
-        room("RedisClient", ["CHiredis", "CScheduling", "HostNames", .nioCore, .nioPosix, .nioSSL]),
         room("CurlClient", ["CCurl", "HostNames"]),
         room("JSONReading"),
 
-        // Floor 2: the hinge.
-        room("KeeperPorts", ["KeeperCore"]),
-
-        // Floor 3: the shell and its adapters.
-        room("KeeperNode", ["KeeperPorts", "KeeperCore", .lifecycle, .logging]),
+        // The shell around the core.
+        room("KeeperNode", ["KeeperCore", "KeeperHTTP", "RedisStore", "WeChatAPI", .lifecycle, .logging, .nioCore]),
         room(
             "KeeperHTTP",
             [
-                "KeeperPorts", "KeeperCore", "CurlClient", "JSONReading", .hummingbird, .crypto, .logging, .mustache,
+                "KeeperCore", "CurlClient", "JSONReading", .hummingbird, .crypto, .logging, .mustache,
                 .nioSSL,
             ],
             embedding: "openapi.yaml"),
         room(
-            "RedisStores",
-            [
-                "KeeperPorts", "KeeperCore", "RedisClient", "JSONReading", .crypto, .lifecycle, .logging, .nioCore,
-                .nioPosix,
-            ]),
-        room("WeChatAPI", ["KeeperPorts", "KeeperCore", "CurlClient", "JSONReading"]),
+            "RedisStore",
+            ["KeeperCore", "CHiredis", "CScheduling", "HostNames", .crypto, .logging, .nioCore, .nioPosix, .nioSSL],
+            embedding: "scripts.lua"),
+        room("WeChatAPI", ["KeeperCore", "CurlClient", "JSONReading"]),
 
-        // Between: what an operator writes down, in the values that those rooms take.
-        room("KeeperConfiguration", ["KeeperHTTP", "KeeperPorts", "KeeperCore", "CurlClient", "RedisClient", .yams]),
+        // Configuration.
+        room("KeeperConfiguration", ["KeeperHTTP", "KeeperCore", "CurlClient", "RedisStore", .yams]),
 
-        // Floor 4: the program.
+        // The program.
         command(
             "wxkeeper",
             [
-                "KeeperConfiguration", "KeeperCore", "KeeperPorts", "KeeperNode", "KeeperHTTP", "RedisStores",
-                "RedisClient", "WeChatAPI", "CurlClient", "CMemory", "CNotify", "CTerminal", "ClusterDrill",
+                "KeeperConfiguration", "KeeperCore", "KeeperNode", "KeeperHTTP",
+                "RedisStore", "WeChatAPI", "CurlClient", "CMemory", "CNotify", "CTerminal", "ClusterDrill",
                 "ClusterObservation", "LocalCluster", "WeChatSimulator", .argumentParser, .lifecycle, .logging,
                 .nioCore, .nioPosix, .subprocess, .unixSignals,
             ],
             linking: linking, plugins: ["CommitPlugin"]),
         .plugin(name: "CommitPlugin", capability: .buildTool(), path: "deploy/commit"),
 
-        // Beside: worlds to test in.
+        // The laboratory.
         room("WeChatSimulator", ["JSONReading", .hummingbird, .logging]),
         room("ClusterObservation", ["JSONReading", .nioCore, .nioHTTP1, .nioPosix, .nioSSL]),
         room(
@@ -178,23 +145,22 @@ let package = Package(
         command(
             "cluster-benchmark",
             [
-                "ClusterObservation", "JSONReading", "LocalCluster", "RedisClient", "WeChatSimulator", .argumentParser,
+                "ClusterObservation", "JSONReading", "LocalCluster", "RedisStore", "WeChatSimulator", .argumentParser,
                 .hummingbird, .logging, .nioCore, .nioHTTP1, .nioPosix, .subprocess,
             ]),
-        .executableTarget(name: "epoll-floor"),
 
         // Tests, one target a room, and what several of them share.
         .target(
             name: "KeeperTestKit",
             dependencies: [
-                "LocalCluster", "ClusterObservation", "KeeperPorts", "KeeperCore", .logging, .subprocess,
+                "LocalCluster", "ClusterObservation", "KeeperCore", .logging, .subprocess,
             ],
             path: "Tests/KeeperTestKit", swiftSettings: settings),
         tests("KeeperCoreTests", ["KeeperCore", "ClusterSimulation"]),
         tests(
-            "RedisClientTests",
+            "RedisStoreTests",
             [
-                "RedisClient", "CScheduling", "KeeperTestKit", "ClusterObservation", "LocalCluster", .nioCore,
+                "RedisStore", "KeeperCore", "KeeperTestKit", "ClusterObservation", "LocalCluster", .logging, .nioCore,
                 .nioPosix,
             ]),
         tests("JSONReadingTests", ["JSONReading"]),
@@ -203,38 +169,31 @@ let package = Package(
         tests(
             "KeeperNodeTests",
             [
-                "KeeperNode", "KeeperPorts", "KeeperCore", "ClusterSimulation", "KeeperTestKit", "ClusterObservation",
-                .lifecycle, .lifecycleTestKit, .logging,
+                "KeeperNode", "KeeperCore", "KeeperHTTP", "RedisStore", "WeChatAPI", "CurlClient", "WeChatSimulator",
+                "KeeperTestKit", "ClusterObservation", .lifecycle, .logging, .nioCore,
             ]),
         tests(
             "KeeperHTTPTests",
             [
-                "KeeperHTTP", "KeeperPorts", "KeeperCore", "CurlClient", "ClusterObservation", "LocalCluster",
+                "KeeperHTTP", "KeeperCore", "CurlClient", "ClusterObservation", "LocalCluster",
                 "KeeperTestKit",
                 .hummingbird, .hummingbirdTesting, .lifecycle, .logging, .nioCore, .nioPosix,
             ]),
-        tests(
-            "RedisStoresTests",
-            [
-                "RedisStores", "RedisClient", "KeeperPorts", "KeeperCore", "KeeperTestKit", "ClusterObservation",
-                .lifecycle, .logging, .nioPosix,
-            ]),
-        tests("WeChatAPITests", ["WeChatAPI", "KeeperPorts", "KeeperCore", "CurlClient", .nioCore, .nioPosix]),
+        tests("WeChatAPITests", ["WeChatAPI", "KeeperCore", "CurlClient", .nioCore, .nioPosix]),
         tests(
             "WxkeeperTests",
             [
                 "wxkeeper", "KeeperConfiguration", "ClusterDrill", "ClusterObservation", "LocalCluster", "KeeperHTTP",
-                "KeeperTestKit", "KeeperNode", "KeeperPorts", "KeeperCore", "RedisStores", "RedisClient", "WeChatAPI",
+                "KeeperTestKit", "KeeperNode", "KeeperCore", "RedisStore", "WeChatAPI", "WeChatSimulator",
                 .argumentParser, .logging, .nioCore, .nioPosix, .subprocess,
             ]),
         tests(
             "KeeperConfigurationTests",
-            ["KeeperConfiguration", "KeeperHTTP", "KeeperPorts", "KeeperCore", "KeeperTestKit", "LocalCluster"]),
+            ["KeeperConfiguration", "KeeperHTTP", "KeeperCore", "KeeperTestKit", "LocalCluster", "RedisStore"]),
         tests(
             "WeChatSimulatorTests",
             ["WeChatSimulator", "ClusterObservation", .lifecycle, .logging, .nioCore, .nioPosix]),
         tests("ClusterObservationTests", ["ClusterObservation"]),
-        tests("ClusterBenchmarkTests", ["cluster-benchmark"]),
         tests("ClusterDrillTests", ["ClusterDrill", "ClusterObservation"]),
         tests("LocalClusterTests", ["LocalCluster", "ClusterObservation", .nioCore, .nioPosix]),
         tests(
@@ -245,8 +204,13 @@ let package = Package(
             ]),
         tests(
             "SDKTests", ["LocalCluster", "ClusterObservation", "WeChatSimulator", .subprocess], leaving: ["Programs"]),
-        tests("ClusterSimulationTests", ["ClusterSimulation", "KeeperPorts", "KeeperCore", "KeeperTestKit"]),
-        tests("TranscriptTests", ["KeeperNode", "ClusterSimulation", "KeeperCore", .logging]),
+        tests("ClusterSimulationTests", ["ClusterSimulation", "KeeperCore"]),
+        tests(
+            "CorpusTests",
+            [
+                "KeeperConfiguration", "KeeperCore", "KeeperHTTP", "RedisStore", "WeChatAPI", .hummingbird, .logging,
+                .nioCore, .nioEmbedded,
+            ], leaving: ["Corpus"]),
         tests("TidyTests", ["LocalCluster"]),
-    ] + fuzzing
+    ]
 )

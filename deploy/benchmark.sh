@@ -7,17 +7,14 @@ cd "$(dirname "$0")/.."
 deploy/install.sh wrk nginx
 # With Swift's libraries inside, as a server has it that knows no Swift: calls into them are cheaper then.
 build=(swift build -c release --static-swift-stdlib)
-for product in wxkeeper epoll-floor cluster-benchmark; do "${build[@]}" --product "$product"; done
+for product in wxkeeper cluster-benchmark; do "${build[@]}" --product "$product"; done
 benchmark="$("${build[@]}" --show-bin-path)/cluster-benchmark"
 # Line by line, so that a run that is broken off has told what it found.
 measure() { stdbuf -oL "$benchmark" "$@"; }
-if [ "${1:-}" = failovers ]; then
-    # Machines are network namespaces, whose cables lead to a network that nobody else uses.
-    WXKEEPER_OWN_NETWORK=1 unshare --net sh -ec 'ip link set lo up; exec "$@"' sh stdbuf -oL "$benchmark" "$@"
-elif [ $# -gt 0 ]; then
+if [ $# -gt 0 ]; then
     measure "$@"
 else
     measure reads
     measure loops
-    measure cluster
+    measure propagation
 fi

@@ -16,7 +16,7 @@ name: wxkeeper
 x-node: &node
   image: wxkeeper
   build: { context: .., dockerfile: deploy/docker/Dockerfile }
-  command: [serve, --supervise]
+  command: [serve]
   depends_on: { redis: { condition: service_healthy } }
   restart: unless-stopped
   # Longer than node.drain and a call to WeChat together.

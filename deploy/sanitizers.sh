@@ -10,18 +10,18 @@ cd "$(dirname "$0")/.."
 
 export WXKEEPER_STRICT=1
 deploy/install.sh
-alone='^(KeeperCore|KeeperNode|KeeperConfiguration|WeChatAPI|Fuzzing)Tests\.'
-doors='^(RedisClient|CurlClient)Tests\.'
+alone='^(KeeperCore|KeeperNode|KeeperConfiguration|WeChatAPI|Corpus)Tests\.'
+doors='^(RedisStore|CurlClient)Tests\.'
 
 # A sanitizer's runtime comes before all else in a process; the tests are a library that the toolchain's program loads.
 # Some of them wait for something to happen in time, and everything is ten times slower: so only a few run at once.
-# XCTest leaks a little by itself; and one test has a program trap, whose backtrace reads the stack as none may.
+# XCTest leaks a little by itself.
 check() {
     local sanitizer="$1" filter="$2" preload="${3:-}"
     swift build --build-tests --sanitize "$sanitizer" --scratch-path ".build/$sanitizer"
     LD_PRELOAD="$preload" SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=4 timeout --signal=KILL 60m \
         swift test --skip-build --disable-xctest --sanitize "$sanitizer" --scratch-path ".build/$sanitizer" \
-        --filter "$filter" --skip inputThatDoesHarm_IsNamed
+        --filter "$filter"
 }
 
 # Prints where the library is that tells ThreadSanitizer of Swift's locks.

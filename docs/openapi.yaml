@@ -15,7 +15,7 @@ info:
     | `read` | tokens, tickets, JS-SDK signatures |
     | `refresh` | to report a token that WeChat refused |
     | `observe` | the status, the metrics |
-    | `operate` | to hand leadership over, to replace a good token, to pause takeovers, to reload |
+    | `operate` | to hand leadership over, to replace a good token, to reload |
 
     A failure has a true HTTP status and the body `{"errcode": N, "errmsg": "..."}`; `errcode` is WeChat's own where WeChat
     answered, otherwise the status. The drop-in paths alone answer 200 with an `errcode`, as WeChat does.
@@ -132,7 +132,7 @@ paths:
           word answers every report for two seconds.
         - If it is, it is replaced once, however many callers report it.
 
-        Without a leader the request is held, 9.7 s with the usual lease, and then answered 503. Give it 17 s in all.
+        The request waits at most 10 s and is then answered 503, so set your timeout to 12 s.
         Repeating it is safe.
       requestBody:
         required: true
@@ -561,9 +561,9 @@ paths:
                   ill: [{ appid: wx0123456789abcdef, errcode: 40164, uncertain: false, seconds_left: 90 }]
                   total: 3
                   well: 2
-                epoch: 7
+                epoch: 1795778147
                 leader: a
-                lease_left_ms: 4250
+                lease_left_ms: 2750
                 node: a
                 ready: true
                 reasons: []
@@ -625,7 +625,7 @@ paths:
                 apps:
                   - age_seconds: 466
                     appid: wx0123456789abcdef
-                    epoch: 7
+                    epoch: 1795778147
                     fingerprint: 9f86d081884c7d65
                     uncertain: false
                     life_seconds: 7200
@@ -634,7 +634,7 @@ paths:
                     rotations_today: 3
                     seconds_left: 6734
                     state: well
-                    version: 12
+                    version: 1795813187084
                     well: true
                 counters:
                   external_rotations: 0
@@ -647,27 +647,26 @@ paths:
                   seconds_left: 6734
                   stale_publications: 0
                   start_time: "2026-11-25T08:00:00Z"
-                  store_clock_steps: 0
                   terms: 1
                   timer_runs: 93421
                   unknown_calls: 0
-                epoch: 7
+                epoch: 1795778147
                 leader: a
-                lease_left_ms: 4250
+                lease_left_ms: 2750
                 level: well
                 listing: { found: 1, limit: 1000, page: 1, pages: 1, total: 1 }
                 node:
                   address: http://10.0.0.11:2130
-                  incarnation: 4bf92f3577b34da6a3ce929d0e0e4736
-                  lease_left_ms: 4250
+                  incarnation: 4bf92f3577b34da6
+                  lease_left_ms: 2750
                   name: a
                   role: leader
                   uptime_seconds: 35033
                 nodes:
                   - address: http://10.0.0.11:2130
-                    draining: false
-                    epoch_seen: 7
-                    incarnation: 4bf92f3577b34da6a3ce929d0e0e4736
+                    apps_differ: false
+                    last_seen_ms: 120
+                    incarnation: 4bf92f3577b34da6
                     leader: true
                     name: a
                     wechat: fit
@@ -683,39 +682,6 @@ paths:
         "405": { $ref: "#/components/responses/MethodNotAllowed" }
         "429": { $ref: "#/components/responses/TooManyKeys" }
         "500": { $ref: "#/components/responses/InternalError" }
-
-  /events:
-    get:
-      operationId: getEvents
-      tags: [observation]
-      summary: The status each time that something changes.
-      description: |
-        Scope `observe`. Server-sent events: `status`, with the first 50 apps of `/status`, at once and after each change; a
-        comment every 15 seconds while there is none. Ends when the node shuts down.
-      responses:
-        "200":
-          description: The events.
-          headers:
-            X-Wxkeeper-Node: { $ref: "#/components/headers/Node" }
-            Cache-Control: { $ref: "#/components/headers/NoStore" }
-          content:
-            text/event-stream:
-              schema: { type: string }
-        "401": { $ref: "#/components/responses/Unauthorized" }
-        "403": { $ref: "#/components/responses/Forbidden" }
-        "405": { $ref: "#/components/responses/MethodNotAllowed" }
-        "429": { $ref: "#/components/responses/TooManyKeys" }
-        "500": { $ref: "#/components/responses/InternalError" }
-        "503":
-          description: As many as may watch this node do so already.
-          headers:
-            X-Wxkeeper-Node: { $ref: "#/components/headers/Node" }
-            Cache-Control: { $ref: "#/components/headers/NoStore" }
-            Retry-After: { $ref: "#/components/headers/RetryAfter" }
-          content:
-            application/json:
-              schema: { $ref: "#/components/schemas/Failure" }
-              example: { errcode: 503, errmsg: "200 watch already; ask /status" }
 
   /history:
     get:
@@ -750,17 +716,17 @@ paths:
                     fingerprint: 1e437a7880d58a61
                     node: b
                     outcome: done
-                    reason: half of its life is over
-                    summary: published a new token with 7200.0 s to live
+                    reason: renewal was due
+                    summary: fetched a new token, valid for 7200 s
                     took_ms: 412
                     what: rotation
                 terms:
                   - at_ms: 1795813181237
-                    epoch: 8
+                    epoch: 1795778148
                     node: b
                     outcome: done
                     reason: a did not renew the lease
-                    summary: took the lease; rotating calls may begin in 0.4 s
+                    summary: took the lease
                     what: takeover
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Unauthorized" }
@@ -869,73 +835,21 @@ paths:
       tags: [operation]
       summary: The leader hands over to anybody.
       description: |
-        Scope `operate`. Only the leader does it; the answer comes when another node leads. The old leader keeps back for
-        ten seconds, unless nobody else takes the lease.
+        Scope `operate`. Only the leader does it; the answer comes when another node leads.
       responses:
         "200": { $ref: "#/components/responses/HandedOver" }
         "401": { $ref: "#/components/responses/Unauthorized" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "405": { $ref: "#/components/responses/MethodNotAllowed" }
         "409":
-          description: Takeovers are paused, or no other node could follow.
+          description: No other node could take over.
           headers:
             X-Wxkeeper-Node: { $ref: "#/components/headers/Node" }
             Cache-Control: { $ref: "#/components/headers/NoStore" }
           content:
             application/json:
               schema: { $ref: "#/components/schemas/NotHandedOver" }
-              example: { errcode: 409, errmsg: no other node could follow }
-        "415": { $ref: "#/components/responses/WrongType" }
-        "421": { $ref: "#/components/responses/NotLeader" }
-        "429": { $ref: "#/components/responses/TooManyKeys" }
-        "500": { $ref: "#/components/responses/InternalError" }
-        "503": { $ref: "#/components/responses/NotAudited" }
-        "504": { $ref: "#/components/responses/NobodyLeads" }
-
-  /operate/switchover:
-    post:
-      operationId: switchOver
-      tags: [operation]
-      summary: The leader hands over to a node of your choice.
-      description: |
-        Scope `operate`. The leader must be named, so that an order given twice does not move the lease twice. Without a
-        candidate the fittest node follows. The others keep back for three seconds.
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema: { $ref: "#/components/schemas/Switchover" }
-            example: { leader: a, candidate: b }
-      responses:
-        "200": { $ref: "#/components/responses/HandedOver" }
-        "400": { $ref: "#/components/responses/BadRequest" }
-        "401": { $ref: "#/components/responses/Unauthorized" }
-        "403": { $ref: "#/components/responses/Forbidden" }
-        "405": { $ref: "#/components/responses/MethodNotAllowed" }
-        "409":
-          description: The candidate is no living member, is shutting down, does not reach WeChat, or leads already.
-          headers:
-            X-Wxkeeper-Node: { $ref: "#/components/headers/Node" }
-            Cache-Control: { $ref: "#/components/headers/NoStore" }
-          content:
-            application/json:
-              schema: { $ref: "#/components/schemas/NotHandedOver" }
-              example: { errcode: 409, errmsg: b is no living member of the cluster }
-        "412":
-          description: The node named does not lead.
-          headers:
-            X-Wxkeeper-Node: { $ref: "#/components/headers/Node" }
-            Cache-Control: { $ref: "#/components/headers/NoStore" }
-          content:
-            application/json:
-              schema: { $ref: "#/components/schemas/NotHandedOver" }
-              example:
-                address: http://10.0.0.13:2130
-                epoch: 8
-                errcode: 412
-                errmsg: "the node named does not lead: c leads"
-                leader: c
-        "413": { $ref: "#/components/responses/ContentTooLarge" }
+              example: { errcode: 409, errmsg: no other node could take over }
         "415": { $ref: "#/components/responses/WrongType" }
         "421": { $ref: "#/components/responses/NotLeader" }
         "429": { $ref: "#/components/responses/TooManyKeys" }
@@ -949,7 +863,7 @@ paths:
       tags: [operation]
       summary: A new token although the current one may be good.
       description: |
-        Scope `operate`. WeChat's limits, the spacing and the daily budget still hold. A key that also has the scope `read`
+        Scope `operate`. Ignores any back-off; two orders are at least a minute apart. A key that also has the scope `read`
         gets the token too.
       requestBody:
         required: true
@@ -1028,66 +942,6 @@ paths:
         "429": { $ref: "#/components/responses/TooManyKeys" }
         "500": { $ref: "#/components/responses/InternalError" }
         "503": { $ref: "#/components/responses/NotAudited" }
-
-  /operate/pause:
-    post:
-      operationId: pause
-      tags: [operation]
-      summary: For a while no node takes the lease by itself.
-      description: |
-        Scope `operate`. For maintenance of Redis or of the network. The leader goes on; should it die, nobody leads until
-        the pause ends, and reads go on from memory. A switchover to a named node works all the same.
-      requestBody:
-        content:
-          application/json:
-            schema:
-              type: object
-              properties:
-                seconds: { type: [integer, "null"], minimum: 1, maximum: 86400, default: 3600 }
-            example: { seconds: 600 }
-      responses:
-        "200":
-          description: The pause has begun.
-          headers:
-            X-Wxkeeper-Node: { $ref: "#/components/headers/Node" }
-            Cache-Control: { $ref: "#/components/headers/NoStore" }
-          content:
-            application/json:
-              schema: { $ref: "#/components/schemas/Pause" }
-              example: { paused: true, seconds: 600 }
-        "400": { $ref: "#/components/responses/BadRequest" }
-        "401": { $ref: "#/components/responses/Unauthorized" }
-        "403": { $ref: "#/components/responses/Forbidden" }
-        "405": { $ref: "#/components/responses/MethodNotAllowed" }
-        "413": { $ref: "#/components/responses/ContentTooLarge" }
-        "415": { $ref: "#/components/responses/WrongType" }
-        "429": { $ref: "#/components/responses/TooManyKeys" }
-        "500": { $ref: "#/components/responses/InternalError" }
-        "503": { $ref: "#/components/responses/NoRedis" }
-
-  /operate/resume:
-    post:
-      operationId: resume
-      tags: [operation]
-      summary: The pause ends.
-      description: Scope `operate`.
-      responses:
-        "200":
-          description: There is no pause any more.
-          headers:
-            X-Wxkeeper-Node: { $ref: "#/components/headers/Node" }
-            Cache-Control: { $ref: "#/components/headers/NoStore" }
-          content:
-            application/json:
-              schema: { $ref: "#/components/schemas/Pause" }
-              example: { paused: false }
-        "401": { $ref: "#/components/responses/Unauthorized" }
-        "403": { $ref: "#/components/responses/Forbidden" }
-        "405": { $ref: "#/components/responses/MethodNotAllowed" }
-        "415": { $ref: "#/components/responses/WrongType" }
-        "429": { $ref: "#/components/responses/TooManyKeys" }
-        "500": { $ref: "#/components/responses/InternalError" }
-        "503": { $ref: "#/components/responses/NoRedis" }
 
 components:
   securitySchemes:
@@ -1247,7 +1101,7 @@ components:
           schema: { $ref: "#/components/schemas/Failure" }
           example: { errcode: 415, errmsg: a body must not be compressed }
     TooManyKeys:
-      description: The key is unknown, and too many such come from this address. A right key is answered as ever.
+      description: Too many unknown keys come from this address, or the client has 32 status requests in progress.
       headers:
         X-Wxkeeper-Node: { $ref: "#/components/headers/Node" }
         Cache-Control: { $ref: "#/components/headers/NoStore" }
@@ -1276,9 +1130,9 @@ components:
           schema: { $ref: "#/components/schemas/Failure" }
           example:
             errcode: 429
-            errmsg: this app was refreshed too recently; its newest token is at GET /token
+            errmsg: this app was refreshed too recently or too often; its newest token is at GET /token
     RefusedByWeChat:
-      description: WeChat was asked and gave no token; `errcode` is WeChat's. The old token is untouched.
+      description: WeChat refused the leader's last request for a token, which may predate yours; `errcode` is WeChat's.
       headers:
         X-Wxkeeper-Node: { $ref: "#/components/headers/Node" }
         Cache-Control: { $ref: "#/components/headers/NoStore" }
@@ -1286,11 +1140,11 @@ components:
       content:
         application/json:
           schema: { $ref: "#/components/schemas/Failure" }
-          example: { errcode: 45009, errmsg: "WeChat gave no token: reach max api daily quota limit" }
+          example: { errcode: 45009, errmsg: "the last attempt to get a token failed: reach max api daily quota limit" }
     NotRefreshed:
       description: |
-        No leader was found in time, too many callers wait already, or WeChat could not be asked, or not yet. The old
-        token is untouched.
+        No leader answered in time, the leader does not keep the app, too many callers are waiting, or the last attempt
+        to ask WeChat failed.
       headers:
         X-Wxkeeper-Node: { $ref: "#/components/headers/Node" }
         Cache-Control: { $ref: "#/components/headers/NoStore" }
@@ -1298,7 +1152,7 @@ components:
       content:
         application/json:
           schema: { $ref: "#/components/schemas/Failure" }
-          example: { errcode: 503, errmsg: no leader was found in time; the token stays as it is }
+          example: { errcode: 503, errmsg: no leader was found in time; try again }
     NoTicket:
       description: There is no valid ticket.
       headers:
@@ -1333,7 +1187,7 @@ components:
       content:
         application/json:
           schema: { $ref: "#/components/schemas/HandedOver" }
-          example: { epoch: 8, gap_ms: 9, leader: b, took_ms: 212 }
+          example: { epoch: 1795778148, gap_ms: 9, leader: b, took_ms: 212 }
     NotLeader:
       description: This node does not lead. The body says who does, as far as known.
       headers:
@@ -1344,19 +1198,19 @@ components:
           schema: { $ref: "#/components/schemas/NotHandedOver" }
           example:
             address: http://10.0.0.11:2130
-            epoch: 7
+            epoch: 1795778147
             errcode: 421
             errmsg: this node does not lead; a does, ask it
             leader: a
     NobodyLeads:
-      description: It has stepped down, but nobody leads after eight seconds.
+      description: It has stepped down, but no other node took over in time.
       headers:
         X-Wxkeeper-Node: { $ref: "#/components/headers/Node" }
         Cache-Control: { $ref: "#/components/headers/NoStore" }
       content:
         application/json:
           schema: { $ref: "#/components/schemas/Failure" }
-          example: { errcode: 504, errmsg: "this node has stepped down, but nobody leads yet" }
+          example: { errcode: 504, errmsg: "this node has stepped down, but no other node has taken over" }
     NotAudited:
       description: The audit cannot be written, so nothing was done.
       headers:
@@ -1367,17 +1221,6 @@ components:
         application/json:
           schema: { $ref: "#/components/schemas/Failure" }
           example: { errcode: 503, errmsg: "the audit cannot be written, so nothing was done: No space left on device" }
-    NoRedis:
-      description: Redis could not be asked; nothing may have changed.
-      headers:
-        X-Wxkeeper-Node: { $ref: "#/components/headers/Node" }
-        Cache-Control: { $ref: "#/components/headers/NoStore" }
-        Retry-After: { $ref: "#/components/headers/RetryAfter" }
-      content:
-        application/json:
-          schema: { $ref: "#/components/schemas/Failure" }
-          example: { errcode: 503, errmsg: "Redis could not be asked: nothing may have changed" }
-
   schemas:
     Failure:
       type: object
@@ -1405,8 +1248,8 @@ components:
         stale:
           const: true
           description: |
-            There while the node cannot confirm that it is up to date: Redis is away, or all nodes have just been
-            started and WeChat was not asked yet. The token is the newest that this node knows.
+            There while the node cannot confirm that it is up to date, as when Redis is away.
+            The token is the newest that this node knows.
       examples:
         - { appid: wx0123456789abcdef, access_token: 89_fGk3…, expires_in: 6734 }
     RefusedToken:
@@ -1524,7 +1367,7 @@ components:
         asked for. `noValidToken`: no app has a valid token. `outOfStep`: it is out of step with the cluster.
     Role:
       type: string
-      enum: [follower, candidate, leader]
+      enum: [follower, leader]
     Redis:
       type: string
       enum: [reachable, unreachable, refusing]
@@ -1560,7 +1403,7 @@ components:
         role: { $ref: "#/components/schemas/Role" }
         leader: { type: string, description: Left out while none is known. }
         epoch: { type: integer }
-        lease_left_ms: { type: integer, minimum: 0, description: Left out unless the node leads. }
+        lease_left_ms: { type: integer, minimum: 0, description: Left out while no leader is known. }
         redis: { $ref: "#/components/schemas/Redis" }
         redis_code: { $ref: "#/components/schemas/RedisCode" }
         sync_age_ms:
@@ -1605,7 +1448,6 @@ components:
             address: { type: string }
             role: { $ref: "#/components/schemas/Role" }
             lease_left_ms: { type: integer }
-            quiet_left_ms: { type: integer, description: What is left of a new leader's quiet period. }
             uptime_seconds: { type: integer }
         leader: { type: string }
         epoch: { type: integer }
@@ -1616,26 +1458,31 @@ components:
         redis: { $ref: "#/components/schemas/Redis" }
         redis_code: { $ref: "#/components/schemas/RedisCode" }
         redis_reason: { type: string, description: Why Redis refuses and what to do about it; left out unless it does. }
-        redis_spoiled:
-          type: array
-          description: What was found in Redis within the last minute as no node has written it.
-          items: { type: string }
         sync_age_ms: { type: integer }
         stale: { type: boolean }
         lease_left_ms:
           type: integer
           minimum: 0
           description: What is left of the leader's lease, as this node has last seen it.
-        paused_ms: { type: integer, description: What is left of a pause. }
+        alarms:
+          type: array
+          maxItems: 20
+          description: Current alarms. Only the leader has alarms about apps and missing nodes.
+          items:
+            type: object
+            required: [kind, summary]
+            properties:
+              kind: { type: string }
+              appid: { type: string }
+              errcode: { type: integer }
+              summary: { type: string }
         nodes:
           type: array
           description: Each living node.
           items: { $ref: "#/components/schemas/Member" }
         nodes_missing:
           type: array
-          description: >-
-            Nodes that have vanished within the last six hours, and those that left in order more than 15 minutes ago.
-            One that comes back is missing no more, nor is one in whose place another has started.
+          description: Nodes that vanished within the last day without shutting down.
           items:
             type: object
             required: [name, address, gone_seconds]
@@ -1659,28 +1506,24 @@ components:
         counters: { $ref: "#/components/schemas/Counters" }
     Member:
       type: object
-      required: [name, incarnation, address, epoch_seen, draining, wechat, leader]
+      required: [name, incarnation, address, last_seen_ms, apps_differ, wechat, leader]
       properties:
         name: { type: string }
         incarnation: { type: string }
         address: { type: string }
-        epoch_seen: { type: integer }
-        draining: { type: boolean }
+        last_seen_ms: { type: integer, description: The time since its last heartbeat. }
+        apps_differ: { type: boolean, description: Whether it keeps other apps than the node that answers. }
         wechat:
           type: string
-          enum: [fit, unfit, unknown]
+          enum: [fit, unfit]
           description: Whether it reaches WeChat, by its own word.
         leader: { type: boolean }
-        found:
-          type: string
-          enum: [unknown, same-apps, other-apps, another-node, silent]
-          description: What the node that answers has found at its address; missing of that node itself.
-        trouble: { type: string, description: What is wrong with that, for a person. }
+        trouble: { type: string, description: What is wrong with it. }
       examples:
         - address: http://10.0.0.11:2130
-          draining: false
-          epoch_seen: 7
-          incarnation: 4bf92f3577b34da6a3ce929d0e0e4736
+          apps_differ: false
+          last_seen_ms: 120
+          incarnation: 4bf92f3577b34da6
           leader: true
           name: a
           wechat: fit
@@ -1691,14 +1534,14 @@ components:
         appid: { type: string }
         line: { type: string, enum: [stable, classic, wecom, ticket] }
         well: { type: boolean }
-        state: { type: string, description: "`well` or what is wrong, and what external programs have done, for people." }
+        state: { type: string, description: "`well` or what is wrong, for people." }
         version: { type: integer }
         epoch: { type: integer }
         fingerprint: { $ref: "#/components/schemas/Fingerprint" }
         seconds_left: { type: integer, minimum: 0 }
         life_seconds: { type: integer }
         age_seconds: { type: integer }
-        uncertain: { type: boolean, description: Whether the token may not be the newest. }
+        uncertain: { type: boolean, description: Whether the token is dead or may have been replaced. }
         trouble:
           type: object
           description: Why the last attempt to fetch a token failed.
@@ -1707,14 +1550,14 @@ components:
             errcode: { type: integer }
             summary: { type: string }
         next_attempt_seconds: { type: integer, minimum: 0 }
-        rotations_today: { type: integer }
+        rotations_today: { type: integer, description: New tokens seen by this node; restarts every 24 hours. }
         external_rotations:
           type: object
-          description: Tokens that a program outside the cluster has ended; left out if there was none.
+          description: Tokens that ended although no node replaced them; left out if none did within a day.
           required: [count, age_seconds]
           properties:
             count: { type: integer, minimum: 1 }
-            age_seconds: { type: integer, minimum: 0, description: Time since the last of them was replaced. }
+            age_seconds: { type: integer, minimum: 0, description: Time since the last of them. }
     Reloaded:
       type: object
       required: [added, removed, changed, apps, clients, needs_restart]
@@ -1749,7 +1592,6 @@ components:
         - refreshes_asked
         - forwards
         - renewals_failed
-        - store_clock_steps
       properties:
         start_time: { type: string, format: date-time }
         timer_runs: { type: integer }
@@ -1764,7 +1606,6 @@ components:
         refreshes_asked: { type: integer }
         forwards: { type: integer }
         renewals_failed: { type: integer }
-        store_clock_steps: { type: integer }
     History:
       type: object
       required: [terms, rotations]
@@ -1804,14 +1645,6 @@ components:
         fingerprint: { type: string, description: That of the new token. }
         errcode: { type: integer, description: WeChat's. }
         took_ms: { type: integer, description: From the decision to its end. }
-    Switchover:
-      type: object
-      required: [leader]
-      properties:
-        leader: { type: string, minLength: 1, description: The node that leads now. }
-        candidate: { type: [string, "null"], description: The node that shall follow. }
-      examples:
-        - { leader: a, candidate: b }
     HandedOver:
       type: object
       required: [leader, epoch, gap_ms, took_ms]
@@ -1821,7 +1654,7 @@ components:
         gap_ms: { type: integer, description: How long nobody led. }
         took_ms: { type: integer, description: From the question to the answer. }
       examples:
-        - { epoch: 8, gap_ms: 9, leader: b, took_ms: 212 }
+        - { epoch: 1795778148, gap_ms: 9, leader: b, took_ms: 212 }
     NotHandedOver:
       type: object
       required: [errcode, errmsg]
@@ -1832,7 +1665,7 @@ components:
         address: { type: string, description: That node's address. }
         epoch: { type: integer }
       examples:
-        - { errcode: 409, errmsg: b is no living member of the cluster }
+        - { errcode: 409, errmsg: no other node could take over }
     Rotated:
       type: object
       required: [appid, fingerprint, expires_in, refreshed]
@@ -1844,11 +1677,3 @@ components:
         refreshed: { type: boolean }
       examples:
         - { appid: wx0123456789abcdef, fingerprint: 9f86d081884c7d65, expires_in: 7199, refreshed: true }
-    Pause:
-      type: object
-      required: [paused]
-      properties:
-        paused: { type: boolean }
-        seconds: { type: integer, description: How long it lasts; left out when there is none. }
-      examples:
-        - { paused: true, seconds: 600 }

@@ -1,12 +1,6 @@
 #pragma once
 #include <hiredis/hiredis.h>
 
-/// `redisFormatCommandArgv` returns `int` in hiredis 0.14 and `long long` from 1.0 on; this is always `long long`.
-static inline long long chiredis_format_command(
-    char **target, int count, const char **arguments, const size_t *lengths) {
-    return redisFormatCommandArgv(target, count, arguments, lengths);
-}
-
 /// Most elements of one array: hiredis makes room for as many as a reply announces, before any of them has come.
 /// Ours have some hundreds.
 enum { chiredis_longest_array = 1 << 16 };

@@ -27,26 +27,26 @@ extension DrillName {
     fileprivate func set(_ plan: inout ClusterPlan, _ promise: inout Promise) {
         switch self {
         case .killLeader:
-            // Its supervisor gives the lease up the moment it is dead.
-            promise = Promise(takeover: .milliseconds(500), refreshGap: .seconds(1))
+            // `wxkeeper release` frees the lease as soon as the process is dead.
+            promise = Promise(takeover: .milliseconds(200), refreshGap: .seconds(1))
         case .pauseLeader:
-            promise = Promise(takeover: plan.takeoverBound, refreshGap: plan.takeoverBound + .seconds(1))
-        case .stepDown, .switchover, .rollingRestart:
-            promise = Promise(takeover: .milliseconds(300), refreshGap: .seconds(1))
+            promise = Promise(takeover: ClusterPlan.takeoverBound, refreshGap: ClusterPlan.takeoverBound + .seconds(1))
+        case .stepDown, .rollingRestart:
+            promise = Promise(takeover: .milliseconds(100), refreshGap: .seconds(1))
         case .redisDown, .redisEmpty:
             plan.redisRemembers = self == .redisDown
             promise = Promise(takeover: .seconds(5), countsFrom: "the return of Redis", failedRefreshes: nil)
         case .redisFailover:
-            plan.redisForm = .sentinels
+            plan.hasSentinels = true
             promise = Promise(takeover: .seconds(5), failedRefreshes: nil)
         case .cutLeaderFromRedis:
             plan.isRelayed = true
             // Callers may reach the node that is cut off, which knows of no leader.
-            promise = Promise(takeover: plan.takeoverBound, failedRefreshes: nil)
+            promise = Promise(takeover: ClusterPlan.takeoverBound, failedRefreshes: nil)
         case .cutLeaderFromWeChat:
             plan.isRelayed = true
             // The leader cannot ask WeChat whether the reported token lives.
-            promise = Promise(takeover: plan.reachabilityBound, failedRefreshes: nil)
+            promise = Promise(takeover: ClusterPlan.reachabilityBound, failedRefreshes: nil)
         case .weChatDown:
             // Short lives, so that the classic token falls due within half a minute.
             (plan.lifetime, plan.overlap) = (.seconds(48), .seconds(12))
@@ -65,7 +65,6 @@ extension DrillName {
         case .killLeader: { try await $0.killLeader() }
         case .pauseLeader: { try await $0.pauseLeader() }
         case .stepDown: { try await $0.stepDown() }
-        case .switchover: { try await $0.switchOver() }
         case .redisDown, .redisEmpty: { try await $0.killRedis() }
         case .redisFailover: { try await $0.killMaster() }
         case .cutLeaderFromRedis: { try await $0.cutLeaderFromRedis() }

@@ -3,7 +3,6 @@ package enum DrillName: String, CaseIterable, Sendable {
     case killLeader = "kill-leader"
     case pauseLeader = "pause-leader"
     case stepDown = "step-down"
-    case switchover
     case redisDown = "redis-down"
     case redisEmpty = "redis-empty"
     case redisFailover = "redis-failover"
@@ -19,10 +18,10 @@ package enum DrillName: String, CaseIterable, Sendable {
     /// What is done.
     package var summary: String {
         switch self {
-        case .killLeader: "The process of the leader is killed; its supervisor sees it and starts it again."
+        case .killLeader:
+            "The process of the leader is killed; its lease is released and it is restarted, as under systemd."
         case .pauseLeader: "The leader is frozen for ten seconds, and wakes up after its lease is over."
         case .stepDown: "An operator asks the leader to hand over to anyone."
-        case .switchover: "An operator asks the leader to hand over to one named node."
         case .redisDown: "Redis is killed for some seconds, and comes back with all it knew."
         case .redisEmpty: "Redis is killed for some seconds, and comes back knowing nothing."
         case .redisFailover: "The master of a Redis with two replicas is killed; sentinels make another the master."

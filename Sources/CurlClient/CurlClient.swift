@@ -117,6 +117,8 @@ public actor CurlClient {
         let code = unsafe curl_multi_perform(thread.multi, &running)
         // Anything else is a wrong call of ours or no memory at all.
         precondition(code == CURLM_OK, "curl_multi_perform failed with \(code.rawValue)")
+        let now = ContinuousClock.now
+        for transfer in transfers.values { transfer.roundEnded(at: now) }
         // SAFETY: a message is valid until the next call that reads one or removes its handle.
         while let message = unsafe curl_multi_info_read(thread.multi, &left) {
             guard unsafe message.pointee.msg == CURLMSG_DONE, let handle = unsafe message.pointee.easy_handle

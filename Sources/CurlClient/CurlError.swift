@@ -24,6 +24,8 @@ extension CurlError {
         public let code: Int
         /// One sentence, at most 200 visible ASCII characters.
         public let text: String
+        /// The process stalled while sending, so the request may have left after its deadline.
+        public internal(set) var mayHaveLeftLate = false
 
         init(_ cause: Cause, code: Int = 0, _ text: String) {
             self.cause = cause

@@ -23,6 +23,8 @@ internal import CCurl
     private var ownCause: CurlError.Cause?
     /// The pre-request callback has run and allowed it: from here on bytes may have left.
     private var mayHaveLeft = false
+    /// libcurl came back from sending before the deadline.
+    private var hasLeftInTime = false
     private var body: [UInt8] = []
     private var headers = HeaderLines()
 
@@ -54,6 +56,9 @@ internal import CCurl
     /// Exactly one of `finish` and `cancel` resumes it.
     func begin(_ continuation: CheckedContinuation<Outcome, Never>) { self.continuation = continuation }
 
+    /// Called after each round of libcurl, which writes a small request in the round of the pre-request callback.
+    func roundEnded(at now: ContinuousClock.Instant) { if mayHaveLeft, now < deadline { hasLeftInTime = true } }
+
     /// Ends the exchange with libcurl's verdict.
     ///
     /// The handle must have left the multi handle.
@@ -75,7 +80,7 @@ internal import CCurl
         guard code == CURLE_OK else { return .failure(failure(reason(code))) }
         // libcurl's timer may be late (CLOCK_MONOTONIC stands still while the machine is suspended): judge here.
         guard ContinuousClock.now < deadline else {
-            return .failure(.unknown(.init(.deadline, "the answer came after the deadline")))
+            return .failure(failure(.init(.deadline, "the answer came after the deadline")))
         }
         // Seen with 7.88: a connection closed in the middle of the headers counts as success.
         guard headers.isComplete else {
@@ -88,7 +93,9 @@ internal import CCurl
     }
 
     private func failure(_ reason: CurlError.Reason) -> CurlError {
-        mayHaveLeft ? .unknown(reason) : .notSent(reason)
+        var reason = reason
+        reason.mayHaveLeftLate = mayHaveLeft && !hasLeftInTime
+        return mayHaveLeft ? .unknown(reason) : .notSent(reason)
     }
 
     private func reason(_ code: CURLcode) -> CurlError.Reason {

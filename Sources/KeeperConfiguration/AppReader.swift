@@ -48,6 +48,7 @@ package enum NameRule {
 struct AppReader {
     let secrets: SecretReader
     let log: ProblemLog
+    let hasRedis: Bool
 
     static let known = [
         "appid", "name", "kind", "corpid", "secret", "api", "tickets", "mirror", "publish", "js-domains", "drop-in",
@@ -55,7 +56,7 @@ struct AppReader {
 
     func apps(in root: ConfigurationSection) -> [Configuration.App] {
         var firstPath: [String: String] = [:]
-        var mirrors = MirrorReader(log: log)
+        var mirrors = MirrorReader(log: log, hasRedis: hasRedis)
         return root.list("apps", of: "apps", limit: ConfigurationLimit.apps).map { item in
             let section = ConfigurationSection(item.value, at: item.path, known: Self.known, log: log)
             let app = app(in: section, &mirrors)

@@ -1,4 +1,4 @@
-internal import KeeperPorts
+internal import KeeperHTTP
 
 /// Reads where it is written down who did what, and how much of it.
 struct AuditReader {

@@ -1,13 +1,15 @@
 package import KeeperCore
 package import KeeperHTTP
-package import KeeperPorts
+package import RedisStore
 
 /// All that an operator decides about one node: the cluster it belongs to, itself, WeChat, the apps and the clients.
 ///
 /// A value of this type has passed every check of `ConfigurationReader`. It holds secrets in the clear, wrapped in
 /// `Secret` so that none is printed by accident; of client keys it holds digests only.
 package struct Configuration: Sendable, Equatable {
-    package var cluster: Cluster
+    package var storage: Storage
+    /// The lease and the times of the `wechat` section.
+    package var schedule: Schedule
     package var node: Node
     package var wechat: WeChat
     package var apps: [App]
@@ -19,6 +21,11 @@ package struct Configuration: Sendable, Equatable {
     /// Where it is written down who did what; nil: nowhere.
     package var audit: Audit?
 
+    /// Nil for a single node.
+    package var cluster: Cluster? { if case .redis(let cluster) = storage { cluster } else { nil } }
+    /// The name in alarms and seals; a single node has the default name.
+    package var clusterName: String { cluster?.name ?? Self.defaultClusterName }
+
     /// The keys of every app that has mirrors.
     package var mirrorKeys: [AppID: [MirrorKey]] {
         let mirrored = apps.filter { !$0.mirrors.isEmpty }.map { ($0.id, $0.mirrors) }
@@ -27,32 +34,32 @@ package struct Configuration: Sendable, Equatable {
 }
 
 extension Configuration {
+    /// Where the node keeps its tokens.
+    package enum Storage: Sendable, Equatable {
+        case redis(Cluster)
+        /// The absolute path of a single node's `node.state`, which may not exist yet.
+        case folder(String)
+    }
+
     /// What all nodes of one cluster share.
     package struct Cluster: Sendable, Equatable {
         /// Stands in braces in every Redis key, `wxkeeper:{name}:…`.
         package var name: String
         package var redis: RedisLocation
-        /// How many replicas of it must have a lease or a token.
-        package var replicas: RequiredReplicas
-        /// Authenticates node to node and keys the fingerprints of tokens.
+        /// Authenticates nodes to each other, seals the tokens and keys their fingerprints.
         package var secret: Secret
-        /// Keys for the tokens in Redis: the first seals, each opens.
-        ///
-        /// None: they lie there in the clear.
-        package var seal: [Seal] = []
-        /// The lease and every time that follows from it and from `wechat.timeout`.
-        package var timing: LeaseTiming
     }
 
-    /// A key under which tokens lie in Redis.
-    package struct Seal: Sendable, Equatable {
-        package var id: String
-        package var key: SealKey
+    /// Enough to find a node's lease.
+    package struct Membership: Sendable {
+        package var node: NodeName
+        package var cluster: String
+        package var redis: RedisLocation
     }
 
     /// What is this node's own.
     package struct Node: Sendable, Equatable {
-        /// The stable name; two living nodes of one name are refused at start.
+        /// Stays the same across restarts, and must be unique in the cluster.
         package var id: NodeName
         package var listen: HostPort
         /// How long HTTP goes on after the node was asked to leave.
@@ -63,11 +70,9 @@ extension Configuration {
         package var peersAuthorities: String?
         /// The load balancers that are believed who asks through them.
         package var trustedProxies: [Network] = []
-        /// The path of the file in which it writes down what it knows, for a start without Redis; nil: nowhere.
-        package var snapshotFile: String?
     }
 
-    /// How WeChat is reached, and what is assumed about it.
+    /// Where WeChat is.
     package struct WeChat: Sendable, Equatable {
         /// Without a slash at its end.
         package var baseURL: String
@@ -75,12 +80,6 @@ extension Configuration {
         package var fallbackURLs: [String]
         /// Where WeCom is; without a slash at its end.
         package var wecomURL: String
-        /// The whole of one call, from name lookup to the last byte.
-        package var timeout: Duration
-        /// How long WeChat keeps the previous classic token alive after it issued a new one.
-        package var overlap: Duration
-        /// How often the leader asks whether the current classic token still lives; zero is never.
-        package var watch: Duration
     }
 
     /// Where people are told what is wrong.
@@ -168,22 +167,13 @@ extension Configuration {
     static let defaultClusterName = "default"
     static let defaultAuditSize = 100
     static let defaultAuditKeep = 10
-    static let defaultLease = Duration.seconds(6)
     static let defaultListen = HostPort(host: "127.0.0.1", port: 2130)
     static let defaultDrain = Duration.seconds(6)
     /// Most `wechat.fallback-urls`; WeChat has four domains besides the usual one.
     static let mostFallbacks = 4
     static let defaultBaseURL = "https://api.weixin.qq.com"
     static let defaultWeComURL = "https://qyapi.weixin.qq.com"
-    static let defaultTimeout = Duration.seconds(3)
-    static let defaultOverlap = Duration.seconds(300)
-    static let defaultWatch = Duration.seconds(30)
     static let defaultScopes: Set<Scope> = [.read, .refresh]
-
-    /// Where Redis replaces its master by itself, there are replicas, and two masters must not do harm.
-    static func defaultReplicas(for form: RedisLocation.Form) -> RequiredReplicas {
-        .atLeast(form == .address ? 0 : 1)
-    }
 }
 
 /// How much of anything a configuration may hold.
@@ -197,10 +187,8 @@ package enum ConfigurationLimit {
     static let urlCharacters = 1024
     static let apps = 20_000
     static let clients = 10_000
-    /// Two while one takes the place of the other; more are old ones that nobody has taken out.
-    static let sealKeys = 4
     static let jsDomains = 100
-    /// Sentinels, or nodes of a Redis Cluster, that are named to be asked.
+    /// The sentinels in one URL.
     static let redisHosts = 16
     /// The old one and the new one.
     static let keysOfAClient = 2

@@ -7,8 +7,22 @@ package enum ConfigurationFile {
         _ path: String?,
         environment: [String: String] = ProcessInfo.processInfo.environment
     ) throws(ConfigurationProblems) -> ConfigurationReader.Outcome {
+        try ConfigurationReader.read(try path.map(file), in: surroundings(of: path, environment)).get()
+    }
+
+    /// Reads only which node of which cluster this is; nil for a single node.
+    ///
+    /// Mistakes elsewhere do not count: systemd may hide `cluster.secret` from `ExecStopPost`, for one.
+    package static func loadMembership(_ path: String?) throws(ConfigurationProblems) -> Configuration.Membership? {
+        let surroundings = surroundings(of: path, ProcessInfo.processInfo.environment)
+        return try ConfigurationReader.membership(try path.map(file), in: surroundings)
+    }
+
+    private static func surroundings(
+        of path: String?, _ environment: [String: String]
+    ) -> ConfigurationReader.Surroundings {
         let folder = path.map { URL(fileURLWithPath: $0).deletingLastPathComponent() }
-        let surroundings = ConfigurationReader.Surroundings(
+        return ConfigurationReader.Surroundings(
             environment: { environment[$0] },
             readSecretFile: { name throws(SecretFileFailure) in
                 let url = URL(fileURLWithPath: name, relativeTo: folder)
@@ -23,12 +37,13 @@ package enum ConfigurationFile {
             findPlace: { name throws(SecretFileFailure) in
                 try place(of: URL(fileURLWithPath: name, relativeTo: folder))
             },
+            findFolder: { name throws(SecretFileFailure) in
+                try writableFolder(at: URL(fileURLWithPath: name, relativeTo: folder).absoluteURL)
+            },
             isOpenToAll: { isOpenToAll(URL(fileURLWithPath: $0, relativeTo: folder)) },
             hostName: { ProcessInfo.processInfo.hostName },
             variableNames: Array(environment.keys)
         )
-        let file = try path.map { path throws(ConfigurationProblems) in try Self.file(at: path) }
-        return try ConfigurationReader.read(file, in: surroundings).get()
     }
 
     /// The configuration itself.
@@ -76,6 +91,23 @@ package enum ConfigurationFile {
         let type = (try? manager.attributesOfItem(atPath: url.path))?[.type] as? FileAttributeType
         guard type == nil || type == .typeRegular else {
             throw SecretFileFailure(reason: "a link, a folder or something else that is no plain file")
+        }
+        return url.path
+    }
+
+    /// The path of a folder that this user can write or create; creates nothing.
+    private static func writableFolder(at url: URL) throws(SecretFileFailure) -> String {
+        let manager = FileManager.default
+        var existing = url.standardized
+        while existing.pathComponents.count > 1, !manager.fileExists(atPath: existing.path) {
+            existing.deleteLastPathComponent()
+        }
+        let attributes = try? manager.attributesOfItem(atPath: existing.resolvingSymlinksInPath().path)
+        guard attributes?[.type] as? FileAttributeType == .typeDirectory else {
+            throw SecretFileFailure(reason: "not a folder")
+        }
+        guard manager.isWritableFile(atPath: existing.path) else {
+            throw SecretFileFailure(reason: "no permission to write there")
         }
         return url.path
     }

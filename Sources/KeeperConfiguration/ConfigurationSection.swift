@@ -1,5 +1,4 @@
 internal import KeeperHTTP
-internal import KeeperPorts
 
 /// Reads the keys of one mapping, and reports the keys that nobody knows.
 ///
@@ -134,15 +133,6 @@ extension ConfigurationSection {
     func flag(_ key: String) -> Bool? {
         guard value(key) != nil else { return false }
         return text(key, allowed: "true, false") { ["true": true, "false": false][$0] }
-    }
-
-    /// How many replicas must acknowledge; nil if it is left out or wrong.
-    func replicas(_ key: String) -> RequiredReplicas? {
-        text(key, allowed: "0 to \(RequiredReplicas.most), or all") { text in
-            if text == "all" { return .all }
-            let count = text.count == 1 ? Int(text) : nil
-            return count.map { .atLeast($0) }
-        }
     }
 
     /// One of a few words.

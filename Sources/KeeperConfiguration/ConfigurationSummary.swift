@@ -1,6 +1,5 @@
 internal import KeeperCore
 internal import KeeperHTTP
-internal import KeeperPorts
 
 /// What a configuration means, in a few lines for the operator who wrote it.
 ///
@@ -25,45 +24,35 @@ package struct ConfigurationSummary: CustomStringConvertible {
     }
 
     private var cluster: String {
-        let redis = configuration.cluster.redis
-        let identity = redis.password == nil ? "without a password" : "as \(redis.user ?? "the default user")"
-        let manner = redis.isSecured ? ", by TLS" : ""
-        return "\(configuration.cluster.name), in Redis at \(redis), database \(redis.database), \(identity)\(manner)"
-            + replicas
-            + (configuration.cluster.seal.first.map { "; tokens there are sealed with the key \($0.id)" } ?? "")
-    }
-
-    private var replicas: String {
-        switch configuration.cluster.replicas {
-        case .atLeast(0): ""
-        case .atLeast(1): "; a lease counts once a replica has it"
-        case .atLeast(let count): "; a lease counts once \(count) replicas have it"
-        case .all: "; a lease counts once every replica has it"
+        switch configuration.storage {
+        case .folder(let path): return "none: a single node that keeps its tokens in \(path)"
+        case .redis(let cluster):
+            let redis = cluster.redis
+            let identity = redis.password == nil ? "without a password" : "as \(redis.user ?? "the default user")"
+            let manner = redis.isSecured ? ", by TLS" : ""
+            return "\(cluster.name), in Redis at \(redis), database \(redis.database), \(identity)\(manner)"
         }
     }
 
     private var node: String {
         let node = configuration.node
         let manner = configuration.tls != nil ? " by TLS" : node.listen.isLoopback ? "" : " in plaintext"
-        return "\(node.id), listens on \(node.listen)\(manner), reached by others at \(node.advertise), "
-            + "drains for \(DurationText.write(node.drain))"
-            + (node.snapshotFile.map { "; writes down what it knows in \($0)" } ?? "")
+        let peers = configuration.cluster == nil ? "" : ", reached by others at \(node.advertise)"
+        return "\(node.id), listens on \(node.listen)\(manner)\(peers), drains for \(DurationText.write(node.drain))"
     }
 
     private var lease: String {
-        let timing = configuration.cluster.timing
-        let times = [timing.ttl, timing.renewalPeriod, timing.tickPeriod, timing.commandTimeout, timing.hold]
-            .map(DurationText.write)
-        return "\(times[0]), renewed every \(times[1]); tick \(times[2]), Redis command \(times[3]); "
-            + "a refresh waits up to \(times[4]) for a leader"
+        let schedule = configuration.schedule
+        let ttl = configuration.cluster == nil ? "none" : DurationText.write(schedule.ttl)
+        return "\(ttl); no rotation for \(DurationText.write(schedule.callWindow)) after a start or an unanswered call"
     }
 
     private var wechat: String {
-        let wechat = configuration.wechat
-        let watch = wechat.watch == .zero ? "not watched" : "watched every \(DurationText.write(wechat.watch))"
+        let (wechat, schedule) = (configuration.wechat, configuration.schedule)
+        let watch = schedule.watch == .zero ? "not watched" : "watched every \(DurationText.write(schedule.watch))"
         let fallbacks = wechat.fallbackURLs.map { ", or \($0)" }.joined()
-        return "\(wechat.baseURL)\(fallbacks), calls of at most \(DurationText.write(wechat.timeout)); "
-            + "overlap \(DurationText.write(wechat.overlap)); classic tokens \(watch)"
+        return "\(wechat.baseURL)\(fallbacks), calls of at most \(DurationText.write(schedule.callTimeout)); "
+            + "overlap \(DurationText.write(schedule.overlap)); tokens \(watch)"
     }
 
     private var apps: String {

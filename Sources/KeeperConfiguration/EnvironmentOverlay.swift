@@ -4,7 +4,7 @@
 enum EnvironmentVariable: String, CaseIterable {
     case redis = "WXKEEPER_REDIS"
     case clusterSecret = "WXKEEPER_CLUSTER_SECRET"
-    case sealKey = "WXKEEPER_SEAL_KEY"
+    case state = "WXKEEPER_STATE"
     case listen = "WXKEEPER_LISTEN"
     case plaintext = "WXKEEPER_PLAINTEXT"
     case advertise = "WXKEEPER_ADVERTISE"
@@ -20,12 +20,13 @@ enum EnvironmentVariable: String, CaseIterable {
         switch self {
         case .redis: ["cluster", "redis"]
         case .clusterSecret: ["cluster", "secret"]
+        case .state: ["node", "state"]
         case .listen: ["node", "listen"]
         case .plaintext: ["node", "plaintext"]
         case .advertise: ["node", "advertise"]
         case .nodeID: ["node", "id"]
         case .wechatBaseURL: ["wechat", "base-url"]
-        case .sealKey, .appID, .appSecret, .api, .clientKey: nil
+        case .appID, .appSecret, .api, .clientKey: nil
         }
     }
 
@@ -40,8 +41,6 @@ enum EnvironmentVariable: String, CaseIterable {
 struct EnvironmentOverlay {
     /// The client that `WXKEEPER_CLIENT_KEY` makes, or whose key it replaces.
     static let clientID = "default"
-    /// By what tokens name the key that `WXKEEPER_SEAL_KEY` gives.
-    static let sealID = "default"
 
     let environment: (String) -> String?
     let hasFile: Bool
@@ -52,19 +51,8 @@ struct EnvironmentOverlay {
             guard let path = variable.path, let value = self[variable] else { continue }
             root.set(path[...], to: variable == .clusterSecret ? asSecret(value) : value)
         }
-        laySeal(over: &root)
         layApp(over: &root)
         layClient(over: &root)
-    }
-
-    /// The one key there is then.
-    private func laySeal(over root: inout ConfigurationValue) {
-        guard let key = self[.sealKey] else { return }
-        let id = ConfigurationValue(content: .text(Self.sealID), place: key.place, written: Self.sealID)
-        var entry = ConfigurationValue(content: .mapping([]), place: key.place)
-        entry.set(["id"], to: id)
-        entry.set(["key"], to: asSecret(key))
-        root.set(["cluster", "seal"], to: ConfigurationValue(content: .list([entry]), place: key.place))
     }
 
     /// The app of the file that has this appid is changed, or one is added; without an appid the file's only app.
@@ -131,7 +119,7 @@ struct EnvironmentOverlay {
     private subscript(variable: EnvironmentVariable) -> ConfigurationValue? {
         guard let text = environment(variable.rawValue).map(InvisibleMarks.trimmed), !text.isEmpty else { return nil }
         // A secret says so itself.
-        let isSecret = [.clusterSecret, .sealKey, .appSecret, .clientKey].contains(variable)
+        let isSecret = [.clusterSecret, .appSecret, .clientKey].contains(variable)
         if !isSecret, let mark = InvisibleMarks.ends(of: text) ?? InvisibleMarks.first(in: text) {
             log.warn("variable \(variable.rawValue)", "it has \(mark)")
         }

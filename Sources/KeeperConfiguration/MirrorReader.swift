@@ -1,4 +1,4 @@
-internal import KeeperPorts
+internal import RedisStore
 
 /// A form of mirror that somebody else's program reads, by the name it has in a configuration.
 enum MirrorForm: String, CaseIterable {
@@ -29,6 +29,7 @@ enum MirrorForm: String, CaseIterable {
 /// One reader for all apps: it remembers who writes which key, since no key may have two writers.
 struct MirrorReader {
     let log: ProblemLog
+    let hasRedis: Bool
     /// The path of the target that writes a key.
     private var writers: [String: String] = [:]
 
@@ -40,7 +41,7 @@ struct MirrorReader {
     /// Nobody but the cluster itself writes there.
     private static let ownPrefix = "wxkeeper:"
 
-    init(log: ProblemLog) { self.log = log }
+    init(log: ProblemLog, hasRedis: Bool) { (self.log, self.hasRedis) = (log, hasRedis) }
 
     /// A key, and where the configuration asks for it.
     private struct Wish {
@@ -60,6 +61,9 @@ struct MirrorReader {
             section.add("publish", found: "publish beside mirror", allowed: "one of the two: they mean the same")
         }
         let items = section.list(names.first ?? "mirror", of: "mirrors", limit: ConfigurationLimit.mirrors)
+        if !hasRedis, !items.isEmpty, let name = names.first {
+            section.add(name, found: "keys to write in Redis, but no Redis", allowed: "\(name) only with cluster.redis")
+        }
         let wishes = items.filter { !$0.value.isRefused }.flatMap { item in
             if case .mapping = item.value.content { return named(item.value, at: item.path) }
             return form(item.value, at: item.path, of: app, kind)

@@ -1,5 +1,5 @@
 internal import Foundation
-package import RedisClient
+package import RedisStore
 
 /// Where the cluster's Redis is, how it is found, and who we are to it.
 package struct RedisLocation: Sendable, Equatable {
@@ -9,8 +9,6 @@ package struct RedisLocation: Sendable, Equatable {
         case address
         /// Sentinels know where the master of this name is.
         case sentinel(master: String)
-        /// The nodes of a Redis Cluster know which of them it is.
-        case cluster
     }
 
     package var form = Form.address
@@ -43,9 +41,7 @@ package struct RedisLocation: Sendable, Equatable {
 
 extension RedisLocation {
     /// What stands before the `://`, with `s` behind `redis` for TLS.
-    private static let forms = [
-        "redis": Form.address, "redis+sentinel": .sentinel(master: ""), "redis+cluster": .cluster,
-    ]
+    private static let forms = ["redis": Form.address, "redis+sentinel": .sentinel(master: "")]
 
     /// Reads a URL of one of the forms of `docs/configuration.md`, user and password percent-encoded.
     init(url: String) throws(Failure) {
@@ -67,8 +63,6 @@ extension RedisLocation {
             path.removeFirst()
         }
         database = try Self.database(path.joined(separator: "/"))
-        // A Redis Cluster has but one.
-        guard form != .cluster || database == 0 else { throw .database }
     }
 
     private static func login(_ userInfo: String) throws(Failure) -> (user: String?, password: Secret?) {
@@ -110,7 +104,6 @@ extension RedisLocation: CustomStringConvertible {
         return switch form {
         case .address: places
         case .sentinel(let master): "the master \(master) that the sentinels \(places) name"
-        case .cluster: "the Redis Cluster of \(places)"
         }
     }
 }

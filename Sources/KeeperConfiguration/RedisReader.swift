@@ -1,4 +1,4 @@
-internal import RedisClient
+internal import RedisStore
 
 /// Reads where Redis is, whom we believe there, and who we are.
 struct RedisReader {
@@ -10,7 +10,7 @@ struct RedisReader {
 
     private static let shape =
         "redis://[user:password@]host[:port][/database], redis+sentinel://…host,host,host/MASTER, "
-        + "redis+cluster://…host,host, or the same with rediss for TLS"
+        + "or the same with rediss for TLS"
 
     func location(in cluster: ConfigurationSection) -> RedisLocation? {
         var location = url(in: cluster)
@@ -54,7 +54,7 @@ struct RedisReader {
         case .scheme: "a URL (not shown) that does not begin with redis:// or another of these"
         case .shape: "a URL (not shown) without a host, or with a part that is not understood\(encoding)"
         case .userInfo: "a user without a password, or a bad percent-encoding (not shown)\(encoding)"
-        case .database: "a database that is no number from 0 to 1023, or not 0 in a Redis Cluster"
+        case .database: "a database that is no number from 0 to 1023"
         case .master: "sentinels without the name of their master, such as mymaster, behind the hosts"
         case .hosts: "more hosts than the one of redis://, or than \(ConfigurationLimit.redisHosts)"
         }

@@ -1,115 +1,88 @@
-public import KeeperCore
-public import KeeperPorts
-public import Logging
-public import ServiceLifecycle
+internal import KeeperCore
+internal import KeeperHTTP
+internal import Logging
+internal import RedisStore
+internal import Synchronization
 
-/// Keeps mirrors of tokens where programs read them that never heard of wxkeeper, as long as its node leads.
+/// While the node leads, copies tokens to the Redis keys where other programs read them.
 ///
-/// Obeys a `MirrorSchedule`, as the node obeys its core, with one command at a time. It asks nothing of WeChat and
-/// keeps nothing: what it mirrors is what the node serves. A mirror that fails is no trouble of the node's.
-public struct MirrorWriter: Service {
-    private let node: Node
-    private let store: any MirrorStore
-    private let keys: [AppID: [MirrorKey]]
-    private let timeout: Duration
+/// A mirror is written when its token changes. All of them are written after a takeover, after trouble with Redis and
+/// once a minute, which also repairs a late write by a former leader.
+final class MirrorWriter: Sendable {
+    private static let period = Duration.seconds(60)
+    private static let timeout = Duration.seconds(2)
+    private static let retryPause = Duration.seconds(2)
+    private static let batchSize = 100
+
+    private let state: Mutex<(keys: [AppID: [MirrorKey]], pending: Set<AppID>)>
+    private let failed = Mutex<Set<AppID>>([])
+    private let wakeUps = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
+    private let table: ReadTable
+    private let store: any Store
+    private let clock: NodeClock
     private let logger: Logger
-    private let events: AsyncStream<Event>
-    private let input: AsyncStream<Event>.Continuation
 
-    private enum Event {
-        case scheduled(MirrorSchedule.Event)
-        /// Other keys are to hold mirrors from now on.
-        case configured([AppID: [MirrorKey]])
+    init(keys: [AppID: [MirrorKey]], table: ReadTable, store: any Store, clock: NodeClock, logger: Logger) {
+        state = Mutex((keys, []))
+        (self.table, self.store, self.clock, self.logger) = (table, store, clock, logger)
     }
 
-    /// A writer for one node; no other may be made for it.
-    /// - Parameters:
-    ///   - keys: the keys of every app that has mirrors; no key twice.
-    ///   - timeout: of one command.
-    public init(node: Node, store: any MirrorStore, keys: [AppID: [MirrorKey]], timeout: Duration, logger: Logger) {
-        self.node = node
-        self.store = store
-        self.keys = keys
-        self.timeout = timeout
-        self.logger = logger
-        (events, input) = AsyncStream.makeStream()
+    /// A key that is no longer listed expires with the token it holds.
+    func configure(_ keys: [AppID: [MirrorKey]]) { state.withLock { $0.keys = keys } }
+
+    /// Adds apps to the queue; the loop calls this after every event, so a queue resumes as soon as the node leads.
+    func update(_ apps: some Sequence<AppID>) {
+        let hasWork = state.withLock { state in
+            for app in apps where state.keys[app] != nil { state.pending.insert(app) }
+            return !state.pending.isEmpty
+        }
+        if hasWork, isLeader { wakeUps.continuation.yield() }
     }
 
-    /// From now on keeps mirrors under these keys.
-    ///
-    /// One that is left out ends with the token it holds.
-    public func configure(_ keys: [AppID: [MirrorKey]]) {
-        input.yield(.configured(keys))
-    }
+    func updateAll() { update(state.withLock { $0.keys }.keys) }
 
-    /// Works until cancelled or shut down gracefully.
-    ///
-    /// In a service group it stands before the node.
-    public func run() async {
-        await cancelWhenGracefulShutdown { await self.work() }
-    }
-
-    private func work() async {
-        var keys = keys
-        var schedule = MirrorSchedule(apps: keys.keys.sorted())
-        var timer = WakeUpTimer(origin: node.origin) { [input] in input.yield(.scheduled(.woke)) }
+    func run() async {
         await withDiscardingTaskGroup { group in
-            group.addTask { [table = node.table, input] in
-                for await _ in table.news { input.yield(.scheduled(.changed(table.takeChanged()))) }
-            }
-            // The term may have begun before anybody listened.
-            input.yield(.scheduled(.woke))
-            for await event in events {
-                let now = node.now
-                let happened: MirrorSchedule.Event
-                switch event {
-                case .scheduled(let event): happened = event
-                case .configured(let next):
-                    keys = next
-                    happened = .configured(next.keys.sorted())
+            group.addTask { while (try? await Task.sleep(for: Self.period)) != nil { self.updateAll() } }
+            group.addTask {
+                while (try? await Task.sleep(for: Self.retryPause)) != nil {
+                    self.update(self.failed.withLock { exchange(&$0, with: []) })
                 }
-                for action in schedule.handle(happened, term: node.table.term(at: now), at: now) {
-                    perform(action, keys, in: &group)
-                }
-                timer.set(schedule.wakeUp, at: now, in: &group)
             }
-            group.cancelAll()
+            var nextWarning = Instant.origin
+            for await _ in wakeUps.stream {
+                while isLeader, !Task.isCancelled, let batch = nextBatch() {
+                    do throws(StoreError) {
+                        let mirrors = batch.compactMap(mirror)
+                        if !mirrors.isEmpty { try await store.mirror(mirrors, before: .now + Self.timeout) }
+                    } catch {
+                        if clock.now >= nextWarning {
+                            logger.warning("cannot write every mirror of the tokens: \(error.sentence)")
+                            nextWarning = clock.now + Self.period
+                        }
+                        // Set aside, so that a key that Redis keeps refusing does not hold up the others.
+                        failed.withLock { $0.formUnion(batch) }
+                    }
+                }
+            }
         }
     }
 
-    private func perform(
-        _ action: MirrorSchedule.Action, _ keys: [AppID: [MirrorKey]], in group: inout DiscardingTaskGroup
-    ) {
-        switch action {
-        case .mirror(let apps, let epoch):
-            group.addTask { input.yield(.scheduled(.replied(await mirror(apps, keys, epoch: epoch)))) }
-        case .tellFailure(let error):
-            logger.warning("cannot write every mirror of the tokens in Redis", metadata: ["error": "\(error)"])
-        case .tellRecovery:
-            logger.notice("writes every mirror of the tokens in Redis again")
+    private var isLeader: Bool { table.node.isLeader(at: clock.now) }
+
+    private func nextBatch() -> [AppID]? {
+        state.withLock { state in
+            let batch = Array(state.pending.prefix(Self.batchSize))
+            state.pending.subtract(batch)
+            return batch.isEmpty ? nil : batch
         }
     }
 
-    private func mirror(
-        _ apps: [AppID], _ keys: [AppID: [MirrorKey]], epoch: Epoch
-    ) async -> MirrorSchedule.Outcome {
-        let mirrors = apps.compactMap { app in keys[app].flatMap { mirror(of: app, $0, at: node.now) } }
-        guard !mirrors.isEmpty else { return .done }
-        do throws(StoreError) {
-            return try await store.mirror(mirrors, epoch: epoch, before: .now + timeout) ? .done : .denied
-        } catch {
-            return .failed(error)
+    /// Doubt does not shorten a mirror's life: a program that finds no token fetches its own, which is worse.
+    private func mirror(of app: AppID) -> TokenMirror? {
+        guard case .token(let reading, _) = table.read(app), let keys = state.withLock({ $0.keys[app] }) else {
+            return nil
         }
-    }
-
-    /// Nil while there is no token.
-    ///
-    /// An uncertainty does not shorten the life: programs that find no token fetch one themselves, which is worse than
-    /// one that may not be the newest.
-    private func mirror(of app: AppID, _ keys: [MirrorKey], at now: Instant) -> Mirror? {
-        guard let credential = node.table.credential(of: app, at: now) else { return nil }
-        return Mirror(
-            app: app, epoch: credential.epoch, version: credential.version, token: credential.token,
-            left: credential.expiresAt - now, keys: keys)
+        return TokenMirror(token: reading.credential.token, left: reading.credential.expiresAt - clock.now, keys: keys)
     }
 }

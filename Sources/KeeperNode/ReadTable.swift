@@ -1,144 +1,105 @@
 internal import KeeperCore
-internal import KeeperPorts
+internal import KeeperHTTP
 internal import Synchronization
 
-/// What the read path looks at: no actor, no event, one short lock.
+/// The node's latest `Snapshot` behind one short lock: the loop writes it, and any thread may read it.
+///
+/// This is all that `GET /token` touches.
 final class ReadTable: Sendable {
-    private struct Content {
-        var served: [AppID: ServedCredential?]
-        /// Whose token it is, of the current ones and of those before them.
-        var owners: [Token: AppID] = [:]
-        /// The token before the current one, and until when it counts.
-        var former: [AppID: (token: Token, until: Instant)] = [:]
-        var confirmedAt: Instant?
-        /// Whether somebody has read since this confirmation was too old, or missing.
-        var wasCalledStale = false
-        var gate = LeaseGate.closed
-        var isDraining = false
-        /// Apps whose token is another one since somebody last asked.
-        var changed: Set<AppID> = []
+    /// Goes up when a reading changes before its `until`, and when the node starts to drain.
+    let generation = Atomic<UInt64>(0)
 
-        /// - Parameter until: how long the old token counts.
-        mutating func note(_ app: AppID, from old: Token?, to new: Token?, until: Instant) {
-            guard old != new else { return }
-            if let forgotten = former.removeValue(forKey: app)?.token { owners[forgotten] = nil }
-            if let old { former[app] = (old, until) }
-            if let new { owners[new] = app }
-        }
-    }
-
-    /// A value when a token or the term has changed; those that nobody has taken yet melt into one.
-    ///
-    /// For one reader.
-    let news: AsyncStream<Void>
-
-    private let bell: AsyncStream<Void>.Continuation
     private let content: Mutex<Content>
-    /// Changes after the content has, whenever a reading is another for another reason than the time.
-    private let changes = Atomic<UInt64>(0)
     private let overlap: Duration
+    private let clock: NodeClock
 
-    /// A table that knows its apps and no token yet.
-    /// - Parameter overlap: how long a token lives on after the next was issued.
-    init(apps: [AppID], overlap: Duration) {
-        self.overlap = overlap
-        (news, bell) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
-        let empty = apps.map { ($0, ServedCredential?.none) }
-        content = Mutex(Content(served: Dictionary(empty, uniquingKeysWith: { first, _ in first })))
+    init(_ snapshot: Snapshot, overlap: Duration, clock: NodeClock) {
+        (self.overlap, self.clock) = (overlap, clock)
+        var content = Content(snapshot: snapshot)
+        content.replaceAll(with: snapshot.apps)
+        self.content = Mutex(content)
     }
 
-    func serve(_ app: AppID, _ credential: ServedCredential?, at now: Instant) {
-        let isNews = content.withLock { content in
-            // An app that was dropped a moment ago may still be on its way here.
-            guard let before = content.served[app] else { return false }
-            content.served[app] = .some(credential)
-            if before != credential { changes.add(1, ordering: .releasing) }
-            guard !app.isTicket else { return false }
-            guard before?.credential != credential?.credential else { return false }
-            content.note(app, from: before?.credential.token, to: credential?.credential.token, until: now + overlap)
-            content.changed.insert(app)
-            return true
+    /// A cheap copy to work on outside the lock; drop it soon, because a write meanwhile copies all apps.
+    var snapshot: Snapshot { content.withLock { $0.snapshot } }
+    var node: NodeState { content.withLock { $0.snapshot.node } }
+    var isDraining: Bool { content.withLock { $0.snapshot.node.isDraining } }
+
+    func read(_ app: AppID) -> TokenReading {
+        let now = clock.now
+        return content.withLock { content in
+            guard let index = content.indexByApp[app] else { return .unknownApp }
+            let reading = content.snapshot.apps[index].reading(staleAt: content.snapshot.node.staleAt, at: now)
+            return reading.map { .token($0, until: clock[$0.until]) } ?? .none
         }
-        if isNews { bell.yield() }
     }
 
-    /// Knows these apps from now on and no other.
-    func keep(_ apps: [AppID]) {
+    /// The app that has this token, or had it less than `overlap` ago.
+    func owner(of token: Fingerprint) -> AppID? {
+        let state = content.withLock { content in content.indexByToken[token].map { content.snapshot.apps[$0] } }
+        guard let state, let current = state.credential else { return nil }
+        let end = token == current.fingerprint ? current.expiresAt : current.fetchedAt + overlap
+        return clock.now < end ? state.app.id : nil
+    }
+
+    /// Applies the result of one event in one step, so that no reader sees an old token with a new confirmation.
+    /// - Returns: the apps that got another credential, unless the list of apps itself has changed.
+    func publish(_ actions: [Action], node: NodeState) -> [AppID] {
         content.withLock { content in
-            let kept = Set(apps)
-            for app in content.served.keys where !kept.contains(app) {
-                let token = content.served.removeValue(forKey: app)??.credential.token
-                for token in [token, content.former.removeValue(forKey: app)?.token] {
-                    if let token { content.owners[token] = nil }
-                }
-                content.changed.remove(app)
+            let old = content.snapshot.node
+            // The clock is read under the lock, so it is no earlier than that of any reader who saw the old state.
+            let isFreshAgain = node.staleAt > old.staleAt && clock.now >= old.staleAt
+            var readingsDiffer = isFreshAgain || node.staleAt < old.staleAt || node.isDraining != old.isDraining
+            var changed: [AppID] = []
+            func update(_ index: Int, to new: AppState) {
+                // Skipping what has not changed also spares the copy if somebody holds a snapshot.
+                guard new != content.snapshot.apps[index] else { return }
+                let old = content.replace(at: index, with: new)
+                if new.credential != old.credential { changed.append(new.app.id) }
+                if new.promisedUntil != old.promisedUntil { readingsDiffer = true }
             }
-            for app in apps where content.served[app] == nil { content.served[app] = .some(nil) }
-            changes.add(1, ordering: .releasing)
+            for action in actions {
+                switch action {
+                case .publish(let index, let new): update(index, to: new)
+                case .publishAll(let apps) where apps.elementsEqual(content.snapshot.apps, by: { $0.app == $1.app }):
+                    for index in apps.indices { update(index, to: apps[index]) }
+                case .publishAll(let apps):
+                    content.replaceAll(with: apps)
+                    readingsDiffer = true
+                default: break
+                }
+            }
+            content.snapshot.node = node
+            if readingsDiffer || !changed.isEmpty { generation.add(1, ordering: .releasing) }
+            return changed
+        }
+    }
+}
+
+private struct Content {
+    var snapshot: Snapshot
+    var indexByApp: [AppID: Int] = [:]
+    /// Keyed by fingerprint, so that previous tokens need not be kept.
+    var indexByToken: [Fingerprint: Int] = [:]
+
+    /// Returns the state that was replaced.
+    mutating func replace(at index: Int, with new: AppState) -> AppState {
+        let old = exchange(&snapshot.apps[index], with: new)
+        for token in Self.tokens(of: old) { indexByToken[token] = nil }
+        for token in Self.tokens(of: new) { indexByToken[token] = index }
+        return old
+    }
+
+    mutating func replaceAll(with apps: [AppState]) {
+        (snapshot.apps, indexByApp, indexByToken) = (apps, Dictionary(minimumCapacity: apps.count), [:])
+        for (index, state) in apps.enumerated() {
+            indexByApp[state.app.id] = index
+            for token in Self.tokens(of: state) { indexByToken[token] = index }
         }
     }
 
-    func owner(of token: Token, at now: Instant) -> AppID? {
-        content.withLock { content in
-            guard let app = content.owners[token] else { return nil }
-            if let former = content.former[app], former.token == token { return now < former.until ? app : nil }
-            return content.served[app]??.expiresIn(at: now) == nil ? nil : app
-        }
+    private static func tokens(of state: AppState) -> [Fingerprint] {
+        guard let credential = state.credential, !credential.line.isTicket else { return [] }
+        return [credential.fingerprint] + credential.earlier.prefix(1)
     }
-
-    /// Called after every event.
-    func turned(at now: Instant, confirmedAt: Instant?, gate: LeaseGate, isDraining: Bool) {
-        let isNews = content.withLock { content in
-            let term = content.gate.term(at: now)
-            // One that was confirmed later before has been promised for longer.
-            let isEarlier = content.confirmedAt.map { before in confirmedAt.map { $0 < before } ?? true } ?? false
-            // Not judged by the time: a caller's may be later than that of a turn under way.
-            let isFresher = content.wasCalledStale && content.confirmedAt != confirmedAt
-            let isOther = content.isDraining != isDraining || isEarlier || isFresher
-            if content.confirmedAt != confirmedAt { content.wasCalledStale = false }
-            content.confirmedAt = confirmedAt
-            content.gate = gate
-            content.isDraining = isDraining
-            if isOther { changes.add(1, ordering: .releasing) }
-            return term != gate.term(at: now)
-        }
-        if isNews { bell.yield() }
-    }
-
-    /// The apps whose token has changed since this was last called.
-    func takeChanged() -> Set<AppID> {
-        content.withLock { content in
-            defer { content.changed = [] }
-            return content.changed
-        }
-    }
-
-    func term(at now: Instant) -> Epoch? { content.withLock { $0.gate }.term(at: now) }
-
-    /// The token served for an app, while it lives.
-    func credential(of app: AppID, at now: Instant) -> Credential? {
-        let served = content.withLock { $0.served[app] ?? nil }
-        return served.flatMap { now < $0.credential.expiresAt ? $0.credential : nil }
-    }
-
-    /// What may be handed out, and until when that stays so by itself.
-    func lastingRead(_ app: AppID, at now: Instant) -> (reading: TokenReading, until: Instant) {
-        let (entry, confirmedAt, isBehind) = content.withLock { content in
-            let isBehind = content.confirmedAt.map { now - $0 > NodeSettings.staleAfter } ?? true
-            if isBehind { content.wasCalledStale = true }
-            return (content.served[app], content.confirmedAt, isBehind)
-        }
-        guard let entry else { return (.unknownApp, now) }
-        guard let served = entry, let expiresIn = served.expiresIn(at: now) else { return (.none, now) }
-        var until = served.steady(at: now)
-        if let confirmedAt, !isBehind { until = min(until, confirmedAt + NodeSettings.staleAfter) }
-        return (.token(served, expiresIn: expiresIn, isStale: isBehind || served.isUncertain(at: now)), until)
-    }
-
-    /// Another number as soon as a reading is another though its time has not come, or the node drains.
-    var generation: UInt64 { changes.load(ordering: .acquiring) }
-
-    var isDraining: Bool { content.withLock { $0.isDraining } }
-
-    func allows(_ permit: CallPermit, at now: Instant) -> Bool { content.withLock { $0.gate }.allows(permit, at: now) }
 }

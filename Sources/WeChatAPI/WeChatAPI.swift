@@ -1,6 +1,5 @@
 public import CurlClient
 public import KeeperCore
-public import KeeperPorts
 
 /// WeChat's endpoints for tokens and tickets, WeCom's among them, each asked once per call.
 ///
@@ -9,7 +8,7 @@ public import KeeperPorts
 /// say so.
 /// No trouble it reports holds a secret or a token. It never sends a request twice: only where no connection came about
 /// is the next of WeChat's domains tried, within the same deadline. When to ask again is the core's to decide.
-public struct WeChatAPI: CredentialSource {
+public struct WeChatAPI: Sendable {
     private let client: CurlClient
     private let domains: Domains
     private let wecom: Domains
@@ -41,58 +40,27 @@ public struct WeChatAPI: CredentialSource {
     /// Calls under way go on as they are.
     public func configure(_ accounts: [AppID: WeChatAccount]) { self.accounts.replace(with: accounts) }
 
-    /// Asks for a token.
-    ///
-    /// A call for an app without an account is `notSent`.
-    public func fetch(
-        _ app: AppID,
-        _ kind: CallKind,
-        before deadline: ContinuousClock.Instant,
-        mayBegin: @escaping @Sendable () -> Bool
-    ) async -> CallOutcome {
-        await call(for: app, before: deadline, mayBegin: mayBegin) { account, base in
-            tokenRequest(app, account, kind, at: base)
-        } judging: { account, reply in
-            TokenReply.outcome(status: reply.status, body: reply.body, hiding: [account.secret.text])
-        }
-    }
-
-    /// Asks for a ticket with the token of its app.
-    ///
-    /// A call for an app without an account is `notSent`.
-    public func fetchTicket(
-        _ type: TicketType,
-        of app: AppID,
-        with token: Token,
-        before deadline: ContinuousClock.Instant,
-        mayBegin: @escaping @Sendable () -> Bool
-    ) async -> CallOutcome {
-        await call(for: app, before: deadline, mayBegin: mayBegin) { account, base in
-            ticketRequest(type, account, token, at: base)
-        } judging: { _, reply in
-            TicketReply.outcome(status: reply.status, body: reply.body, hiding: [token.secret])
-        }
-    }
-
-    private func call(
-        for app: AppID, before deadline: ContinuousClock.Instant,
-        mayBegin: @escaping @Sendable () -> Bool, _ request: (WeChatAccount, WeChatBaseURL) -> HTTPRequest,
-        judging outcome: (WeChatAccount, HTTPReply) -> CallOutcome
-    ) async -> CallOutcome {
+    /// Asks for a token or a ticket; nothing is sent after the deadline, or for an app without an account.
+    public func fetch(_ id: AppID, _ kind: CallKind, before deadline: ContinuousClock.Instant) async -> CallOutcome {
+        let app = if case .ticket(_, let owner, _) = kind { owner } else { id }
         guard let account = accounts[app] else {
             return .notSent(Trouble(summary: "no secret is configured for \(app)"))
         }
         do throws(CurlError) {
             let reply = try await exchange(with: account.isWeCom ? wecom : domains, before: deadline) { base in
-                var request = request(account, base)
-                request.mayBegin = mayBegin
-                return request
+                request(app, account, kind, at: base)
             }
-            return weigh(outcome(account, reply), of: app, askedWith: account)
+            let outcome =
+                if case .ticket(_, _, let token) = kind {
+                    TicketReply.outcome(status: reply.status, body: reply.body, hiding: [token.secret])
+                } else {
+                    TokenReply.outcome(status: reply.status, body: reply.body, hiding: [account.secret.text])
+                }
+            return weigh(outcome, of: app, askedWith: account)
         } catch {
             switch error {
             case .notSent: return .notSent(Trouble(error))
-            case .unknown: return .unknown(Trouble(error))
+            case .unknown(let reason): return .unknown(Trouble(error), isLate: reason.mayHaveLeftLate)
             }
         }
     }
@@ -111,38 +79,17 @@ public struct WeChatAPI: CredentialSource {
     }
 
     /// Asks for WeChat's own addresses with the token: read-only, and refused if the token is dead.
-    public func probe(
-        _ app: AppID,
-        _ token: Token,
-        before deadline: ContinuousClock.Instant,
-        mayBegin: @escaping @Sendable () -> Bool
-    ) async -> ProbeOutcome {
+    public func probe(_ app: AppID, _ token: Token, before deadline: ContinuousClock.Instant) async -> ProbeOutcome {
         do throws(CurlError) {
             let home = accounts[app]?.isWeCom == true ? wecom : domains
             let reply = try await exchange(with: home, before: deadline) { base in
                 let url = base.url.appending(
                     path: "/cgi-bin/get_api_domain_ip", query: [("access_token", token.secret)])
-                return HTTPRequest(
-                    url, headers: headers(for: base), bodyLimit: Self.probeBodyLimit, mayBegin: mayBegin)
+                return HTTPRequest(url, headers: headers(for: base), bodyLimit: Self.probeBodyLimit)
             }
             return ProbeReply.outcome(status: reply.status, body: reply.body, hiding: [token.secret])
         } catch {
             return .inconclusive(Trouble(error))
-        }
-    }
-
-    /// Connects, and changes its mind when the connection stands.
-    ///
-    /// To WeCom if all apps are there: a firewall may let out no more than is needed.
-    public func reach(before deadline: ContinuousClock.Instant) async -> Bool {
-        do throws(CurlError) {
-            let home = accounts.areAllWeCom ? wecom : domains
-            _ = try await exchange(with: home, before: deadline) { base in
-                HTTPRequest(base.url, mayBegin: { false })
-            }
-            return true
-        } catch {
-            return error.reason.cause == .check
         }
     }
 
@@ -181,9 +128,10 @@ public struct WeChatAPI: CredentialSource {
         base.url.isLoopback ? identity.map { [.init("X-Wxkeeper-Node", $0)] } ?? [] : []
     }
 
-    private func tokenRequest(
+    private func request(
         _ app: AppID, _ account: WeChatAccount, _ kind: CallKind, at base: WeChatBaseURL
     ) -> HTTPRequest {
+        if case .ticket(let type, _, let token) = kind { return ticketRequest(type, account, token, at: base) }
         switch account {
         case .wecom(let corporation, let secret):
             return get("/cgi-bin/gettoken", [("corpid", corporation), ("corpsecret", secret.text)], at: base)

@@ -27,8 +27,5 @@ final class Accounts: Sendable {
 
     subscript(app: AppID) -> WeChatAccount? { current.withLock { $0[app] } }
 
-    /// Whether nobody here speaks to WeChat itself.
-    var areAllWeCom: Bool { current.withLock { !$0.isEmpty && $0.values.allSatisfy(\.isWeCom) } }
-
     func replace(with accounts: [AppID: WeChatAccount]) { current.withLock { $0 = accounts } }
 }

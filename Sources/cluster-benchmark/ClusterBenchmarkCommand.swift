@@ -11,9 +11,8 @@ struct ClusterBenchmarkCommand: AsyncParsableCommand {
             configuration; a release build is what counts.
             """,
         subcommands: [
-            ManyAppsCommand.self, ReadsCommand.self, ClusterCommand.self, EnduranceCommand.self,
-            LoopsCommand.self, CountsCommand.self, SiegeCommand.self, PlainServerCommand.self, CrowdCommand.self,
-            FailoversCommand.self,
+            ManyAppsCommand.self, ReadsCommand.self, FaultsCommand.self, PropagationCommand.self,
+            EnduranceCommand.self, LoopsCommand.self, PlainServerCommand.self,
         ],
         defaultSubcommand: ManyAppsCommand.self)
 }

@@ -10,7 +10,7 @@ struct ManyAppsCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "many-apps",
         abstract: "Three nodes with many apps: cold start, memory, Redis commands, and what people are shown.",
-        discussion: "Ends with 1 if a promise is broken.")
+        discussion: "Needs wrk. Ends with 1 if a promise is broken.")
 
     @Option(help: "How many apps.")
     var apps = 10_000
@@ -21,8 +21,11 @@ struct ManyAppsCommand: AsyncParsableCommand {
     @Option(help: "How long WeChat takes to answer, in milliseconds.")
     var latency = 300
 
-    @Option(help: "How long Redis is watched, in seconds.")
+    @Option(help: "How long Redis is watched, and how long a node is read, in seconds.")
     var watch = 10
+
+    @Option(help: "How many event loops each node has.")
+    var eventLoops: Int?
 
     /// The benchmark promises a cold start at most so much longer than the least.
     static let mostDelay = 1.10
@@ -42,8 +45,8 @@ struct ManyAppsCommand: AsyncParsableCommand {
 
     func run() async throws {
         let latency = Duration.milliseconds(latency)
-        let base = try await Measurement(apps: few, latency: latency, watch: .seconds(watch))
-        let full = try await Measurement(apps: apps, latency: latency, watch: .seconds(watch))
+        let base = try await Measurement(apps: few, latency: latency, watch: .seconds(watch), eventLoops: eventLoops)
+        let full = try await Measurement(apps: apps, latency: latency, watch: .seconds(watch), eventLoops: eventLoops)
 
         let least = latency * apps / Measurement.callsAtOnce
         let delay = full.coldStart / max(least, .milliseconds(1))
@@ -56,6 +59,7 @@ struct ManyAppsCommand: AsyncParsableCommand {
             ratio \(delay.rounded(to: 2)), promised \(Self.mostDelay.rounded(to: 2))
               memory of a node         \(megabytes(full.memory.now)) MB resident, promised \
             \(megabytes(Self.mostMemory)) MB; \(megabytes(full.memory.own)) MB of it its own
+              after reads of all apps  \(megabytes(full.afterReads)) MB resident
               with \(few) apps          \(megabytes(base.memory.now)) MB resident, \
             \(megabytes(base.memory.own)) MB of it its own
               Redis commands a second  \(full.commandsPerSecond.rounded(to: 2)); with \(few) apps \
@@ -65,7 +69,7 @@ struct ManyAppsCommand: AsyncParsableCommand {
             """)
         for answer in full.answers { print("  \(answer)") }
         let isKept =
-            delay <= Self.mostDelay && full.memory.now <= Self.mostMemory
+            delay <= Self.mostDelay && max(full.memory.now, full.afterReads) <= Self.mostMemory
             && traffic <= Self.mostTraffic && full.answers.allSatisfy(\.isKept) && full.refill.isKept
         guard isKept else { throw ExitCode(1) }
     }

@@ -13,6 +13,8 @@ struct Measurement {
     let coldStart: Duration
     /// Of that node which has most, in the steady state.
     let memory: ProcessTable.Memory
+    /// The resident bytes of a node after 64 connections have read all apps in turn.
+    let afterReads: Int
     /// What Redis executes a second, scripts counted as one.
     let commandsPerSecond: Double
     /// What people and their tools are shown.
@@ -20,12 +22,11 @@ struct Measurement {
     /// After the steady state.
     let refill: Refill
 
-    init(apps count: Int, latency: Duration, watch: Duration) async throws {
+    init(apps count: Int, latency: Duration, watch: Duration, eventLoops: Int?) async throws {
         var plan = ClusterPlan(apps: (0..<count).map { ClusterPlan.App("wx-\(100_000 + $0)", .stable) })
-        plan.ttl = "6s"
-        plan.timeout = "3s"
+        plan.eventLoops = eventLoops
         plan.logLevel = "warning"
-        (coldStart, memory, commandsPerSecond, answers, refill) = try await Cluster.with(
+        (coldStart, memory, afterReads, commandsPerSecond, answers, refill) = try await Cluster.with(
             plan, program: try BuiltProgram.path
         ) { cluster in
             try cluster.wechat.arm(.init(.delay, delayBefore: latency))
@@ -34,11 +35,12 @@ struct Measurement {
             for node in cluster.nodes { try await node.start() }
             let patience = latency * count / Self.callsAtOnce * 2 + .seconds(60)
             for node in cluster.nodes {
-                try await eventually("\(node.name) serves every app", within: patience) {
+                try await eventually("\(node.name) serves every app", within: patience, every: .milliseconds(100)) {
                     await Self.wellApps(of: node) == count
                 }
             }
             let coldStart = ContinuousClock.now - start
+            try await hold("the leader finishes writing the history", for: .seconds(3))
             let before = try await Self.commands(of: cluster)
             let watchedFrom = ContinuousClock.now
             try await hold("the steady state", for: watch)
@@ -46,10 +48,21 @@ struct Measurement {
             let seconds = (ContinuousClock.now - watchedFrom) / .seconds(1)
             let memories = try cluster.nodes.map { try ProcessTable.memory(of: try $0.process.processID) }
             guard let most = memories.max(by: { $0.now < $1.now }) else { preconditionFailure("there is no node") }
+            let afterReads = try await Self.memoryAfterReads(of: cluster, for: watch)
             let answers = try await AnswerCost.all(of: cluster.nodes[0], key: cluster.secrets.operate)
             let refill = try await Refill(of: cluster, apps: count)
-            return (coldStart, most, Double(commands) / seconds, answers, refill)
+            return (coldStart, most, afterReads, Double(commands) / seconds, answers, refill)
         }
+    }
+
+    private static func memoryAfterReads(of cluster: Cluster, for length: Duration) async throws -> Int {
+        let node = cluster.nodes[0]
+        let server = ReadServer(
+            name: node.name, port: node.port, authorization: "Bearer \(cluster.secrets.shop)", process: try node.process
+        )
+        let questions = try Wrk.Questions(cluster.plan.apps.map { "/token?appid=\($0.id)" }, in: cluster.folder)
+        _ = try await Wrk(questions: questions, connections: 64, seconds: Int(length / .seconds(1))).ask(server)
+        return try ProcessTable.memory(of: node.process.processID).now
     }
 
     /// How many apps a node counts as well.

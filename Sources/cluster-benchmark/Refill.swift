@@ -26,3 +26,18 @@ struct Refill: CustomStringConvertible {
         failedRenewals = try await cluster.failedRenewals() - before
     }
 }
+
+extension Cluster {
+    /// Renewals of the lease that have failed, by the nodes' own word.
+    func failedRenewals() async throws -> Int {
+        var sum = 0
+        for node in nodes {
+            let text = try await ask(node.port, .get("/metrics", key: secrets.operate)).body
+            guard let match = text.firstMatch(of: /\nwxkeeper_renewals_failed_total (\d+)/) else {
+                throw NotMeasured("\(node.name) does not tell how many renewals failed")
+            }
+            sum += Int(match.1) ?? 0
+        }
+        return sum
+    }
+}

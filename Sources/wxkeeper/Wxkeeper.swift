@@ -8,7 +8,7 @@ struct Wxkeeper: AsyncParsableCommand {
         subcommands: [
             InitCommand.self, ServeCommand.self, DemoCommand.self, SimulateCommand.self, CheckCommand.self,
             StatusCommand.self, HistoryCommand.self, HealthCommand.self, TokenCommand.self, TicketCommand.self,
-            RefreshCommand.self, StepDownCommand.self, SwitchoverCommand.self, DrillCommand.self, KeygenCommand.self,
+            RefreshCommand.self, StepDownCommand.self, ReleaseCommand.self, DrillCommand.self, KeygenCommand.self,
             VersionCommand.self,
         ]
     )

@@ -7,7 +7,7 @@ import Testing
 @Suite struct DrillPromiseTests {
     /// A drill in which nothing went wrong.
     static let good = Figures(
-        takeover: .milliseconds(3_900), refreshGap: .milliseconds(4_000), reads: 1_800, failedReads: 0, deadTokens: 0,
+        takeover: .milliseconds(2_900), refreshGap: .milliseconds(4_000), reads: 1_800, failedReads: 0, deadTokens: 0,
         refreshes: 50, failedRefreshes: 0, fetches: 0, overlaps: 0)
 
     private func breaches(_ change: (inout Figures) -> Void, findings: [String] = []) -> [String] {
@@ -52,18 +52,18 @@ import Testing
     }
 
     @Test func lateTakeover_BreaksThePromise() {
-        #expect(breaches { $0.takeover = .milliseconds(4_500) } == [])
-        #expect(breaches { $0.takeover = .milliseconds(4_501) } == ["takeover 4501 ms, promised at most 4500 ms"])
-        #expect(breaches { ($0.takeover, $0.stalled) = (.milliseconds(4_560), .milliseconds(60)) } == [])
+        #expect(breaches { $0.takeover = .milliseconds(3_500) } == [])
+        #expect(breaches { $0.takeover = .milliseconds(3_501) } == ["takeover 3501 ms, promised at most 3500 ms"])
+        #expect(breaches { ($0.takeover, $0.stalled) = (.milliseconds(3_560), .milliseconds(60)) } == [])
         #expect(
-            breaches { ($0.takeover, $0.stalled) = (.milliseconds(4_561), .milliseconds(60)) } == [
-                "takeover 4561 ms, promised at most 4500 ms and 60 ms for which this machine stood still"
+            breaches { ($0.takeover, $0.stalled) = (.milliseconds(3_561), .milliseconds(60)) } == [
+                "takeover 3561 ms, promised at most 3500 ms and 60 ms for which this machine stood still"
             ])
-        #expect(breaches { $0.takeover = nil } == ["takeover never, promised at most 4500 ms"])
+        #expect(breaches { $0.takeover = nil } == ["takeover never, promised at most 3500 ms"])
     }
 
     @Test func longRefreshGap_BreaksThePromise_OnlyIfItWasMeasured() {
-        #expect(breaches { $0.refreshGap = .seconds(6) } == ["refresh gap 6000 ms, promised at most 5500 ms"])
+        #expect(breaches { $0.refreshGap = .seconds(6) } == ["refresh gap 6000 ms, promised at most 4500 ms"])
         #expect(breaches { ($0.refreshGap, $0.refreshes) = (nil, nil) } == [])
     }
 
@@ -101,7 +101,7 @@ import Testing
         let line = DrillResult.done(.killLeader, figures).line
         #expect(line.contains("kill-leader  ") && line.contains("BROKEN"))
         for part in [
-            "takeover 3900 ms", "refresh gap 4000 ms", "reads 1800 (2 failed)", "refreshes 50 (0 failed)",
+            "takeover 2900 ms", "refresh gap 4000 ms", "reads 1800 (2 failed)", "refreshes 50 (0 failed)",
             "WeChat calls 0", "overlaps 0",
         ] { #expect(line.contains(part), "\(part)") }
         let unknown = DrillResult.done(.stepDown, Figures(takeover: .milliseconds(31), reads: 90)).line

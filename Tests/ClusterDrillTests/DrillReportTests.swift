@@ -127,7 +127,7 @@ import Testing
         let drills = try #require(document["drills"] as? [[String: Any]])
         #expect(drills.compactMap { $0["name"] as? String } == DrillName.allCases.map(\.rawValue))
         let first = try #require(drills.first)
-        #expect(first["result"] as? String == "ok" && first["takeover_ms"] as? Int == 500)
+        #expect(first["result"] as? String == "ok" && first["takeover_ms"] as? Int == 200)
         #expect(first["reads"] as? Int == 1_800 && first["wechat_calls"] as? Int == 0)
         #expect((first["promise"] as? [[String: Any]])?.first?["kept"] as? Bool == true)
         let timeline = try #require(first["timeline"] as? [String: Any])

@@ -29,7 +29,7 @@ import Testing
 
     @Test func eachVersion_LeadsFirst_InOneOfTwoDrillsThatAreAlike() {
         for (one, other) in [
-            (DrillName.killLeader, DrillName.pauseLeader), (.stepDown, .switchover), (.redisDown, .redisEmpty),
+            (DrillName.killLeader, DrillName.pauseLeader), (.redisDown, .redisEmpty),
             (.cutLeaderFromRedis, .cutLeaderFromWeChat),
         ] {
             let leaders = [one, other].map { Self.both.crew(of: Self.nodes, in: $0)["a"] }

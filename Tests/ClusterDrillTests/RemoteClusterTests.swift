@@ -12,8 +12,9 @@ import Testing
         var report = try decoder.decode(StatusReport.self, from: Data(Self.status.utf8))
         #expect(report.unsteadiness?.contains("is not ready (draining)") == true)
         report.ready = true
+        let second = report.nodes.removeLast()
         #expect(report.unsteadiness == "only 1 node is ready, and two are needed")
-        report.nodes[0].draining = false
+        report.nodes.append(second)
         #expect(report.unsteadiness == "the app wx22 is not well")
         report.apps[1].well = true
         #expect(report.unsteadiness == nil)
@@ -31,8 +32,8 @@ import Testing
     private static let status = """
         {"node":{"name":"a","role":"follower","incarnation":"i","uptime_seconds":9},"leader":"b","epoch":7,
         "ready":false,"reasons":["draining"],"redis":"reachable","sync_age_ms":120,"stale":false,
-        "nodes":[{"name":"a","address":"http://a:2130","epoch_seen":7,"draining":true,"wechat":"fit","leader":false},
-        {"name":"b","address":"http://b:2130","epoch_seen":7,"draining":false,"leader":true}],
+        "nodes":[{"name":"a","address":"http://a:2130","wechat":"fit","leader":false},
+        {"name":"b","address":"http://b:2130","leader":true}],
         "apps":[{"appid":"wx1","line":"stable","well":true,"seconds_left":7000,"age_seconds":200,"uncertain":false},
         {"appid":"wx22","line":"classic","well":false,"uncertain":false,
         "trouble":{"errcode":40013,"summary":"WeChat refused with 40013"}}],

@@ -59,17 +59,6 @@ private actor OneAnswerNode: NodeConnection {
         #expect(answer.meaning.sentence == "b leads now, epoch 8, after 312 ms")
     }
 
-    @Test func switchover_NamesWhoLeadsNow() async throws {
-        let node = OneAnswerNode(
-            200, Self.status.replacing("\"epoch\":7,\n", with: "\"epoch\":7,\"took_ms\":20,\"gap_ms\":9,\n"))
-        let answer = try await NodeInquiry(connection: node, version: "1.2.3").switchover(to: "a")
-        #expect(answer.meaning.sentence == "b leads now, epoch 7, after 20 ms, 9 ms of them without a leader")
-        let question = try #require(await node.questions.last)
-        #expect(question.method == .post && question.path == "/operate/switchover")
-        let body = try JSONDecoder().decode([String: String].self, from: Data(question.body))
-        #expect(body == ["leader": "b", "candidate": "a"])
-    }
-
     @Test func refusal_IsToldWithTheNodesReason() async {
         let node = OneAnswerNode(
             421,
@@ -102,9 +91,9 @@ private actor OneAnswerNode: NodeConnection {
                 redis   reachable, in step 120 ms ago
                 done    3 refreshes, 1 failed
 
-                NODE  ROLE                EPOCH  WECHAT  ADDRESS
-                a     follower, draining  7      fit     http://a:2130
-                b     leader              7      -       http://b:2130
+                NODE  ROLE      WECHAT  ADDRESS
+                a     follower  fit     http://a:2130
+                b     leader    -       http://b:2130
 
                 APP   API      STATE  LEFT    REFRESHED  LAST ERROR
                 wx22  classic  ILL    -       -          WeChat refused with 40013
@@ -121,8 +110,8 @@ private actor OneAnswerNode: NodeConnection {
         #expect(
             table.contains(
                 """
-                a     follower, draining  7      fit     http://a:2130
-                b     leader              7      -       http://b:2130
+                a     follower  fit     http://a:2130
+                b     leader    -       http://b:2130
                 a: keeps other apps: only here wx1
 
                 APP
@@ -132,8 +121,8 @@ private actor OneAnswerNode: NodeConnection {
     static let status = """
         {"node":{"name":"a","role":"follower","incarnation":"i","uptime_seconds":9},"leader":"b","epoch":7,
         "ready":false,"reasons":["draining"],"redis":"reachable","sync_age_ms":120,"stale":false,
-        "nodes":[{"name":"a","address":"http://a:2130","epoch_seen":7,"draining":true,"wechat":"fit","leader":false},
-        {"name":"b","address":"http://b:2130","epoch_seen":7,"draining":false,"leader":true}],
+        "nodes":[{"name":"a","address":"http://a:2130","wechat":"fit","leader":false},
+        {"name":"b","address":"http://b:2130","leader":true}],
         "apps":[{"appid":"wx1","line":"stable","well":true,"seconds_left":7000,"age_seconds":200,"uncertain":false},
         {"appid":"wx22","line":"classic","well":false,"uncertain":false,
         "trouble":{"errcode":40013,"summary":"WeChat refused with 40013"}}],

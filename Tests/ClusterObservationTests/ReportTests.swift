@@ -55,11 +55,6 @@ import Testing
 
     // MARK: The table
 
-    @Test func pause_IsShownInSeconds() async throws {
-        let table = try await table([(#""epoch":7,"#, #""epoch":7,"paused_ms":90500,"#)])
-        #expect(table.hasPrefix("leader  b, epoch 7; TAKEOVERS PAUSED for 90 s\n"))
-    }
-
     @Test func uncertaintyOfTheNode_IsShown() async throws {
         let ready = (#""ready":false,"reasons":["draining"]"#, #""ready":true,"reasons":[]"#)
         let table = try await table([(#""stale":false"#, #""stale":true"#), ready])
@@ -71,20 +66,18 @@ import Testing
         #expect(table.contains("\nseen by a, leader, lease for 4250 ms, NOT READY (draining)\n"))
     }
 
-    @Test func redisThatRefuses_IsShownWithItsReason_AndWhatIsSpoiled() async throws {
+    @Test func redisThatRefuses_IsShownWithItsReason() async throws {
         let refusing =
-            #""redis":"refusing","redis_reason":"it is full; free it","redis_spoiled":["lease (epoch)","tok"]"#
+            #""redis":"refusing","redis_reason":"it is full; free it""#
         let table = try await table([(#""redis":"reachable""#, refusing)])
-        let line = "redis   refusing, in step 120 ms ago: it is full; free it; SPOILED: lease (epoch), tok"
+        let line = "redis   refusing, in step 120 ms ago: it is full; free it"
         #expect(table.contains("\n\(line)\n"))
-        let clean = try await self.table([(#""redis":"reachable""#, #""redis":"reachable","redis_spoiled":[]"#)])
-        #expect(!clean.contains("SPOILED"))
     }
 
     @Test func missingNode_StandsAmongTheOthers() async throws {
         let missing = #"[{"name":"d","address":"http://10.0.0.14:2130","gone_seconds":65}]"#
         let table = try await table([(#""stale":false"#, #""stale":false,"nodes_missing":"# + missing)])
-        #expect(table.contains(/\nd +gone for 65 s +- +- +http:\/\/10\.0\.0\.14:2130\n/))
+        #expect(table.contains(/\nd +gone for 65 s +- +http:\/\/10\.0\.0\.14:2130\n/))
     }
 
     @Test func appUncertain_IsToldFromOneThatIsIll() async throws {

@@ -7,7 +7,7 @@ import WeChatSimulator
 
 extension ClusterTests {
     /// What stands in the audits of several nodes about one request.
-    @Suite(.serialized) struct AuditTrailTests {
+    @Suite struct AuditTrailTests {
         private struct Line: Decodable {
             var node: String
             var what: String
@@ -35,8 +35,7 @@ extension ClusterTests {
         }
 
         @Test func forwardedRefresh_HasOneName_InTheAuditsOfBothNodes() async throws {
-            // A short life, so that a young token may be replaced soon.
-            var plan = ClusterPlan(lifetime: .seconds(100), overlap: .seconds(20))
+            var plan = ClusterPlan.quickToStart
             plan.isAudited = true
             try await withCluster(plan) { cluster in
                 let app = plan.apps[0]
@@ -57,14 +56,11 @@ extension ClusterTests {
                 #expect(passedOn.reported == asked.reported && passedOn.token == asked.token)
                 #expect(asked.request != nil && asked.reported != nil && asked.token != nil)
 
-                let paused = try await cluster.operate("pause", [:], at: follower.port)
-                #expect(paused.status == 200)
                 try leader.send(.terminalClosed)
                 try await eventually("the leader has read its configuration again") {
                     try lines(of: leader, in: cluster).contains { $0.what == "reload" }
                 }
                 #expect(try lines(of: leader, in: cluster).contains { $0.what == "takeover" })
-                #expect(try lines(of: follower, in: cluster).filter { $0.what == "/operate/pause" }.count == 2)
             }
         }
     }

@@ -5,10 +5,10 @@ import WeChatSimulator
 
 extension ClusterTests {
     /// WeChat answers badly, in every way there is.
-    @Suite(.serialized) struct BadAnswerTests {
+    @Suite struct BadAnswerTests {
         /// One app for each way, so that all of them happen at the same time.
         @Test func badAnswer_LeavesTheOldTokenInPlace_AndTellsNobodyASecret() async throws {
-            var plan = ClusterPlan(lifetime: .seconds(48), overlap: .seconds(12))
+            var plan = ClusterPlan.soonRotated
             plan.isInspectable = true
             plan.apps = BadAnswer.all.map { .init("wx-\($0.name)", .classic) }
             try await withCluster(plan) { cluster in
@@ -65,8 +65,8 @@ private struct BadAnswer: Sendable {
 
     /// A token may have been issued, or this looks as if it may.
     private static let unclear: [BadAnswer] = [
-        .init("late", .init(.delay, delayBefore: .seconds(3))),
-        .init("late-answer", .init(.delay, delayAfter: .seconds(3))),
+        .init("late", .init(.delay, delayBefore: .seconds(4))),
+        .init("late-answer", .init(.delay, delayAfter: .seconds(4))),
         .init("hang", .init(.hang)),
         .init("reset-before", .init(.resetBefore)),
         .init("reset-after", .init(.resetAfter)),
@@ -101,13 +101,13 @@ extension Cluster {
         #expect(answer.status == 502 || answer.status == 503, "\(bad.name): \(answer.status) \(answer.body)")
         #expect(answer.retryAfter != nil, "\(bad.name)")
         #expect(wechat.calls(after: first, appID: app.id).contains { $0.fault == bad.fault.kind }, "\(bad.name)")
-        try await eventually("the log says what happened to \(bad.name)", within: .seconds(5)) {
+        try await eventually("the log says what happened to \(bad.name)", every: .milliseconds(500)) {
             leader.log.split(separator: "\n").contains { line in
                 line.contains("got no token") && "\(line) ".contains("\(app.id) ")
             }
         }
         if bad.mustBeRepaired {
-            try await eventually("\(bad.name) is repaired", within: .seconds(10)) {
+            try await eventually("\(bad.name) is repaired", every: .milliseconds(500)) {
                 let new = try await token(of: app)
                 return new != old && isAlive(new)
             }

@@ -6,7 +6,7 @@ import WeChatSimulator
 
 extension ClusterTests {
     /// `wxkeeper check --live` beside a cluster that runs.
-    @Suite(.serialized) struct CheckTests {
+    @Suite struct CheckTests {
         private func check(_ cluster: Cluster) async throws -> Finished {
             let end = try await Finished(
                 running: BuiltProgram.path, ["check", "--live", "--config", "\(cluster.folder.path)/a.yaml"])
@@ -21,7 +21,7 @@ extension ClusterTests {
                 let keys = try await cluster.redis.run("DBSIZE")
                 let good = try await check(cluster)
                 #expect(good.ending == .exited(0) && good.errors.isEmpty, "\(good.errors)")
-                #expect(good.output.contains("lets us in, takes writes, runs our scripts and sends hints"))
+                #expect(good.output.contains("runs our scripts"))
                 #expect(good.output.contains("is reached"))
                 #expect(good.output.contains("WeChat accepts the one that is kept for wx-classic"))
                 #expect(try await cluster.redis.run("DBSIZE") == keys)
@@ -36,14 +36,6 @@ extension ClusterTests {
                 #expect(dead.ending == .exited(1))
                 #expect(dead.errors.contains("WeChat refuses the one that is kept for wx-classic: 40001"))
                 #expect(checker.issues == 0)
-
-                let key = "wxkeeper:{\(ClusterPlan.clusterName)}:store"
-                _ = try await cluster.redis.run("HSET", key, "format", "3")
-                let unknown = try await check(cluster)
-                #expect(unknown.ending == .exited(1))
-                #expect(unknown.errors.contains("have format 3, and this version of wxkeeper knows format 2 only"))
-                #expect(unknown.output.contains("none is kept"), "no token of it is tried")
-                #expect(try await cluster.redis.run("HGET", key, "format").hasPrefix("3"))
 
                 try await cluster.redis.kill()
                 let alone = try await check(cluster)

@@ -1,59 +1,57 @@
 import ClusterObservation
 import LocalCluster
-import Subprocess
 import Testing
 import WeChatSimulator
 
 extension ClusterTests {
-    /// Nodes that are not told the same.
-    @Suite(.serialized) struct DifferentNodesTests {
-        private let shop = ClusterPlan.App("wx-shop", .stable)
-        private let newcomer = ClusterPlan.App("wx-new", .classic)
-        /// Who is asked before it listens is asked again after 15 s.
-        private let acquaintance = Duration.seconds(30)
-
-        @Test func differences_TakeNobodyOut_AndAreNamed() async throws {
-            try await withCluster(ClusterPlan(apps: [shop])) { cluster in
-                let leader = try await cluster.awaitLeader()
-                let other = try #require(cluster.nodes.first { $0.name != leader.name })
-                try cluster.wechat.add(newcomer.simulated)
-                // Only the one that is started again reads what is written for all.
-                try await cluster.write([shop, newcomer])
-                try await restart(other)
-                try await eventually("it is ready without what its leader does not keep", within: .seconds(10)) {
-                    await other.status("/readyz") == 200
-                }
-                try await eventually("both say what differs", within: acquaintance) {
-                    let mine = try await status(of: other, cluster)
-                    let theirs = try await status(of: leader, cluster)
-                    return mine.contains("keeps other apps: only here wx-new")
-                        && theirs.contains("keeps other apps: only there wx-new")
-                }
-                #expect(await leader.leads())
-
-                // Two nodes at one address: whoever asks the one finds the other.
-                let misled = try #require(cluster.nodes.first { $0.name != leader.name && $0.name != other.name })
-                let wrong = cluster.plan.configuration(
-                    node: misled.name, port: misled.port, peers: leader.port, redis: cluster.redis.port,
-                    wechat: "http://127.0.0.1:\(try await cluster.wechat.port)")
-                try cluster.folder.write(wrong, to: "\(misled.name).yaml")
-                try await restart(misled)
-                for observer in [leader, other] {
-                    try await eventually("\(observer.name) says who answers instead", within: acquaintance) {
-                        try await status(of: observer, cluster).contains("at its address \(leader.name) answers")
-                    }
-                }
+    /// Nodes whose configurations differ, as they do during a rolling change.
+    @Suite struct DifferentNodesTests {
+        @Test func leaderWithLongerTimes_KeepsItsLease_AndItsCallIsWaitedFor() async throws {
+            var plan = ClusterPlan(overlap: .seconds(40), apps: [.init("wx-classic", .classic)])
+            (plan.ttl, plan.timeout, plan.isRelayed) = ("3s", "1s", true)
+            plan.nodePrograms = ["a": try BuiltProgram.path]  // Makes it the first leader.
+            try await withCluster(plan) { cluster in
+                try cluster.nodes[0].configure(replacing: "ttl: 3s", with: "ttl: 12s")
+                try cluster.nodes[0].configure(replacing: "timeout: 1s", with: "timeout: 9s")
+            } _: { cluster in
+                let (app, slow, checker) = (plan.apps[0], cluster.nodes[0], Checker(cluster))
+                #expect(cluster.terms == 1)
+                let old = try await cluster.token(of: app)
+                try cluster.wechat.arm(.init(.delay, delayBefore: .seconds(8.5)), endpoint: .token, times: 1)
+                async let order = cluster.operate("refresh", ["appid": app.id], at: slow.port)
+                try await eventually("the call is open") { checker.calls.contains { $0.endpoint == .token } }
+                await slow.links?.redis.cut()
+                try await eventually("the next leader has called too", within: .seconds(40)) { checker.issues == 2 }
+                #expect(checker.overlaps == 0)
+                _ = try await order
+                try await cluster.mend()
+                try await cluster.awaitToken(of: app, replacing: old)
             }
         }
 
-        private func restart(_ node: ClusterNode) async throws {
-            try node.askToLeave()
-            _ = try await node.process.ended(within: .seconds(20))
-            try await node.start()
+        @Test func followerWithAnotherApp_StaysReady_AndSaysSo() async throws {
+            try await withCluster(.quickToStart) { cluster in
+                let follower = cluster.followers(of: try await cluster.awaitLeader())[0]
+                try await cluster.write(cluster.plan.apps + [.init("wx-new", .classic)])
+                try await follower.restart()
+                try await eventually("it is ready") { await follower.status("/readyz") == 200 }
+                try await cluster.awaitAlarm("apps-differ", at: follower)
+            }
         }
 
-        private func status(of node: ClusterNode, _ cluster: Cluster) async throws -> String {
-            try await ask(node.port, .get("/status", key: cluster.secrets.operate)).body
+        @Test func followerWithAnotherClusterSecret_DisturbsNobody_AndSaysSo() async throws {
+            try await withCluster(.quickToStart) { cluster in
+                let (app, leader) = (cluster.plan.apps[0], try await cluster.awaitLeader())
+                let (stranger, checker) = (cluster.followers(of: leader)[0], Checker(cluster))
+                let stored = try await cluster.storedFingerprint(app)
+                try cluster.folder.write(FreshSecret.draw("cluster"), to: "cluster.secret")
+                try await stranger.restart()
+                try await cluster.awaitAlarm("redis-foreign", at: stranger)
+                try await hold("it could take the lease by now", for: .seconds(4))
+                #expect(await stranger.status("/readyz") == 503)
+                #expect(checker.terms == 0 && checker.calls(by: stranger) == 0)
+                #expect(try await cluster.storedFingerprint(app) == stored)
+            }
         }
     }
 }

@@ -30,6 +30,11 @@ extension ClusterTests {
             var drills: [Drill]
         }
 
+        /// A drill starts a cluster of its own, so it takes a turn as `withCluster` does.
+        private func inTurn(_ body: (Folder) async throws -> Void) async throws {
+            try await turns.take { try await Folder.with(body) }
+        }
+
         private func isAboutTime(_ breach: some StringProtocol) -> Bool {
             String(breach).contains(/^ *(takeover|refresh gap) \d+ ms,/)
         }
@@ -45,7 +50,7 @@ extension ClusterTests {
         }
 
         @Test func stepDown_IsRehearsed_AndTellsProgramsHowItWent() async throws {
-            try await Folder.with { folder in
+            try await inTurn { folder in
                 let page = folder.path + "/report.html"
                 let end = try await Finished(
                     running: BuiltProgram.path, ["drill", "step-down", "--json", "--report", page])
@@ -72,15 +77,14 @@ extension ClusterTests {
             }
         }
 
-        @Test func stampede_KeepsItsPromises() async throws {
-            let end = try await Finished(running: BuiltProgram.path, ["drill", "stampede"])
-            #expect(end.ending == .exited(0))
-            #expect(end.output.contains("stampede                ok"), "\(end.output)")
+        @Test(.enabled(if: isLong)) func everyDrill_KeepsItsPromises() async throws {
+            let end = try await turns.take { try await Finished(running: BuiltProgram.path, ["drill", "all"]) }
+            #expect(end.ending == .exited(0), "\(end.output)")
         }
 
         /// As a cluster is while it is upgraded; here the other version is this one by another name.
         @Test func secondProgram_RunsANode_AndBothLead() async throws {
-            try await Folder.with { folder in
+            try await inTurn { folder in
                 let other = folder.path + "/wxkeeper-next"
                 try FileManager.default.createSymbolicLink(
                     atPath: other, withDestinationPath: try BuiltProgram.path)
@@ -136,18 +140,21 @@ extension ClusterTests {
         }
 
         @Test func killedDrill_LeavesNoProcessBehind() async throws {
-            let folders = try await withChildren { children in
-                let drill = try await children.start(BuiltProgram.path, ["drill", "pause-leader"], name: "drill")
-                try await eventually("its leader is frozen", within: .seconds(60)) { drill.output.contains("SIGSTOP") }
-                let parents = ProcessTable.likeChildren(of: drill.processID)
-                let nodes = parents + parents.flatMap(ProcessTable.likeChildren)
-                #expect(nodes.count == 6, "three nodes and their supervisors")
-                let folders = parents.map { ProcessTable.arguments(of: $0) }
-                try drill.send(.kill)
-                try await eventually("everything it has started ends", within: .seconds(20)) {
-                    nodes.allSatisfy { ProcessTable.arguments(of: $0).isEmpty }
+            let folders = try await turns.take {
+                try await withChildren { children in
+                    let drill = try await children.start(BuiltProgram.path, ["drill", "pause-leader"], name: "drill")
+                    try await eventually("its leader is frozen", within: .seconds(60)) {
+                        drill.output.contains("SIGSTOP")
+                    }
+                    let nodes = ProcessTable.likeChildren(of: drill.processID)
+                    #expect(nodes.count == 3)
+                    let folders = nodes.map { ProcessTable.arguments(of: $0) }
+                    try drill.send(.kill)
+                    try await eventually("everything it has started ends", within: .seconds(20)) {
+                        nodes.allSatisfy { ProcessTable.arguments(of: $0).isEmpty }
+                    }
+                    return folders
                 }
-                return folders
             }
             // Its folder is all that a killed drill cannot remove.
             for path in folders.compactMap({ $0.split(separator: " ").first { $0.hasSuffix(".yaml") } }) {

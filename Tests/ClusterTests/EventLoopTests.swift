@@ -5,12 +5,12 @@ import WeChatSimulator
 
 extension ClusterTests {
     /// `serve --event-loops`.
-    @Suite(.serialized) struct EventLoopTests {
-        @Test(arguments: [1, 2])
+    @Suite struct EventLoopTests {
+        @Test(arguments: cases([2], [1]))
         func everyEventLoop_AnswersItsShare(of loops: Int) async throws {
             var plan = ClusterPlan(apps: [.init("wx-stable", .stable)])
             (plan.nodes, plan.eventLoops) = (1, loops)
-            try await withCluster(plan) { cluster in
+            try await withCluster(plan, alone: true) { cluster in
                 let node = cluster.nodes[0]
                 let before = try ProcessTable.threadTimes(of: node.process.processID)
                 try await withThrowingTaskGroup { group in

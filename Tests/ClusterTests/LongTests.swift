@@ -8,60 +8,7 @@ import WeChatSimulator
 
 extension ClusterTests {
     /// What takes minutes: only if there is time, as in `deploy/test.sh --long`.
-    @Suite(.serialized, .enabled(if: isLong)) struct LongTests {
-        @Test func fiftyKillsOfASupervisedLeader_AreOverInHalfASecondEach() async throws {
-            try await repeated("kill -9 of a supervised leader", bound: .milliseconds(500)) { leader in
-                try leader.send(.kill)
-            } afterwards: { leader in
-                // A supervisor waits longer before each restart, so it is replaced with its node.
-                try leader.askToLeave()
-            }
-        }
-
-        @Test func fiftyDeparturesOfALeader_AreOverInThreeTenthsOfASecondEach() async throws {
-            try await repeated("SIGTERM of the leader", bound: .milliseconds(300)) { leader in
-                try leader.askToLeave()
-            } afterwards: { _ in
-                // Told once: a second time would end it at once, without serving on.
-            }
-        }
-
-        /// Does the same to one leader after another, and judges the worst.
-        private func repeated(
-            _ fault: String, bound: Duration, act: (ClusterNode) throws -> Void,
-            afterwards: (ClusterNode) async throws -> Void
-        ) async throws {
-            var plan = ClusterPlan()
-            plan.isSupervised = true
-            try await withCluster(plan) { cluster in
-                let checker = Checker(cluster)
-                let start = ContinuousClock.now
-                var takeovers: [Takeover] = []
-                var refreshGaps: [Duration] = []
-                let load = try await cluster.underLoad { load in
-                    for _ in 0..<Long.repetitions {
-                        let leader = try await cluster.awaitLeader()
-                        let instant = ContinuousClock.now
-                        try act(leader)
-                        takeovers.append(try await cluster.takeover(from: leader, since: instant))
-                        try await eventually("a refresh is answered") { load.refreshGap(since: instant) != nil }
-                        refreshGaps.append(load.refreshGap(since: instant) ?? .zero)
-                        try await afterwards(leader)
-                        _ = try await leader.process.ended(within: .seconds(30))
-                        try await leader.start()
-                        try await cluster.awaitHealth()
-                    }
-                }
-                let verdict = checker.verdict(on: fault, load, gap: takeovers.map(\.gap).max(), since: start)
-                print("takeover of \(takeovers.count): \(Spread(takeovers.map(\.gap)))")
-                print("refresh gap of \(refreshGaps.count): \(Spread(refreshGaps))")
-                verdict.expectUnnoticed()
-                #expect(verdict.failedRefreshes == 0)
-                #expect(verdict.terms == Long.repetitions)
-                for takeover in takeovers { takeover.expect(atMost: bound) }
-            }
-        }
-
+    @Suite(.enabled(if: isLong)) struct LongTests {
         /// A random fault every ten seconds; between them everything is whole again.
         @Test func chaos_IsMissedByNobody_AndLeavesNoTraceInMemory() async throws {
             var plan = ClusterPlan(lifetime: .seconds(300), overlap: .seconds(60))
@@ -99,24 +46,10 @@ extension ClusterTests {
 
 /// How long the long tests are.
 private enum Long {
-    static let repetitions = 50
     /// Half an hour, or as many minutes as `WXKEEPER_LONG` says.
     static var soak: Duration {
         let minutes = ProcessInfo.processInfo.environment["WXKEEPER_LONG"].flatMap { Int($0) }
         return .seconds(60 * (minutes ?? 30))
-    }
-}
-
-/// A few figures of many.
-private struct Spread: CustomStringConvertible {
-    let sorted: [Duration]
-
-    init(_ durations: [Duration]) { sorted = durations.sorted() }
-
-    var description: String {
-        guard let last = sorted.last else { return "nothing" }
-        let (p50, p99) = (sorted[sorted.count / 2], sorted[(sorted.count * 99 - 1) / 100])
-        return "p50_ms=\(p50.wholeMilliseconds) p99_ms=\(p99.wholeMilliseconds) max_ms=\(last.wholeMilliseconds)"
     }
 }
 
@@ -165,9 +98,5 @@ private struct Chaos {
 }
 
 extension ClusterNode {
-    /// Resident memory of the node itself, not of its supervisor.
-    fileprivate func memory() throws -> Int {
-        let supervisor = try process.processID
-        return try ProcessTable.memory(of: ProcessTable.likeChildren(of: supervisor).first ?? supervisor).now
-    }
+    fileprivate func memory() throws -> Int { try ProcessTable.memory(of: process.processID).now }
 }

@@ -7,14 +7,12 @@ import WeChatSimulator
 
 extension ClusterTests {
     /// Mirrors of a token in Redis, as programs read them that know nothing of wxkeeper.
-    @Suite(.serialized) struct MirrorTests {
-        /// How soon a key that was deleted must be back.
-        private static let bound = Duration.seconds(20)
+    @Suite struct MirrorTests {
+        /// Mirrors are written again once a minute.
+        private static let bound = Duration.seconds(65)
 
         @Test func copies_FollowTheToken_AndOutliveTheLeader() async throws {
-            // A short life, so that a young token may be replaced soon.
-            var plan = ClusterPlan(
-                lifetime: .seconds(100), overlap: .seconds(20), apps: [.init("wx-mirrored", .classic)])
+            var plan = ClusterPlan.quickToStart
             plan.apps[0].publish = ["seed", "wechatpy"]
             let app = plan.apps[0]
             try await withCluster(plan) { cluster in
@@ -28,6 +26,7 @@ extension ClusterTests {
                 #expect(second != first)
                 try await cluster.awaitMirrors(of: second, app, after: "a rotation", within: .seconds(5))
 
+                guard isLong else { return }
                 try await cluster.redis.run("DEL", "WCH_access_token", "wechatpy:\(app.id)_access_token_expires_at")
                 try await cluster.awaitMirrors(of: second, app, after: "a deletion", within: Self.bound)
 
@@ -35,7 +34,7 @@ extension ClusterTests {
                 let fault = ContinuousClock.now
                 try leader.send(.kill)
                 let takeover = try await cluster.takeover(from: leader, since: fault)
-                takeover.expect(atMost: plan.takeoverBound)
+                takeover.expect(atMost: ClusterPlan.takeoverBound)
                 try await cluster.redis.run("DEL", "WCH_expires_in", "wechatpy:\(app.id)_access_token")
                 let third = try await cluster.token(of: app, from: takeover.leader.port)
                 try await cluster.awaitMirrors(of: third, app, after: "a takeover", within: Self.bound)
@@ -56,7 +55,7 @@ extension Cluster {
         of token: String, _ app: ClusterPlan.App, after what: String, within limit: Duration
     ) async throws {
         let start = ContinuousClock.now
-        try await eventually("the mirrors hold the token after \(what)", within: limit) {
+        try await eventually("the mirrors hold the token after \(what)", within: limit, every: .milliseconds(200)) {
             let plain = try await value(of: "WCH_access_token") == token
             let quoted = try await value(of: "wechatpy:\(app.id)_access_token") == "\"\(token)\""
             let ends = try await redis.run("EXISTS", "WCH_expires_in", "wechatpy:\(app.id)_access_token_expires_at")

@@ -4,16 +4,15 @@ import Testing
 import WeChatSimulator
 
 extension ClusterTests {
-    /// Two hundred callers report one token at the same time, through all three nodes.
-    @Suite(.serialized) struct RefreshTests {
+    /// Callers report tokens, and operators order new ones.
+    @Suite struct RefreshTests {
         @Test func reports_RotateOnceIfTheTokenIsDead_AndNeverOtherwise() async throws {
-            // A short life, so that a young token may be replaced soon.
-            let plan = ClusterPlan(lifetime: .seconds(100), overlap: .seconds(20))
+            let plan = ClusterPlan()
             try await withCluster(plan) { cluster in
                 for app in plan.apps {
                     let first = try await cluster.token(of: app)
                     let alive = try await cluster.report(first, of: app, "live token, \(app.line.rawValue)")
-                    #expect(alive.issues == 0)
+                    #expect(alive.issues == 0 && alive.calls < 10)
                     #expect(alive.tokens == [first])
 
                     // WeChat's word that it lives answers everybody for as long.
@@ -32,6 +31,36 @@ extension ClusterTests {
                 #expect(Checker(cluster).overlaps == 0)
             }
         }
+
+        @Test func deadToken_IsReplaced_ThoughWeChatRefusesToCheckIt() async throws {
+            // Only a token older than the overlap is replaced on a caller's word.
+            try await withCluster(ClusterPlan(overlap: .seconds(5))) { cluster in
+                let checker = Checker(cluster)
+                try cluster.wechat.arm(.init(.error(.init(code: 45009, text: "quota"))), endpoint: .domainIP)
+                for app in cluster.plan.apps {
+                    let old = try await cluster.token(of: app)
+                    try cluster.wechat.revoke(app.id)
+                    let new = try await cluster.replacements(of: old, of: app, within: .seconds(30))
+                    #expect(new.allSatisfy(cluster.isAlive) && checker.issues(of: app) == 1)
+                }
+            }
+        }
+
+        @Test func order_AsksWeChatAtOnce_AfterTheAllowListIsMended() async throws {
+            var plan = ClusterPlan()
+            plan.nodes = 1
+            try await withCluster(plan) { cluster in
+                for app in plan.apps {
+                    let checker = Checker(cluster)
+                    try cluster.wechat.arm(.init(.error(.init(code: 40164, text: "invalid ip 192.0.2.1"))))
+                    let refused = try await cluster.operate("refresh", ["appid": app.id], at: cluster.front)
+                    #expect(refused.status == 502 && refused.body.contains("40164"))
+                    cluster.wechat.clearFaults()
+                    let answer = try await cluster.operate("refresh", ["appid": app.id], at: cluster.front)
+                    #expect(answer.status == 200 && checker.issues == 1, "\(app.id)")
+                }
+            }
+        }
     }
 }
 
@@ -44,7 +73,7 @@ private struct Outcome {
 }
 
 extension Cluster {
-    private static let callers = 200
+    private static let callers = isLong ? 200 : 45
 
     /// Reports a token from many callers at once; each must get a token.
     fileprivate func report(_ token: String, of app: ClusterPlan.App, _ what: String) async throws -> Outcome {

@@ -7,7 +7,7 @@ import WeChatSimulator
 
 extension ClusterTests {
     /// Apps that come and go without a restart.
-    @Suite(.serialized) struct ReloadTests {
+    @Suite struct ReloadTests {
         private let shop = ClusterPlan.App("wx-shop", .stable)
         private let newcomer = ClusterPlan.App("wx-new", .classic)
 
@@ -21,7 +21,7 @@ extension ClusterTests {
                     for node in cluster.nodes.dropFirst() { try node.send(.terminalClosed) }
                     let reply = try await cluster.operate("reload", [:], at: cluster.nodes[0].port)
                     #expect(reply.status == 200 && reply.body.contains(#""added":["wx-new"]"#), "\(reply.body)")
-                    try await eventually("every node serves the new app", within: .seconds(10)) {
+                    try await eventually("every node serves the new app", every: .milliseconds(100)) {
                         var tokens: Set<String?> = []
                         for node in cluster.nodes {
                             let path = "/token?appid=wx-new"

@@ -6,7 +6,7 @@ import WeChatSimulator
 
 extension ClusterTests {
     /// Nodes that start: wrongly, twice, again, all at once.
-    @Suite(.serialized) struct StartTests {
+    @Suite struct StartTests {
         @Test func wrongConfiguration_IsToldAtOnce_AndExitsWith78() async throws {
             let secret = FreshSecret.draw("written")
             let configuration = """
@@ -35,38 +35,13 @@ extension ClusterTests {
             }
         }
 
-        @Test func secondNodeOfOneName_ExitsWith75_AndTheFirstIsUndisturbed() async throws {
+        @Test func secondNodeOfOneName_RaisesAnAlarm_AndTheFirstKeepsLeading() async throws {
             try await withCluster(.quickToStart) { cluster in
-                let first = try await cluster.awaitLeader()
-                let process = try first.process
-                let checker = Checker(cluster)
-                let start = ContinuousClock.now
-                let second = try await cluster.startDouble(of: first)
-                #expect(try await second.ended(within: .seconds(20)) == .exited(75), "\(second.output)")
-                let wait = ContinuousClock.now - start
-                print("fault=second node of one name ended_after_ms=\(wait.wholeMilliseconds)")
-                #expect(process.ending == nil)
+                let (first, checker) = (try await cluster.awaitLeader(), Checker(cluster))
+                _ = try await cluster.startDouble(of: first)
+                try await cluster.awaitAlarm("name-contested", at: first)
                 #expect(await first.leads())
-                #expect(await first.status("/readyz") == 200)
-                #expect(checker.issues == 0)
-                #expect(checker.terms == 0)
-            }
-        }
-
-        @Test func killedLeaderStartedAgain_ServesAtOnce() async throws {
-            try await withCluster(.quickToStart) { cluster in
-                let app = cluster.plan.apps[0]
-                let leader = try await cluster.awaitLeader()
-                let token = try await cluster.token(of: app)
-                let checker = Checker(cluster)
-                try leader.send(.kill)
-                _ = try await leader.process.ended(within: .seconds(20))
-                let wait = try await cluster.restart([leader], serving: token, of: app)
-                print("fault=kill -9 and restart serves_after_ms=\(wait.wholeMilliseconds) issues=\(checker.issues)")
-                #expect(wait < .seconds(5))
-                try await cluster.awaitHealth()
-                _ = try await cluster.awaitLeader()
-                #expect(checker.issues == 0)
+                #expect(checker.issues == 0 && checker.terms == 0)
             }
         }
 
@@ -86,19 +61,6 @@ extension ClusterTests {
             }
         }
     }
-}
-
-extension ClusterPlan {
-    /// The same with one app, of the stable line: its first token needs no quiet period, which takes six seconds.
-    ///
-    /// For tests that are about anything but the calls that rotate a token.
-    var quickToStart: ClusterPlan {
-        var plan = self
-        plan.apps = [App("wx-stable", .stable)]
-        return plan
-    }
-
-    static var quickToStart: ClusterPlan { ClusterPlan().quickToStart }
 }
 
 extension Cluster {

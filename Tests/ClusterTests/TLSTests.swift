@@ -6,18 +6,15 @@ import WeChatSimulator
 
 extension ClusterTests {
     /// `node.tls` and `node.peers-ca`: callers, the load balancer and nodes come by TLS, some callers by certificate.
-    @Suite(.serialized) struct TLSTests {
+    @Suite struct TLSTests {
         private static var plan: ClusterPlan {
             var plan = ClusterPlan.quickToStart
             plan.hasTLS = true
             return plan
         }
 
-        @Test func readsAndReports_WorkByTLS() async throws {
-            // A short life, so that a young token may be replaced soon.
-            var plan = ClusterPlan(lifetime: .seconds(100), overlap: .seconds(20))
-            plan.hasTLS = true
-            try await withCluster(plan) { cluster in
+        @Test func readsAndReports_WorkByTLS_AndNotWithoutIt() async throws {
+            try await withCluster(Self.plan) { cluster in
                 let app = cluster.plan.apps[0]
                 let leader = try await cluster.awaitLeader()
                 let follower = try #require(cluster.nodes.first { $0 !== leader })
@@ -26,16 +23,9 @@ extension ClusterTests {
                 // The follower asks the leader, and wants to see its certificate.
                 let answer = try await cluster.refresh(app, reporting: old, at: follower.port)
                 #expect(answer.status == 200 && answer.fields.refreshed == true, "\(answer.status)")
-                #expect(try await cluster.token(of: app) == answer.token, "through the load balancer")
-            }
-        }
-
-        @Test func callerWithoutTLS_IsNotAnswered() async throws {
-            try await withCluster(Self.plan) { cluster in
-                let app = cluster.plan.apps[0]
-                let port = cluster.nodes[0].port
+                try await cluster.awaitToken(of: app, replacing: old)
                 await Trust.$current.withValue(nil) {
-                    await #expect(throws: (any Error).self) { try await cluster.token(of: app, from: port) }
+                    await #expect(throws: (any Error).self) { try await cluster.token(of: app, from: follower.port) }
                 }
             }
         }

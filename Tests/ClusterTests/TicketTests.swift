@@ -7,7 +7,7 @@ import WeChatSimulator
 
 extension ClusterTests {
     /// Tickets, WeCom, and WeChat's own paths, through a cluster whose leader dies.
-    @Suite(.serialized) struct TicketTests {
+    @Suite struct TicketTests {
         private let shop = ClusterPlan.App("wx-shop", .stable, tickets: ["jsapi", "wx_card"])
         private let office = ClusterPlan.App("ww-office", .weCom, tickets: ["jsapi", "agent_config"])
         private let page = "https://shop.example.com/pay?order=7"
@@ -101,8 +101,8 @@ extension ClusterTests {
             let token = try await cluster.token(of: shop)
             #expect(try await ask(cluster.front, question).token == token)
             try cluster.wechat.revoke(shop.id, line: shop.line)
-            // Not in its first ten seconds, in which WeChat is not asked again.
-            try await eventually("the dead token is replaced") {
+            // WeChat's last verdict holds for two seconds.
+            try await eventually("the dead token is replaced", every: .milliseconds(200)) {
                 guard let next = try await ask(cluster.front, question).token else { return false }
                 return try await cluster.token(of: shop) == next && next != token
             }

@@ -6,7 +6,7 @@ import WeChatSimulator
 
 extension ClusterTests {
     /// Long tokens, wrong secrets, and what must never be told.
-    @Suite(.serialized) struct TokenTests {
+    @Suite struct TokenTests {
         @Test func longTokens_PassThroughEverything_AndAWrongSecretTakesNoNodeOut() async throws {
             let plan = ClusterPlan(
                 lifetime: .seconds(100), overlap: .seconds(20),
@@ -44,7 +44,7 @@ extension ClusterTests {
         }
 
         @Test func noProcess_TellsASecret_HoweverMuchItSays() async throws {
-            var plan = ClusterPlan(lifetime: .seconds(60), overlap: .seconds(8))
+            var plan = ClusterPlan(overlap: .seconds(8))
             plan.logLevel = "trace"
             try await withCluster(plan) { cluster in
                 let leader = try await cluster.awaitLeader()
@@ -58,7 +58,9 @@ extension ClusterTests {
                     }
                     try cluster.wechat.arm(.init(.status(502)), appID: app.id, endpoint: app.endpoint, times: 1)
                     try cluster.wechat.revoke(app.id, line: app.line)
-                    try await eventually("\(app.id) has a new token, once WeChat's last word is old") {
+                    try await eventually(
+                        "\(app.id) has a new token, once WeChat's last word is old", every: .milliseconds(200)
+                    ) {
                         _ = try await cluster.refresh(app, reporting: old, at: cluster.nodes[0].port)
                         return try await cluster.token(of: app) != old
                     }
@@ -67,7 +69,7 @@ extension ClusterTests {
                     let arguments = ProcessTable.arguments(of: try node.process.processID)
                     #expect(arguments.contains("serve --config"), "\(arguments)")
                 }
-                #expect(leader.log.contains("published a new token"))
+                #expect(leader.log.contains("fetched a new token"))
                 try await expectPlantedSecretIsFound(in: cluster)
             }
         }

@@ -1,5 +1,5 @@
 import Foundation
-import KeeperPorts
+import KeeperHTTP
 import KeeperTestKit
 import Testing
 

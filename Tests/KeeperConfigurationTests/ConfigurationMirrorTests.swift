@@ -1,6 +1,6 @@
 import KeeperCore
-import KeeperPorts
 import KeeperTestKit
+import RedisStore
 import Testing
 
 @testable import KeeperConfiguration

@@ -56,13 +56,7 @@ import Testing
         (Sample(cluster: "  name: \"\""), ["cluster.name"]),
         (Sample(cluster: "  name: " + String(repeating: "x", count: 65)), ["cluster.name"]),
         (Sample(cluster: "  name: [prod]"), ["cluster.name"]),
-        (Sample(cluster: "  seal: { key: x }"), ["cluster.seal"]),
-        (Sample(cluster: "  seal: [{ id: k1, key: { value: no-key-0123456789 } }]"), ["cluster.seal[0].key"]),
-        (Sample(cluster: "  seal: [{ key: { value: \(SealKey.draw().reveal()) } }]"), ["cluster.seal[0].id"]),
         (Sample(cluster: "  lease: 6s"), ["cluster.lease"]),
-        (Sample(cluster: "  redis-acks: 10"), ["cluster.redis-acks"]),
-        (Sample(cluster: "  redis-acks: -1"), ["cluster.redis-acks"]),
-        (Sample(cluster: "  redis-acks: most"), ["cluster.redis-acks"]),
         (Sample(node: "  listen: 0.0.0.0:2130\n  plaintext: true"), ["node.advertise"]),
         (Sample(node: "  listen: \"[::]:2130\"\n  plaintext: true"), ["node.advertise"]),
         (Sample(node: "  listen: 10.0.0.11:2130"), ["node.listen"]),
@@ -159,8 +153,8 @@ import Testing
     }
 
     @Test func emptyFile_LacksWhatIsRequired() {
-        #expect(problems("").map(\.keyPath) == ["cluster.redis", "cluster.secret"])
-        #expect(problems("# nothing\n").first?.allowed.contains("WXKEEPER_REDIS") == true)
+        #expect(problems("").map(\.keyPath) == ["node.state"])
+        #expect(problems("# nothing\n").first?.allowed.contains("WXKEEPER_STATE") == true)
         #expect(problems("- a").map(\.keyPath) == [""])
     }
 
@@ -184,20 +178,10 @@ import Testing
     }
 }
 
-@Suite struct LeaseRuleTests {
-    @Test func lease_WithoutRoomForACall_NamesTheRuleAndTheCure() throws {
-        let problem = try #require(problems(Sample(cluster: "  lease: { ttl: 4s }").text).first)
-        #expect(problem.keyPath == "cluster.lease.ttl")
-        #expect(problem.line == 4)
-        #expect(problem.found == "4s with a wechat.timeout of 3s")
-        #expect(problem.allowed.contains("a wechat.timeout of at most 2.22"))
-    }
-
-    @Test func theCure_KeepsTheRule() throws {
-        let problem = try #require(problems(Sample(cluster: "  lease: { ttl: 4s }").text).first)
-        let cure = try #require(problem.allowed.firstMatch(of: /at most ([0-9.]+s)/)?.1)
-        let sample = Sample(cluster: "  lease: { ttl: 4s }", wechat: "  timeout: \(cure)")
-        #expect(try configuration(sample.text).cluster.timing.callTimeout == DurationText.parse(String(cure)))
+@Suite struct ScheduleKeyTests {
+    @Test func leaseAndTimeout_AreIndependent() throws {
+        let sample = Sample(cluster: "  lease: { ttl: 2s }", wechat: "  timeout: 1m")
+        #expect(try configuration(sample.text).schedule == Schedule(ttl: .seconds(2), callTimeout: .seconds(60)))
     }
 
     @Test func time_OutOfBounds_IsToldUnderItsOwnKeyOnly() {

@@ -1,7 +1,6 @@
 import Foundation
 import KeeperCore
 import KeeperHTTP
-import KeeperPorts
 import KeeperTestKit
 import Testing
 
@@ -14,18 +13,17 @@ import Testing
             cluster: { redis: "redis://10.0.0.5", secret: { value: cluster-secret-0123 } }
             """
         )
-        #expect(configuration.cluster.name == "default")
-        #expect(configuration.cluster.redis == RedisLocation(address: HostPort(host: "10.0.0.5", port: 6379)))
-        #expect(configuration.cluster.timing.ttl == .seconds(6))
-        #expect(configuration.cluster.replicas == .atLeast(0))
+        #expect(configuration.cluster?.name == "default")
+        #expect(configuration.cluster?.redis == RedisLocation(address: HostPort(host: "10.0.0.5", port: 6379)))
+        #expect(configuration.schedule.ttl == .seconds(3))
         #expect(configuration.node.id == NodeName("host-1"))
         #expect(configuration.node.listen == HostPort(host: "127.0.0.1", port: 2130))
         #expect(configuration.node.advertise == "http://127.0.0.1:2130")
         #expect(configuration.node.drain == .seconds(6))
         #expect(configuration.wechat.baseURL == "https://api.weixin.qq.com")
-        #expect(configuration.wechat.timeout == .seconds(3))
-        #expect(configuration.wechat.overlap == .seconds(300))
-        #expect(configuration.wechat.watch == .seconds(30))
+        #expect(configuration.schedule.callTimeout == .seconds(3))
+        #expect(configuration.schedule.overlap == .seconds(300))
+        #expect(configuration.schedule.watch == .seconds(60))
         #expect(configuration.apps.isEmpty && configuration.clients.isEmpty)
     }
 
@@ -34,7 +32,6 @@ import Testing
             cluster:
               name: prod
               redis: redis://keeper:p%40ss@[::1]:6380/3
-              redis-acks: 2
               secret: { value: cluster-secret-0123 }
               lease: { ttl: 10s }
             node: { id: b, listen: "[::1]:2131", drain: 1500ms, advertise: "http://b.example:2131/" }
@@ -48,18 +45,17 @@ import Testing
               - { id: watcher, key: { value: other-key-01234567 }, apps: [], can: [observe] }
             """
         let configuration = try configuration(text)
-        let redis = configuration.cluster.redis
-        #expect(configuration.cluster.name == "prod" && configuration.cluster.timing.ttl == .seconds(10))
+        let redis = try configuration.redis
+        #expect(configuration.cluster?.name == "prod" && configuration.schedule.ttl == .seconds(10))
         #expect(redis.address == HostPort(host: "::1", port: 6380) && redis.database == 3)
-        #expect(configuration.cluster.replicas == .atLeast(2))
         #expect(redis.user == "keeper" && redis.password?.reveal() == "p@ss")
-        #expect(configuration.cluster.secret.reveal() == "cluster-secret-0123")
+        #expect(configuration.cluster?.secret.reveal() == "cluster-secret-0123")
         #expect(configuration.node.listen == HostPort(host: "::1", port: 2131))
         #expect(configuration.node.advertise == "http://b.example:2131")
         #expect(configuration.node.drain == .milliseconds(1500))
         #expect(configuration.wechat.baseURL == "http://127.0.0.1:9100")
         #expect(configuration.wechat.fallbackURLs == ["https://api2.weixin.qq.com"])
-        #expect(configuration.wechat.timeout == .seconds(5) && configuration.wechat.watch == .zero)
+        #expect(configuration.schedule.callTimeout == .seconds(5) && configuration.schedule.watch == .zero)
         let app = try #require(configuration.apps.first)
         #expect(app.id == AppID("wx_A-1") && app.name == "小店" && app.api == .classic)
         #expect(configuration.clients.map(\.apps) == [.only([AppID("wx_A-1")]), .only([])])
@@ -81,7 +77,7 @@ import Testing
 
     @Test func variable_IsPutIntoAnyValue() throws {
         let text = Sample().text.replacing("redis://127.0.0.1:6379", with: "redis://u:${PASSWORD}@${HOST}/${DB}")
-        let redis = try configuration(text, variables: ["PASSWORD": "a$b", "HOST": "h1", "DB": "7"]).cluster.redis
+        let redis = try configuration(text, variables: ["PASSWORD": "a$b", "HOST": "h1", "DB": "7"]).redis
         #expect(redis.address.host == "h1" && redis.password?.reveal() == "a$b" && redis.database == 7)
     }
 
@@ -131,10 +127,11 @@ import Testing
         #expect(try configuration(text).clients.first?.keys == [ClientKey(KeyDigest(of: "abc"))])
     }
 
-    @Test func overlap_ThatIsShort_IsAWarningOnly() throws {
-        let text = Sample().text.replacing("overlap: 5m", with: "overlap: 10s")
-        let outcome = try read(text).get()
-        #expect(outcome.warnings.map(\.keyPath) == ["wechat.overlap"])
+    @Test(arguments: [("11s", "3s", true), ("12s", "3s", false), ("5m", "5m", true)])
+    func overlap_ShorterThanATakeoverAndARepair_IsAWarning(overlap: String, ttl: String, isShort: Bool) throws {
+        let text = Sample(cluster: "  lease: { ttl: \(ttl) }").text.replacing(
+            "overlap: 5m", with: "overlap: \(overlap)")
+        #expect(try read(text).get().warnings.map(\.keyPath) == (isShort ? ["wechat.overlap"] : []))
     }
 
     @Test(arguments: [

@@ -1,6 +1,5 @@
 import KeeperCore
 import KeeperHTTP
-import KeeperPorts
 import KeeperTestKit
 import Testing
 
@@ -65,12 +64,13 @@ import Testing
 
     @Test func rest_CountsAtTheNextStart() throws {
         let all = Sample(
-            cluster: "  name: other", node: "  drain: 9s", wechat: "  watch: 1m",
+            cluster: "  name: other", node: "  drain: 9s", wechat: "  watch: 2m",
             other: "alarms: { webhook: { value: \"https://example.com/hook\" } }\naudit: { file: audit.jsonl }")
         let found = try reload(from: Sample(), to: all)
         #expect(found.needsRestart == ["cluster", "node", "wechat", "alarms", "audit"])
         #expect(Set(found.needsRestart + ["apps", "clients"]) == Set(ConfigurationReader.known), "every section")
         #expect(found.changed.isEmpty)
+        #expect(try reload(from: Sample(), to: Sample(cluster: "  lease: { ttl: 9s }")).needsRestart == ["cluster"])
         #expect(try reload(from: all, to: all).needsRestart.isEmpty)
     }
 }

@@ -15,7 +15,7 @@ import Testing
 
     @Test func everyExample_IsGood() throws {
         let examples = document.matches(of: /```yaml\n(.*?)```/.dotMatchesNewlines()).map { String($0.1) }
-        #expect(examples.count == 2)
+        #expect(examples.count == 3)
         let variables = [
             "REDIS_PASSWORD": "p", "NEWS_APPSECRET": "app-secret-01234567", "CLUSTER_SECRET": "cluster-secret-0123",
             "SHOP_KEY": "wxk_0123456789abcdef",
@@ -75,19 +75,14 @@ import Testing
         for variable in EnvironmentVariable.allCases { #expect(document.contains("| `\(variable.rawValue)` |")) }
     }
 
-    @Test(arguments: [(4, 2), (6, 3), (10, 5)])
-    func derivedTimes_AreThoseOfTheProgram(_ ttl: Int, _ timeout: Int) throws {
-        let timing = try LeaseTiming(ttl: .seconds(ttl), callTimeout: .seconds(timeout))
-        let column = try #require([4: 3, 6: 4, 10: 5][ttl])
-        let rows = [
-            ("renewal period", timing.renewalPeriod), ("tick of every node", timing.tickPeriod),
-            ("time-out of one Redis command", timing.commandTimeout), ("guard", timing.guardTime),
-            ("how long a refresh waits", timing.hold),
-        ]
-        for (name, duration) in rows {
-            let row = try #require(document.split(separator: "\n").first { $0.hasPrefix("| \(name)") })
-            let cells = row.split(separator: "|").map { $0.trimmingCharacters(in: .whitespaces) }
-            #expect(cells[column - 1] == DurationText.write(duration), "\(name)")
+    @Test func defaultTimes_AreThoseOfTheProgram() {
+        let usual = Schedule()
+        for (key, time) in [
+            ("cluster.lease.ttl", usual.ttl), ("wechat.timeout", usual.callTimeout), ("wechat.overlap", usual.overlap),
+            ("wechat.watch", usual.watch),
+        ] {
+            #expect(document.contains("| `\(key)` | duration | `\(DurationText.write(time))` |"), "\(key)")
         }
+        #expect(document.contains("| \(DurationText.write(usual.callWindow)) |"))
     }
 }

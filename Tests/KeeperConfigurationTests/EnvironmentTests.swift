@@ -8,8 +8,8 @@ import Testing
 @Suite struct EnvironmentTests {
     @Test func variablesAlone_AreAConfiguration() throws {
         let configuration = try configuration(nil, variables: Sample.variables)
-        #expect(configuration.cluster.redis.address == HostPort(host: "h", port: 1))
-        #expect(configuration.cluster.secret.reveal() == "cluster-secret-0123")
+        #expect(configuration.cluster?.redis.address == HostPort(host: "h", port: 1))
+        #expect(configuration.cluster?.secret.reveal() == "cluster-secret-0123")
         #expect(configuration.node.id == NodeName("n1") && configuration.node.advertise == "http://a:80")
         #expect(configuration.wechat.baseURL == "http://localhost:9100")
         #expect(configuration.apps.map(\.id) == [AppID("wx1")] && configuration.apps.map(\.api) == [.classic])
@@ -19,7 +19,7 @@ import Testing
     }
 
     @Test func nothingAtAll_LacksWhatIsRequired() {
-        #expect(problems(nil).map(\.keyPath) == ["apps", "cluster.redis", "cluster.secret"])
+        #expect(problems(nil).map(\.keyPath) == ["apps", "node.state"])
         #expect(problems(nil).first?.description.hasPrefix("environment: apps:") == true)
     }
 
@@ -32,7 +32,7 @@ import Testing
         ]
         let configuration = try configuration(sample.text, variables: variables)
         #expect(configuration.node.listen.port == 2)
-        #expect(configuration.cluster.secret.reveal() == "another-secret-0123")
+        #expect(configuration.cluster?.secret.reveal() == "another-secret-0123")
         #expect(configuration.apps.map(\.api) == [.classic])
     }
 

@@ -33,7 +33,7 @@ import Testing
     @Test(arguments: ["\n", "\r\n", "\r"])
     func yaml_WithAnyLineBreak_AndAByteOrderMark_IsRead(_ lineBreak: String) throws {
         let text = "\u{FEFF}" + Sample().text.replacing("\n", with: lineBreak)
-        #expect(try configuration(text).cluster.secret.reveal() == Sample.secret)
+        #expect(try configuration(text).cluster?.secret.reveal() == Sample.secret)
     }
 
     @Test(arguments: [
@@ -70,11 +70,11 @@ import Testing
         let secret = "from-elsewhere-012345"
         let text = "\u{FEFF}" + secret + end
         let file = Sample().text.replacing("{ value: \(Sample.secret) }", with: "{ file: ./s }")
-        #expect(try configuration(file, files: ["./s": text]).cluster.secret.reveal() == secret)
+        #expect(try configuration(file, files: ["./s": text]).cluster?.secret.reveal() == secret)
         let variable = Sample().text.replacing("{ value: \(Sample.secret) }", with: "{ env: S }")
-        #expect(try configuration(variable, variables: ["S": text]).cluster.secret.reveal() == secret)
+        #expect(try configuration(variable, variables: ["S": text]).cluster?.secret.reveal() == secret)
         let own = ["WXKEEPER_CLUSTER_SECRET": text]
-        #expect(try configuration(Sample().text, variables: own).cluster.secret.reveal() == secret)
+        #expect(try configuration(Sample().text, variables: own).cluster?.secret.reveal() == secret)
     }
 
     @Test(arguments: [
@@ -99,7 +99,7 @@ import Testing
     func markThatAVariableBrings_IsTakenWithAWarning(_ value: String, _ word: String) throws {
         let text = Sample().text.replacing("redis://127.0.0.1:6379", with: "redis://:${P}@h")
         let outcome = try read(text, variables: ["P": value]).get()
-        #expect(outcome.configuration.cluster.redis.password?.reveal() == value)
+        #expect(outcome.configuration.cluster?.redis.password?.reveal() == value)
         let warnings = outcome.warnings.filter { $0.keyPath == "cluster.redis" }.map(\.message)
         #expect(warnings.count == 1)
         #expect(warnings.allSatisfy { $0.contains(word) && $0.contains("variable P") }, "\(warnings)")

@@ -1,4 +1,5 @@
 import Foundation
+import Testing
 
 @testable import KeeperConfiguration
 
@@ -51,6 +52,11 @@ extension ConfigurationProblem {
     var line: Int? {
         if case .file(_, let line) = place { line } else { nil }
     }
+}
+
+extension Configuration {
+    /// The Redis of a configuration that must have one.
+    var redis: RedisLocation { get throws { try #require(cluster).redis } }
 }
 
 extension RedisLocation {

@@ -1,5 +1,4 @@
 import Foundation
-import KeeperPorts
 import KeeperTestKit
 import LocalCluster
 import Testing
@@ -16,18 +15,12 @@ import Testing
         let text = Self.sample(
             "redis+sentinel://keeper:${P}@${HOSTS},s3:7/mymaster/2",
             "  sentinel: { user: watcher, password: { value: short } }")
-        let redis = try configuration(text, variables: ["P": "a,b/c", "HOSTS": "s1,s2:7"]).cluster.redis
+        let redis = try configuration(text, variables: ["P": "a,b/c", "HOSTS": "s1,s2:7"]).redis
         #expect(redis.form == .sentinel(master: "mymaster") && redis.database == 2 && !redis.isSecured)
         #expect(redis.addresses.map(\.description) == ["s1:26379", "s2:7", "s3:7"])
         #expect(redis.user == "keeper" && redis.password?.reveal() == "a,b/c")
         #expect(redis.sentinelLogin == .init(user: "watcher", password: Secret("short")))
         #expect("\(redis)" == "the master mymaster that the sentinels s1:26379, s2:7, s3:7 name")
-    }
-
-    @Test(arguments: [("redis://h", 0), ("rediss://h", 0), ("redis+sentinel://h/m", 1), ("rediss+cluster://h", 1)])
-    func replicas_AreAsked_WhereRedisReplacesItsMaster(url: String, count: Int) throws {
-        #expect(try configuration(Self.sample(url)).cluster.replicas == .atLeast(count))
-        #expect(try configuration(Self.sample(url, "  redis-acks: 2")).cluster.replicas == .atLeast(2))
     }
 
     @Test func tls_IsThatOfTheMachine_UnlessToldOtherwise() async throws {
@@ -38,16 +31,16 @@ import Testing
                 "key.pem": try String(contentsOfFile: certificate.keyPath, encoding: .utf8),
             ]
         }
-        let plain = try configuration(Self.sample("rediss+cluster://h1,h2")).cluster.redis
-        #expect(plain.form == .cluster && plain.tls != nil)
+        let plain = try configuration(Self.sample("rediss+sentinel://h1,h2/m")).redis
+        #expect(plain.tls != nil)
         let own = "  redis-tls: { ca: ca.pem, certificate: ca.pem, key: key.pem }"
-        let shown = try configuration(Self.sample("rediss://h", own), files: files).cluster.redis
+        let shown = try configuration(Self.sample("rediss://h", own), files: files).redis
         #expect(shown.tls != plain.tls && shown.tls != nil)
-        #expect(try configuration(Self.sample("rediss://h", own), files: files).cluster.redis == shown, "read again")
+        #expect(try configuration(Self.sample("rediss://h", own), files: files).cluster?.redis == shown, "read again")
         let copy = plain
-        let elsewhere = try configuration(Self.sample("rediss+cluster://h1", own), files: files).cluster.redis
+        let elsewhere = try configuration(Self.sample("rediss+sentinel://h1/m", own), files: files).redis
         #expect(!plain.renewFiles(from: elsewhere), "that is another Redis")
-        let renewed = try configuration(Self.sample("rediss+cluster://h1,h2", own), files: files).cluster.redis
+        let renewed = try configuration(Self.sample("rediss+sentinel://h1,h2/m", own), files: files).redis
         #expect(plain.renewFiles(from: renewed) && copy == renewed && !plain.renewFiles(from: renewed))
         for (url, old, new, keyPath) in [
             ("redis://h", "", "", "cluster.redis-tls"),

@@ -46,6 +46,6 @@ import Testing
         for shown in ["\(configuration)", String(reflecting: configuration), dumped, summary] {
             #expect(!shown.contains(Self.marker))
         }
-        #expect(configuration.cluster.redis.password?.reveal() == Self.marker)
+        #expect(configuration.cluster?.redis.password?.reveal() == Self.marker)
     }
 }

@@ -7,7 +7,7 @@ import Testing
 @Suite struct SubstitutionInURLTests {
     private static func redis(_ url: String, _ variables: [String: String] = [:]) throws -> RedisLocation {
         let text = Sample().text.replacing("redis: redis://127.0.0.1:6379", with: "redis: \"\(url)\"")
-        return try configuration(text, variables: variables).cluster.redis
+        return try configuration(text, variables: variables).redis
     }
 
     static let passwords = [
@@ -45,7 +45,7 @@ import Testing
         #expect(try Self.redis("${URL}", ["URL": url]).password?.reveal() == "aAb")
         #expect(try Self.redis("${URL}/2", ["URL": "redis://:p@h:1"]).database == 2)
         let variables = Sample.variables.merging(["WXKEEPER_REDIS": url]) { $1 }
-        #expect(try configuration(nil, variables: variables).cluster.redis.password?.reveal() == "aAb")
+        #expect(try configuration(nil, variables: variables).cluster?.redis.password?.reveal() == "aAb")
     }
 
     @Test(arguments: passwords)

@@ -1,7 +1,6 @@
 import Foundation
 import KeeperCore
 import KeeperHTTP
-import KeeperPorts
 import KeeperTestKit
 import LocalCluster
 import Testing

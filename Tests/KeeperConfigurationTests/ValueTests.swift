@@ -68,10 +68,10 @@ import Testing
         ("redis://h/1024", .database), ("redis://h/0/1", .database), ("redis://a,b", .hosts),
         ("redis+sentinel://u:p@s1,s2:1,[::1]/mymaster", nil), ("rediss+sentinel://s1/my.master-1/3", nil),
         ("redis+sentinel://s1", .master), ("redis+sentinel://s1/", .master), ("redis+sentinel://s1,/m", .shape),
-        ("redis+sentinel://s1/m/x", .database), ("redis+cluster://:p@h1,h2:7000", nil),
-        ("redis+cluster://h1/1", .database), ("rediss+cluster://h1/0", nil), ("redis+x://h", .scheme),
+        ("redis+sentinel://s1/m/x", .database), ("redis+cluster://:p@h1,h2:7000", .scheme),
+        ("redis+x://h", .scheme),
         ("redisss://h", .scheme),
-        ("redis+cluster://" + Array(repeating: "h", count: 17).joined(separator: ","), .hosts),
+        ("redis+sentinel://" + Array(repeating: "h", count: 17).joined(separator: ","), .hosts),
     ])
     func redisURL_IsReadStrictly(_ url: String, _ failure: RedisLocation.Failure?) {
         if let failure {

@@ -99,10 +99,11 @@ import Testing
         ] as [(String?, Int)])
     func form_OperatesNothing_ByTheBrowsersKey(type: String?, status: Int) async throws {
         let provider = FakeProvider.withToken()
+        provider.change { $0.stepDown = .handedOver(to: NodeName("b"), 8, gap: .zero) }
         let basic = "Basic " + Data("operator:operator-key".utf8).base64EncodedString()
         for authorization in [basic, "Bearer operator-key"] {
             let reply = try await provider.ask(
-                .post, "/operate/pause", authorization: authorization, type: type, body: "{}")
+                .post, "/operate/step-down", authorization: authorization, type: type, body: "{}")
             #expect(reply.status == (authorization == basic ? status : 200))
         }
         #expect(try await provider.ask(.get, "/status", authorization: basic, type: type).status == 403)

@@ -1,8 +1,7 @@
 import Foundation
-import KeeperCore
-import KeeperPorts
 import Testing
 
+@testable import KeeperCore
 @testable import KeeperHTTP
 
 /// What is said of alarms, and in which form.
@@ -22,13 +21,13 @@ import Testing
 
     @Test func text_NamesEachAlarm_AndWhatItMeans() {
         let report = AlarmReport(
-            raised: [Alarm(nil, .storeUnreachable), stopped],
+            raised: [Alarm(nil, .nameContested(by: "http://c")), stopped],
             lasting: [Alarm(AppID("wx2"), .noToken)],
             cleared: [Alarm(AppID("wx3"), .failing(Trouble(summary: "timed out")))], more: 7)
         #expect(
             message(report).text == """
                 wxkeeper: cluster prod, node a
-                raised: Redis does not answer this node; it serves tokens from memory
+                raised: Another process, at http://c, uses this node's name. Give every node its own node.id
                 raised: wx1: WeChat refused with 40125: the AppSecret is "wrong"; it is asked once an hour until the \
                 configuration changes
                 lasting: wx2: no valid token
@@ -42,27 +41,32 @@ import Testing
         let reasons: [Alarm.Reason] = [
             .noToken, .stopped(trouble), .failing(trouble),
             .externalRotation(ExternalRotations(count: 3, age: .seconds(20))),
-            .noLeader, .storeUnreachable, .storeRefuses(StoreRefusal(code: "OOM", reason: "full", deed: "free it")),
+            .noLeader, .storeUnreachable, .storeRefuses(StoreRefusal(code: "OOM", reason: "full", remedy: "free it")),
             .notReady([.noValidToken, .outOfStep]),
-            .appsDiffer(
-                leader: NodeName("b"),
-                difference: AppsDifference(here: [KeptApp(id: AppID("wx7"), line: "stable")], there: [])),
-            .wrongAddress(of: .example("c"), answeredBy: .example("a")), .nameContested(by: .example("c")),
-            .foreignWriting(["lease", "tok:wx1", "tok:wx2", "tok:wx3"].map(Spoilage.foreign)),
+            .appsDiffer(leader: NodeName("b")), .nameContested(by: "http://c"), .foreignWriting,
             .nodeMissing([
-                MissingNode(holder: .example("b"), goneFor: .seconds(65)),
-                MissingNode(holder: .example("c"), goneFor: .seconds(7)),
+                SeenMember(.example("b"), silence: .seconds(65)), SeenMember(.example("c"), silence: .seconds(7)),
             ]),
-            .twoMasters(other: .example("b")),
         ]
         #expect(Set(reasons.map { Alarm(nil, $0).kind }) == Set(Alarm.Kind.allCases))
         let sentences = Set(reasons.map { Alarm(nil, $0).sentence })
         #expect(sentences.count == reasons.count && Set(reasons.map { Alarm(nil, $0).name }).count == reasons.count)
-        #expect(sentences.contains { $0.contains("3 times, the last 20 s ago") })
-        #expect(sentences.contains { $0.contains("the leader, b, keep other apps: only here wx7") })
+        #expect(sentences.contains { $0.contains("3 times, most recently 20 s ago") })
+        #expect(sentences.contains { $0.contains("the leader, b, keep different apps") })
         #expect(sentences.contains { $0.contains("no app has a valid token; it is out of step") })
-        #expect(sentences.contains { $0.hasPrefix("node b: gone for 1 min 5 s; node c: gone for 7 s; fewer") })
-        #expect(sentences.contains { $0.contains("(lease, tok:wx1, tok:wx2 and 1 more)") })
+        #expect(sentences.contains { $0.hasPrefix("Node b: gone for 1 min 5 s; Node c: gone for 7 s. If") })
+    }
+
+    @Test(arguments: [1, 10]) func earlyDeath_IsExplained_InBothLanguages(apps: Int) {
+        let reason = Alarm.Reason.externalRotation(ExternalRotations(count: 2, age: .seconds(5)))
+        let alarms = (0..<apps).map { Alarm(AppID("wx0123456789abcde\($0)"), reason) }
+        let text = message(AlarmReport(raised: alarms, more: 9000)).text
+        #expect(text.utf8.count <= AlarmMessage.longestText)
+        for words in ["with another Redis", "same cluster.redis", "另一个 Redis", "cluster.redis 一致"] {
+            #expect(text.contains(words))
+        }
+        #expect(text.ranges(of: "ended early 2 times").count == apps)
+        #expect(!message(AlarmReport(cleared: alarms)).text.contains("Redis"))
     }
 
     @Test func json_IsForMachines() throws {

@@ -1,5 +1,5 @@
 import KeeperCore
-import KeeperPorts
+import KeeperHTTP
 import Synchronization
 
 /// Keeps what the audit is told, or has no room for anything.

@@ -3,7 +3,6 @@ import HTTPTypes
 import Hummingbird
 import HummingbirdTesting
 import KeeperCore
-import KeeperPorts
 import Logging
 import Testing
 
@@ -16,9 +15,7 @@ import Testing
     private static func provider() -> FakeProvider {
         let provider = FakeProvider.withToken()
         provider.change {
-            $0.answer = .token(
-                credential: ServedCredential(credential: .example(token: "NEW-TOKEN")), previous: [], refreshed: true,
-                stillValid: false)
+            $0.answer = .example("NEW-TOKEN")
         }
         return provider
     }
@@ -48,7 +45,7 @@ import Testing
         expected.address = "127.0.0.1"
         expected.app = AppID("wx1")
         expected.reported = World.secret.fingerprint(of: Token("OLD-TOKEN"))
-        expected.token = Fingerprint("9f86d081884c7d65")
+        expected.token = Credential.example("NEW-TOKEN").fingerprint
         expected.refreshed = true
         expected.request = try #require(provider.traces.first ?? nil, "the leader would be told")
         #expect(audit.records == [expected])
@@ -70,8 +67,7 @@ import Testing
     }
 
     private static let orders = [
-        "/operate/step-down": "", "/operate/switchover": #"{"leader":"a"}"#, "/operate/pause": "",
-        "/operate/resume": "", "/operate/refresh": #"{"appid":"wx1"}"#, "/operate/reload": "",
+        "/operate/step-down": "", "/operate/refresh": #"{"appid":"wx1"}"#, "/operate/reload": "",
     ]
 
     @Test func orders_AreTold_BeforeAndAfter_AndNotCarriedOutOtherwise() async throws {
@@ -89,13 +85,13 @@ import Testing
             let provider = Self.provider()
             let full = AuditBook(isFull: true)
             #expect(try await ask(full, at: provider, .post, path, key: "operator-key", body: body) == [503], "\(path)")
-            #expect(provider.orders.isEmpty && provider.pauses.isEmpty && provider.asked.isEmpty)
+            #expect(provider.stepDowns == 0 && provider.asked.isEmpty)
         }
     }
 
     @Test func callersWhoAreRefused_AreTold_AndSummedUpWhenThereAreMany() async throws {
         let audit = AuditBook()
-        _ = try await ask(audit, .post, "/operate/pause", key: "shop-key")
+        _ = try await ask(audit, .post, "/operate/step-down", key: "shop-key")
         _ = try await ask(audit, .get, "/token?appid=secret-that-is-no-app", key: "nobody")
         #expect(audit.records.map(\.outcome) == [.refused, .refused])
         #expect(audit.records.map(\.errcode) == [403, 401] && audit.records.map(\.client) == ["shop", nil])

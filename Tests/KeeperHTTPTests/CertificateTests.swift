@@ -4,7 +4,6 @@ import HTTPTypes
 import Hummingbird
 import HummingbirdTesting
 import KeeperCore
-import KeeperPorts
 import LocalCluster
 import Testing
 
@@ -52,8 +51,7 @@ import Testing
         let provider = FakeProvider()
         provider.change { state in
             for app in ["wx1", "wx2"] {
-                state.readings[AppID(app)] = .token(
-                    ServedCredential(credential: .example(token: "TOKEN-\(app)")), expiresIn: 3599, isStale: false)
+                state.readings[AppID(app)] = .example("TOKEN-\(app)", expiresIn: 3599)
             }
         }
         let registry = AccessRegistry(
@@ -121,7 +119,7 @@ import Testing
             #expect(try await hall.ask("/token", as: shop, key: "wrong-key").status == 401)
             #expect(try await hall.ask("/token?appid=wx2", as: shop).status == 403)
             #expect(try await hall.ask("/status", as: shop).status == 403)
-            #expect(try await hall.ask("/internal/state", as: shop).status == 401, "nodes know each other otherwise")
+            #expect(try await hall.ask("/internal/refresh", as: shop).status == 401, "nodes know each other otherwise")
         }
     }
 

@@ -25,23 +25,6 @@ import Testing
         }
     }
 
-    @Test func heldForwarding_EndsWhenTheNodeHangsUp() async throws {
-        let provider = FakeProvider(holds: true)
-        try await World.withServer(provider) { port in
-            let leader = LeaderHint(
-                holder: .example("a", address: "http://127.0.0.1:\(port)"), epoch: Epoch(7))
-            let forwarding = Forwarding(
-                leader: leader, app: AppID("wx1"), reason: .operatorAsked, deadline: .seconds(30))
-            let outcome = await HTTPForwarder(secret: World.secret, client: CurlClient())
-                .forward(forwarding, before: .now + .seconds(2))
-            guard case .failed = outcome else {
-                Issue.record("the outcome is \(outcome)")
-                return
-            }
-            _ = await provider.givenUp.first { _ in true }
-        }
-    }
-
     @Test func drainingNode_EndsConnectionsWithItsNextAnswers() async throws {
         let provider = FakeProvider.withToken()
         let headers = try await World.withServer(provider) { port in

@@ -72,7 +72,7 @@ import Testing
         let trouble = Trouble(errcode: 40_164, summary: "not listed")
         provider.change {
             $0.status = .example(apps: [
-                .example("wx1"), .example("wx2", left: nil, isUncertain: true, trouble: trouble),
+                .example("wx1"), .example("wx2", left: nil, isInDoubt: true, trouble: trouble),
             ])
         }
         let reply = try await provider.ask(.get, "/metrics", as: "watcher")

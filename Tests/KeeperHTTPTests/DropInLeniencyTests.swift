@@ -1,6 +1,5 @@
 import HTTPTypes
 import KeeperCore
-import KeeperPorts
 import Testing
 
 @testable import KeeperHTTP
@@ -26,8 +25,7 @@ import Testing
         let provider = provider ?? .withToken()
         provider.change { state in
             for (app, token) in [("ww1-1", "CORP"), ("wx1#jsapi", "TICKET")] {
-                state.readings[AppID(app)] = .token(
-                    ServedCredential(credential: .example(app, token: token)), expiresIn: 100, isStale: false)
+                state.readings[AppID(app)] = .example(token, expiresIn: 100)
             }
         }
         let known = [KnownApp(id: AppID("wx1")), KnownApp(id: AppID("ww1-1"), corporation: "ww1")]

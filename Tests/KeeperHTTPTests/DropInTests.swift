@@ -1,7 +1,6 @@
 import HTTPTypes
 import Hummingbird
 import KeeperCore
-import KeeperPorts
 import Testing
 
 @testable import KeeperHTTP
@@ -16,10 +15,8 @@ import Testing
     private func provider() -> FakeProvider {
         let provider = FakeProvider.withToken()
         provider.change { state in
-            state.readings[AppID("ww1-1")] = .token(
-                ServedCredential(credential: .example("ww1-1", token: "CORP")), expiresIn: 100, isStale: false)
-            state.readings[AppID("wx1#jsapi")] = .token(
-                ServedCredential(credential: .example("wx1#jsapi", token: "TICKET")), expiresIn: 200, isStale: false)
+            state.readings[AppID("ww1-1")] = .example("CORP", expiresIn: 100)
+            state.readings[AppID("wx1#jsapi")] = .example("TICKET", expiresIn: 200)
         }
         return provider
     }
@@ -83,13 +80,11 @@ import Testing
     @Test func forcedRefresh_IsAReportOfTheCurrentToken() async throws {
         let provider = provider()
         provider.change {
-            $0.answer = .token(
-                credential: ServedCredential(credential: .example(token: "NEW")), previous: [], refreshed: true,
-                stillValid: false)
+            $0.answer = .example("NEW")
         }
         let reply = try await stable(body("shop-key", force: true), to: provider)
         #expect(try reply.string("access_token") == "NEW")
-        #expect(provider.asked == [.init(app: AppID("wx1"), reason: .refused(Token("TOKEN")), isForwarded: false)])
+        #expect(provider.asked == [.init(app: AppID("wx1"), reason: .report(of: "TOKEN"), isForwarded: false)])
     }
 
     @Test func forcedRefresh_NeedsItsScope() async throws {
@@ -100,8 +95,8 @@ import Testing
 
     @Test(arguments: [
         (RefreshAnswer.tooSoon(retryAfter: .seconds(9)), 45_011),
-        (.refused(trouble: Trouble(errcode: 40_164, summary: "not listed"), retryAfter: .seconds(9)), 40_164),
-        (.unavailable(reason: .noLeader, retryAfter: .seconds(9)), -1), (.notLeader(nil), -1),
+        (.refused(Trouble(errcode: 40_164, summary: "not listed"), retryAfter: .seconds(9)), 40_164),
+        (.noLeader, -1), (.timedOut, -1),
     ])
     func failedRefresh_HasWeChatsCode(answer: RefreshAnswer, errcode: Int) async throws {
         let provider = provider()

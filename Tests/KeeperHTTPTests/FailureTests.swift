@@ -17,11 +17,8 @@ import Testing
     @Test func handlerThatThrows_IsAnswered500_AndLoggedWithoutItsWords() async throws {
         let log = LogBook()
         let logger = log.logger
-        let authenticator = NodeAuthenticator(
-            holder: .example(), secret: World.secret, log: RateLimitedLog(logger),
-            clock: NodeClock.system)
         let responder = KeeperResponder(
-            node: NodeName("a"), registry: try World.registry([]), authenticator: authenticator,
+            node: NodeName("a"), registry: try World.registry([]),
             routes: RouteTable([.open("/fails") { throw Mishap() }, .open("/works") { Response(status: .ok) }]),
             refusals: Refusals(log: RateLimitedLog(logger)), isDraining: { false }, logger: logger)
         try await Application(responder: responder, logger: logger).test(.live) { server in

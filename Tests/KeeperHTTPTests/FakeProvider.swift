@@ -1,23 +1,21 @@
-import KeeperCore
-import KeeperPorts
+import Dispatch
 import Synchronization
+
+@testable import KeeperCore
+@testable import KeeperHTTP
 
 /// A node that answers as the test has told it to, and remembers what it was asked.
 final class FakeProvider: CredentialProvider, Reconfiguring {
     struct State {
         var readings: [AppID: TokenReading] = [:]
-        var answer = RefreshAnswer.unavailable(reason: .noLeader, retryAfter: .seconds(3))
+        var answer = RefreshAnswer.noLeader
         var health = NodeHealth.example()
         var status = NodeStatus.example()
-        var alarms: NodeAlarms?
-        var measurements = Measurements()
-        var kept = [KeptApp(id: AppID("wx1"), line: "classic")]
-        var digest = AppsDigest("00000000000000a1")
-        var memberState = MemberState(holder: .example(), highestEpochSeen: Epoch(7), syncAge: nil, records: [])
-        var handover: Result<CompletedHandover?, HandoverRefusal> = .success(nil)
-        var orders: [HandoverOrder] = []
-        var pauses: [Duration?] = []
-        var pauseFails = false
+        /// `status()` blocks until this group is empty.
+        var statusGate = DispatchGroup()
+        var measurements = Measurements.example
+        var stepDown = StepDownOutcome.timedOut
+        var stepDowns = 0
         var history: Result<History, StoreError> = .success(History())
         /// Which histories were asked for.
         var questions: [Question] = []
@@ -32,8 +30,6 @@ final class FakeProvider: CredentialProvider, Reconfiguring {
         var reads = 0
         /// How long a reading stays as it is, unless the test changes something.
         var lasts: Duration = .seconds(1)
-        /// How long each caller of a refresh would wait still.
-        var timesLeft: [Duration] = []
     }
 
     struct Asked: Equatable {
@@ -47,7 +43,6 @@ final class FakeProvider: CredentialProvider, Reconfiguring {
         var most: Int
     }
 
-    private let start = ContinuousClock.now
     /// A value for each refresh that is held.
     let held: AsyncStream<Void>
     /// A value for each held refresh whose task was cancelled.
@@ -73,9 +68,7 @@ final class FakeProvider: CredentialProvider, Reconfiguring {
 
     var asked: [Asked] { state.withLock { $0.asked } }
     var traces: [TraceID?] { state.withLock { $0.traces } }
-    var timesLeft: [Duration] { state.withLock { $0.timesLeft } }
-    var orders: [HandoverOrder] { state.withLock { $0.orders } }
-    var pauses: [Duration?] { state.withLock { $0.pauses } }
+    var stepDowns: Int { state.withLock { $0.stepDowns } }
     var questions: [Question] { state.withLock { $0.questions } }
     var notes: [AuditRecord] { state.withLock { $0.notes } }
 
@@ -83,7 +76,7 @@ final class FakeProvider: CredentialProvider, Reconfiguring {
     func owner(of token: Token) -> AppID? {
         state.withLock { state in
             state.readings.first { _, reading in
-                if case .token(let served, _, _) = reading { served.credential.token == token } else { false }
+                if case .token(let served, _) = reading { served.credential.token == token } else { false }
             }?.key
         }
     }
@@ -92,10 +85,11 @@ final class FakeProvider: CredentialProvider, Reconfiguring {
 
     func reload() async throws(ReloadRefusal) -> Reload { try state.withLock { $0.reload }.get() }
 
-    func lastingRead(_ app: AppID) -> LastingReading {
+    func read(_ app: AppID) -> TokenReading {
         state.withLock { state in
             state.reads += 1
-            return LastingReading(state.readings[app] ?? .unknownApp, until: .now + state.lasts)
+            guard case .token(let reading, _) = state.readings[app] else { return state.readings[app] ?? .unknownApp }
+            return .token(reading, until: .now + state.lasts)
         }
     }
 
@@ -104,43 +98,34 @@ final class FakeProvider: CredentialProvider, Reconfiguring {
 
     var readGeneration: UInt64 { state.withLock { $0.changes } }
 
-    func refresh(
-        _ app: AppID, because reason: RefreshRequest.Reason, isForwarded: Bool, trace: TraceID?,
-        before deadline: ContinuousClock.Instant
-    ) async -> RefreshReading {
+    /// Like a real node, it publishes a new token before it answers with it.
+    func refresh(_ request: RefreshRequest, isForwarded: Bool) async -> RefreshAnswer {
         let answer = state.withLock { state in
-            state.asked.append(Asked(app: app, reason: reason, isForwarded: isForwarded))
-            state.traces.append(trace)
-            state.timesLeft.append(deadline - .now)
+            state.asked.append(Asked(app: request.app, reason: request.reason, isForwarded: isForwarded))
+            state.traces.append(request.trace.flatMap { TraceID($0) })
             return state.answer
         }
-        guard holds else {
-            return RefreshReading(
-                answer, beside: read(app), usableOverlap: .seconds(270), at: Instant(.now - start))
+        if case .token(let credential, _, refreshed: true, _) = answer {
+            change { $0.readings[request.app] = .example(credential.token.secret, expiresIn: 7199) }
         }
+        guard holds else { return answer }
         held_.yield()
         let (never, _) = AsyncStream.makeStream(of: Never.self)
         for await _ in never {}  // ends when the task is cancelled
         givenUp_.yield()
-        return .unavailable(reason: .noLeader, retryAfter: .seconds(1))
+        return .timedOut
     }
 
     func role() -> NodeHealth.Role { state.withLock { $0.health.role } }
     func health() -> NodeHealth { state.withLock { $0.health } }
-    func status() async -> NodeStatus {
+    func status() -> NodeStatus {
         state.withLock { $0.statusCount += 1 }
-        // A node answers by a thread of its own, and others ask meanwhile.
-        for _ in 0..<100 { await Task.yield() }
+        state.withLock { $0.statusGate }.wait()
         return state.withLock { $0.status }
     }
     /// How often the whole status was asked for.
     var statusCount: Int { state.withLock { $0.statusCount } }
-    func introduction(to digest: AppsDigest?) async -> Introduction {
-        state.withLock { Introduction(holder: $0.memberState.holder, apps: digest == $0.digest ? nil : $0.kept) }
-    }
-    func memberState() async -> MemberState { state.withLock { $0.memberState } }
     func idleTime() -> Duration { state.withLock { $0.idleTime } }
-    func alarms() async -> NodeAlarms? { state.withLock { $0.alarms } }
     func measurements() -> Measurements { state.withLock { $0.measurements } }
     func history(of app: AppID?, most: Int) async throws(StoreError) -> History {
         try state.withLock { state in
@@ -149,25 +134,17 @@ final class FakeProvider: CredentialProvider, Reconfiguring {
         }.get()
     }
     func note(_ order: AuditRecord, at moment: ContinuousClock.Instant) { state.withLock { $0.notes.append(order) } }
-    func handOver(_ order: HandoverOrder) async throws(HandoverRefusal) -> CompletedHandover? {
-        try state.withLock { state in
-            state.orders.append(order)
-            return state.handover
-        }.get()
-    }
-    func pause(for duration: Duration?) async throws(StoreError) {
-        let fails = state.withLock { state in
-            state.pauses.append(duration)
-            return state.pauseFails
+    func stepDown() async -> StepDownOutcome {
+        state.withLock { state in
+            state.stepDowns += 1
+            return state.stepDown
         }
-        if fails { throw .timedOut }
     }
 }
 
-extension LeaseHolder {
-    static func example(_ node: String = "a", address: String = "http://10.0.0.11:2130") -> LeaseHolder {
-        LeaseHolder(
-            node: NodeName(node), incarnation: Incarnation("0123456789abcdef0123456789abcdef"), address: address)
+extension Member {
+    static func example(_ node: String = "a", address: String = "http://10.0.0.11:2130") -> Member {
+        Member(name: NodeName(node), incarnation: 0xF123_4567_89AB_CDEF, address: address)
     }
 }
 
@@ -176,51 +153,85 @@ extension NodeHealth {
         role: Role = .leader, epoch: UInt64 = 7, notReady: [ReasonNotReady] = [], ill: [AppStatus] = []
     ) -> NodeHealth {
         NodeHealth(
-            node: NodeName("a"), role: role, leader: NodeName(role == .leader ? "a" : "b"), epoch: Epoch(epoch),
+            node: NodeName("a"), role: role, leader: NodeName(role == .leader ? "a" : "b"), epoch: epoch,
             leaseLeft: role == .leader ? .milliseconds(4250) : nil, isStoreReachable: true,
             syncAge: .milliseconds(310), reasonsNotReady: notReady, isStale: false, appCount: 3,
-            ill: ill.map { app in
-                Ill(
-                    app: app.app, left: app.left ?? .zero, isUncertain: app.isUncertain,
-                    errcode: app.trouble?.errcode)
-            },
-            illCount: ill.count)
+            ill: ill, illCount: ill.count)
     }
 }
 
 extension NodeStatus {
     static func example(apps: [AppStatus] = [.example("wx1")]) -> NodeStatus {
-        var counters = Counters()
-        counters.ticks = 48_211
-        counters.refreshesDone = 12
-        counters.refreshesFailed = 1
         let members = ["a", "b", "c"].enumerated().map { index, name in
-            Member(
-                holder: .example(name, address: "http://10.0.0.1\(index + 1):2130"), beat: 9, epochSeen: Epoch(7),
-                isDraining: name == "c")
+            SeenMember(.example(name, address: "http://10.0.0.1\(index + 1):2130"), silence: .milliseconds(100 * index))
         }
         return NodeStatus(
-            health: .example(ill: apps.filter { !$0.isWell }), holder: .example(), uptime: .seconds(18_079),
-            leaseLeft: .milliseconds(4250), quietLeft: nil, members: members, apps: apps, counters: counters)
+            health: .example(ill: apps.filter { !$0.isWell }), me: .example(), uptime: .seconds(18_079),
+            members: members, apps: apps, alarms: [])
     }
 }
 
 extension AppStatus {
     static func example(
-        _ app: String, left: Duration? = .seconds(6734), isUncertain: Bool = false, trouble: Trouble? = nil
+        _ app: String, left: Duration? = .seconds(6734), isInDoubt: Bool = false, trouble: Trouble? = nil
     ) -> AppStatus {
         AppStatus(
-            app: AppID(app), line: .stable, version: 41, epoch: Epoch(7), fingerprint: Fingerprint("9f86d081884c7d65"),
-            left: left, life: .seconds(7200), age: .seconds(466), isUncertain: isUncertain, trouble: trouble,
+            app: AppID(app), line: .stable, version: 41, epoch: 7, fingerprint: Fingerprint("9f86d081884c7d65"),
+            left: left, life: .seconds(7200), age: .seconds(466), isInDoubt: isInDoubt, trouble: trouble,
             nextAttempt: .seconds(3134), rotationsToday: 5)
     }
 }
 
 extension Credential {
-    static func example(_ app: String = "wx1", token: String = "TOKEN", left: Duration = .seconds(3600)) -> Credential {
+    static func example(_ token: String = "TOKEN") -> Credential {
         Credential(
-            app: AppID(app), version: 41, epoch: Epoch(7), token: Token(token),
-            fingerprint: Fingerprint("9f86d081884c7d65"), life: .seconds(7200), expiresAt: Instant(left),
-            issuedAt: Instant(.seconds(-60)))
+            version: 41, epoch: 7, token: Token(token), fingerprint: World.secret.fingerprint(of: Token(token)),
+            earlier: [Fingerprint("9f86d081884c7d65")], life: .seconds(7200), fetchedAt: .seconds(1_795_813_181.237),
+            expiresAt: .seconds(1_795_820_381.237), line: .stable, cause: .due)
     }
+}
+
+extension TokenReading {
+    static func example(_ token: String, expiresIn: Int64, isStale: Bool = false) -> TokenReading {
+        .token(Reading(credential: .example(token), expiresIn: expiresIn, isStale: isStale, until: .never), until: .now)
+    }
+}
+
+extension RefreshAnswer {
+    static func example(_ token: String, refreshed: Bool = true, stillValid: Bool = false) -> RefreshAnswer {
+        .token(.example(token), time: .seconds(1_795_813_182), refreshed: refreshed, stillValid: stillValid)
+    }
+}
+
+extension RefreshRequest.Reason {
+    static func report(of token: String) -> Self { .report(World.secret.fingerprint(of: Token(token))) }
+}
+
+extension Measurements {
+    /// Every counter has a different value, so that no two can be confused.
+    static let example: Measurements = {
+        var measured = Measurements()
+        let (app, trouble) = (AppID("wx1"), Trouble(summary: "timed out"))
+        let notices: [(Notice, Int)] = [
+            (.tookLease(7, from: nil, .expired), 1), (.fetched(app, .example(), took: .zero), 12), (.lostLease(7), 9),
+            (.fetchFailed(app, .due, trouble, mayHaveRotated: true, failures: 1, retryAfter: .zero), 2),
+            (.fetchFailed(app, .due, trouble, mayHaveRotated: false, failures: 1, retryAfter: .zero), 1),
+            (.storeReplaced, 5), (.storedLate(app), 6), (.diedEarly(app, errcode: nil), 7), (.restored(app), 8),
+        ]
+        for (notice, times) in notices { for _ in 0..<times { measured.count(notice) } }
+        let tick = StoreCommand.tick(Tick(member: .example()))
+        let forward = Forward(request: RefreshRequest(app: app, reason: .order), leader: .example(), sentAt: .origin)
+        let actions: [(Action, Event, Int)] = [
+            (.send(tick), .replied(to: tick, .success(StoreReply(server: 1, time: .origin))), 1200),
+            (.send(tick), .replied(to: tick, .failure(.timedOut)), 11),
+            (.forward(forward), .forwarded(forward, nil), 10),
+            (.call(app, .stable, deadline: .never), .called(app, .notSent(trouble)), 13),
+            (.probe(app, Token("T"), deadline: .never), .probed(app, .dead(errcode: 40001)), 14),
+        ]
+        for (action, event, times) in actions {
+            for _ in 0..<times { measured.count(action, answeredBy: event, after: .zero) }
+        }
+        for milliseconds in [1, 3, 70, 30_000] { measured.waits.note(.milliseconds(milliseconds)) }
+        return measured
+    }()
 }

@@ -38,14 +38,14 @@ import Testing
     }
 
     @Test func appsWithoutToken_AreDegraded_AndTakeNoNodeOut() async throws {
-        let ill: [AppStatus] = [.example("wx1", left: nil), .example("wx2", isUncertain: true)]
+        let ill: [AppStatus] = [.example("wx1", left: nil), .example("wx2", isInDoubt: true)]
         let reply = try await node(.example(ill: ill)).ask(.get, "/readyz")
         #expect(reply.status == 200)
         #expect(try reply.json["degraded"] as? [String] == ["wx1"])
     }
 
     @Test func leaderAndFollower_ExcludeEachOther() async throws {
-        for role in [NodeHealth.Role.leader, .follower, .candidate] {
+        for role in [NodeHealth.Role.leader, .follower] {
             let provider = node(.example(role: role))
             #expect(try await provider.ask(.get, "/leader").status == (role == .leader ? 200 : 503))
             #expect(try await provider.ask(.get, "/follower").status == (role == .leader ? 503 : 200))

@@ -1,6 +1,5 @@
 import HTTPTypes
 import KeeperCore
-import KeeperPorts
 import Testing
 
 @testable import KeeperHTTP
@@ -38,7 +37,7 @@ import Testing
 
     @Test func withoutRedis_ItIs503_AndThePageSaysSo() async throws {
         let provider = node()
-        let refusal = StoreRefusal(code: "OOM", reason: "Redis is full", deed: "make room")
+        let refusal = StoreRefusal(code: "OOM", reason: "Redis is full", remedy: "make room")
         provider.change { $0.history = .failure(.rejected(refusal)) }
         let reply = try await provider.ask(.get, "/history", as: "watcher")
         #expect(reply.status == 503 && reply.header("Retry-After") == "2" && reply.text.contains("make room"))
@@ -46,7 +45,7 @@ import Testing
         #expect(page.status == 200 && page.text.contains(">Redis does not tell what has happened</p>"))
         #expect(page.text.contains(">cannot be read from Redis right now</p>"))
         let asked = provider.questions.count
-        provider.change { $0.status.health.isStoreReachable = false }
+        provider.change { $0.health.isStoreReachable = false }
         #expect(try await provider.ask(.get, "/", as: "watcher").status == 200)
         #expect(provider.questions.count == asked, "nobody waits for a Redis that is known to be away")
     }
@@ -56,43 +55,32 @@ import Testing
         let page = try await provider.ask(.get, "/", as: "watcher").text
         let time = #"<time datetime="2026-11-27T20:59:41Z">2026-11-27 20:59:41 UTC</time>"#
         #expect(page.contains("<td>\(time)</td><th scope=\"row\">b</th>"))
-        #expect(page.contains("a did not renew the lease: took the lease; rotating calls may begin in 0.4 s</td>"))
-        #expect(page.contains("<td class=\"story failed\">half of its life is over: got no token: &lt;b&gt;</td>"))
+        #expect(page.contains("a did not renew the lease: took the lease</td>"))
+        #expect(page.contains("<td class=\"story failed\">renewal was due: got no token: &lt;b&gt;</td>"))
         #expect(provider.questions == [.init(app: nil, most: StatusPage.entriesRead)])
     }
 
     @Test func orderThatIsCarriedOut_IsRemembered_WithWhoGaveIt() async throws {
         let provider = FakeProvider()
         _ = try await provider.ask(.post, "/operate/step-down", as: "operator")
-        _ = try await provider.ask(.post, "/operate/pause", as: "operator", body: #"{"seconds":60}"#)
         _ = try await provider.ask(.post, "/operate/refresh", as: "operator", body: #"{"appid":"wx1"}"#)
         #expect(
             provider.notes.map(\.why) == [
-                "operator asked this node to step down", "operator asked this node to pause takeovers for 60 s",
+                "operator asked this node to step down",
                 "operator asked for a new token",
             ])
         #expect(provider.notes.allSatisfy { PhraseBook.standard.chinese($0.why ?? "") != nil })
-        #expect(provider.notes.map(\.client) == Array(repeating: "operator", count: 3))
-        #expect(provider.notes.map(\.app) == [nil, nil, AppID("wx1")])
+        #expect(provider.notes.map(\.client) == Array(repeating: "operator", count: 2))
+        #expect(provider.notes.map(\.app) == [nil, AppID("wx1")])
     }
 
-    @Test func orderThatIsRefused_IsNot() async throws {
-        let provider = FakeProvider()
-        provider.change {
-            $0.handover = .failure(.notLeader(nil))
-            $0.pauseFails = true
-        }
-        _ = try await provider.ask(.post, "/operate/step-down", as: "operator")
-        _ = try await provider.ask(.post, "/operate/resume", as: "operator")
-        #expect(provider.notes.isEmpty)
-    }
 }
 
 extension History {
     /// A takeover and a rotation, with everything that there can be.
     static func example() -> History {
         var takeover = AuditRecord("takeover", .done)
-        takeover.why = "took the lease; rotating calls may begin in 0.4 s"
+        takeover.why = "took the lease"
         takeover.client = "ops"
         var term = HistoryEntry(takeover, by: NodeName("b"), at: .milliseconds(1_795_813_181_237))
         (term.epoch, term.reason) = (8, "a did not renew the lease")
@@ -100,7 +88,7 @@ extension History {
         (rotation.app, rotation.errcode, rotation.token) = (AppID("wx1"), 40164, Fingerprint("9f86d081884c7d65"))
         (rotation.why, rotation.client) = ("got no token: <b>", "ops")
         var entry = HistoryEntry(rotation, by: NodeName("b"), at: .milliseconds(1_795_813_187_496))
-        (entry.reason, entry.tookMs) = ("half of its life is over", 412)
+        (entry.reason, entry.tookMs) = ("renewal was due", 412)
         return History(terms: [term], rotations: [entry])
     }
 }

@@ -3,7 +3,6 @@ import HTTPTypes
 import Hummingbird
 import HummingbirdTesting
 import KeeperCore
-import KeeperPorts
 import Testing
 
 @testable import KeeperHTTP
@@ -14,8 +13,7 @@ import Testing
         let provider = FakeProvider.withToken()
         provider.change { state in
             for type in ["jsapi", "wx_card", "agent_config"] {
-                let served = ServedCredential(credential: .example("wx1#\(type)", token: "TICKET"))
-                state.readings[AppID("wx1#\(type)")] = .token(served, expiresIn: 599, isStale: false)
+                state.readings[AppID("wx1#\(type)")] = .example("TICKET", expiresIn: 599)
             }
             state.answer = .tooSoon(retryAfter: .seconds(1))
         }
@@ -97,7 +95,7 @@ import Testing
     @Test func codeOfWeChat_IsPassedOn_ThoughItCouldNotBeAsked() async throws {
         let provider = provider()
         let trouble = Trouble(errcode: 45009, summary: "quota")
-        provider.change { $0.answer = .unavailable(reason: .wechatUnreachable(trouble), retryAfter: .seconds(6)) }
+        provider.change { $0.answer = .unreachable(trouble, retryAfter: .seconds(6)) }
         let body = #"{"appid":"wx1","access_token":"TOKEN"}"#
         let reply = try await provider.ask(.post, "/token/refresh", as: "shop", body: body)
         #expect(try reply.status == 503 && reply.int("errcode") == 45009)

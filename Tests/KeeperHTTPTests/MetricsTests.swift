@@ -1,10 +1,9 @@
 import HTTPTypes
 import Hummingbird
 import HummingbirdTesting
-import KeeperCore
-import KeeperPorts
 import Testing
 
+@testable import KeeperCore
 @testable import KeeperHTTP
 
 /// What `/metrics` tells besides the figures of `/status`, and that it does not grow with the apps.
@@ -13,20 +12,19 @@ import Testing
         _ apps: [AppStatus] = [], _ alarms: [Alarm] = [], _ measured: Measurements = Measurements(),
         tellsAllApps: Bool = false
     ) -> [String] {
-        let text = MetricsText(
-            .example(apps: apps), NodeAlarms(term: Epoch(7), alarms: alarms), measured, .init(),
-            tellsAllApps: tellsAllApps
-        ).text
+        var status = NodeStatus.example(apps: apps)
+        status.alarms = alarms
+        let text = MetricsText(status, measured, .init(), tellsAllApps: tellsAllApps).text
         return text.split(separator: "\n").map(String.init)
     }
 
     @Test func apps_AreNamed_OnlyIfTheyAreIll() {
         let apps: [AppStatus] = [
-            .example("well"), .example("ill", left: nil), .example("robbed"), .example("unsure", isUncertain: true),
+            .example("well"), .example("ill", left: nil), .example("robbed"), .example("unsure", isInDoubt: true),
         ]
         let robbery = Alarm(AppID("robbed"), .externalRotation(ExternalRotations(count: 1, age: .zero)))
         func named(_ lines: [String]) -> Set<String> {
-            let samples = lines.filter { $0.hasPrefix("wxkeeper_credential_version{") }
+            let samples = lines.filter { $0.hasPrefix("wxkeeper_credential_errcode{") }
             return Set(samples.map { String($0.split(separator: "\"")[1]) })
         }
         #expect(named(metrics(apps, [robbery])) == ["ill", "robbed", "unsure"])
@@ -59,27 +57,24 @@ import Testing
 
     @Test func alarms_AreCountedByKind_InTheWordsOfTheirMessages() {
         let lines = metrics([], [Alarm(AppID("wx1"), .noToken), Alarm(AppID("wx2"), .noToken), Alarm(nil, .noLeader)])
-        for (kind, count) in [("no-token", 2), ("no-leader", 1), ("redis-forked", 0)] {
+        for (kind, count) in [("no-token", 2), ("no-leader", 1), ("redis-foreign", 0)] {
             #expect(lines.contains("wxkeeper_alarms{kind=\"\(kind)\"} \(count)"), "\(kind)")
         }
         #expect(lines.count { $0.hasPrefix("wxkeeper_alarms{") } == Alarm.Kind.allCases.count)
     }
 
     @Test func measurements_AreToldAsPrometheusWantsThem() {
-        var measured = Measurements()
-        for milliseconds in [1, 3, 70, 30_000] { measured.renewals.note(.milliseconds(milliseconds)) }
-        measured.outcomes.note(.init(.stable, .refused))
-        measured.terms.note(.died)
-        measured.lapses = 4
-        let lines = metrics([], [], measured)
-        let name = "wxkeeper_lease_renewal_seconds"
+        let lines = metrics([], [], .example)
+        let name = "wxkeeper_refresh_wait_seconds"
         for line in [
             "# TYPE \(name) histogram", "\(name)_bucket{le=\"0.001\"} 1", "\(name)_bucket{le=\"0.002\"} 1",
             "\(name)_bucket{le=\"0.005\"} 2", "\(name)_bucket{le=\"0.1\"} 3", "\(name)_bucket{le=\"20.0\"} 3",
             "\(name)_bucket{le=\"+Inf\"} 4", "\(name)_sum 30.074", "\(name)_count 4",
-            "wxkeeper_wechat_calls_total{kind=\"stable\",outcome=\"refused\"} 1",
-            "wxkeeper_wechat_calls_total{kind=\"probe\",outcome=\"not_sent\"} 0",
-            "wxkeeper_terms_total{before=\"died\"} 1", "wxkeeper_lease_lapses_total 4",
+            "wxkeeper_wechat_calls_total{kind=\"stable\",outcome=\"not_sent\"} 13",
+            "wxkeeper_wechat_calls_total{kind=\"probe\",outcome=\"done\"} 14",
+            "wxkeeper_forward_requests_total{outcome=\"failed\"} 10", "wxkeeper_rotations_total{cause=\"due\"} 12",
+            "wxkeeper_rotations_total{cause=\"dead\"} 0", "wxkeeper_redis_replacements_total 5",
+            "wxkeeper_terms_total{before=\"expired\"} 1", "wxkeeper_lease_lapses_total 9",
         ] { #expect(lines.contains(line), "\(line)") }
     }
 

@@ -2,7 +2,6 @@ import HTTPTypes
 import Hummingbird
 import HummingbirdTesting
 import KeeperCore
-import KeeperPorts
 import KeeperTestKit
 import Logging
 import Testing
@@ -13,12 +12,6 @@ import Testing
 @Suite struct OperatorLogTests {
     private static let orders: [(path: String, body: String, line: String)] = [
         ("step-down", "", "notice an operator asks this node to step down client.id=operator"),
-        ("switchover", #"{"leader":"a"}"#, "notice an operator asks this node to switch over client.id=operator"),
-        (
-            "pause", #"{"seconds":90}"#,
-            "notice an operator asks this node to pause takeovers for 90 s client.id=operator"
-        ),
-        ("resume", "", "notice an operator asks this node to end the pause client.id=operator"),
         ("refresh", #"{"appid":"wx1"}"#, "notice an operator asks for a new token app.id=wx1 client.id=operator"),
         ("reload", "", "notice an operator has the configuration read again client.id=operator"),
     ]
@@ -46,17 +39,6 @@ import Testing
         #expect(log.told == ["warning refuses a caller at 127.0.0.1 with 403"])
     }
 
-    @Test func orderAtAFollower_NamesTheLeadersTermToo() async throws {
-        let leader = LeaderHint(holder: .example("b", address: "http://10.0.0.12:2130"), epoch: Epoch(8))
-        for refusal in [HandoverRefusal.notLeader(leader), .otherLeader(leader)] {
-            let provider = FakeProvider()
-            provider.change { $0.handover = .failure(refusal) }
-            let reply = try await provider.ask(
-                .post, "/operate/switchover", as: "operator", body: #"{"leader":"a"}"#)
-            #expect(try reply.string("leader") == "b" && reply.int("epoch") == 8)
-            #expect(try reply.string("address") == "http://10.0.0.12:2130")
-        }
-    }
 }
 
 extension World {
@@ -65,7 +47,7 @@ extension World {
         _ provider: any CredentialProvider & Reconfiguring, logger: Logger
     ) throws -> KeeperServer {
         KeeperServer(
-            host: "127.0.0.1", port: 0, holder: .example(), provider: provider, reconfiguring: provider,
+            host: "127.0.0.1", port: 0, me: .example(), provider: provider, reconfiguring: provider,
             registry: try registry(knownApps), secret: secret, logger: logger)
     }
 }

@@ -2,10 +2,9 @@ import Foundation
 import HTTPTypes
 import Hummingbird
 import HummingbirdTesting
-import KeeperCore
-import KeeperPorts
 import Testing
 
+@testable import KeeperCore
 @testable import KeeperHTTP
 
 /// What the page says to whom: its language, what is wrong and what to do, who led and why, and its buttons.
@@ -72,13 +71,13 @@ import Testing
     @Test func missingNode_IsSaidToBe_AndStandsAmongTheOthers() async throws {
         let provider = node([.example("wx1")])
         provider.change {
-            $0.status.missing = [
-                MissingNode(holder: .example("d", address: "http://10.0.0.14:2130"), goneFor: .seconds(185))
-            ]
+            $0.status.members.append(
+                SeenMember(.example("d", address: "http://10.0.0.14:2130"), silence: .seconds(185)))
         }
         let english = try await page(provider, "/?language=en").text
         #expect(english.contains("Node d: gone for 3 min 5 s") && english.contains("http://10.0.0.14:2130"))
         #expect(english.contains("<th scope=\"row\">d</th><td class=\"state attention\">gone for 3 min 5 s</td>"))
+        #expect(english.contains(">3 min ago</td>") && english.contains("If it has stopped, start it"))
         #expect(try await page(provider, "/?language=zh-CN").text.contains("节点 d：失联 3 分 5 秒"))
     }
 
@@ -96,13 +95,35 @@ import Testing
         #expect(concerns.map(\.level) == [.bad, .attention])
     }
 
-    @Test func goodSecret_IsNotToBeWrittenAnew() {
+    @Test func missingReplica_IsNotBlamedOnWeChat() {
+        let app = AppStatus.example("wx1", trouble: Trouble(summary: StoreRefusal.noReplica.description))
+        #expect(app.words.chinese.contains("从节点") && app.deed.english.contains("replica"))
+    }
+
+    @Test func errcode40001_BlamesTheSecret_ButNotForATicket() {
         let trouble = Trouble(errcode: 40001, summary: "WeChat refused with 40001")
-        var apps: [AppStatus] = ["wx1", "wx2", "wx3#jsapi"].map { .example($0, trouble: trouble) }
-        apps[1].externalRotations = ExternalRotations(count: 2, age: .seconds(3))
-        apps[2].line = .ticket(.jsapi)
+        var apps: [AppStatus] = ["wx1", "wx3#jsapi"].map { .example($0, trouble: trouble) }
+        apps[1].line = .ticket(.jsapi)
         let deeds = Concern.all(in: .example(apps: apps)).map { $0.deed.english.prefix { $0 != " " } }
-        #expect(deeds == ["Write", "Find", "Nothing:"])
+        #expect(deeds == ["Write", "Nothing:"])
+    }
+
+    @Test(arguments: [
+        ("en", ["our own nodes with another Redis", "force_refresh", "WeCom ended", "old copy", "same cluster.redis"]),
+        ("zh-CN", ["另一个 Redis", "force_refresh", "企业微信让它", "旧备份", "cluster.redis 一致"]),
+    ])
+    func earlyDeath_IsExplained_WithWhatToDo(language: String, words: [String]) async throws {
+        var app = AppStatus.example("wx1")
+        app.externalRotations = ExternalRotations(count: 1, age: .seconds(40))
+        let text = try await page(node([app]), "/?language=\(language)").text
+        #expect(words.filter { !text.contains($0) } == [])
+    }
+
+    @Test(arguments: [Alarm.Reason.foreignWriting, .nameContested(by: "http://c")])
+    func alarmAboutTheNode_IsAConcern(reason: Alarm.Reason) {
+        var status = NodeStatus.example()
+        status.alarms = [Alarm(nil, reason)]
+        #expect(Concern.all(in: status).map(\.cause) == [status.alarms[0].cause] && Verdict(status).level == .attention)
     }
 
     @Test(arguments: [
@@ -114,23 +135,18 @@ import Testing
 
     @Test func lastChange_IsTold_WithWhoOrderedIt() async throws {
         var order = AuditRecord("order", .done)
-        (order.client, order.why) = ("ops", "ops asked this node to switch over")
+        (order.client, order.why) = ("ops", "ops asked this node to step down")
         var history = History.example()
         history.terms.append(HistoryEntry(order, by: NodeName("a"), at: .milliseconds(history.terms[0].atMs - 200)))
-        // Pauses since then push it off the page, and not out of the answer.
-        order.why = "ops asked this node to end the pause"
-        let pause = HistoryEntry(order, by: NodeName("a"), at: .milliseconds(history.terms[0].atMs + 200))
-        history.terms.insert(contentsOf: repeatElement(pause, count: 20), at: 0)
         let provider = FakeProvider()
         provider.change { [history] in
             $0.history = .success(history)
-            $0.status.health.epoch = Epoch(8)
+            $0.status.health.epoch = 8
         }
         let text = try await page(provider).text
         #expect(text.contains(">a did not renew the lease, as ops ordered</p>"))
-        #expect(text.matches(of: /<td class="story">/).count == StatusPage.mostEntries)
         // Of this term the history does not know yet.
-        provider.change { $0.status.health.epoch = Epoch(9) }
+        provider.change { $0.status.health.epoch = 9 }
         #expect(try await page(provider).text.contains(">not told yet</p>"))
     }
 
@@ -150,7 +166,7 @@ import Testing
         let bodies = text.matches(of: /data-path="([a-z-]+)" data-body="([^"]*)"/).map { "\($0.1) \($0.2)" }
         #expect(
             bodies.map { $0.replacing("&quot;", with: "'") } == [
-                "refresh {'appid':'wx1'}", "switchover {'leader':'a'}", "switchover {'candidate':'b','leader':'a'}",
+                "refresh {'appid':'wx1'}", "step-down {}",
             ])
     }
 }

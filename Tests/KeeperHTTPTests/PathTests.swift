@@ -56,9 +56,9 @@ import Testing
         #expect(
             Set(closed)
                 == [
-                    "/", "/status", "/events", "/history", "/metrics", "/operate/step-down", "/operate/switchover",
-                    "/operate/pause", "/operate/resume", "/operate/refresh", "/operate/reload", "/internal/refresh",
-                    "/internal/state", "/internal/apps",
+                    "/", "/status", "/history", "/metrics", "/operate/step-down",
+                    "/operate/refresh", "/operate/reload", "/internal/refresh",
+
                 ])
         let provider = FakeProvider.withToken()
         try await World.server(provider).application.test(.live) { server in
@@ -74,7 +74,7 @@ import Testing
                 }
             }
         }
-        #expect(provider.asked.isEmpty && provider.orders.isEmpty && provider.pauses.isEmpty)
+        #expect(provider.asked.isEmpty && provider.stepDowns == 0)
     }
 
     @Test func noSpelling_IsRedirected_SoThatNoSecretIsInALocation() async throws {

@@ -1,7 +1,6 @@
 import HTTPTypes
 import Hummingbird
 import KeeperCore
-import KeeperPorts
 import NIOCore
 import Testing
 
@@ -12,11 +11,12 @@ import Testing
     private static let request = ByteBuffer(string: "GET /token HTTP/1.1\r\n\r\n")
     private static let read = CredentialRead(AppID("wx1"), .token)
 
-    private func cache(_ provider: FakeProvider, _ registry: AccessRegistry? = nil) throws -> ReadCache {
+    private func cache(_ provider: FakeProvider, _ registry: AccessRegistry? = nil, loops: Int = 1) throws -> ReadCache
+    {
         ReadCache(
             ReadSource(
                 provider: provider, registry: try registry ?? World.registry(World.knownApps), node: NodeName("a"),
-                reader: try World.server(provider).application.responder))
+                reader: try World.server(provider).application.responder, loops: loops))
     }
 
     /// A cache that knows the request.
@@ -43,8 +43,7 @@ import Testing
         let cache = try knowing(provider)
         #expect(try #require(answer(cache)).contains("FIRST"))
         provider.change { state in
-            let newer = ServedCredential(credential: .example(token: "SECOND"))
-            state.readings[AppID("wx1")] = .token(newer, expiresIn: 7199, isStale: true)
+            state.readings[AppID("wx1")] = .example("SECOND", expiresIn: 7199, isStale: true)
         }
         let second = try #require(answer(cache))
         #expect(second.contains("SECOND") && second.contains(#""stale":true"#) && !second.contains("FIRST"))
@@ -92,8 +91,7 @@ import Testing
     @Test func readAllowedByAToken_IsNotRemembered() throws {
         let provider = FakeProvider()
         provider.change { state in
-            let ticket = ServedCredential(credential: .example("wx1#jsapi", token: "TICKET"))
-            state.readings[AppID("wx1#jsapi")] = .token(ticket, expiresIn: 599, isStale: false)
+            state.readings[AppID("wx1#jsapi")] = .example("TICKET", expiresIn: 599)
         }
         let cache = try cache(provider)
         let read = CredentialRead(.jsapi, of: AppID("wx1"), .weChatTicket)
@@ -108,7 +106,7 @@ import Testing
     @Test func readWithoutAnswer_IsForgotten() throws {
         for (wasThere, gone) in [(false, nil), (true, nil), (true, TokenReading.none)] {
             let provider = FakeProvider.withToken()
-            let reading = provider.lastingRead(AppID("wx1")).reading
+            let reading = provider.read(AppID("wx1"))
             let cache = try cache(provider)
             if wasThere { #expect(cache.answer(to: Self.read) != nil) }
             provider.change { $0.readings[AppID("wx1")] = gone }
@@ -135,6 +133,21 @@ import Testing
         }
         provider.change { $0.health = .example(notReady: [.draining]) }
         #expect(answer(cache) == nil && cache.answer(to: Self.read) == nil)
+    }
+
+    @Test(arguments: [(2, true), (64, false)]) func loops_ShareOneBudget(loops: Int, keepsAll: Bool) throws {
+        let provider = FakeProvider.withToken()
+        let apps = (2..<2000).map { AppID("wx\($0)") }
+        provider.change { state in
+            state.lasts = .seconds(600)
+            for app in apps { state.readings[app] = state.readings[AppID("wx1")] }
+        }
+        let cache = try cache(provider, loops: loops)
+        try Self.teach(cache, Self.request)
+        for app in apps { try Self.teach(cache, ByteBuffer(string: "GET /\(app)")) }
+        #expect((answer(cache) != nil) == keepsAll)
+        for app in apps + apps { #expect(cache.answer(to: CredentialRead(app, .token)) != nil) }
+        #expect((provider.reads == apps.count + 1) == keepsAll)
     }
 
     @Test func answerThatHasHadItsTime_IsMadeAnew() throws {

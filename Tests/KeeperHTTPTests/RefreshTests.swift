@@ -1,6 +1,5 @@
 import HTTPTypes
 import KeeperCore
-import KeeperPorts
 import Testing
 
 @testable import KeeperHTTP
@@ -9,19 +8,13 @@ import Testing
     private let body = #"{"appid":"wx1","access_token":"OLD"}"#
 
     private func answering(_ answer: RefreshAnswer) -> FakeProvider {
-        let provider = FakeProvider()
+        let provider = FakeProvider.withToken()
         provider.change { $0.answer = answer }
         return provider
     }
 
-    private func token(refreshed: Bool, stillValid: Bool) -> RefreshAnswer {
-        .token(
-            credential: ServedCredential(credential: .example(token: "NEW", left: .seconds(3600))), previous: [],
-            refreshed: refreshed, stillValid: stillValid)
-    }
-
     @Test func refresh_BringsTheNewToken() async throws {
-        let provider = answering(token(refreshed: true, stillValid: false))
+        let provider = answering(.example("NEW"))
         let reply = try await provider.ask(.post, "/token/refresh", as: "shop", body: body)
         #expect(reply.status == 200)
         #expect(try reply.string("access_token") == "NEW")
@@ -29,59 +22,52 @@ import Testing
         #expect(try reply.json["still_valid"] == nil)
         #expect(try #require(try reply.int("expires_in")) > 3500)
         #expect(reply.header("X-Wxkeeper-Epoch") == "7")
-        #expect(provider.asked == [.init(app: AppID("wx1"), reason: .refused(Token("OLD")), isForwarded: false)])
+        #expect(provider.asked == [.init(app: AppID("wx1"), reason: .report(of: "OLD"), isForwarded: false)])
     }
 
     @Test func refreshOfALivingToken_SaysSo() async throws {
-        let reply = try await answering(token(refreshed: false, stillValid: true))
+        let reply = try await answering(.example("TOKEN", refreshed: false, stillValid: true))
             .ask(.post, "/token/refresh", as: "shop", body: body)
         #expect(try reply.bool("refreshed") == false)
         #expect(try reply.bool("still_valid") == true)
     }
 
     @Test func appid_MayBeLeftOut() async throws {
-        let provider = answering(token(refreshed: true, stillValid: false))
+        let provider = answering(.example("NEW"))
         #expect(
             try await provider.ask(.post, "/token/refresh", as: "shop", body: #"{"access_token":"OLD"}"#).status == 200)
     }
 
     @Test func tokenThatHasExpiredMeanwhile_IsNotHandedOut() async throws {
-        let provider = answering(
-            .token(
-                credential: ServedCredential(credential: .example(left: .seconds(-1))), previous: [], refreshed: false,
-                stillValid: false))
+        let provider = answering(.example("TOKEN", refreshed: false))
+        provider.change { $0.readings[AppID("wx1")] = TokenReading.none }
         #expect(try await provider.ask(.post, "/token/refresh", as: "shop", body: body).status == 503)
     }
 
-    @Test func uncertainToken_IsMarkedStale() async throws {
-        var served = ServedCredential(credential: .example())
-        served.promisedUntil = Instant(.seconds(-5))
-        let provider = answering(.token(credential: served, previous: [], refreshed: false, stillValid: false))
-        let reply = try await provider.ask(.post, "/token/refresh", as: "shop", body: body)
-        #expect(try reply.bool("stale") == true)
-        #expect(try reply.int("expires_in") == 1)
+    /// While the leader backs off, it answers with its last failure and does not ask WeChat.
+    @Test func rememberedFailure_IsCalledTheLastAttempt() async throws {
+        let trouble = Trouble(errcode: 40164, summary: "invalid ip")
+        let forced = #"{"grant_type":"client_credential","appid":"wx1","secret":"shop-key","force_refresh":true}"#
+        for answer in [RefreshAnswer.refused(trouble, retryAfter: .zero), .unreachable(trouble, retryAfter: .zero)] {
+            for (path, body) in [("/token/refresh", body), ("/cgi-bin/stable_token", forced)] {
+                let reply = try await answering(answer).ask(.post, path, as: "shop", body: body)
+                #expect(reply.text.contains("the last attempt") && reply.text.contains("invalid ip"))
+            }
+        }
     }
 
-    /// Then the read path says so of the same token.
-    @Test(arguments: [("NEW", true as Bool?), ("OTHER", nil)])
-    func tokenOfANodeThatIsBehind_IsMarkedStale(served: String, stale: Bool?) async throws {
-        let provider = FakeProvider.withToken(served, isStale: true)
-        provider.change { $0.answer = token(refreshed: false, stillValid: false) }
-        let reply = try await provider.ask(.post, "/token/refresh", as: "shop", body: body)
-        #expect(try reply.string("access_token") == "NEW" && reply.bool("stale") == stale)
+    @Test func appThatThisNodeDoesNotKeep_Is404() async throws {
+        let body = #"{"appid":"wx9","access_token":"OLD"}"#
+        #expect(try await answering(.unknownApp).ask(.post, "/token/refresh", as: "admin", body: body).status == 404)
     }
 
     @Test(arguments: [
         (RefreshAnswer.tooSoon(retryAfter: .milliseconds(9001)), 429, 429, "10"),
-        (.refused(trouble: Trouble(errcode: 40164, summary: "invalid ip"), retryAfter: .seconds(60)), 502, 40164, "60"),
-        (.refused(trouble: Trouble(summary: "no sense"), retryAfter: .zero), 502, 502, "1"),
-        (.unavailable(reason: .noLeader, retryAfter: .seconds(3)), 503, 503, "3"),
-        (
-            .unavailable(reason: .wechatUnreachable(Trouble(summary: "timed out")), retryAfter: .seconds(5)), 503, 503,
-            "5"
-        ),
-        (.unavailable(reason: .tooManyWaiting, retryAfter: .seconds(1)), 503, 503, "1"),
-        (.notLeader(nil), 503, 503, "1"),
+        (.refused(Trouble(errcode: 40164, summary: "invalid ip"), retryAfter: .seconds(60)), 502, 40164, "60"),
+        (.refused(Trouble(summary: "no sense"), retryAfter: .zero), 502, 502, "1"),
+        (.unreachable(Trouble(summary: "timed out"), retryAfter: .seconds(5)), 503, 503, "5"),
+        (.noLeader, 503, 503, "1"), (.timedOut, 503, 503, "1"), (.tooManyWaiting, 503, 503, "1"),
+        (.unknownApp, 503, 503, "1"),
     ])
     func everyFailure_HasItsStatusCodeAndPause(
         answer: RefreshAnswer, status: Int, errcode: Int, pause: String

@@ -1,7 +1,6 @@
 import HTTPTypes
 import HummingbirdTesting
 import KeeperCore
-import KeeperPorts
 import Testing
 
 @testable import KeeperHTTP
@@ -42,8 +41,7 @@ import Testing
     /// The next request of a connection that stands already meets the new registry.
     @Test func newRegister_CountsFromTheNextRequestOn() async throws {
         provider.change {
-            $0.readings[AppID("wx9")] = .token(
-                ServedCredential(credential: .example("wx9", token: "T")), expiresIn: 100, isStale: false)
+            $0.readings[AppID("wx9")] = .example("T", expiresIn: 100)
         }
         let registry = try World.registry([AppID("wx1")])
         let server = try World.server(provider, registry: registry)

@@ -2,7 +2,6 @@ import HTTPTypes
 import Hummingbird
 import HummingbirdTesting
 import KeeperCore
-import KeeperPorts
 import Testing
 
 @testable import KeeperHTTP
@@ -64,9 +63,7 @@ import Testing
     @Test(arguments: [false, true]) func loop_IsToldWhenToComeAgain(asWeChatIs: Bool) async throws {
         let provider = FakeProvider.withToken()
         provider.change {
-            $0.answer = .token(
-                credential: ServedCredential(credential: .example(token: "TOKEN")), previous: [], refreshed: false,
-                stillValid: true)
+            $0.answer = .example("TOKEN", refreshed: false, stillValid: true)
         }
         let body =
             asWeChatIs
@@ -96,9 +93,7 @@ import Testing
     @Test func loopOnWeChatsPath_HoldsNobodyElseBack() async throws {
         let provider = FakeProvider.withToken()
         provider.change {
-            $0.answer = .token(
-                credential: ServedCredential(credential: .example(token: "TOKEN")), previous: [], refreshed: false,
-                stillValid: true)
+            $0.answer = .example("TOKEN", refreshed: false, stillValid: true)
         }
         try await World.server(provider).application.test(.live) { server in
             func ask(_ client: String) async throws -> Reply {

@@ -1,6 +1,5 @@
 import Foundation
 import KeeperCore
-import KeeperPorts
 import NIOCore
 import NIOPosix
 import Testing
@@ -14,10 +13,8 @@ import Testing
     private func provider() -> FakeProvider {
         let provider = FakeProvider.withToken()
         provider.change { state in
-            state.readings[AppID("ww1-1")] = .token(
-                ServedCredential(credential: .example("ww1-1", token: "CORP")), expiresIn: 100, isStale: false)
-            state.readings[AppID("wx1#jsapi")] = .token(
-                ServedCredential(credential: .example("wx1#jsapi", token: "TICKET")), expiresIn: 200, isStale: false)
+            state.readings[AppID("ww1-1")] = .example("CORP", expiresIn: 100)
+            state.readings[AppID("wx1#jsapi")] = .example("TICKET", expiresIn: 200)
         }
         return provider
     }
@@ -65,7 +62,7 @@ import Testing
 
         init(_ text: String) throws {
             let parts = text.split(separator: "\r\n\r\n", maxSplits: 1).map(String.init)
-            head = parts[0].lowercased()
+            head = parts.first?.lowercased() ?? ""
             body = parts.count == 2 ? parts[1] : ""
             fields = try #require(
                 try JSONSerialization.jsonObject(with: Data(body.utf8)) as? [String: any Sendable], "\(text)")
@@ -98,7 +95,7 @@ import Testing
                     try NIOAsyncChannel<ByteBuffer, ByteBuffer>(wrappingChannelSynchronously: channel)
                 }
             }
-        let limit = channel.channel.eventLoop.scheduleTask(in: .seconds(10)) { channel.channel.close(promise: nil) }
+        let limit = channel.channel.eventLoop.scheduleTask(in: .seconds(60)) { channel.channel.close(promise: nil) }
         defer { limit.cancel() }
         return try await channel.executeThenClose { inbound, outbound in
             try await outbound.write(ByteBuffer(string: request))

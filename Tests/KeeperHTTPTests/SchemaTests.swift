@@ -1,9 +1,8 @@
 import Foundation
 import HTTPTypes
-import KeeperCore
-import KeeperPorts
 import Testing
 
+@testable import KeeperCore
 @testable import KeeperHTTP
 
 /// The schemas of `docs/openapi.yaml` against the documents that are sent, name by name.
@@ -87,7 +86,7 @@ import Testing
     /// A node of which everything can be told that there is to tell.
     private func node() -> FakeProvider {
         let provider = FakeProvider.withToken()
-        let refusal = StoreRefusal(code: "OOM", reason: "full", deed: "free it")
+        let refusal = StoreRefusal(code: "OOM", reason: "full", remedy: "free it")
         var app = AppStatus.example("wx1", trouble: Trouble(errcode: -1, summary: "busy"))
         app.externalRotations = ExternalRotations(count: 2, age: .seconds(40))
         provider.change { state in
@@ -95,16 +94,11 @@ import Testing
             state.health.storeRefusal = refusal
             state.status = .example(apps: [app])
             state.status.health = state.health
-            state.status.quietLeft = .seconds(1)
-            state.status.pauseLeft = .seconds(9)
-            let others = state.status.members.map(\.holder)
-            state.status.neighbours = [Neighbour(holder: others[1], finding: .silent(reason: "timed out"))]
-            state.status.missing = [MissingNode(holder: .example("d"), goneFor: .seconds(65))]
-            state.handover = .success(
-                CompletedHandover(leader: LeaderHint(holder: .example("b"), epoch: Epoch(8)), gap: .milliseconds(9)))
-            state.answer = .token(
-                credential: ServedCredential(credential: .example(token: "NEW")), previous: [], refreshed: false,
-                stillValid: true)
+            state.status.members[1].member.appsDigest = 1
+            state.status.members[2].silence = .seconds(65)
+            state.status.alarms = [Alarm(app.app, .failing(Trouble(errcode: -1, summary: "busy")))]
+            state.stepDown = .handedOver(to: NodeName("b"), 8, gap: .milliseconds(9))
+            state.answer = .example("NEW", refreshed: false, stillValid: true)
             state.history = .success(.example())
         }
         return provider
@@ -120,7 +114,7 @@ import Testing
 
     /// Also what does not apply to that node: a figure that is added and sent seldom must be described too.
     @Test func everyMemberOfTheStatus_IsDescribed_AndStandsInTheManual() throws {
-        let document = StatusDocument(.example(), at: Date.now)
+        let document = StatusDocument(.example(), .example, at: Date.now)
         let status = try #require(schemas["Status"])
         let parts: [(described: Block?, part: Any)] = [
             (status, document), (status.children["properties"]?.children["node"], document.node),
@@ -152,8 +146,6 @@ import Testing
         #expect(try await differences(node.ask(.get, "/token?appid=wx1", as: "shop"), "Token") == [])
         let handover = try await node.ask(.post, "/operate/step-down", as: "admin")
         #expect(try differences(handover, "HandedOver") == [])
-        let pause = try await node.ask(.post, "/operate/pause", as: "admin", body: #"{"seconds":60}"#)
-        #expect(try differences(pause, "Pause") == [])
         let rotated = try await node.ask(.post, "/operate/refresh", as: "admin", body: #"{"appid":"wx1"}"#)
         #expect(try differences(rotated, "Rotated") == [])
     }

@@ -1,6 +1,5 @@
 import HTTPTypes
 import KeeperCore
-import KeeperPorts
 import Testing
 
 @testable import KeeperHTTP
@@ -10,10 +9,8 @@ import Testing
     private func provider(isStale: Bool) -> FakeProvider {
         let provider = FakeProvider.withToken(isStale: isStale)
         provider.change { state in
-            let ticket = ServedCredential(credential: .example("wx1#jsapi", token: "TICKET"))
-            state.readings[AppID("wx1#jsapi")] = .token(ticket, expiresIn: 599, isStale: isStale)
-            state.answer = .token(
-                credential: ServedCredential(credential: .example()), previous: [], refreshed: false, stillValid: true)
+            state.readings[AppID("wx1#jsapi")] = .example("TICKET", expiresIn: 599, isStale: isStale)
+            state.answer = .example("TOKEN", refreshed: false, stillValid: true)
         }
         return provider
     }
@@ -36,17 +33,4 @@ import Testing
         #expect(try reply.bool("stale") == (isStale ? true : nil))
     }
 
-    /// What is served meanwhile may be stale; the token that the leader has just brought is not.
-    @Test func refresh_DoesNotTellItOfAnotherToken() async throws {
-        let provider = provider(isStale: true)
-        provider.change {
-            var newer = Credential.example(token: "NEWER")
-            newer.version += 1
-            $0.answer = .token(
-                credential: ServedCredential(credential: newer), previous: [], refreshed: true, stillValid: false)
-        }
-        let body = #"{"appid":"wx1","access_token":"TOKEN"}"#
-        let reply = try await provider.ask(.post, "/token/refresh", as: "shop", body: body)
-        #expect(try reply.string("access_token") == "NEWER" && reply.bool("stale") == nil)
-    }
 }

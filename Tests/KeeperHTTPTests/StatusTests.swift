@@ -1,8 +1,8 @@
 import Foundation
 import HTTPTypes
-import KeeperCore
 import Testing
 
+@testable import KeeperCore
 @testable import KeeperHTTP
 
 @Suite struct StatusTests {
@@ -19,10 +19,10 @@ import Testing
         let reply = try await node(apps).ask(.get, "/status", as: "watcher")
         #expect(reply.status == 200)
         let counters = try #require(try reply.json["counters"] as? [String: any Sendable])
-        #expect(counters["timer_runs"] as? Int == 48_211)
+        #expect(counters["timer_runs"] as? Int == 1211)
         #expect(counters["seconds_left"] as? Int == 61)
         #expect(counters["refreshes_done"] as? Int == 12)
-        #expect(counters["refreshes_failed"] as? Int == 1)
+        #expect(counters["refreshes_failed"] as? Int == 3)
         let start = try #require(counters["start_time"] as? String)
         let age = try -Date(start, strategy: .iso8601).timeIntervalSinceNow
         #expect(abs(age - 18_079) < 60)
@@ -33,7 +33,7 @@ import Testing
         let nodes = try #require(try reply.json["nodes"] as? [[String: any Sendable]])
         #expect(nodes.map { $0["name"] as? String } == ["a", "b", "c"])
         #expect(nodes.map { $0["leader"] as? Bool } == [true, false, false])
-        #expect(nodes.map { $0["draining"] as? Bool } == [false, false, true])
+        #expect(nodes.map { $0["last_seen_ms"] as? Int } == [0, 100, 200])
         let app = try #require((try reply.json["apps"] as? [[String: any Sendable]])?.first)
         #expect(app["fingerprint"] as? String == "9f86d081884c7d65")
         #expect(app["seconds_left"] as? Int == 6734)
@@ -41,48 +41,28 @@ import Testing
         #expect(try reply.string("level") == "attention")
     }
 
-    @Test(arguments: [(1, "once 40 s ago"), (2, "2 times, the last 40 s ago")] as [(Int, String)])
-    func externalRotations_AreShown_AndTheAppIsWell(count: Int, words: String) async throws {
+    @Test(arguments: [(599, "attention"), (600, "well")])
+    func earlyDeath_AsksForAttention_ForTenMinutes(age: Int, level: String) async throws {
         var app = AppStatus.example("wx1")
-        app.externalRotations = ExternalRotations(count: count, age: .seconds(40))
+        app.externalRotations = ExternalRotations(count: 2, age: .seconds(age))
         let reply = try await node([app]).ask(.get, "/status", as: "watcher")
         let shown = try #require((try reply.json["apps"] as? [[String: any Sendable]])?.first)
-        #expect(shown["external_rotations"] as? [String: Int] == ["count": count, "age_seconds": 40])
-        #expect(shown["well"] as? Bool == true)
-        let state = "well; a program outside the cluster has ended its token \(words)"
-        #expect(shown["state"] as? String == state)
-        let page = try await node([app]).ask(.get, "/", as: "watcher")
-        #expect(page.text.contains("<b>wx1</b> a program outside the cluster has ended its token \(words)"))
+        #expect(shown["external_rotations"] as? [String: Int] == ["count": 2, "age_seconds": age])
+        #expect(try shown["well"] as? Bool == true && reply.string("level") == level)
     }
 
-    @Test func nodeThatDiffers_IsShownEverywhere() async throws {
-        let provider = FakeProvider()
-        let here = [KeptApp(id: AppID("wx1"), line: "classic"), KeptApp(id: AppID("wx2"), line: "classic")]
-        let difference = AppsDifference(here: here, there: [here[0]])
+    @Test func nodeWithOtherApps_IsShown_BesideOtherTroubles() async throws {
+        let provider = node([.example("wx1", left: nil)])
         provider.change {
-            $0.status = .example()
-            let others = $0.status.members.map(\.holder)
-            $0.status.neighbours = [
-                Neighbour(holder: others[1], finding: .otherApps(difference)),
-                Neighbour(holder: others[2], finding: .answeredBy(.example("a"))),
-            ]
+            $0.status.members[1].member.appsDigest = 1
+            $0.status.members[2].silence = .seconds(6)
         }
         let reply = try await provider.ask(.get, "/status", as: "watcher")
         let nodes = try #require(try reply.json["nodes"] as? [[String: any Sendable]])
-        #expect(nodes.map { $0["found"] as? String } == [nil, "other-apps", "another-node"])
-        let trouble = "keeps other apps: only here wx2"
-        #expect(nodes.map { $0["trouble"] as? String } == [nil, trouble, "at its address a answers"])
-        #expect(try reply.string("summary") == "Node b: \(trouble); and 1 more node")
-        let page = try await provider.ask(.get, "/", as: "watcher")
-        #expect(page.text.contains("follower; \(trouble)"))
-        // One trouble hides no other.
-        provider.change {
-            let neighbours = $0.status.neighbours
-            $0.status = .example(apps: [.example("wx1", left: nil)])
-            $0.status.neighbours = [neighbours[0]]
-        }
-        let both = try await provider.ask(.get, "/status", as: "watcher")
-        #expect(try both.string("summary") == "1 of 3 apps needs attention. Node b: \(trouble)")
+        #expect(nodes.map { $0["apps_differ"] as? Bool } == [false, true])
+        let trouble = "keeps other apps than a"
+        #expect(try reply.string("summary") == "1 of 3 apps needs attention. Node b: \(trouble); and 1 more node")
+        #expect(try await provider.ask(.get, "/", as: "watcher").text.contains("follower; \(trouble)"))
     }
 
     @Test func page_EscapesTheWordsOfATrouble() async throws {
@@ -107,7 +87,7 @@ import Testing
         for label in ["Start time", "Timer runs", "Seconds left", "Refreshes done", "Refreshes failed"] {
             #expect(text.contains("<dt>\(label)"))
         }
-        for value in ["48,211", "6,734", "1 h 52 min", "4.2 s", "9f86d081884c7d65", "http://10.0.0.12:2130"] {
+        for value in ["1,211", "6,734", "1 h 52 min", "4.2 s", "9f86d081884c7d65", "http://10.0.0.12:2130"] {
             #expect(text.contains(value), "\(value) is missing")
         }
     }

@@ -1,6 +1,5 @@
 import HTTPTypes
 import KeeperCore
-import KeeperPorts
 import Testing
 
 @testable import KeeperHTTP
@@ -12,8 +11,7 @@ import Testing
     private func provider() -> FakeProvider {
         let provider = FakeProvider.withToken()
         provider.change { state in
-            let served = ServedCredential(credential: .example("wx1#jsapi", token: ticket))
-            state.readings[AppID("wx1#jsapi")] = .token(served, expiresIn: 599, isStale: false)
+            state.readings[AppID("wx1#jsapi")] = .example(ticket, expiresIn: 599)
             state.readings[AppID("wx1#wx_card")] = TokenReading.none
         }
         return provider

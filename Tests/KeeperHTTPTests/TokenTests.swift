@@ -1,6 +1,5 @@
 import HTTPTypes
 import KeeperCore
-import KeeperPorts
 import Testing
 
 @testable import KeeperHTTP

@@ -3,7 +3,6 @@ import HTTPTypes
 import Hummingbird
 import HummingbirdTesting
 import KeeperCore
-import KeeperPorts
 import NIOCore
 import NIOPosix
 import Testing
@@ -58,10 +57,8 @@ import Testing
     private static let provider: FakeProvider = {
         let provider = FakeProvider.withToken()
         provider.change { state in
-            let ticket = ServedCredential(credential: .example("wx1#jsapi", token: "TICKET"))
-            state.readings[AppID("wx1#jsapi")] = .token(ticket, expiresIn: 599, isStale: true)
-            let work = ServedCredential(credential: .example("ww1-1", token: "WORK"))
-            state.readings[AppID("ww1-1")] = .token(work, expiresIn: 99, isStale: false)
+            state.readings[AppID("wx1#jsapi")] = .example("TICKET", expiresIn: 599, isStale: true)
+            state.readings[AppID("ww1-1")] = .example("WORK", expiresIn: 99)
         }
         return provider
     }()

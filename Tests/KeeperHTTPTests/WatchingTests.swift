@@ -1,6 +1,5 @@
 import Foundation
 import KeeperCore
-import KeeperPorts
 import LocalCluster
 import Testing
 
@@ -14,11 +13,9 @@ import Testing
 
     /// All that a node can tell.
     private static let metrics: String = {
-        var status = NodeStatus.example(apps: [.example("wx1"), .example("wx2", isUncertain: true)])
-        status.quietLeft = .seconds(1)
-        status.pauseLeft = .seconds(1)
+        let status = NodeStatus.example(apps: [.example("wx1"), .example("wx2", isInDoubt: true)])
         return MetricsText(
-            status, NodeAlarms(term: nil, alarms: []), Measurements(),
+            status, Measurements(),
             .init(refused: [401: 1], auditLost: 0, certificateLeft: .seconds(1)), tellsAllApps: false
         ).text
     }()
@@ -38,7 +35,7 @@ import Testing
     @Test func alertsByKind_AskForKindsThatThereAre() throws {
         let kinds = Set(try text("deploy/prometheus/alerts.yml").matches(of: /kind="([a-z-]+)"/).map { String($0.1) })
         // Of these a rule asks by another figure, which lasts longer or comes sooner.
-        let others: Set = ["not-ready", "redis-forked", "node-missing"]
+        let others: Set = ["not-ready"]
         #expect(kinds.union(others) == Set(Alarm.Kind.allCases.map(\.rawValue)))
     }
 

@@ -2,7 +2,6 @@ import CurlClient
 import Hummingbird
 import HummingbirdTesting
 import KeeperCore
-import KeeperPorts
 import Logging
 import Synchronization
 import Testing

@@ -3,7 +3,6 @@ import HTTPTypes
 import Hummingbird
 import HummingbirdTesting
 import KeeperCore
-import KeeperPorts
 import Logging
 import ServiceLifecycle
 import Testing
@@ -46,7 +45,7 @@ enum World {
         logger.logLevel = .critical
         let registry = try registry ?? self.registry(apps, known: known)
         return KeeperServer(
-            host: "127.0.0.1", port: 0, holder: .example(), provider: provider, reconfiguring: provider,
+            host: "127.0.0.1", port: 0, me: .example(), provider: provider, reconfiguring: provider,
             registry: registry, secret: secret, trustedProxies: trustedProxies, mostConnections: mostConnections,
             tls: tls, audit: audit, logger: logger, onBound: onBound)
     }
@@ -118,8 +117,7 @@ extension FakeProvider {
     static func withToken(_ token: String = "TOKEN", isStale: Bool = false) -> FakeProvider {
         let provider = FakeProvider()
         provider.change { state in
-            state.readings[AppID("wx1")] = .token(
-                ServedCredential(credential: .example(token: token)), expiresIn: 3599, isStale: isStale)
+            state.readings[AppID("wx1")] = .example(token, expiresIn: 3599, isStale: isStale)
             state.readings[AppID("wx2")] = TokenReading.none
         }
         return provider

@@ -19,17 +19,16 @@ public final class RedisServer: Sendable {
         self.child = child
     }
 
-    /// - Parameter fixedPort: nil: any that is free.
     static func start(
-        _ arguments: [String], in folder: Folder, _ children: Children, port fixedPort: Int? = nil
+        _ arguments: [String], in folder: Folder, _ children: Children, program: String = "redis-server"
     ) async throws -> RedisServer {
         var output = ""
         for _ in 0..<8 {
             // Below the range from which the kernel takes the ports of outgoing connections.
-            let port = fixedPort ?? Int.random(in: 15_000..<32_000)
+            let port = Int.random(in: 15_000..<32_000)
             let common = ["--port", "\(port)", "--bind", "127.0.0.1", "--save", "", "--appendonly", "no"]
             let child = try await children.start(
-                "redis-server", common + ["--dir", folder.path] + arguments, name: "redis-server")
+                program, common + ["--dir", folder.path] + arguments, name: program)
             try await eventually("Redis is ready, or has given up") {
                 output = child.output
                 return child.ending != nil || output.contains("Ready to accept connections")
@@ -69,11 +68,11 @@ public final class RedisServer: Sendable {
 
 /// Runs `body` with a server of its own; extra `arguments` are as on its command line.
 public func withRedisServer<Value: Sendable>(
-    _ arguments: [String] = [], _ body: (RedisServer) async throws -> Value
+    _ arguments: [String] = [], program: String = "redis-server", _ body: (RedisServer) async throws -> Value
 ) async throws -> Value {
     try await Folder.with { folder in
         try await withChildren { children in
-            try await body(try await RedisServer.start(arguments, in: folder, children))
+            try await body(try await RedisServer.start(arguments, in: folder, children, program: program))
         }
     }
 }

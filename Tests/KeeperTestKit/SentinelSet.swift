@@ -20,16 +20,17 @@ public struct SentinelSet: Sendable {
     public static func with<Value: Sendable>(_ body: (SentinelSet) async throws -> Value) async throws -> Value {
         try await Folder.with { folder in
             try await withChildren { children in
-                let master = try await RedisServer.start([], in: folder, children)
+                let master = try await RedisServer.start(["--repl-diskless-sync-delay", "0"], in: folder, children)
                 let copy = try await RedisServer.start(
-                    ["--replicaof", "127.0.0.1 \(master.port)", "--repl-diskless-sync-delay", "0"], in: folder, children
+                    ["--replicaof", "127.0.0.1", "\(master.port)", "--repl-diskless-sync-delay", "0"], in: folder,
+                    children
                 )
                 try await eventually("the copy is complete") { copy.output.contains("Finished with success") }
                 var ports: [Int] = []
                 for _ in 0..<3 { ports.append(try await FreePorts.take()) }
                 let configuration = SentinelConfiguration(
                     servers: [master, copy].map { ("127.0.0.1", $0.port) },
-                    sentinels: ports.map { ("127.0.0.1", $0) }, patience: .milliseconds(500), folder: folder.path)
+                    sentinels: ports.map { ("127.0.0.1", $0) }, patience: .seconds(2), folder: folder.path)
                 var sentinels: [RedisServer] = []
                 for (number, port) in ports.enumerated() {
                     sentinels.append(

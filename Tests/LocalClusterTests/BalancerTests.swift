@@ -31,7 +31,7 @@ extension TakingTurns {
             try await eventually("the load balancer listens", within: .seconds(20)) {
                 (try? await ask(port, .get("/livez"))) != nil
             }
-            for path in ["/internal/state", "/internal/refresh", "/operate/step-down"] {
+            for path in ["/internal/refresh", "/operate/step-down"] {
                 #expect(try await ask(port, .get(path)).status == 404, "\(path)")
             }
             let path = "/cgi-bin/token"

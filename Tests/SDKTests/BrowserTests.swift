@@ -13,13 +13,13 @@ extension SDKTests {
 
     /// `WXKEEPER_SCREENSHOTS` names a folder for pictures of the page.
     @Test func statusPage_FollowsTheCluster_AndSpeaksBothLanguages() async throws {
-        let plan = ClusterPlan(lifetime: .seconds(60), overlap: .seconds(4), apps: [app])
+        let plan = ClusterPlan(apps: [app])
         try await withCluster(plan) { cluster in
             let leader = try await cluster.awaitLeader()
             let others = cluster.nodes.filter { $0 !== leader }
             var environment = [
                 "LEADER_URL": cluster.url(of: leader.port), "WATCHED_URL": cluster.url(of: others[0].port),
-                "CANDIDATE": others[1].name, "APPID": app.id, "KEEPER_KEY": cluster.secrets.operate,
+                "KEEPER_KEY": cluster.secrets.operate,
                 "HOME": cluster.folder.path,
             ]
             environment["SCREENSHOTS"] = ProcessInfo.processInfo.environment["WXKEEPER_SCREENSHOTS"]
@@ -31,7 +31,7 @@ extension SDKTests {
             decoder.keyDecodingStrategy = .convertFromSnakeCase
             let sight = try decoder.decode(Sight.self, from: Data(finished.output.utf8))
             #expect(sight.languages == ["en", "zh-CN"])
-            // A fifth of a second, where nothing else keeps the machine busy.
+            // The page polls every two seconds.
             #expect(sight.longestMs < 10_000)
             #expect(sight.errors == [] && sight.untranslated == [])
         }

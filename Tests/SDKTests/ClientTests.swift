@@ -24,15 +24,13 @@ extension SDKTests {
     @Test(arguments: [ClusterPlan.Balancer.haproxy, .nginx])
     func client_LosesNoCall_ThoughTheLeaderDiesAndTheTokenToo(_ front: ClusterPlan.Balancer) async throws {
         let clients = try await Clients.made.value
-        try await withMirroredCluster(behind: front) { cluster in
+        try await withMirroredCluster(behind: front, alone: true) { cluster in
             var running: [(client: Clients.Client, child: Child)] = []
             let trust = try await cluster.trust()
             for client in clients.all {
                 running.append((client, try await start(client, of: clients, cluster, trust)))
             }
             try await goOn(running, for: 1)
-            // A token dead in its first ten seconds is answered 429: whoever fetches then is in a loop.
-            try await awaitAge(12, cluster)
             let leader = try await cluster.awaitLeader()
             try leader.send(.kill)
             // At once, so that the reports of the dead token meet a cluster without a leader.

@@ -6,7 +6,7 @@ import WeChatSimulator
 
 extension SDKTests {
     /// How long requests are made up.
-    private static let patience = 45
+    private static let patience = 30
 
     /// schemathesis asks whatever `openapi.yaml` describes, and much that it forbids, and compares the answers.
     @Test func everyAnswer_IsAsDescribed() async throws {

@@ -8,20 +8,25 @@ import WeChatSimulator
 /// What `deploy/sdks.sh` has made; nil if nobody has said where.
 let sdks = ProcessInfo.processInfo.environment["WXKEEPER_SDKS"]
 
+private let turns = Turns(capacity: 3)
+
 /// Runs `body` with a healthy cluster, by TLS if `deploy/test.sh --tls` asks for that.
-func withCluster(_ plan: ClusterPlan, _ body: (Cluster) async throws -> Void) async throws {
+/// - Parameter alone: Whether the test keeps the processors busy.
+func withCluster(_ plan: ClusterPlan, alone: Bool = false, _ body: (Cluster) async throws -> Void) async throws {
     var plan = plan
     if ProcessInfo.processInfo.environment["WXKEEPER_TLS"] != nil { plan.hasTLS = true }
-    try await Cluster.with(plan, program: try BuiltProgram.path) { cluster in
-        try await cluster.start()
-        try await body(cluster)
+    try await turns.take(alone: alone) {
+        try await Cluster.with(plan, program: try BuiltProgram.path) { cluster in
+            try await cluster.start()
+            try await body(cluster)
+        }
     }
 }
 
 /// SDKs as their packages bring them, against three nodes behind the load balancer, while the leader dies.
 ///
 /// `deploy/sdks.sh FOLDER` makes what they need; `WXKEEPER_SDKS` names that folder, and `deploy/test.sh` does both.
-@Suite(.serialized, .enabled(if: sdks != nil, "WXKEEPER_SDKS names no folder: see deploy/sdks.sh"))
+@Suite(.enabled(if: sdks != nil, "WXKEEPER_SDKS names no folder: see deploy/sdks.sh"))
 struct SDKTests {
     /// The app of the guides.
     let app = ClusterPlan.App("wx0123456789abcdef", .classic)
@@ -40,8 +45,6 @@ struct SDKTests {
     func hook_LosesNoCall_ThoughTheLeaderDiesAndTheTokenToo(program: String) async throws {
         try await withMirroredCluster { cluster in
             let account = try await account(of: program, cluster) {
-                // A token dead in its first ten seconds is answered 429: whoever fetches then is in a loop.
-                try await awaitAge(12, cluster)
                 let leader = try await cluster.awaitLeader()
                 try leader.send(.kill)
                 // At once, so that the report of the dead token meets a cluster without a leader.
@@ -69,8 +72,6 @@ struct SDKTests {
         try await withMirroredCluster { cluster in
             let account = try await account(of: "wechatpy_published", cluster) {
                 let old = try await cluster.token(of: app)
-                // A good token is not replaced sooner than WeChat's overlap.
-                try await awaitAge(22, cluster)
                 let answer = try await cluster.operate("refresh", ["appid": app.id], at: cluster.front)
                 #expect(answer.status == 200 && answer.token != old)
             }
@@ -102,19 +103,13 @@ struct SDKTests {
     /// wechatpy wants a minute more than it needs.
     private static let life = 400
 
-    func awaitAge(_ seconds: Int, _ cluster: Cluster) async throws {
-        try await eventually("the token is \(seconds) s old", within: .seconds(60)) {
-            try await cluster.secondsLeft(of: app) <= Self.life - seconds
-        }
-    }
-
     func withMirroredCluster(
-        behind balancer: ClusterPlan.Balancer = .haproxy, _ body: (Cluster) async throws -> Void
+        behind balancer: ClusterPlan.Balancer = .haproxy, alone: Bool = false, _ body: (Cluster) async throws -> Void
     ) async throws {
         var plan = ClusterPlan(lifetime: .seconds(Self.life), overlap: .seconds(20), apps: [app])
         plan.balancer = balancer
         plan.apps[0].publish = ["seed", "wechatpy"]
-        try await withCluster(plan) { cluster in
+        try await withCluster(plan, alone: alone) { cluster in
             try await eventually("the mirror stands") {
                 try await !cluster.redis.run("GET", "WCH_access_token").isEmpty
             }

@@ -1,6 +1,5 @@
 import CurlClient
 import KeeperCore
-import KeeperPorts
 import Testing
 
 @testable import WeChatAPI
@@ -26,7 +25,7 @@ import Testing
         try await StubWeChat.with(answer(good)) { stub in
             let api = try api([closedPort, stub.port])
             for call in 1...2 {
-                let outcome = await api.fetch(app, .classic, before: .now + .seconds(20)) { true }
+                let outcome = await api.fetch(app, .classic, before: .now + .seconds(20))
                 #expect(outcome == .issued(token: Token("TOKEN-1"), life: .seconds(7200)))
                 #expect(stub.requests.count == call)
             }
@@ -38,12 +37,12 @@ import Testing
         try await StubWeChat.with(nil) { silent in
             try await StubWeChat.with(answer(good)) { other in
                 let api = try api([silent.port, other.port])
-                let outcome = await api.fetch(app, .classic, before: .now + .seconds(2)) { true }
-                guard case .unknown(let trouble) = outcome else { throw Unexpected(outcome: "\(outcome)") }
+                let outcome = await api.fetch(app, .classic, before: .now + .seconds(2))
+                guard case .unknown(let trouble, _) = outcome else { throw Unexpected(outcome: "\(outcome)") }
                 #expect(trouble.contact == .failed)
                 #expect(silent.requests.count == 1 && other.requests.isEmpty)
                 // But the next call begins with the other.
-                let next = await api.fetch(app, .classic, before: .now + .seconds(20)) { true }
+                let next = await api.fetch(app, .classic, before: .now + .seconds(20))
                 #expect(next == .issued(token: Token("TOKEN-1"), life: .seconds(7200)))
             }
         }
@@ -54,33 +53,13 @@ import Testing
         try await StubWeChat.with("HTTP/1.1 502 Bad Gateway\r\nContent-Length: 0\r\n\r\n") { broken in
             try await StubWeChat.with(answer(good)) { other in
                 let api = try api([broken.port, other.port])
-                let outcome = await api.fetch(app, .stable, before: .now + .seconds(20)) { true }
+                let outcome = await api.fetch(app, .stable, before: .now + .seconds(20))
                 guard case .unknown = outcome else { throw Unexpected(outcome: "\(outcome)") }
                 #expect(other.requests.isEmpty, "what may have been obeyed is not sent again")
-                let next = await api.fetch(app, .stable, before: .now + .seconds(20)) { true }
+                let next = await api.fetch(app, .stable, before: .now + .seconds(20))
                 #expect(next == .issued(token: Token("TOKEN-1"), life: .seconds(7200)))
             }
         }
-    }
-
-    @Test func withdrawnPermit_IsNoReasonForAnotherDomain() async throws {
-        try await StubWeChat.with(answer(good)) { stub in
-            let outcome = await (try api([stub.port, stub.port])).fetch(app, .classic, before: .now + .seconds(20)) {
-                false
-            }
-            guard case .notSent(let trouble) = outcome else { throw Unexpected(outcome: "\(outcome)") }
-            #expect(trouble.contact == .untried)
-            #expect(stub.requests.isEmpty)
-        }
-    }
-
-    @Test func reach_ConnectsAndSendsNothing() async throws {
-        try await StubWeChat.with(answer(good)) { stub in
-            let isThere = await (try api([closedPort, stub.port])).reach(before: .now + .seconds(20))
-            #expect(isThere && stub.requests.isEmpty)
-        }
-        let isThere = await (try api([closedPort])).reach(before: .now + .seconds(20))
-        #expect(!isThere)
     }
 
     @Test(arguments: [(0.5, 1), (3, 1), (9, 3), (60, 20)])

@@ -11,6 +11,8 @@ final class StubWeChat: Sendable {
     /// Each request as it came, head and body.
     var requests: [String] { notebook.requests.withLock { $0 } }
 
+    func beforeAnswering(_ hook: @escaping @Sendable () -> Void) { notebook.hook.withLock { $0 = hook } }
+
     /// Runs `body` while it listens.
     ///
     /// An `answer` of nil is silence.
@@ -41,6 +43,7 @@ final class StubWeChat: Sendable {
 
 private final class Notebook: Sendable {
     let requests = Mutex<[String]>([])
+    let hook = Mutex<@Sendable () -> Void>({})
 }
 
 private final class StubHandler: ChannelInboundHandler {
@@ -62,6 +65,7 @@ private final class StubHandler: ChannelInboundHandler {
         guard received.hasSuffix(received.hasPrefix("POST") ? "}" : "\r\n\r\n") else { return }
         let request = received
         notebook.requests.withLock { $0.append(request) }
+        notebook.hook.withLock { $0() }
         guard let answer else { return }
         let channel = context.channel
         channel.writeAndFlush(ByteBuffer(string: answer)).whenComplete { _ in channel.close(promise: nil) }

@@ -1,6 +1,5 @@
 import CurlClient
 import KeeperCore
-import KeeperPorts
 import Testing
 import WeChatAPI
 
@@ -10,14 +9,15 @@ import WeChatAPI
     private let application = AppID("ww1-1")
     private let client = CurlClient()
 
-    private func api(port: Int) throws -> some CredentialSource {
+    private func api(port: Int) throws -> WeChatAPI {
         WeChatAPI(
             client: client, base: try WeChatBaseURL("http://127.0.0.1:\(port)"),
             accounts: [app: .app(AppSecret("app-secret")), application: .wecom(corporation: "ww1", AppSecret("s/1"))])
     }
 
     private func ticket(_ type: TicketType, of app: AppID, from port: Int) async throws -> CallOutcome {
-        try await api(port: port).fetchTicket(type, of: app, with: Token("T+1"), before: .now + .seconds(20)) { true }
+        try await api(port: port).fetch(
+            app.ticket(type), .ticket(type, of: app, with: Token("T+1")), before: .now + .seconds(20))
     }
 
     @Test(arguments: [
@@ -77,7 +77,7 @@ import WeChatAPI
         try await StubWeChat.with(answer(good)) { stub in
             let outcome = try await api(port: stub.port).fetch(
                 application, .wecom, before: .now + .seconds(20)
-            ) { true }
+            )
             #expect(outcome == .issued(token: Token("C-1"), life: .seconds(7200)))
             let line = "GET /cgi-bin/gettoken?corpid=ww1&corpsecret=s%2F1 HTTP/1.1\r\n"
             #expect(stub.requests.first?.hasPrefix(line) == true)

@@ -1,6 +1,5 @@
 import CurlClient
 import KeeperCore
-import KeeperPorts
 import Testing
 import WeChatAPI
 
@@ -10,7 +9,7 @@ import WeChatAPI
     let secret = "s3cr3t&with=odd/chars+%20\"\\"
     let client = CurlClient()
 
-    private func api(port: Int) throws -> some CredentialSource {
+    private func api(port: Int) throws -> WeChatAPI {
         WeChatAPI(
             client: client,
             base: try WeChatBaseURL("http://127.0.0.1:\(port)"),
@@ -22,10 +21,9 @@ import WeChatAPI
     private func fetch(
         _ kind: CallKind,
         from port: Int,
-        within time: Duration = .seconds(20),
-        mayBegin: @escaping @Sendable () -> Bool = { true }
+        within time: Duration = .seconds(20)
     ) async throws -> CallOutcome {
-        try await api(port: port).fetch(app, kind, before: .now + time, mayBegin: mayBegin)
+        try await api(port: port).fetch(app, kind, before: .now + time)
     }
 
     private let good = #"{"access_token":"TOKEN-1","expires_in":7200}"#
@@ -61,7 +59,7 @@ import WeChatAPI
     @Test func probe_AsksForAddressesWithTheToken() async throws {
         try await StubWeChat.with(answer(#"{"ip_list":["101.226.62.77","101.226.62.78"]}"#)) { stub in
             let token = Token("TOKEN/1 2")
-            let outcome = try await api(port: stub.port).probe(app, token, before: .now + .seconds(20)) { true }
+            let outcome = try await api(port: stub.port).probe(app, token, before: .now + .seconds(20))
             #expect(outcome == .alive)
             let line = "GET /cgi-bin/get_api_domain_ip?access_token=TOKEN%2F1%202 HTTP/1.1\r\n"
             #expect(stub.requests.first?.hasPrefix(line) == true)
@@ -71,18 +69,18 @@ import WeChatAPI
     @Test func appWithoutSecret_IsNotAskedFor() async throws {
         try await StubWeChat.with(answer(good)) { stub in
             let outcome = try await api(port: stub.port)
-                .fetch(AppID("wxOther"), .classic, before: .now + .seconds(20)) { true }
+                .fetch(AppID("wxOther"), .classic, before: .now + .seconds(20))
             #expect(outcome == .notSent(Trouble(summary: "no secret is configured for wxOther")))
             #expect(stub.requests.isEmpty)
         }
     }
 
     @Test(arguments: [CallKind.classic, .stable, .stableForced])
-    func withdrawnPermit_SendsNothing(kind: CallKind) async throws {
+    func passedDeadline_SendsNothing(kind: CallKind) async throws {
         try await StubWeChat.with(answer(good)) { stub in
-            let outcome = try await fetch(kind, from: stub.port) { false }
+            let outcome = try await fetch(kind, from: stub.port, within: .zero)
             #expect(outcome.isNotSent)
-            let probe = try await api(port: stub.port).probe(app, Token("T"), before: .now + .seconds(20)) { false }
+            let probe = try await api(port: stub.port).probe(app, Token("T"), before: .now)
             #expect(probe.isInconclusive)
             #expect(stub.requests.isEmpty)
         }
@@ -91,7 +89,7 @@ import WeChatAPI
     @Test func nobodyThere_IsNotSent() async throws {
         // Nobody listens on port 1 (once tcpmux).
         #expect(try await fetch(.classic, from: 1).isNotSent)
-        #expect(try await api(port: 1).probe(app, Token("T"), before: .now + .seconds(20)) { true }.isInconclusive)
+        #expect(try await api(port: 1).probe(app, Token("T"), before: .now + .seconds(20)).isInconclusive)
     }
 
     @Test func silence_IsUnknown() async throws {
@@ -118,7 +116,7 @@ import WeChatAPI
             #expect(stub.requests.count == 1)
             let printed = String(reflecting: outcome)
             #expect(!printed.contains("TOKEN") && !printed.contains("html") && !printed.contains("s3cr3t"))
-            let probe = try await api(port: stub.port).probe(app, Token("T"), before: .now + .seconds(20)) { true }
+            let probe = try await api(port: stub.port).probe(app, Token("T"), before: .now + .seconds(20))
             #expect(probe.isInconclusive)
         }
     }

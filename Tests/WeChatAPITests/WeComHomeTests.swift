@@ -1,6 +1,5 @@
 import CurlClient
 import KeeperCore
-import KeeperPorts
 import Testing
 import WeChatAPI
 
@@ -31,11 +30,12 @@ import WeChatAPI
 
     @Test func everyCallOfAnApplication_GoesToWeCom() async throws {
         try await withTwoHouses { api, wechat, wecom in
-            let token = await api.fetch(application, .wecom, before: soon) { true }
+            let token = await api.fetch(application, .wecom, before: soon)
             #expect(token == .issued(token: Token("T-1"), life: .seconds(7200)))
-            #expect(await api.probe(application, Token("T-1"), before: soon) { true } == .alive)
+            #expect(await api.probe(application, Token("T-1"), before: soon) == .alive)
             for type in [TicketType.jsapi, .agent] {
-                let ticket = await api.fetchTicket(type, of: application, with: Token("T-1"), before: soon) { true }
+                let ticket = await api.fetch(
+                    application.ticket(type), .ticket(type, of: application, with: Token("T-1")), before: soon)
                 #expect(ticket == .issued(token: Token("K-1"), life: .seconds(7200)))
             }
             #expect(wecom.requests.count == 4 && wechat.requests.isEmpty)
@@ -45,11 +45,11 @@ import WeChatAPI
     @Test func everyCallOfAnApp_GoesToWeChat() async throws {
         try await withTwoHouses { api, wechat, wecom in
             for kind in [CallKind.classic, .stable, .stableForced] {
-                let token = await api.fetch(app, kind, before: soon) { true }
+                let token = await api.fetch(app, kind, before: soon)
                 #expect(token == .issued(token: Token("T-1"), life: .seconds(7200)))
             }
-            #expect(await api.probe(app, Token("T-1"), before: soon) { true } == .alive)
-            let ticket = await api.fetchTicket(.card, of: app, with: Token("T-1"), before: soon) { true }
+            #expect(await api.probe(app, Token("T-1"), before: soon) == .alive)
+            let ticket = await api.fetch(app.ticket(.card), .ticket(.card, of: app, with: Token("T-1")), before: soon)
             #expect(ticket == .issued(token: Token("K-1"), life: .seconds(7200)))
             #expect(wechat.requests.count == 5 && wecom.requests.isEmpty)
         }
@@ -59,9 +59,9 @@ import WeChatAPI
     @Test func accounts_AreThoseOfTheLastConfiguration() async throws {
         try await withTwoHouses { api, wechat, wecom in
             api.configure([application: .wecom(corporation: "ww2", AppSecret("s-2"))])
-            let gone = await api.fetch(app, .classic, before: soon) { true }
+            let gone = await api.fetch(app, .classic, before: soon)
             #expect(gone == .notSent(Trouble(summary: "no secret is configured for wx1")))
-            _ = await api.fetch(application, .wecom, before: soon) { true }
+            _ = await api.fetch(application, .wecom, before: soon)
             #expect(wecom.requests.first?.hasPrefix("GET /cgi-bin/gettoken?corpid=ww2&corpsecret=s-2 ") == true)
             #expect(wechat.requests.isEmpty)
         }
@@ -75,9 +75,9 @@ import WeChatAPI
                 accounts: [
                     app: .app(AppSecret("app-secret")), application: .wecom(corporation: "ww1", AppSecret("s-1")),
                 ])
-            #expect(await api.fetch(application, .wecom, before: soon) { true }.refusal?.reaction == .nextMinute)
+            #expect(await api.fetch(application, .wecom, before: soon).refusal?.reaction == .nextMinute)
             #expect(
-                await api.fetch(app, .stable, before: soon) { true }.refusal?.reaction == .pause(for: .seconds(3600)))
+                await api.fetch(app, .stable, before: soon).refusal?.reaction == .pause(for: .seconds(3600)))
         }
     }
 
@@ -89,26 +89,9 @@ import WeChatAPI
             let api = WeChatAPI(
                 client: CurlClient(), base: try WeChatBaseURL("http://127.0.0.1:\(stub.port)"),
                 accounts: [app: .app(AppSecret("wrong"))])
-            let outcome = await api.fetch(app, .stable, before: soon) {
-                api.configure([AppID("wx1"): .app(AppSecret(secret))])
-                return true
-            }
+            stub.beforeAnswering { api.configure([app: .app(AppSecret(secret))]) }
+            let outcome = await api.fetch(app, .stable, before: soon)
             #expect(outcome.refusal?.reaction == reaction)
-        }
-    }
-
-    @Test func reach_TriesWeCom_WhereAllAppsAre() async throws {
-        try await StubWeChat.with(answer(good)) { wecom in
-            // Nobody listens at WeChat's (once tcpmux).
-            let api = WeChatAPI(
-                client: CurlClient(), base: try WeChatBaseURL("http://127.0.0.1:1"),
-                wecom: try WeChatBaseURL("http://127.0.0.1:\(wecom.port)"),
-                accounts: [application: .wecom(corporation: "ww1", AppSecret("s-1"))])
-            #expect(await api.reach(before: soon))
-            api.configure([
-                application: .wecom(corporation: "ww1", AppSecret("s-1")), app: .app(AppSecret("app-secret")),
-            ])
-            #expect(await !api.reach(before: soon))
         }
     }
 
@@ -121,7 +104,7 @@ import WeChatAPI
             let api = WeChatAPI(
                 client: CurlClient(), base: try WeChatBaseURL("http://127.0.0.1:\(wechat.port)"),
                 accounts: [app: .app(AppSecret("app-secret"))])
-            #expect(await api.probe(app, Token("T-1"), before: soon) { true } == .alive)
+            #expect(await api.probe(app, Token("T-1"), before: soon) == .alive)
         }
     }
 }

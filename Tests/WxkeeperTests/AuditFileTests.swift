@@ -1,7 +1,7 @@
 import ClusterObservation
 import Foundation
 import KeeperCore
-import KeeperPorts
+import KeeperHTTP
 import KeeperTestKit
 import LocalCluster
 import Testing

@@ -37,22 +37,6 @@ import Testing
         #expect(made.lines.contains(made.key) && !made.entry.contains(made.key))
     }
 
-    @Test func sealingKey_IsTakenAsItIsPrinted() async throws {
-        let made = GeneratedSeal(id: "k7", key: .draw())
-        #expect(
-            made.lines.contains("\n\(made.key.reveal())\n") && made.lines.contains("\n  seal:\n    - { id: k7, key:"))
-        let text = """
-            cluster:
-              redis: "redis://h"
-              secret: { value: cluster-secret-0123 }
-              seal: [{ id: k7, key: { value: \(made.key.reveal()) } }]
-            """
-        try await Folder.with { folder in
-            let configuration = try ConfigurationFile.load(try folder.write(text), environment: [:]).configuration
-            #expect(
-                configuration.cluster.seal.map(\.id) == ["k7"] && configuration.cluster.seal.map(\.key) == [made.key])
-        }
-    }
 }
 
 /// The commands as a shell sees them: arguments in, two streams and a number out.

@@ -22,7 +22,7 @@ import Testing
         let end = try await Program.run(["drill", "--list"])
         #expect(end.status == ExitStatus.done.rawValue && end.errors.isEmpty)
         for name in DrillName.allCases { #expect(end.output.contains("  \(name.rawValue)\n      \(name.summary)")) }
-        #expect(end.output.contains("a new leader within 4.5 s of the fault") && end.output.contains("  all\n"))
+        #expect(end.output.contains("a new leader within 3.5 s of the fault") && end.output.contains("  all\n"))
     }
 
     @Test func everyDrill_IsDocumented_InItsOrder() throws {
@@ -57,7 +57,7 @@ import Testing
 
     @Test(arguments: DrillName.allCases)
     func onOnesOwnCluster_OnlyTheHarmlessAreRun(_ name: DrillName) {
-        let isHarmless = [.stepDown, .switchover].contains(name)
+        let isHarmless = name == .stepDown
         #expect((message([name.rawValue, "--config", "x.yaml"]) == nil) == isHarmless)
         let isMeant = isHarmless || name == .stampede
         #expect((message([name.rawValue, "--config", "x.yaml", "--i-mean-it"]) == nil) == isMeant)

@@ -26,15 +26,15 @@ import Testing
             let end = try await first(in: folder, ["--listen", "10.0.0.11:2130"])
             #expect(end.status == ExitStatus.done.rawValue && end.errors.isEmpty)
             let path = "\(folder.path)/a"
-            #expect(end.output.contains("wxkeeper serve --supervise --config \(path)/wxkeeper.yaml"))
+            #expect(end.output.contains("wxkeeper serve --config \(path)/wxkeeper.yaml"))
             let check = try await Program.run(["check", "--config", "\(path)/wxkeeper.yaml"])
             #expect(check.status == ExitStatus.done.rawValue && check.errors.isEmpty)
 
             let configuration = try configuration(path)
-            #expect(configuration.cluster.name == "prod" && configuration.apps.map(\.secret) == [Secret(Self.secret)])
-            #expect(configuration.clients.map(\.id) == ["shop", "admin"] && configuration.cluster.seal.count == 1)
+            #expect(configuration.cluster?.name == "prod" && configuration.apps.map(\.secret) == [Secret(Self.secret)])
+            #expect(configuration.clients.map(\.id) == ["shop", "admin"])
             let files = try FileManager.default.contentsOfDirectory(atPath: path)
-            #expect(files.count == 6)
+            #expect(files.count == 5)
             for file in files {
                 let mode = try FileManager.default.attributesOfItem(atPath: "\(path)/\(file)")[.posixPermissions]
                 #expect(mode as? Int == 0o600, "\(file)")
@@ -47,13 +47,13 @@ import Testing
     @Test func whatIsThere_IsNotOverwritten() async throws {
         try await Folder.with { folder in
             #expect(try await first(in: folder).status == ExitStatus.done.rawValue)
-            let before = try configuration("\(folder.path)/a").cluster.secret
+            let before = try configuration("\(folder.path)/a").cluster?.secret
             // Before anything is asked; and what unpacked archives have there is the program itself.
             for (place, reason) in [("a", "nothing is overwritten"), ("given", "given is a file")] {
                 let end = try await Program.run(["init", "\(folder.path)/\(place)"])
                 #expect(end.status == ExitStatus.usage.rawValue && end.errors.contains(reason), "\(end.errors)")
             }
-            #expect(try configuration("\(folder.path)/a").cluster.secret == before)
+            #expect(try configuration("\(folder.path)/a").cluster?.secret == before)
         }
     }
 
@@ -65,10 +65,18 @@ import Testing
             ])
             #expect(end.status == ExitStatus.done.rawValue && end.errors.isEmpty)
             let (a, b) = (try configuration("\(folder.path)/a"), try configuration("\(folder.path)/b"))
-            #expect(a.cluster.secret == b.cluster.secret && a.cluster.seal.map(\.key) == b.cluster.seal.map(\.key))
+            #expect(a.cluster != nil && a.cluster == b.cluster)
             #expect(a.clients == b.clients && a.apps.map(\.secret) == b.apps.map(\.secret))
             #expect(b.node.id.rawValue == "b" && b.node.listen.port == 2132 && a.node.listen.port == 2130)
             #expect(!FileManager.default.fileExists(atPath: "\(folder.path)/b/admin.key"))
+        }
+    }
+
+    @Test func singleNode_CannotBeJoined() async throws {
+        try await Folder.with { folder in
+            _ = try folder.write("node:\n  state: state\n")
+            let end = try await Program.run(["init", "\(folder.path)/b", "--join", folder.path])
+            #expect(end.status == ExitStatus.usage.rawValue && end.errors.contains("runs alone"))
         }
     }
 

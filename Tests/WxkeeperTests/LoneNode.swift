@@ -2,7 +2,7 @@ import ClusterObservation
 import KeeperTestKit
 import LocalCluster
 
-/// Runs a node without Redis, and `body` once it has started.
+/// Runs a node whose Redis is away, and `body` once it has started.
 /// - Parameter starter: a command that starts the program.
 func withLoneNode(
     _ command: [String], startedBy starter: [String] = ["env"], _ body: (Child) async throws -> Void

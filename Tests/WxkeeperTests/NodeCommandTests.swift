@@ -27,7 +27,7 @@ import Testing
     private static let answers: [String: PlayedNode.Answer] = [
         "/token": .init(body: token), "/ticket": .init(body: ticket), "/token/refresh": .init(body: refreshed),
         "/operate/refresh": .init(body: ordered), "/operate/step-down": .init(body: handover),
-        "/operate/switchover": .init(body: handover), "/status": .init(body: status),
+        "/status": .init(body: status),
         "/history": .init(body: history),
     ]
 
@@ -58,9 +58,6 @@ import Testing
             arguments: ["step-down"], answer: handover,
             words: "b leads now, epoch 8, after 312 ms, 9 ms of them without a leader\n"),
         Command(
-            arguments: ["switchover", "--to", "b"], answer: handover,
-            words: "b leads now, epoch 8, after 312 ms, 9 ms of them without a leader\n"),
-        Command(
             arguments: ["status"], answer: status,
             words: """
                 leader  a, epoch 7
@@ -68,7 +65,7 @@ import Testing
                 redis   reachable
                 done    3 refreshes, 1 failed
 
-                NODE  ROLE  EPOCH  WECHAT  ADDRESS
+                NODE  ROLE  WECHAT  ADDRESS
 
                 APP  API  STATE  LEFT  REFRESHED  LAST ERROR
 
@@ -175,18 +172,18 @@ import Testing
         let line = try await withChildren { children in
             let child = try await children.start(
                 try BuiltProgram.path, ["serve", "--log-format", format], name: "serve", environment: variables)
-            let words = "cannot reach Redis"
+            let words = "Redis does not answer"
             try await eventually("a line about Redis") { child.output.contains(words) }
             return String(try #require(child.output.split(separator: "\n").first { $0.contains(words) }))
         }
         guard format == "json" else {
-            let form = /\d\d:\d\d:\d\d\.\d+Z? +warning +n1  cannot reach Redis: .*  redis\.address=127\.0\.0\.1:1/
+            let form = /\d\d:\d\d:\d\d\.\d+Z? +warning +n1  Redis does not answer; .*127\.0\.0\.1:1.*/
             #expect(line.wholeMatch(of: form) != nil, "\(line)")
             return
         }
         let fields = try JSONDecoder().decode([String: String].self, from: Data(line.utf8))
-        #expect(fields["level"] == "warning" && fields["node.id"] == "n1" && fields["redis.address"] == "127.0.0.1:1")
-        #expect(fields["message"]?.hasPrefix("cannot reach Redis") == true)
+        #expect(fields["level"] == "warning" && fields["node.id"] == "n1")
+        #expect(fields["message"]?.hasPrefix("Redis does not answer") == true)
         #expect(fields["time"]?.firstMatch(of: /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d/) != nil)
     }
 }

@@ -28,7 +28,7 @@ import Testing
                 advertise: https://a.example:2130
 
                 drain: 5s
-            apps: []
+            cluster: {}
             """)
         #expect(
             text == """
@@ -41,12 +41,12 @@ import Testing
                 # Where callers look for it:
 
                     drain: 5s
-                apps: []
+                cluster: {}
                 """)
     }
 
     @Test func furtherNode_IsInPlaintext_OnlyWhereNothingElseIsSaid() async throws {
-        #expect(try await joined("node:\n  id: a\n")?.contains("\n  plaintext: true ") == true)
-        #expect(try await joined("node:\n  plaintext: false\n")?.contains("plaintext: true") == false)
+        #expect(try await joined("cluster:\nnode:\n  id: a\n")?.contains("\n  plaintext: true ") == true)
+        #expect(try await joined("cluster:\nnode:\n  plaintext: false\n")?.contains("plaintext: true") == false)
     }
 }

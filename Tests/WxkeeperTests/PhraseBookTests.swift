@@ -1,46 +1,33 @@
-import KeeperCore
-import KeeperPorts
-import Logging
-import RedisClient
+import RedisStore
 import Testing
 
+@testable import KeeperCore
 @testable import KeeperHTTP
 @testable import KeeperNode
-@testable import RedisStores
 @testable import WeChatAPI
 
 /// The status page says in Chinese whatever other rooms say in English.
 @Suite struct PhraseBookTests {
-    private static let other = LeaseHolder(node: NodeName("b"), incarnation: Incarnation("1"), address: "http://b")
     private static let trouble = Trouble(errcode: 40164, summary: "WeChat refused with 40164: the system is busy")
 
     /// Every notice that the history remembers, with every cause that it may have.
     private static var notices: [Notice] {
-        let releases: [LeaseRelease?] = [
-            nil, .holderDied, .handedOver(Handover(left: .zero)),
-            .handedOver(Handover(left: .zero, isForReachability: true)),
-        ]
-        let grants = releases.map { release in
-            let record = LeaseRecord(epoch: Epoch(6), holder: other, sequence: 1, release: release)
-            return LeaseNotice.granted(epoch: Epoch(7), quiet: .seconds(1), after: record)
+        let holders = [nil, NodeName("b")]
+        var notices = Notice.TermEnd.allCases.flatMap { end in holders.map { Notice.tookLease(7, from: $0, end) } }
+        notices += [Notice.Resignation.leaving, .ordered, .cannotReachWeChat].map { .resigned(7, $0) }
+        notices += [.lostLease(7), .diedEarly(AppID("wx1"), errcode: 40001), .storedLate(AppID("wx1"))]
+        for app in [AppID("wx1"), AppID("wx1").ticket(.jsapi)] {
+            notices += Cause.allCases.map { cause in
+                let credential = Credential(
+                    version: 1, epoch: 7, token: Token("t"), fingerprint: Fingerprint("1"), earlier: [],
+                    life: .seconds(7200), fetchedAt: .origin, expiresAt: .never, line: .classic, cause: cause)
+                return .fetched(app, credential, took: .zero)
+            }
+            notices += [true, false].map {
+                .fetchFailed(app, .due, trouble, mayHaveRotated: $0, failures: 1, retryAfter: .seconds(3))
+            }
         }
-        let lease: [LeaseNotice] = [
-            .lost(epoch: Epoch(7), to: other), .lost(epoch: Epoch(7), to: nil),
-            .released(epoch: Epoch(7), handover: Handover(left: .seconds(1))),
-            .released(epoch: Epoch(7), handover: Handover(left: .seconds(1), successor: NodeName("b"))),
-        ]
-        let reasons: [RotationReason] = [.missing, .due, .uncertain, .dead, .operatorAsked]
-        let failures: [CredentialNotice] = [true, false].flatMap { isKnown in
-            [nil, .seconds(3)].map { .callFailed(trouble: trouble, outcomeKnown: isKnown, nextTry: $0) }
-        }
-        let published = CredentialNotice.published(version: 1, fingerprint: Fingerprint("1"), life: .seconds(7200))
-        let tokens: [CredentialNotice] =
-            reasons.flatMap { [.rotating($0), published] } + failures.flatMap { [$0, published] } + [
-                .stalePublication, .externalRotation(errcode: 40001, repairedIn: .zero),
-                .externalRotation(errcode: 40001, repairedIn: .seconds(58)), .presumedDead(trouble),
-                .storeWasBehind(errcode: 40001),
-            ]
-        return (grants + lease).map(Notice.lease) + tokens.map { .credential(app: AppID("wx1"), notice: $0) }
+        return notices
     }
 
     /// Three English words in a row are a sentence that nobody has translated.
@@ -50,20 +37,11 @@ import Testing
     }
 
     @Test func everySentenceOfTheHistory_HasItsChinese() {
-        var chronicle = Chronicle(of: NodeName("a"))
-        let narrator = Narrator(logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
-        var count = 0
-        for notice in Self.notices {
-            let told = narrator.tell(notice)
-            guard
-                let entry = chronicle.entry(on: notice, told: told, isLeaving: true, time: .zero, at: .origin)
-            else { continue }
-            for sentence in [entry.summary, entry.reason].compactMap(\.self) {
+        for message in Self.notices.map(\.message) {
+            for sentence in [message.text, message.reason].compactMap(\.self) {
                 #expect(isChinese(sentence), "\(sentence)")
-                count += 1
             }
         }
-        #expect(count > 30)
     }
 
     @Test func everyTroubleWithWeChat_HasItsChinese_AndADeed() {
@@ -83,12 +61,8 @@ import Testing
     }
 
     @Test func everyWordOfASickRedis_HasItsChinese() {
-        for (code, words) in RedisRejection.words {
-            let reason = code == "NOPERM" ? words.reason + " run get" : words.reason
-            #expect(isChinese(reason) && isChinese(words.deed), "\(code)")
-        }
-        for refusal in [StoreRefusal.tooFewReplicas, .unknownFormat(3), .unknownFormat(nil)] {
-            #expect(isChinese(refusal.reason) && isChinese(refusal.deed), "\(refusal)")
+        for refusal in StoreRefusal.all + [.noReplica] {
+            #expect(isChinese(refusal.reason) && isChinese(refusal.remedy), "\(refusal)")
         }
     }
 

@@ -12,20 +12,18 @@ import Testing
     /// What starts a program so that it may do no more than any user: root may look into every process.
     private static let asAnybody = geteuid() == 0 ? ["setpriv", "--bounding-set=-all"] : ["env"]
 
-    @Test(arguments: [["serve"], ["serve", "--supervise"], ["serve", "--inspectable"]])
+    @Test(arguments: [["serve"], ["serve", "--inspectable"]])
     func memory_IsClosedToOthers_UnlessToldOtherwise(_ command: [String]) async throws {
         let isOpen = command.contains("--inspectable")
         try await withLoneNode(command, startedBy: Self.asAnybody) { node in
-            // The node of a supervisor, too.
-            for process in [node.processID] + ProcessTable.likeChildren(of: node.processID) {
-                let status = try String(contentsOfFile: "/proc/\(process)/status", encoding: .utf8)
-                #expect(status.contains("NoNewPrivs:\t1"))
-                let limits = try String(contentsOfFile: "/proc/\(process)/limits", encoding: .utf8)
-                #expect(isOpen || limits.contains(/Max core file size +0 +0/))
-                let words = Self.asAnybody + ["cat", "/proc/\(process)/environ"]
-                let look = try await Finished(running: words[0], Array(words.dropFirst()))
-                #expect(look.output.contains(Sample.variables["WXKEEPER_CLUSTER_SECRET"] ?? "") == isOpen)
-            }
+            let process = node.processID
+            let status = try String(contentsOfFile: "/proc/\(process)/status", encoding: .utf8)
+            #expect(status.contains("NoNewPrivs:\t1"))
+            let limits = try String(contentsOfFile: "/proc/\(process)/limits", encoding: .utf8)
+            #expect(isOpen || limits.contains(/Max core file size +0 +0/))
+            let words = Self.asAnybody + ["cat", "/proc/\(process)/environ"]
+            let look = try await Finished(running: words[0], Array(words.dropFirst()))
+            #expect(look.output.contains(Sample.variables["WXKEEPER_CLUSTER_SECRET"] ?? "") == isOpen)
         }
     }
 

@@ -1,4 +1,3 @@
-import ArgumentParser
 import KeeperTestKit
 import LocalCluster
 import Testing
@@ -6,20 +5,9 @@ import Testing
 @testable import wxkeeper
 
 @Suite struct ServeCommandTests {
-    /// Whatever `serve` is told, the node below a supervisor is told.
-    @Test(arguments: [
-        [], ["--event-loops", "7"], ["--config", "a b.yaml"], ["--log-level", "debug", "--log-format", "json"],
-        ["--config", "x", "--event-loops", "64", "--log-level", "error"], ["--inspectable"],
-    ])
-    func supervisedNode_IsToldAllThatItsParentWas(_ arguments: [String]) throws {
-        let parent = try ServeCommand.parse(["--supervise"] + arguments)
-        #expect(parent.childArguments.first == "serve")
-        let child = try ServeCommand.parse(Array(parent.childArguments.dropFirst()))
-        let alone = try ServeCommand.parse(arguments)
-        #expect(child.supervised && !child.supervise)
-        #expect(child.eventLoops == alone.eventLoops && child.config == alone.config)
-        #expect(child.inspectable == alone.inspectable)
-        #expect(child.logs.arguments == alone.logs.arguments)
+    @Test(arguments: [(1, 1), (4, 3), (5, 4), (128, 4)])
+    func eventLoops_DoNotGrowWithTheMachine(processors: Int, loops: Int) {
+        #expect(ServeCommand.defaultEventLoops(processors: processors) == loops)
     }
 
     @Test func portThatIsTaken_IsNamed() async throws {

@@ -19,8 +19,7 @@ import Testing
             print(listener.recv(4096).decode().replace("\\n", " "), flush=True)
         """
 
-    @Test(arguments: [["serve"], ["serve", "--supervise"]])
-    func node_TellsHowItIs_FromItsStartToItsEnd(_ command: [String]) async throws {
+    @Test func node_TellsHowItIs_FromItsStartToItsEnd() async throws {
         var variables = Sample.variables
         variables["WXKEEPER_REDIS"] = "redis://127.0.0.1:1"
         variables["WXKEEPER_LISTEN"] = "127.0.0.1:\(try await FreePorts.take())"
@@ -37,14 +36,14 @@ import Testing
                 }
                 try await hears("listens")
                 let node = try await children.start(
-                    try BuiltProgram.path, command, name: "node",
+                    try BuiltProgram.path, ["serve"], name: "node",
                     environment: variables.merging(["NOTIFY_SOCKET": socket]) { $1 })
                 try await hears("READY=1")
                 try await hears("WATCHDOG=1")
                 try node.send(Signal(rawValue: SIGHUP))
                 try await hears("RELOADING=1 MONOTONIC_USEC=")
                 try node.send(.terminate)
-                try await hears("STOPPING=1 EXTEND_TIMEOUT_USEC=73000000")
+                try await hears("STOPPING=1 EXTEND_TIMEOUT_USEC=74000000")
             }
         }
     }

@@ -20,7 +20,7 @@ ip link set lo up
 contained() { chroot --userspec=65532:65532 --groups= "$1" /usr/bin/wxkeeper "${@:2}"; }
 redis-server --save '' >/dev/null &
 contained "$1" simulate --listen 127.0.0.1:9100 --app wx1:simulated-appsecret >/dev/null 2>&1 &
-contained "$1" serve --supervise --config /etc/wxkeeper/wxkeeper.yaml &
+contained "$1" serve --config /etc/wxkeeper/wxkeeper.yaml &
 for _ in {1..100}; do
     contained "$1" health && contained "$1" health --live && exit
     sleep 0.2

@@ -36,8 +36,7 @@ spec:
       containers:
         - name: wxkeeper
           image: wxkeeper
-          # A parent process knows at once that a node has died, and gives its lease up; Kubernetes learns it later.
-          args: [serve, --supervise, --log-format, json, --config, /etc/wxkeeper/wxkeeper.yaml]
+          args: [serve, --log-format, json, --config, /etc/wxkeeper/wxkeeper.yaml]
           env:
             - name: WXKEEPER_NODE_ID
               valueFrom: { fieldRef: { fieldPath: metadata.name } }

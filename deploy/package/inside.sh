@@ -38,7 +38,7 @@ for node in b:2132 c:2133; do
     folder=/root/nodes/${node%:*}
     wxkeeper init --join /etc/wxkeeper --listen "127.0.0.1:${node#*:}" --id "${node%:*}" "$folder" >/dev/null ||
         fail 'no further node can join'
-    systemd-run --quiet --unit "joined-${node%:*}" wxkeeper serve --supervise --config "$folder/wxkeeper.yaml"
+    systemd-run --quiet --unit "joined-${node%:*}" wxkeeper serve --config "$folder/wxkeeper.yaml"
 done
 for port in 2131 2132 2133; do
     soon wxkeeper token wx1 --url "http://127.0.0.1:$port" --key-file /etc/wxkeeper/shop.key
@@ -92,16 +92,22 @@ sed -i '/^mistake/d' $file
 token shop 2131 >/dev/null || fail 'a mistake in the file has harmed the node'
 ok 'reloaded: a new client is known at once, a mistake is refused and harms nobody'
 
-parent=$(systemctl show --property MainPID --value wxkeeper)
-kill -KILL "$(pgrep --parent "$parent")"
+holds() { [[ $(redis-cli hget 'wxkeeper:{default}:lease' node) == "$1" ]]; }
+systemctl restart b
+soon holds a
+soon token shop 2132
+killed=$(date +%s%3N)
+kill -KILL "$(systemctl show --property MainPID --value wxkeeper)"
+soon holds b
+took=$(($(date +%s%3N) - killed))
+((took < 2000)) || fail "the lease was not released: it took $took ms"
 soon token shop 2131
-[[ $(systemctl show --property MainPID --value wxkeeper) == "$parent" ]] || fail 'the service was started again'
-ok 'killed: its parent has started the node again'
+ok "killed: another node led after $took ms, and systemd has started the node again"
 
 mkdir /run/systemd/system/wxkeeper.service.d
 printf '[Service]\nWatchdogSec=2s\n' >/run/systemd/system/wxkeeper.service.d/watchdog.conf
 systemctl daemon-reload && systemctl restart wxkeeper
-kill -STOP "$(pgrep --parent "$(systemctl show --property MainPID --value wxkeeper)")"
+kill -STOP "$(systemctl show --property MainPID --value wxkeeper)"
 soon token shop 2131
 said 'Watchdog timeout' || fail 'the watchdog has not seen that the node stands still'
 rm -r /run/systemd/system/wxkeeper.service.d && systemctl daemon-reload && systemctl restart wxkeeper

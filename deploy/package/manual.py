@@ -69,9 +69,6 @@ The command line is wrong.
 .B 69
 The node, Redis or WeChat could not be reached.
 .TP
-.B 75
-Another living node has this node's name.
-.TP
 .B 78
 The configuration is wrong."""
 

@@ -44,16 +44,13 @@ tests:
       - { series: 'wxkeeper_alarms{job="redis-unreachable",kind="redis-unreachable"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="redis-refusing",kind="redis-refusing"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="redis-foreign",kind="redis-foreign"}', values: '0x3 1x60' }
-      - { series: 'wxkeeper_redis_forks_total{job="redis-forked"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_stale_publications_total{job="stale-publication"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_epoch{job="lease-unstable",instance="a"}', values: '1x3 2 3 4 5 6x60' }
       - { series: 'wxkeeper_lease_lapses_total{job="lease-lapses",instance="a"}', values: '0x3 5x60' }
-      - { series: 'wxkeeper_redis_clock_steps_total{job="clock-stepped"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="calls-failing",kind="failing"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="external-rotation",kind="external-rotation"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="node-missing",kind="node-missing"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="apps-differ",kind="apps-differ"}', values: '0x3 1x60' }
-      - { series: 'wxkeeper_alarms{job="wrong-address",kind="wrong-address"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="name-contested",kind="name-contested"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_certificate_left_seconds{job="certificate-ending"}', values: '700000x3 604000x60' }
       - { series: 'wxkeeper_audit_lost_total{job="audit-lost"}', values: '0x3 1x60' }
@@ -72,7 +69,6 @@ tests:
           - { labels: '{job="node-not-ready"}', value: 1 }
           - { labels: '{job="redis-unreachable"}', value: 1 }
           - { labels: '{job="silent"}', value: 1 }
-          - { labels: '{job="wrong-address"}', value: 1 }
       - expr: 'count by (alertname, job, severity) (ALERTS{alertstate="firing"})'
         eval_time: 8m
         exp_samples:
@@ -84,17 +80,14 @@ tests:
           - { labels: '{alertname="WxkeeperRedisUnreachable",job="redis-unreachable",severity="critical"}', value: 1 }
           - { labels: '{alertname="WxkeeperRedisRefusing",job="redis-refusing",severity="critical"}', value: 1 }
           - { labels: '{alertname="WxkeeperRedisForeign",job="redis-foreign",severity="critical"}', value: 1 }
-          - { labels: '{alertname="WxkeeperRedisForked",job="redis-forked",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperStalePublication",job="stale-publication",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperLeaseUnstable",job="lease-lapses",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperLeaseUnstable",job="lease-unstable",severity="warning"}', value: 1 }
-          - { labels: '{alertname="WxkeeperClockStepped",job="clock-stepped",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperCallsFailing",job="calls-failing",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperExternalRotation",job="external-rotation",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperNodeMissing",job="node-missing",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperNodeNotReady",job="node-not-ready",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperAppsDiffer",job="apps-differ",severity="warning"}', value: 1 }
-          - { labels: '{alertname="WxkeeperWrongAddress",job="wrong-address",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperNameContested",job="name-contested",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperCertificateEnding",job="certificate-ending",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperAuditLost",job="audit-lost",severity="warning"}', value: 1 }

@@ -31,7 +31,7 @@ groups:
         annotations:
           summary: Nobody leads
           description: >-
-            Redis answers, but tokens are served from memory, and none is fetched. Are takeovers paused? wxkeeper status.
+            Redis answers, but tokens are served from memory, and none is fetched. Read each node's log.
           runbook: docs/operating.md#no-leader
 
       - alert: WxkeeperNoToken
@@ -107,24 +107,14 @@ groups:
             somebody else can write to Redis: change its password.
           runbook: docs/operating.md#redis-foreign
 
-      - alert: WxkeeperRedisForked
-        expr: sum by (namespace, job) (increase(wxkeeper_redis_forks_total[15m])) > 0
-        labels: { severity: warning }
-        annotations:
-          summary: Redis had two masters, and two nodes led at one time
-          description: >-
-            Both may have called WeChat; tokens that die early are replaced. Set cluster.redis-acks, or min-replicas-to-write
-            in Redis, so that it does not happen again.
-          runbook: docs/operating.md#redis-forked
-
       - alert: WxkeeperStalePublication
         expr: sum by (namespace, job) (increase(wxkeeper_stale_publications_total[15m])) > 0
         labels: { severity: warning }
         annotations:
           summary: A token came too late and was refused
           description: >-
-            A leader had lost its lease while it called WeChat. The token is replaced. Was the machine frozen, or its clock
-            set?
+            Two calls to WeChat may have crossed, so the leader fetches another token. Was a machine frozen, or did Redis
+            lose data?
           runbook: docs/operating.md#stale-publication
 
       - alert: WxkeeperLeaseUnstable
@@ -138,15 +128,6 @@ groups:
             Renewals come too late: Redis or the network is slow, or the nodes have too little processor time. Why each change
             came: wxkeeper history.
           runbook: docs/operating.md#lease-unstable
-
-      - alert: WxkeeperClockStepped
-        expr: max by (namespace, job) (increase(wxkeeper_redis_clock_steps_total[15m])) > 0
-        labels: { severity: warning }
-        annotations:
-          summary: The clock of Redis has jumped
-          description: >-
-            Nothing depends on it here, but other programs may. Who keeps the time of that machine should step it no more.
-          runbook: docs/operating.md#clock-stepped
 
       - alert: WxkeeperCallsFailing
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="failing"}) > 0
@@ -163,9 +144,11 @@ groups:
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="external-rotation"}) > 0
         labels: { severity: warning }
         annotations:
-          summary: 'Apps for which another program fetches tokens: {{ $value }}'
+          summary: 'Apps whose token ended early: {{ $value }}'
           description: >-
-            It ends ours, and we end its. Find it, and let it ask here. The apps:
+            Another program fetches tokens or sent force_refresh, perhaps one of our own nodes with another Redis (address
+            or database number). Or WeCom ended the token early, or Redis was restored from an old copy. Check that all
+            nodes have the same cluster.redis, and make other programs get the token from wxkeeper. The apps:
             {{ range printf "topk(5, max by (app) (wxkeeper_credential_external_rotations{namespace=%q,job=%q} > 0))" $labels.namespace $labels.job | query }}{{ .Labels.app }} {{ end }}
           runbook: docs/operating.md#external-rotation
 
@@ -176,8 +159,8 @@ groups:
         annotations:
           summary: Nodes are missing
           description: >-
-            Fewer can take over. wxkeeper status names them. One that was taken away on purpose is forgotten after six
-            hours.
+            Fewer can take over. wxkeeper status names them. A node that vanished without shutting down stays listed
+            for a day.
           runbook: docs/operating.md#node-missing
 
       - alert: WxkeeperNodeNotReady
@@ -198,18 +181,8 @@ groups:
           summary: The nodes keep different apps
           description: >-
             Nobody fetches what the leader does not keep. Give all nodes the same list, and reload; wxkeeper status names the
-            apps.
+            nodes.
           runbook: docs/operating.md#apps-differ
-
-      - alert: WxkeeperWrongAddress
-        expr: sum by (namespace, job) (wxkeeper_alarms{kind="wrong-address"}) > 0
-        for: 2m
-        labels: { severity: warning }
-        annotations:
-          summary: Where a node says that it is reached another one answers
-          description: >-
-            Refreshes go astray. Give every node a node.advertise of its own that the others reach.
-          runbook: docs/operating.md#wrong-address
 
       - alert: WxkeeperNameContested
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="name-contested"}) > 0
@@ -218,8 +191,7 @@ groups:
         annotations:
           summary: Two processes have the same name
           description: >-
-            The one that was there first serves on, the other ends with 75 again and again. Give every node a node.id of its
-            own.
+            Both keep running, but the list of nodes shows only one. Give every node its own node.id.
           runbook: docs/operating.md#name-contested
 
       - alert: WxkeeperCertificateEnding

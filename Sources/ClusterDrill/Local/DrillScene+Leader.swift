@@ -24,7 +24,7 @@ extension DrillScene {
         let calls = checker.calls(by: leader)
         journal.healed("\(leader.name) wakes (SIGCONT)")
         try leader.send(.resume)
-        try await eventually("the old leader follows", within: .seconds(2)) { await leader.status("/follower") == 200 }
+        try await eventually("the old leader follows", within: .seconds(2)) { await leader.follows() }
         try await refreshIsAnswered(since: frozen)
         try await cluster.awaitHealth()
         if checker.calls(by: leader) != calls { journal.find("the leader that was frozen called WeChat afterwards") }
@@ -38,20 +38,6 @@ extension DrillScene {
         journal.healed("\(successor.name) leads")
         let status = try await answer.status
         if status != 200 { journal.find("step-down was answered \(status)") }
-        try await refreshIsAnswered(since: asked)
-    }
-
-    func switchOver() async throws {
-        let leader = try await cluster.awaitLeader()
-        guard let candidate = cluster.nodes.last(where: { $0 !== leader }) else { return }
-        let asked = journal.fault("\(leader.name) is asked to hand over to \(candidate.name)")
-        let fields = ["leader": leader.name, "candidate": candidate.name]
-        async let answer = cluster.operate("switchover", fields, at: leader.port)
-        let successor = try await takeover(from: leader, since: asked)
-        journal.healed("\(successor.name) leads")
-        if successor !== candidate { journal.find("\(successor.name) leads, and not \(candidate.name)") }
-        let status = try await answer.status
-        if status != 200 { journal.find("switchover was answered \(status)") }
         try await refreshIsAnswered(since: asked)
     }
 

@@ -18,14 +18,14 @@ extension DrillScene {
         try await cluster.awaitHealth()
     }
 
-    /// Another server takes its place; the leader may remain, and begins a new term there.
+    /// Another server takes its place; the takeover is over when a node, often the same, renews the lease there.
     func killMaster() async throws {
         guard let redis = cluster.replicatedRedis else { return }
         let old = try await redis.master()
-        let term = try await cluster.awaitLeader().health().epoch
         let killed = journal.fault("the master of Redis is killed (SIGKILL)")
         try await old.kill()
-        try await takeover(from: nil, after: term, since: killed)
+        try await redis.successor(of: old).awaitHeartbeat()
+        try await takeover(from: nil, since: killed)
         try await refreshIsAnswered(since: killed)
         try await old.start()
         try await redis.awaitCopies()

@@ -10,12 +10,12 @@ struct DrillScene: Sendable {
     let watch: LeaderWatch
     let programs: DrillPrograms
 
-    /// Waits until another than `old` leads, in a later term than `epoch`, and writes down how long that took.
+    /// Waits until another than `old` leads, and writes down how long that took.
     @discardableResult
     func takeover(
-        from old: ClusterNode?, after epoch: UInt64 = 0, since instant: ContinuousClock.Instant
+        from old: ClusterNode?, since instant: ContinuousClock.Instant
     ) async throws -> ClusterNode {
-        let takeover = try await cluster.takeover(from: old, after: epoch, since: instant)
+        let takeover = try await cluster.takeover(from: old, since: instant)
         journal.note(takeover.leader.name, leadsAfter: takeover.gap, stalled: takeover.stalled)
         return takeover.leader
     }

@@ -3,7 +3,7 @@ extension DrillName {
     /// Why this drill is not run on one's own cluster; nil if it is.
     package func refusal(isMeant: Bool) -> String? {
         switch self {
-        case .stepDown, .switchover:
+        case .stepDown:
             return nil
         case .stampede:
             return isMeant ? nil : "two hundred callers at once may be noticed; add --i-mean-it"

@@ -31,14 +31,6 @@ extension RemoteCluster {
             journal.fault("\(Self.callers) callers report a live token")
             try await stampede(reporting: apps[0], on: load, journal)
             journal.healed("everybody has an answer")
-        case .switchover:
-            journal.fault("the leader is asked to hand over to a named node")
-            let candidate = try await inquiry.status().meaning.nodes.last { !$0.leader && !$0.draining }?.name
-            guard let candidate else { return journal.find("there is nobody to hand over to") }
-            let answer = try await askingTheLeader { try await inquiry.switchover(to: candidate) }
-            journal.note(answer.meaning)
-            if answer.meaning.leader != candidate { journal.find("\(answer.meaning.leader) leads, not \(candidate)") }
-            journal.healed("\(answer.meaning.leader) leads")
         case .stepDown:
             journal.fault("the leader is asked to step down")
             let answer = try await askingTheLeader { try await inquiry.stepDown() }

@@ -69,7 +69,7 @@ package struct RemoteCluster: Sendable {
         }
         let after = try? await inquiry.status().meaning
         if after == nil { journal.find("the node at \(url) gives no answer afterwards") }
-        let figures = figures(load, journal, from: before.published, to: after?.published)
+        let figures = figures(load, journal, fetches: after?.renewals(since: before))
         var timeline = Timeline(from: start, to: .now, load, watch)
         journal.mark(&timeline, since: start)
         let present = try? await inquiry.history(of: nil, limit: Recollection.most).meaning
@@ -80,11 +80,11 @@ package struct RemoteCluster: Sendable {
                 recollection: Recollection(from: past, at: date, to: present)))
     }
 
-    private func figures(_ load: Load, _ journal: DrillJournal, from first: UInt64?, to last: UInt64?) -> Figures {
+    private func figures(_ load: Load, _ journal: DrillJournal, fetches: Int?) -> Figures {
         let tally = load.tally
         var figures = Figures(takeover: journal.worstTakeover?.took, reads: tally.reads, failedReads: tally.failedReads)
         if tally.reports > 0 { (figures.refreshes, figures.failedRefreshes) = (tally.reports, tally.failedReports) }
-        if let first, let last { figures.fetches = max(0, Int(last) - Int(first)) }
+        figures.fetches = fetches
         figures.latency = Figures.Latency(of: load.reads.map { $0.end - $0.start })
         return figures
     }
@@ -100,15 +100,13 @@ extension StatusReport {
     var unsteadiness: String? {
         guard ready else { return "the node \(node.name) is not ready (\(reasons.joined(separator: ", ")))" }
         guard leader != nil else { return "nobody leads" }
-        guard pausedMs == nil else { return "hand-overs are paused" }
-        let living = nodes.count { !$0.draining }
-        guard living >= 2 else { return "only \(living) node is ready, and two are needed" }
+        guard nodes.count >= 2 else { return "only \(nodes.count) node is ready, and two are needed" }
         if let ill = apps.first(where: { !$0.well }) { return "the app \(ill.appid) is not well" }
         return nil
     }
 
-    /// How many tokens were ever published; nil if the node does not tell.
-    var published: UInt64? {
-        apps.reduce(0) { sum, app in app.version.flatMap { version in sum.map { $0 + version } } }
+    /// How many apps have another token than in an earlier report.
+    func renewals(since earlier: StatusReport) -> Int {
+        apps.count { app in earlier.apps.contains { $0.appid == app.appid && $0.version != app.version } }
     }
 }

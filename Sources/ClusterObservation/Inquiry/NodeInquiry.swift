@@ -56,28 +56,8 @@ package struct NodeInquiry: Sendable {
     }
 
     package func stepDown() async throws(InquiryFailure) -> Answer<HandoverReport> {
-        try await handOver("/operate/step-down", [:])
-    }
-
-    /// Hands over from the node that leads now to the one named.
-    package func switchover(to candidate: String) async throws(InquiryFailure) -> Answer<HandoverReport> {
-        guard let leader = try await status().meaning.leader else {
-            throw InquiryFailure(reason: .failed, message: "nobody leads right now")
-        }
-        return try await handOver("/operate/switchover", ["leader": leader, "candidate": candidate])
-    }
-
-    private func handOver(
-        _ path: String, _ fields: [String: String]
-    ) async throws(InquiryFailure) -> Answer<HandoverReport> {
-        let body: Data
-        do {
-            body = try JSONEncoder().encode(fields)
-        } catch {
-            throw InquiryFailure(reason: .failed, message: "the request cannot be written as JSON")
-        }
-        return try await ask(
-            NodeQuestion(method: .post, path: path, body: Array(body), timeout: .seconds(30)))
+        try await ask(
+            NodeQuestion(method: .post, path: "/operate/step-down", body: Array("{}".utf8), timeout: .seconds(30)))
     }
 
     private func ask<Meaning: Decodable & Sendable>(
@@ -138,7 +118,7 @@ package struct TicketReport: Decodable, Sendable {
     package var ticket: String
 }
 
-/// The body of `/operate/step-down` and of `/operate/switchover`.
+/// The body of `/operate/step-down`.
 package struct HandoverReport: Decodable, Sendable {
     package var leader: String
     package var epoch: UInt64

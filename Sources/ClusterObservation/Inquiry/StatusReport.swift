@@ -10,12 +10,8 @@ package struct StatusReport: Decodable, Sendable {
     package var redis: String
     /// Why it refuses; older nodes do not say it.
     package var redisReason: String?
-    /// What was found there as no node has written it.
-    package var redisSpoiled: [String]?
     package var syncAgeMs: Int?
     package var stale: Bool
-    /// What is left of a maintenance pause.
-    package var pausedMs: Int?
     package var nodes: [Member]
     /// Those that have vanished; older nodes do not say it.
     package var nodesMissing: [MissingMember]?
@@ -33,8 +29,6 @@ package struct StatusReport: Decodable, Sendable {
     package struct Member: Decodable, Sendable {
         package var name: String
         package var address: String
-        package var epochSeen: UInt64
-        package var draining: Bool
         package var leader: Bool
         /// Whether it reaches WeChat; older nodes do not say it.
         package var wechat: String?
@@ -52,7 +46,7 @@ package struct StatusReport: Decodable, Sendable {
         package var appid: String
         package var line: String
         package var well: Bool
-        /// How many tokens of it were published.
+        /// Rises with every new token.
         package var version: UInt64?
         package var secondsLeft: Int?
         package var ageSeconds: Int?
@@ -86,12 +80,10 @@ extension StatusReport {
     private var heading: String {
         let lease = node.leaseLeftMs.map { ", lease for \($0) ms" } ?? ""
         let sync = syncAgeMs.map { ", in step \($0) ms ago" } ?? ""
-        let spoiled = redisSpoiled.flatMap { $0.isEmpty ? nil : "; SPOILED: " + $0.joined(separator: ", ") } ?? ""
-        let trouble = (redisReason.map { ": \($0)" } ?? "") + spoiled
+        let trouble = redisReason.map { ": \($0)" } ?? ""
         let readiness = ready ? "ready" : "NOT READY (\(reasons.joined(separator: ", ")))"
-        let pause = pausedMs.map { "; TAKEOVERS PAUSED for \($0 / 1000) s" } ?? ""
         return """
-            leader  \(leader ?? "none"), epoch \(epoch)\(pause)
+            leader  \(leader ?? "none"), epoch \(epoch)
             seen by \(node.name), \(node.role)\(lease), \(readiness)\(stale ? ", stale" : "")
             redis   \(redis)\(sync)\(trouble)
             done    \(counters.refreshesDone) refreshes, \(counters.refreshesFailed) failed
@@ -100,11 +92,10 @@ extension StatusReport {
 
     private var nodeTable: String {
         let rows = nodes.map { member in
-            let state = (member.leader ? "leader" : "follower") + (member.draining ? ", draining" : "")
-            return [member.name, state, "\(member.epochSeen)", member.wechat ?? "-", member.address]
+            [member.name, member.leader ? "leader" : "follower", member.wechat ?? "-", member.address]
         }
-        let missing = (nodesMissing ?? []).map { [$0.name, "gone for \($0.goneSeconds) s", "-", "-", $0.address] }
-        let table = Table(heading: ["NODE", "ROLE", "EPOCH", "WECHAT", "ADDRESS"], rows: rows + missing).text
+        let missing = (nodesMissing ?? []).map { [$0.name, "gone for \($0.goneSeconds) s", "-", $0.address] }
+        let table = Table(heading: ["NODE", "ROLE", "WECHAT", "ADDRESS"], rows: rows + missing).text
         // May name many apps, so it stands in no column.
         return ([table] + nodes.compactMap { node in node.trouble.map { "\(node.name): \($0)" } })
             .joined(separator: "\n")

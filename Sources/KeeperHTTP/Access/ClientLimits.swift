@@ -1,5 +1,3 @@
-public import KeeperCore
-
 /// How often a client may ask at one node.
 public struct ClientLimits: Equatable, Sendable {
     /// Reads; nil: as often as it likes.

@@ -6,21 +6,14 @@ internal import NIOCore
 struct JSONForm<Fields: Decodable & Sendable>: Sendable {
     /// An example, for a caller that sends something else.
     let example: String
-    /// Whether no body at all is as good as an object without members.
-    let isOptional: Bool
 
     /// A form whose `example` goes on after "the body must be JSON, ".
-    init(_ example: String, isOptional: Bool = false) {
-        self.example = example
-        self.isOptional = isOptional
-    }
+    init(_ example: String) { self.example = example }
 
     /// What the body says.
     func fields(in body: ByteBuffer) throws(RequestFailure) -> Fields {
-        let isLeftOut = isOptional && body.readableBytes == 0
-        let object = isLeftOut ? ByteBuffer(string: "{}") : body
         do {
-            return try JSONReader.read(from: object.readableBytesView)
+            return try JSONReader.read(from: body.readableBytesView)
         } catch {
             throw RequestFailure(.badRequest, "the body must be JSON, \(example)")
         }

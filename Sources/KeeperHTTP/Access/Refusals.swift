@@ -1,6 +1,5 @@
 internal import HTTPTypes
 internal import KeeperCore
-internal import KeeperPorts
 internal import Synchronization
 
 /// Requests that are refused for who asks or how often: counted, and the first from each address told in the log.

@@ -1,6 +1,5 @@
 internal import Foundation
 internal import KeeperCore
-internal import KeeperPorts
 
 /// One message about alarms, in the format of its receiver.
 struct AlarmMessage {
@@ -30,12 +29,22 @@ struct AlarmMessage {
     /// Every alarm has its line, cut where there is not room enough for all: what is told is named.
     var text: String {
         let head = "wxkeeper: cluster \(cluster), node \(node)"
-        let rest = report.more == 0 ? "" : "\n… and \(report.more) more; see the status page"
+        var rest = report.more == 0 ? "" : "\n… and \(report.more) more; see the status page"
+        if (report.raised + report.lasting).contains(where: { $0.kind == .externalRotation }) {
+            // Once for all apps, so that it is never cut.
+            let advice = ExternalRotations.causes + Phrase(". ", "。") + ExternalRotations.deed
+            rest += "\n\(advice.english).\n\(advice.chinese)。"
+        }
         let room = (Self.longestText - head.utf8.count - rest.utf8.count) / max(1, alarms.count)
         let lines = alarms.map { state, alarm in
-            Self.cut("\n\(state.rawValue): \(state == .cleared ? alarm.name : alarm.sentence)", to: room)
+            Self.cut("\n\(state.rawValue): \(state == .cleared ? alarm.name : Self.line(alarm))", to: room)
         }
         return head + lines.joined() + rest
+    }
+
+    private static func line(_ alarm: Alarm) -> String {
+        guard case .externalRotation(let rotations) = alarm.reason else { return alarm.sentence }
+        return alarm.prefix + rotations.words.english
     }
 
     /// The beginning of a line, in whole characters.
@@ -53,7 +62,8 @@ struct AlarmMessage {
         switch format {
         case .json:
             let document = Document(
-                cluster: cluster, node: node.rawValue, text: text, alarms: alarms.map(Document.Entry.init),
+                cluster: cluster, node: node.rawValue, text: text,
+                alarms: alarms.map { AlarmEntry($0.state, $0.alarm) },
                 more: report.more)
             return try [UInt8](encoder.encode(document))
         case .wecom, .dingtalk:
@@ -67,24 +77,25 @@ private struct Document: Encodable {
     let cluster: String
     let node: String
     let text: String
-    let alarms: [Entry]
+    let alarms: [AlarmEntry]
     /// How many are told later.
     let more: Int
+}
 
-    struct Entry: Encodable {
-        let state: AlarmMessage.State
-        let kind: String
-        let appid: String?
-        let errcode: Int?
-        let summary: String
+/// An alarm as JSON, for the webhook and, without a state, for `/status`.
+struct AlarmEntry: Encodable {
+    let state: AlarmMessage.State?
+    let kind: String
+    let appid: String?
+    let errcode: Int?
+    let summary: String
 
-        init(_ state: AlarmMessage.State, _ alarm: Alarm) {
-            self.state = state
-            kind = alarm.kind.rawValue
-            appid = alarm.app?.rawValue
-            errcode = alarm.errcode
-            summary = state == .cleared ? alarm.name : alarm.sentence
-        }
+    init(_ state: AlarmMessage.State?, _ alarm: Alarm) {
+        self.state = state
+        kind = alarm.kind.rawValue
+        appid = alarm.app?.rawValue
+        errcode = alarm.errcode
+        summary = state == .cleared ? alarm.name : alarm.sentence
     }
 }
 
@@ -97,77 +108,4 @@ private struct RobotDocument: Encodable {
     struct Text: Encodable {
         let content: String
     }
-}
-
-extension Alarm {
-    /// What is wrong, and what it means.
-    var sentence: String {
-        let token = (app?.isTicket ?? false) ? "ticket" : "token"
-        let words =
-            switch reason {
-            case .noToken: "no valid \(token)"
-            case .stopped(let trouble): "\(trouble.summary); it is asked once an hour until the configuration changes"
-            case .failing(let trouble): "no new \(token): \(trouble.summary)"
-            case .externalRotation(let externalRotations):
-                externalRotations.words.english + "; find it and let it ask here, or both end each other's tokens"
-            case .noLeader: "nobody leads; tokens are served from memory and none is fetched"
-            case .storeUnreachable: "Redis does not answer this node; it serves tokens from memory"
-            case .storeRefuses(let refusal): "\(refusal)"
-            case .notReady(let reasons):
-                "this node is not ready: \(reasons.map(\.words.english).joined(separator: "; "))"
-            case .appsDiffer(let leader, let difference):
-                "this node and the leader, \(leader), keep other apps: \(difference.sentence); "
-                    + "give all nodes the same list, or nobody fetches what the leader does not keep"
-            case .wrongAddress(let member, let other):
-                "where node \(member.node) says that it is reached \(other.node) answers; give every node a "
-                    + "node.advertise of its own that the others reach"
-            case .nameContested(let other):
-                "another process, at \(other.address), writes itself into Redis under the name of this node, which "
-                    + "serves on; give every node a node.id of its own"
-            case .foreignWriting(let found):
-                "in Redis stands what no node of this cluster has written (\(Self.list(found))); it is not believed. "
-                    + "Is there another cluster of this cluster.name, or a node with another cluster.secret? If not, "
-                    + "somebody else can write to Redis: change its password"
-            case .nodeMissing(let missing):
-                missing.map { "node \($0.holder.node): \($0.words.english)" }.joined(separator: "; ")
-                    + "; fewer nodes can take over. \(MissingNode.deed.english)"
-            case .twoMasters(let other):
-                "Redis had two masters a short while ago, and this node and \(other.node) led at one time; tokens that "
-                    + "die early are replaced. Set cluster.redis-acks, or min-replicas-to-write in Redis, so that it "
-                    + "does not happen again"
-            }
-        return prefix + words
-    }
-
-    /// Most keys that one sentence names.
-    private static let mostKeys = 3
-
-    private static func list(_ found: [Spoilage]) -> String {
-        let rest = found.count - mostKeys
-        return found.prefix(mostKeys).map(\.key).joined(separator: ", ") + (rest > 0 ? " and \(rest) more" : "")
-    }
-
-    /// What is wrong, in two words: for what is over.
-    var name: String {
-        let words =
-            switch kind {
-            case .noToken: "no valid token"
-            case .stopped: "refused configuration"
-            case .failing: "failing calls"
-            case .externalRotation: "external rotations"
-            case .noLeader: "no leader"
-            case .storeUnreachable: "Redis unreachable"
-            case .storeRefuses: "Redis refusing"
-            case .notReady: "node not ready"
-            case .appsDiffer: "nodes that keep other apps"
-            case .wrongAddress: "wrong address of a node"
-            case .nameContested: "contested name of a node"
-            case .foreignWriting: "foreign writing in Redis"
-            case .nodeMissing: "missing node (back, replaced, or gone for six hours)"
-            case .twoMasters: "two masters of Redis"
-            }
-        return prefix + words
-    }
-
-    private var prefix: String { app.map { "\($0): " } ?? "" }
 }

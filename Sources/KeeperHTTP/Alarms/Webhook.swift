@@ -2,7 +2,6 @@ public import CurlClient
 internal import Foundation
 internal import JSONReading
 public import KeeperCore
-public import KeeperPorts
 
 /// Posts alarms to a URL, which may be a secret: robots know their callers by it.
 public struct Webhook: AlarmSink {

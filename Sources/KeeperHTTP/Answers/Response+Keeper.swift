@@ -15,16 +15,12 @@ extension HTTPField.Name {
     static let keeperNode = own("X-Wxkeeper-Node")
     /// The term of the token in an answer.
     static let keeperEpoch = own("X-Wxkeeper-Epoch")
-    /// Proof that a request or an answer comes from a node of this cluster.
-    static let keeperMAC = own("X-Wxkeeper-Mac")
     /// From whom a proxy has got the request.
     static let forwardedFor = own("X-Forwarded-For")
     /// From where a page makes its browser ask (Fetch Metadata).
     static let secFetchSite = own("Sec-Fetch-Site")
     /// The header of that name, which is not among the standard ones.
     static let referrerPolicy = own("Referrer-Policy")
-    /// Whether nginx may wait until it has more of an answer before it passes it on.
-    static let accelBuffering = own("X-Accel-Buffering")
 }
 
 extension Response {

@@ -1,6 +1,5 @@
 internal import Hummingbird
 internal import KeeperCore
-internal import KeeperPorts
 
 /// WeChat's own paths, for programs that know nothing but WeChat: same query, same body, same answers, and the same
 /// leniency.
@@ -47,7 +46,7 @@ struct DropInEndpoints: Sendable {
             return try answer(read)
         }
         let (app, client) = try app(in: request, toRefresh: true)
-        guard case .token(let served, _, _) = provider.read(app) else {
+        guard case .token(let served, _) = provider.read(app) else {
             return try answer(CredentialRead(app, .weChatToken))
         }
         // Who comes by the AppSecret has no name; all such callers of one app count as one.
@@ -55,12 +54,14 @@ struct DropInEndpoints: Sendable {
         guard (try? limits.admit(app, from: client?.id ?? "cgi-bin \(app)", by: rate)) != nil else {
             throw DropInFailure.tooSoon
         }
-        let deadline = ContinuousClock.now + TokenEndpoints.longestRefresh
-        let refreshed = try await whileConnected(request.channel.callerDisconnect()) {
-            await provider.refresh(
-                app, because: .refused(served.credential.token), for: request.footprint, before: deadline)
+        let result = try await provider.refresh(
+            app, .report(served.credential.fingerprint), on: request.channel, request.footprint)
+        guard let failure = result.failure else { return try answer(CredentialRead(app, .weChatToken)) }
+        switch result {
+        case .tooSoon: throw DropInFailure.tooSoon
+        case .refused(let trouble, _): throw DropInFailure(trouble.errcode ?? -1, failure.message)
+        default: throw DropInFailure.busy(failure.message)
         }
-        return try answer(refreshed, of: app)
     }
 
     private func readCorporationToken(_ request: DropInRequest) throws(DropInFailure) -> CredentialRead {
@@ -152,19 +153,5 @@ struct DropInEndpoints: Sendable {
         let isTicket = read.form == .weChatTicket
         guard reading != .unknownApp else { throw isTicket ? .wrongTicketType : .unknownApp }
         throw .busy("there is no valid \(isTicket ? "ticket" : "token") of this app yet")
-    }
-
-    private func answer(_ refreshed: RefreshReading, of app: AppID) throws(DropInFailure) -> Response {
-        switch refreshed {
-        case .token(let token):
-            guard let expiresIn = token.expiresIn else { throw .busy("there is no valid token of this app yet") }
-            let read = CredentialRead(app, .weChatToken)
-            let body = read.body(token.credential, expiresIn: expiresIn, isStale: token.isStale)
-            return Response(json: body.closed(), epoch: token.credential.epoch)
-        case .tooSoon: throw .tooSoon
-        case .refused(let trouble, _): throw DropInFailure(trouble.errcode ?? -1, trouble.summary)
-        case .unavailable(let reason, _): throw .busy(reason.sentence)
-        case .notLeader: throw .busy(RefreshAnswer.Unavailability.noLeader.sentence)
-        }
     }
 }

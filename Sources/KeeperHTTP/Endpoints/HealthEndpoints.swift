@@ -1,7 +1,6 @@
 internal import HTTPTypes
 internal import Hummingbird
 internal import KeeperCore
-internal import KeeperPorts
 
 /// What load balancers and supervisors ask, without a key: `/livez`, `/readyz`, `/leader`, `/follower`, `/health`.
 ///
@@ -14,7 +13,7 @@ struct HealthEndpoints: Sendable {
     ///
     /// Never looks at the store, WeChat or other nodes, so no outage restarts a node.
     func live() throws -> Response {
-        guard provider.idleTime() < NodeSettings.longestIdleTime else {
+        guard provider.idleTime() < Schedule.stuckAfter else {
             throw RequestFailure(.serviceUnavailable, "the node's loop does not turn")
         }
         return try Response(encoding: ["alive": true])

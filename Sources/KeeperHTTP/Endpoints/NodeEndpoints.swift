@@ -1,71 +1,34 @@
-internal import Foundation
 internal import HTTPTypes
 internal import Hummingbird
-internal import JSONReading
 internal import KeeperCore
-internal import KeeperPorts
+internal import NIOCore
 
-/// What nodes ask each other: `POST /internal/refresh`, `GET /internal/state` and `GET /internal/apps`.
+/// `POST /internal/refresh`: the leader's side of `HTTPForwarder`.
 struct NodeEndpoints: Sendable {
-    /// The longest a node may wait here for the answer to a forwarded refresh.
-    static let longestWait = TokenEndpoints.longestRefresh
-
     let provider: any CredentialProvider
+    let secret: ClusterSecret
+    let replays: ReplayGuard
+    let log: RateLimitedLog
 
-    /// A refresh that a follower forwards to the leader.
-    ///
-    /// It is never forwarded again.
-    func refresh(_ request: NodeRequest) async throws -> NodeAnswer {
-        guard request.head.hop <= 1 else {
-            return try NodeAnswer(HTTPResponse.Status(code: 508), RefreshReply.tooManyHops)
+    /// The sender only believes the sealed body; the status is for the audit and the metrics.
+    func refresh(_ request: Request, on channel: any Channel, _ footprint: Footprint?) async throws -> Response {
+        guard request.method == .post, let body = try? await request.wholeBody(from: channel),
+            let message: ForwardMessage = secret.open(Array(body.readableBytesView), as: .request)
+        else {
+            log.warn("rejected a request to \(ForwardMessage.path): it is not sealed with this cluster's secret")
+            throw RequestFailure(.unauthorized, "this path is only for the nodes of the cluster")
         }
-        guard let message = try? JSONReader.read(RefreshMessage.self, from: request.body) else {
-            return try NodeAnswer(.badRequest, NodeAuthenticator.Objection(.badRequest, "it is not understood"))
+        func response(_ status: HTTPResponse.Status, _ reply: ForwardReply) throws -> Response {
+            let sealed = try ByteBuffer(bytes: secret.seal(reply, as: .reply(to: message.nonce)))
+            return Response(
+                status: status, headers: [.contentType: "application/octet-stream"], body: .init(byteBuffer: sealed))
         }
-        let health = provider.health()
-        guard request.head.epoch <= health.epoch else {
-            // The asking node knows a newer term: this node is behind and must not pose as its leader.
-            return try NodeAnswer(.misdirectedRequest, RefreshReply.notLeader(nil))
+        if let objection = replays.objection(to: message) { return try response(.unauthorized, objection) }
+        let asked = message.request
+        if let trace = asked.trace.flatMap({ TraceID($0) }) {
+            footprint?.note { ($0.record.request, $0.record.peer) = (trace, trace.node) }
         }
-        if let trace = message.request.flatMap({ TraceID($0) }) {
-            request.footprint?.note { known in
-                known.record.request = trace
-                known.record.peer = trace.node
-            }
-        }
-        let wait = min(.milliseconds(request.head.remaining), Self.longestWait)
-        let answer = await provider.refresh(
-            AppID(message.appid), because: message.reason, isForwarded: true, for: request.footprint,
-            before: .now + wait)
-        return try Self.answer(answer)
-    }
-
-    /// One page of what this node knows.
-    func state(_ request: NodeRequest) async throws -> NodeAnswer {
-        try NodeAnswer(.ok, StateMessage(await provider.memberState(), after: request.parameters("after")))
-    }
-
-    /// Who this node is and what it keeps.
-    func apps(_ request: NodeRequest) async throws -> NodeAnswer {
-        let known = request.parameters("unless").flatMap { AppsDigest($0) }
-        return try NodeAnswer(.ok, IntroductionMessage(await provider.introduction(to: known)))
-    }
-
-    private static func answer(_ answer: RefreshReading) throws -> NodeAnswer {
-        switch answer {
-        case .token(let token):
-            let record = RecordMessage(token.record)
-            return try NodeAnswer(
-                .ok, RefreshReply.token(record, refreshed: token.refreshed, stillValid: token.stillValid))
-        case .tooSoon(let pause):
-            return try NodeAnswer(.tooManyRequests, RefreshReply.tooSoon(retryAfter: pause.milliseconds))
-        case .refused(let trouble, let pause):
-            return try NodeAnswer(
-                .badGateway, RefreshReply.refused(TroubleMessage(trouble), retryAfter: pause.milliseconds))
-        case .unavailable(let reason, let pause):
-            return try NodeAnswer(.serviceUnavailable, RefreshReply(reason, retryAfter: pause.milliseconds))
-        case .notLeader(let leader):
-            return try NodeAnswer(.misdirectedRequest, RefreshReply.notLeader(leader.map(LeaderMessage.init)))
-        }
+        let answer = try await provider.refresh(asked.app, asked.reason, isForwarded: true, on: channel, footprint)
+        return try response(answer.failure?.status ?? .ok, .answer(answer))
     }
 }

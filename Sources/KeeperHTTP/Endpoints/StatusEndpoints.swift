@@ -2,10 +2,9 @@ internal import Foundation
 internal import HTTPTypes
 internal import Hummingbird
 internal import KeeperCore
-internal import KeeperPorts
 internal import NIOCore
 
-/// What people and their tools look at: `GET /status`, `GET /events`, `GET /history`, `GET /metrics`, the page at
+/// What people and their tools look at: `GET /status`, `GET /history`, `GET /metrics`, the page at
 /// `GET /`, and the description of all this at `GET /openapi.yaml`.
 struct StatusEndpoints: Sendable {
     /// The description of the interface: one buffer for all callers, however slowly they take it.
@@ -20,52 +19,25 @@ struct StatusEndpoints: Sendable {
     let audit: (any Auditing)?
     let reads: ReadCounts
     let tls: ServerTLS?
-    let feed: StatusFeed
-    let places = StreamPlaces()
-
-    init(
-        provider: any CredentialProvider, registry: AccessRegistry, refusals: Refusals, audit: (any Auditing)?,
-        reads: ReadCounts, tls: ServerTLS?
-    ) {
-        self.provider = provider
-        self.registry = registry
-        self.refusals = refusals
-        self.audit = audit
-        self.reads = reads
-        self.tls = tls
-        feed = StatusFeed(of: provider)
-    }
+    private let queue = RenderQueue()
 
     /// The cluster as this node sees it.
     func status(_ request: ClientRequest) async throws -> Response {
         let choice = try request.appChoice(limit: AppChoice.mostShown)
-        return try Response(encoding: StatusDocument(await provider.status(), choice, at: Date.now))
-    }
-
-    /// The same each time that something changes.
-    func events(_ request: ClientRequest) async throws -> Response {
-        guard let place = places.take() else {
-            throw RequestFailure(
-                .serviceUnavailable, "\(StreamPlaces.most) watch already; ask /status", retryAfter: .seconds(15))
+        return try await queue.run(for: request) {
+            try Response(encoding: StatusDocument(provider.status(), provider.measurements(), choice, at: Date.now))
         }
-        let disconnect = await request.channel.callerDisconnect()
-        let isOutdated = { @Sendable [registry, admitted = request.registry.generation] in
-            registry.generation != admitted
-        }
-        return EventStream(
-            feed: feed, provider: provider, disconnect: disconnect, isOutdated: isOutdated, place: place
-        ).response
     }
 
     /// The same for a person.
     func page(_ request: ClientRequest) async throws -> Response {
         let (visit, cookie) = try request.visit()
-        let status = await feed.status()
-        var history: History?
         // Redis is not waited for where it is known not to answer.
-        if status.health.isStoreReachable { history = try? await remembered(most: StatusPage.entriesRead) }
+        let history = provider.health().isStoreReachable ? try? await remembered(most: StatusPage.entriesRead) : nil
         let page = StatusPage.shared
-        let html = page.render(status, history, for: visit, at: Date.now)
+        let html = try await queue.run(for: request) {
+            page.render(provider.status(), provider.measurements(), history, for: visit, at: Date.now)
+        }
         var response = Response(
             status: .ok,
             headers: [
@@ -82,7 +54,8 @@ struct StatusEndpoints: Sendable {
     func history(_ request: ClientRequest) async throws -> Response {
         let app = try request.parameter("appid").map { try request.app(named: $0) }
         let limit = try request.number("limit", in: 1...History.mostRotations) ?? Self.usualLimit
-        return try Response(encoding: try await remembered(of: app, most: limit))
+        let history = try await remembered(of: app, most: limit)
+        return try await queue.run(for: request) { try Response(encoding: history) }
     }
 
     private func remembered(of app: AppID? = nil, most: Int) async throws(RequestFailure) -> History {
@@ -104,10 +77,9 @@ struct StatusEndpoints: Sendable {
         let served = MetricsText.Served(
             reads: reads.total, refused: refusals.counts, auditLost: audit?.lostCount,
             certificateLeft: (tls?.certificateEnd.timeIntervalSinceNow).map { .seconds($0) })
-        let metrics = MetricsText(
-            await provider.status(), await provider.alarms(), provider.measurements(), served,
-            tellsAllApps: apps != nil)
-        let text = metrics.text
+        let text = try await queue.run(for: request) {
+            MetricsText(provider.status(), provider.measurements(), served, tellsAllApps: apps != nil).text
+        }
         return Response(
             status: .ok, headers: [.contentType: "text/plain; version=0.0.4; charset=utf-8"],
             body: .init(byteBuffer: ByteBuffer(string: text)))

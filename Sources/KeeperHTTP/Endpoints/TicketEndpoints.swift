@@ -2,7 +2,6 @@ internal import Foundation
 internal import HTTPTypes
 internal import Hummingbird
 internal import KeeperCore
-internal import KeeperPorts
 
 /// `GET /ticket`, and the signatures that are made with tickets: `GET /jssdk/config`, `GET /card/signature`.
 struct TicketEndpoints: Sendable {
@@ -74,9 +73,9 @@ struct TicketEndpoints: Sendable {
     /// What a signature is made with.
     private func ticket(
         _ type: TicketType, of app: AppID, for request: ClientRequest
-    ) throws(RequestFailure) -> ServedCredential {
+    ) throws(RequestFailure) -> Reading {
         let reading = provider.read(app.ticket(type))
-        guard case .token(let served, _, _) = reading else { throw missing(type, of: app, reading, for: request) }
+        guard case .token(let served, _) = reading else { throw missing(type, of: app, reading, for: request) }
         return served
     }
 

@@ -88,7 +88,7 @@ extension AppChoice.Order {
         case .state: Phrase("trouble first", "有问题的在前")
         case .appid: Phrase("by appid", "按 appid")
         case .left: Phrase("ending soonest", "最快到期的在前")
-        case .rotations: Phrase("most rotating calls today", "今日轮换调用最多的在前")
+        case .rotations: Phrase("most rotations", "轮换最多的在前")
         }
     }
 }

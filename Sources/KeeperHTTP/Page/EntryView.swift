@@ -1,5 +1,4 @@
 internal import Foundation
-internal import KeeperPorts
 
 /// One row of a table of the history.
 struct EntryView {

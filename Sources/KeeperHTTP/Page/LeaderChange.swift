@@ -1,5 +1,4 @@
 internal import Foundation
-internal import KeeperPorts
 
 /// How it came that the node leads which leads now.
 struct LeaderChange {
@@ -24,7 +23,7 @@ struct LeaderChange {
         client =
             terms[(place + 1)...].prefix { $0.what != "takeover" }.first { entry in
                 entry.what == "order" && takeover.atMs - entry.atMs < Self.longestOrder
-                    && ["step down", "switch over"].contains { entry.summary.hasSuffix($0) }
+                    && entry.summary.hasSuffix("step down")
             }?.client
     }
 }

@@ -26,22 +26,14 @@ struct OrderView {
         self.effect = effect[language]
     }
 
-    /// Another node shall lead; the one that leads is named, so that nothing happens twice.
+    /// The leader hands over to another node.
     static func stepDown(_ leader: String, in language: Language) -> OrderView {
         OrderView(
-            "switchover", ["leader": leader], Phrase("Step down", "交出 leader"),
+            "step-down", [:], Phrase("Step down", "交出 leader"),
             Phrase("Shall \(leader) step down?", "确定让 \(leader) 交出 leader？"),
             Phrase(
-                "The fittest other node leads within a second. Tokens are served all the while.",
-                "一秒内由其他节点中最合适的一个接任，期间 token 照常提供。"), language)
-    }
-
-    /// This node shall lead.
-    static func switchover(from leader: String, to candidate: String, in language: Language) -> OrderView {
-        OrderView(
-            "switchover", ["leader": leader, "candidate": candidate], Phrase("Let it lead", "设为 leader"),
-            Phrase("Shall \(candidate) lead instead of \(leader)?", "确定由 \(candidate) 接替 \(leader) 成为 leader？"),
-            Phrase("It does within a second. Tokens are served all the while.", "一秒内完成，期间 token 照常提供。"), language)
+                "Another node leads within a second. Tokens are served all the while.",
+                "一秒内由其他节点接任，期间 token 照常提供。"), language)
     }
 
     /// The app's token is replaced; what becomes of the old one depends on the line.
@@ -65,9 +57,9 @@ extension CredentialLine {
             Phrase(
                 "WeChat issues a new one and makes the old one void: whoever holds that may be refused until it "
                     + "fetches the new one. Do it when a token has leaked; WeChat allows it "
-                    + "\(NodeSettings.forcedDailyBudget) times a day.",
+                    + "20 times a day.",
                 "微信会发一个新的，并使旧的作废：拿着旧 token 的程序在取到新的之前可能被拒绝。"
-                    + "只该在 token 泄露时使用，微信一天只允许 \(NodeSettings.forcedDailyBudget) 次。")
+                    + "只该在 token 泄露时使用，微信一天只允许 20 次。")
         case .wecom:
             Phrase(
                 "WeCom is asked for a token, and may give the same one again: then nothing changes.",

@@ -48,7 +48,7 @@ extension StatusPage {
         <p class="deed"><span>[[What to do|处理建议]]</span> {{deed}}</p></li>
         {{/concerns}}</ul>
         <dl class="facts">
-        {{#facts}}<div><dt>{{label}}</dt><dd data-countdown="{{countdown}}">{{value}}</dd></div>
+        {{#facts}}<div><dt>{{label}}</dt><dd>{{value}}</dd></div>
         {{/facts}}</dl>
         \(apps)
         \(nodes)
@@ -70,14 +70,13 @@ extension StatusPage {
         data-answer403="[[This key may not do that.|这个密钥没有权限。]]" \
         data-answer404="[[Orders do not pass here, or the app is gone. Open a node's own page.\
         |操作请求无法从这里送达，或者这个应用已经删除。请直接打开节点自己的页面。]]" \
-        data-answer409="[[That node cannot lead now, or takeovers are paused.|那个节点现在不能当 leader，或者接管已暂停。]]" \
-        data-answer412="[[Another node leads by now. Look again.|leader 已经更换，请重新确认。]]" \
+        data-answer409="[[No other node could take over.|没有可以接任的节点。]]" \
         data-answer421="[[Only the leader can do that, and this is another node. Open its own page:\
         |这项操作只能由 leader 执行，而本节点不是 leader。请打开 leader 的页面：]]" \
         data-answer429="[[Its token was replaced a short while ago. Try again later.|它的 token 刚刚换过，请过一会儿再试。]]" \
-        data-answer502="[[WeChat was asked and gave no token.|已经请求微信，但没有取到 token。]]" \
+        data-answer502="[[WeChat refused the last request for a token.|最近一次获取 token 被微信拒绝。]]" \
         data-answer503="[[That is not possible right now. Try again in some seconds.|暂时无法执行，请几秒后重试。]]" \
-        data-answer504="[[It has stepped down, but nobody leads yet.|它已经交出 leader，但新的 leader 还没有产生。]]" \
+        data-answer504="[[It has stepped down, but no other node has taken over.|它已经交出 leader，但还没有其他节点接任。]]" \
         data-answer="[[No answer that makes sense has come.|没有收到有效的响应。]]">
         <h2 id="question"></h2>
         <p id="effect"></p>

@@ -29,6 +29,7 @@ extension StatusPage {
         }
         .bad .deed span { background: var(--bad-paper); color: var(--bad); }
 
+        .facts:not(.small) dd { font-size: clamp(0.875rem, 4.4vw, 1.125rem); }
         .scroll { position: relative; }
         td progress { display: block; margin: 0.25rem 0 0 auto; }
         .tools { display: flex; flex-wrap: wrap; gap: 0.5rem 1rem; margin-bottom: 0.625rem; }

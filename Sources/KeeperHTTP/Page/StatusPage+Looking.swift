@@ -1,16 +1,13 @@
 extension StatusPage {
-    /// Looks again: when the node says that something has changed, when the reader wants to see other apps, and every
-    /// two seconds.
+    /// Reloads the page every two seconds while it is visible, and when the reader wants to see other apps.
     static let looking = """
         const main = document.querySelector("main");
         const offline = document.getElementById("offline");
         // Without user and password, which a page's own address may hold and a request's must not.
         const folder = location.origin + location.pathname.replace(/[^/]*$/, "");
-        // What is under way, and whether there has been news since it began.
+        // The request that is under way.
         let question;
-        let hasNews;
         let next;
-        let seen = performance.now();
 
         // In the language of the page, whatever has been chosen elsewhere: only a part of it is taken over.
         const pageAddress = () => {
@@ -23,7 +20,6 @@ extension StatusPage {
             clearTimeout(next);
             question?.abort();
             const asked = question = new AbortController();
-            hasNews = false;
             const limit = setTimeout(() => asked.abort(), 5000);
             try {
                 const answer = await fetch(pageAddress(), { cache: "no-store", signal: asked.signal });
@@ -32,7 +28,6 @@ extension StatusPage {
                 localise(page);
                 renew(main, page.querySelector("main"));
                 document.title = page.title;
-                seen = performance.now();
                 offline.textContent = "";
             } catch {
                 // Another question has taken its place.
@@ -43,40 +38,10 @@ extension StatusPage {
             }
             if (asked !== question) return;
             question = undefined;
-            if (!document.hidden) next = setTimeout(look, hasNews ? 300 : 2000);
+            if (!document.hidden) next = setTimeout(look, 2000);
         };
 
-        // News ends no question: where the way is slow, none would ever be answered.
-        const hear = () => {
-            if (question) hasNews = true;
-            else look();
-        };
-
-        // The lease runs out by itself until somebody renews it.
-        setInterval(() => {
-            for (const element of main.querySelectorAll("[data-countdown]")) {
-                const left = element.dataset.countdown;
-                if (!left) continue;
-                const tenths = Math.max(0, Math.floor((left - (performance.now() - seen)) / 100));
-                const text = `${Math.floor(tenths / 10)}.${tenths % 10}`;
-                element.textContent = element.textContent.replace(/[0-9.]+/, text);
-            }
-        }, 200);
-
-        // A browser has six connections to a server: a page that nobody sees keeps none.
-        let events;
-        const listen = () => {
-            events?.close();
-            if (document.hidden) return;
-            events = new EventSource(folder + "events");
-            events.addEventListener("status", hear);
-            // It tries again by itself unless it was refused.
-            events.addEventListener("error", () => {
-                if (events.readyState === EventSource.CLOSED) setTimeout(listen, 15000);
-            });
-        };
         document.addEventListener("visibilitychange", () => {
-            listen();
             if (!document.hidden) look();
         });
 
@@ -102,7 +67,6 @@ extension StatusPage {
         });
 
         localise(document);
-        listen();
         next = setTimeout(look, 2000);
         """
 }

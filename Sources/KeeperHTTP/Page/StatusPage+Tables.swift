@@ -21,7 +21,7 @@ extension StatusPage {
         <div class="scroll" tabindex="0" role="region" aria-labelledby="apps"><table>
         <thead><tr><th>[[App|应用]]</th><th>[[State|状态]]</th><th class="number">[[Time left|剩余时间]]</th>\
         <th class="number wide">[[Fetched|取得时间]]</th><th class="number wide">[[Next try|下次获取]]</th>\
-        <th class="number wide">[[Rotating calls today|今日轮换调用]]</th><th class="wide">[[Fingerprint|指纹]]</th>\
+        <th class="number wide">[[Rotations|轮换次数]]</th><th class="wide">[[Fingerprint|指纹]]</th>\
         <th class="wide">[[Line|接口]]</th>\
         {{#mayOperate}}<th><span class="hidden">[[Orders|操作]]</span></th>{{/mayOperate}}\
         </tr></thead>
@@ -39,27 +39,24 @@ extension StatusPage {
         <span>{{count}}</span>
         {{#next}}<a href="{{address}}" rel="next">[[Next|下一页]]</a>{{/next}}
         </nav>
-        <p class="more wide">[[Rotating calls end the token before. An ordinary fetch on the stable line or from WeCom \
-        does not, and is not counted. The day begins at 0:00 UTC.\
-        |轮换调用是指会使旧 token 失效的调用；稳定版接口和企业微信的普通获取不会，所以不计入。每天从 UTC 0 点（北京时间 8 点）起算。]]</p>
+        <p class="more wide">[[Rotations are the new tokens that this node has seen; the count restarts every 24 hours.\
+        |轮换次数是本节点见到的新 token 数量，每 24 小时重新计数。]]</p>
         {{/apps}}
         </section>
         """
 
-    /// Everyone with a living member record, and who is missing.
+    /// All nodes, including those that are missing.
     static let nodes = """
         <section>
         <h2 id="nodes">[[Nodes|节点]]</h2>
         <div class="scroll" tabindex="0" role="region" aria-labelledby="nodes"><table>
         <thead><tr><th>[[Node|节点]]</th><th>[[State|状态]]</th><th class="wide">[[WeChat|微信]]</th>\
-        <th class="wide">[[Address|地址]]</th><th class="number wide">[[Epoch seen|已知任期]]</th>\
-        <th class="wide">[[Start|实例 ID]]</th>\
+        <th class="wide">[[Address|地址]]</th><th class="number wide">[[Last seen|最近心跳]]</th>\
         {{#mayOperate}}<th><span class="hidden">[[Orders|操作]]</span></th>{{/mayOperate}}\
         </tr></thead>
         <tbody>
         {{#nodes}}<tr><th scope="row">{{name}}</th><td class="state {{mark}}">{{state}}</td><td class="wide">{{wechat}}</td>\
-        <td class="wide">{{address}}</td><td class="number wide">{{epoch}}</td>\
-        <td class="code wide">{{incarnation}}</td>\
+        <td class="wide">{{address}}</td><td class="number wide">{{lastSeen}}</td>\
         {{#mayOperate}}<td class="orders">{{#orders}}\(button){{/orders}}</td>{{/mayOperate}}</tr>
         {{/nodes}}</tbody></table></div>
         </section>

@@ -1,7 +1,6 @@
 internal import Crypto
 internal import Foundation
 internal import KeeperCore
-internal import KeeperPorts
 internal import Mustache
 
 /// The page at `GET /`: how the cluster is and what has happened, for people, in Chinese and in English.
@@ -33,8 +32,10 @@ package struct StatusPage: Sendable {
 
     /// The page that shows `status`, as it was at `date`.
     /// - Parameter history: nil if Redis does not tell it.
-    func render(_ status: NodeStatus, _ history: History?, for visit: Visit, at date: Date) -> String {
-        templates[visit.language]?.render(StatusView(status, history, for: visit, at: date)) ?? ""
+    func render(
+        _ status: NodeStatus, _ measured: Measurements, _ history: History?, for visit: Visit, at date: Date
+    ) -> String {
+        templates[visit.language]?.render(StatusView(status, measured, history, for: visit, at: date)) ?? ""
     }
 
     /// Of each pair `[[English|中文]]` one side.

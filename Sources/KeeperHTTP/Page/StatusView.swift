@@ -1,6 +1,5 @@
 internal import Foundation
 internal import KeeperCore
-internal import KeeperPorts
 
 /// What the template shows, ready to be read, in one language.
 struct StatusView {
@@ -29,8 +28,6 @@ struct StatusView {
     struct Fact {
         let label: String
         let value: String
-        /// Milliseconds from which the page counts down by itself; empty if it stands still.
-        var countdown = ""
     }
 
     /// A link to the page in one of its languages.
@@ -56,25 +53,25 @@ struct StatusView {
     }
 
     /// - Parameter history: nil if Redis does not tell it.
-    init(_ status: NodeStatus, _ history: History?, for visit: Visit, at date: Date) {
+    init(_ status: NodeStatus, _ measured: Measurements, _ history: History?, for visit: Visit, at date: Date) {
         let language = visit.language
         let verdict = Verdict(status)
         let leader = status.health.leader?.rawValue
         self.language = language.rawValue
         languages = Language.allCases.map { LanguageView($0, isChosen: $0 == language) }
         now = TimeView(date)
-        name = status.holder.node.rawValue
+        name = status.me.name.rawValue
         headline = Self.headline(leader, verdict.summary)[language]
         level = verdict.level.rawValue
         change = ChangeView(status.health, history, language, at: date)
-        concerns = verdict.concerns.map { ConcernView($0, language) }
+        concerns = Concern.all(in: status).map { ConcernView($0, language) }
         facts = Self.facts(status, language)
         apps = AppsView(status, visit)
-        nodes = status.members.map { NodeView($0, status, visit) } + status.missing.map { NodeView($0, visit) }
+        nodes = status.members.map { NodeView($0, status, visit) }
         terms = (history?.terms ?? []).prefix(StatusPage.mostEntries).map { EntryView($0, language) }
         rotations = (history?.rotations ?? []).prefix(StatusPage.mostEntries).map { EntryView($0, language) }
         silence = history == nil ? Phrase("Redis does not tell what has happened", "暂时无法从 Redis 读取历史记录")[language] : ""
-        counters = Self.counters(status, language, at: date)
+        counters = Self.counters(status, measured, language)
         mayOperate = visit.mayOperate
     }
 
@@ -85,15 +82,14 @@ struct StatusView {
 
     private static func facts(_ status: NodeStatus, _ language: Language) -> [Fact] {
         let health = status.health
-        let lease = status.leaseLeft?.atLeastZero.milliseconds
+        let lease = health.leaseLeft?.atLeastZero.milliseconds
         let redis: Phrase =
             health.storeRefusal.map { Phrase("refuses: \($0.code)", "拒绝：\($0.code)") }
             ?? (health.isStoreReachable ? Phrase("reachable", "正常") : Phrase("does not answer", "没有响应"))
         let age = health.syncAge.map { Self.seconds($0.milliseconds) }
         return [
             Fact(
-                label: Phrase("Lease left", "租约剩余")[language], value: (lease.map(seconds) ?? .nothing)[language],
-                countdown: lease.map { "\($0)" } ?? ""),
+                label: Phrase("Lease left", "租约剩余")[language], value: (lease.map(seconds) ?? .nothing)[language]),
             Fact(label: Phrase("Epoch", "任期")[language], value: "\(health.epoch)"),
             Fact(label: "Redis", value: redis[language]),
             Fact(
@@ -102,24 +98,14 @@ struct StatusView {
         ]
     }
 
-    /// The first three are the cluster's, the same at every node.
-    private static func counters(_ status: NodeStatus, _ language: Language, at date: Date) -> [Fact] {
-        let counters = status.counters
+    private static func counters(_ status: NodeStatus, _ measured: Measurements, _ language: Language) -> [Fact] {
         let least = status.apps.lazy.compactMap(\.left).min()?.atLeastZero.wholeSeconds
         let figures: [(Phrase, String)] = [
-            (
-                Phrase("Refreshes done, by all nodes", "累计取得的 token 和 ticket（整个集群）"),
-                status.apps.reduce(0) { $0 + $1.version }.grouped
-            ),
-            (
-                Phrase("Rotating calls today, by all nodes", "今日轮换调用（整个集群）"),
-                status.apps.reduce(0) { $0 + $1.rotationsToday }.grouped
-            ),
             (Phrase("Seconds left, the least of any token", "最短的剩余秒数"), least?.grouped ?? "–"),
             (Phrase("Start time of this node", "本节点启动时间"), Phrase(ago: status.uptime.wholeSeconds)[language]),
-            (Phrase("Timer runs of this node", "本节点定时器执行次数"), counters.ticks.grouped),
-            (Phrase("Refreshes done by this node", "本节点获取成功"), counters.refreshesDone.grouped),
-            (Phrase("Refreshes failed at this node", "本节点获取失败"), counters.refreshesFailed.grouped),
+            (Phrase("Timer runs of this node", "本节点定时器执行次数"), measured.ticks.total.grouped),
+            (Phrase("Refreshes done by this node", "本节点获取成功"), measured.fetched.total.grouped),
+            (Phrase("Refreshes failed at this node", "本节点获取失败"), measured.failedFetches.grouped),
         ]
         return figures.map { Fact(label: $0.0[language], value: $0.1) }
     }
@@ -140,7 +126,7 @@ extension StatusView.LanguageView {
 
 extension StatusView.ChangeView {
     fileprivate init(_ health: NodeHealth, _ history: History?, _ language: Language, at date: Date) {
-        guard let change = LeaderChange(to: health.epoch.rawValue, in: history?.terms ?? []) else {
+        guard let change = LeaderChange(to: health.epoch, in: history?.terms ?? []) else {
             let reason =
                 history == nil
                 ? Phrase("cannot be read from Redis right now", "暂时无法从 Redis 读取") : Phrase("not told yet", "尚无记录")

@@ -1,6 +1,5 @@
 internal import Hummingbird
 internal import KeeperCore
-internal import KeeperPorts
 internal import NIOCore
 
 /// What a request reads, once it is understood and allowed: which credential, told in which words.
@@ -48,8 +47,8 @@ struct CredentialRead: Hashable, Sendable {
 
     /// The answer where there is a credential, and its body; nil where there is none.
     func response(telling reading: TokenReading) -> (response: Response, body: ByteBuffer)? {
-        guard case .token(let served, let expiresIn, let isStale) = reading else { return nil }
-        let body = body(served.credential, expiresIn: expiresIn, isStale: isStale).closed()
+        guard case .token(let served, _) = reading else { return nil }
+        let body = body(served.credential, expiresIn: served.expiresIn, isStale: served.isStale).closed()
         return (Response(json: body, epoch: served.credential.epoch), body)
     }
 
@@ -79,6 +78,6 @@ extension Response {
     /// An answer about a credential of the term `epoch`.
     init(json body: ByteBuffer, epoch: Epoch) {
         self.init(json: body)
-        headers[.keeperEpoch] = String(epoch.rawValue)
+        headers[.keeperEpoch] = String(epoch)
     }
 }

@@ -7,13 +7,13 @@ internal import NIOCore
 struct KnownRequests<Meaning> {
     /// A longer request is not remembered.
     static var longest: Int { 1024 }
-    /// When the requests used since the last time take so many bytes, those go that were not: room for more than eight
-    /// thousand of the usual 170 bytes.
-    static var budget: Int { 7 << 19 }
     /// What a request takes besides its bytes: the buffer around them and a place in the table.
     static var overhead: Int { 160 }
+
+    /// When the requests used since the last time take so many bytes, those go that were not.
+    let budget: Int
     /// So many that came once are kept in mind.
-    static var mostOnce: Int { 8192 }
+    let mostOnce: Int
 
     private var recent: [ByteBuffer: Meaning] = [:]
     private var former: [ByteBuffer: Meaning] = [:]
@@ -21,6 +21,9 @@ struct KnownRequests<Meaning> {
     private var size = 0
     /// The hashes of requests that came once.
     private var once: Set<Int> = []
+
+    /// Makes room for `capacity` requests of the usual 170 bytes.
+    init(capacity: Int) { (budget, mostOnce) = (capacity * 448, capacity) }
 
     /// What these bytes mean.
     mutating func meaning(of bytes: ByteBuffer) -> Meaning? {
@@ -35,7 +38,7 @@ struct KnownRequests<Meaning> {
     mutating func learn(_ bytes: ByteBuffer, _ meaning: Meaning) {
         guard bytes.readableBytes <= Self.longest else { return }
         guard once.remove(bytes.hashValue) != nil else {
-            if once.count >= Self.mostOnce { once = [] }
+            if once.count >= mostOnce { once = [] }
             once.insert(bytes.hashValue)
             return
         }
@@ -45,7 +48,7 @@ struct KnownRequests<Meaning> {
 
     private mutating func remember(_ bytes: ByteBuffer, _ meaning: Meaning) {
         let added = bytes.storageCapacity + Self.overhead
-        if size + added > Self.budget { (recent, former, size) = ([:], recent, 0) }
+        if size + added > budget { (recent, former, size) = ([:], recent, 0) }
         if recent.updateValue(meaning, forKey: bytes) == nil { size += added }
     }
 }

@@ -1,14 +1,15 @@
 internal import Foundation
 internal import HTTPTypes
-internal import KeeperPorts
 internal import NIOCore
 
 /// The answers to reads on one event loop: each is put into bytes once, and given to everybody until it changes.
 ///
 /// Promises: what it hands out is what the ordinary way would answer at that moment, but for the date, which may be a
-/// second old. It holds no more requests than `KnownRequests` and, beside an answer for each credential and form, none
-/// but theirs, in bytes alone where nobody is parsed.
+/// second old. The caches of all loops share one budget, so memory does not grow with the number of processors.
 final class ReadCache {
+    /// The requests that all loops together know by their bytes; they keep as many answers.
+    static let totalCapacity = 8192
+
     /// The answer to one read.
     private final class Message {
         let read: CredentialRead
@@ -25,7 +26,8 @@ final class ReadCache {
 
     private let source: ReadSource
     private let count: ReadCounts.Place
-    private var known = KnownRequests<Message>()
+    private let capacity: Int
+    private var known: KnownRequests<Message>
     private var messages: [CredentialRead: Message] = [:]
     /// What all that is known was allowed by.
     private var registryGeneration: UInt64
@@ -33,6 +35,8 @@ final class ReadCache {
 
     init(_ source: ReadSource) {
         self.source = source
+        capacity = Self.totalCapacity / source.loops
+        known = KnownRequests(capacity: capacity)
         count = source.counts.place()
         registryGeneration = source.registry.generation
     }
@@ -46,6 +50,7 @@ final class ReadCache {
         renew(message)
         // Those that are parsed and those that are not may take turns: then both are kept.
         if message.bytes != nil, message.parts == nil { message.parts = make(read) }
+        if messages.count > capacity { messages = [:] }
         // Callers who may ask about any app may ask about many that are not there.
         messages[read] = message.parts == nil ? nil : message
         if message.parts != nil { count.note() }
@@ -96,7 +101,7 @@ final class ReadCache {
         let generation = source.registry.generation
         guard generation != registryGeneration else { return }
         registryGeneration = generation
-        known = KnownRequests()
+        known = KnownRequests(capacity: capacity)
         messages = [:]
     }
 }

@@ -1,7 +1,6 @@
 internal import HTTPTypes
 internal import Hummingbird
 internal import KeeperCore
-internal import KeeperPorts
 internal import NIOCore
 
 /// What all event loops need to answer reads.
@@ -18,6 +17,8 @@ struct ReadSource: Sendable {
     var recognises = true
     /// Where answers are counted.
     var counts = ReadCounts()
+    /// The number of event loops, whose caches share one budget.
+    var loops = 1
 }
 
 /// Says what requests read.
@@ -40,12 +41,14 @@ struct ReadAnswer {
 extension ReadSource {
     /// The answer to a read, dated; nil if the ordinary way has to answer.
     func answer(_ read: CredentialRead, date: String) -> ReadAnswer? {
-        let reading = provider.lastingRead(read.credential)
+        let reading = provider.read(read.credential)
         // Whoever asks a node on its way out is told to end the connection.
-        guard !provider.isDraining, let (answer, body) = read.response(telling: reading.reading) else { return nil }
+        guard !provider.isDraining, case .token(_, let until) = reading,
+            let (answer, body) = read.response(telling: reading)
+        else { return nil }
         var response = answer
         response.addCommonHeaders(of: node)
         response.headers[.date] = date
-        return ReadAnswer(head: response.head, body: body, until: reading.until)
+        return ReadAnswer(head: response.head, body: body, until: until)
     }
 }

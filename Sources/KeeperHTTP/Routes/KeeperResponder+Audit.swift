@@ -1,7 +1,6 @@
 internal import HTTPTypes
 internal import Hummingbird
 internal import KeeperCore
-internal import KeeperPorts
 
 /// What the audit is told of requests.
 extension KeeperResponder {
@@ -36,7 +35,6 @@ extension KeeperResponder {
             record.outcome = isDone ? .done : .failed
             record.errcode = isDone ? nil : response.status.code
         }
-        record.reported = known.reported.map(authenticator.secret.fingerprint)
         if !known.isDeed {
             record.givesWay = true
             let isTold =

@@ -1,6 +1,5 @@
 internal import HTTPTypes
 internal import Hummingbird
-internal import KeeperPorts
 internal import NIOCore
 
 /// Who asks.

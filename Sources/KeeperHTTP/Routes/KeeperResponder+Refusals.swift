@@ -1,6 +1,5 @@
 internal import HTTPTypes
 internal import Hummingbird
-internal import KeeperPorts
 internal import NIOCore
 
 /// What callers are told who are refused, each of whom is noted; those who go on trying keys are told to wait.

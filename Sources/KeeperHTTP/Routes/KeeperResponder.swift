@@ -1,7 +1,6 @@
 internal import HTTPTypes
 internal import Hummingbird
 internal import KeeperCore
-internal import KeeperPorts
 internal import Logging
 internal import NIOCore
 internal import NIOHTTP1
@@ -18,7 +17,6 @@ struct KeeperResponder: HTTPResponder {
 
     let node: NodeName
     let registry: AccessRegistry
-    let authenticator: NodeAuthenticator
     let routes: RouteTable
     let refusals: Refusals
     var proxies = TrustedProxies()
@@ -85,7 +83,7 @@ struct KeeperResponder: HTTPResponder {
             if scope == .operate { try await announce(footprint) }
             return try await handle(asked)
         case .node(let handle):
-            return try await authenticator.answer(request, channel, methods: route.methods, footprint, handle)
+            return try await handle(request, channel, footprint)
         case .weChat(let dropIn):
             return try await dropIn.answer(request, on: channel, footprint)
         }

@@ -1,3 +1,4 @@
+internal import HTTPTypes
 internal import Hummingbird
 
 /// Every path that a node answers.
@@ -45,7 +46,6 @@ extension KeeperServer {
         return [
             .client(.get, "/", .observe, status.page),
             .client(.get, "/status", .observe, status.status),
-            .client(.get, "/events", .observe, status.events),
             .client(.get, "/history", .observe, status.history),
             .client(.get, "/metrics", .observe, status.metrics),
             .open("/openapi.yaml", status.description),
@@ -55,13 +55,9 @@ extension KeeperServer {
     /// What operators do.
     private var operation: [Route] {
         let operate = OperateEndpoints(
-            provider: provider, reconfiguring: reconfiguring, tokens: tokens, logger: logger)
-        let handover = HandoverEndpoints(provider: provider, logger: logger)
+            provider: provider, reconfiguring: reconfiguring, logger: logger)
         return [
-            .client(.post, "/operate/step-down", .operate, handover.stepDown),
-            .client(.post, "/operate/switchover", .operate, body: SwitchoverFields.form, handover.switchover),
-            .client(.post, "/operate/pause", .operate, body: PauseFields.form, handover.pause),
-            .client(.post, "/operate/resume", .operate, handover.resume),
+            .client(.post, "/operate/step-down", .operate, operate.stepDown),
             .client(.post, "/operate/refresh", .operate, body: RefreshFields.form, operate.refresh),
             .client(.post, "/operate/reload", .operate, operate.reload),
         ]
@@ -69,15 +65,14 @@ extension KeeperServer {
 
     /// What nodes ask each other.
     private var nodes: [Route] {
-        let nodes = NodeEndpoints(provider: provider)
-        return [
-            .node(.post, "/internal/refresh", nodes.refresh),
-            .node(.get, "/internal/state", nodes.state),
-            .node(.get, "/internal/apps", nodes.apps),
-        ]
+        let nodes = NodeEndpoints(
+            provider: provider, secret: secret, replays: replays, log: RateLimitedLog(logger))
+        return [Route(path: ForwardMessage.path, methods: [.post], access: .node(nodes.refresh))]
     }
 
-    private var tokens: TokenEndpoints { TokenEndpoints(provider: provider, limits: limits, reports: reports) }
+    private var tokens: TokenEndpoints {
+        TokenEndpoints(provider: provider, secret: secret, limits: limits, reports: reports)
+    }
 
     private var dropIns: DropInEndpoints {
         DropInEndpoints(

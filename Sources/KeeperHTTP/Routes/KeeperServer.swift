@@ -1,9 +1,9 @@
 internal import Hummingbird
 internal import HummingbirdCore
 public import KeeperCore
-public import KeeperPorts
 public import Logging
 internal import NIOCore
+internal import NIOPosix
 public import ServiceLifecycle
 
 /// The HTTP side of a node: business servers, health checks, operators, and other nodes.
@@ -29,7 +29,8 @@ public struct KeeperServer: Service {
     let provider: any CredentialProvider
     let registry: AccessRegistry
     let reconfiguring: any Reconfiguring
-    private let authenticator: NodeAuthenticator
+    let secret: ClusterSecret
+    let replays: ReplayGuard
     let logger: Logger
     private let onBound: @Sendable (Int) async -> Void
     let limits = ReportLimits()
@@ -50,7 +51,7 @@ public struct KeeperServer: Service {
     /// - Parameters:
     ///   - host: the address to listen on.
     ///   - port: the port; 0 takes any free one.
-    ///   - holder: this node, as it stands in the store.
+    ///   - me: this node, as it stands in the store.
     ///   - provider: the node itself.
     ///   - reconfiguring: who reads the configuration again when an operator asks.
     ///   - registry: who may ask, and what about; looked up anew for every request.
@@ -61,7 +62,7 @@ public struct KeeperServer: Service {
     ///   - audit: who is told what callers do; nil: nobody.
     ///   - onBound: told the port as soon as requests are accepted.
     public init(
-        host: String, port: Int, holder: LeaseHolder, provider: any CredentialProvider,
+        host: String, port: Int, me: Member, provider: any CredentialProvider,
         reconfiguring: any Reconfiguring, registry: AccessRegistry, secret: ClusterSecret,
         trustedProxies: [Network] = [], mostConnections: Int = Self.mostConnections, tls: ServerTLS? = nil,
         audit: (any Auditing)? = nil, logger: Logger,
@@ -69,12 +70,12 @@ public struct KeeperServer: Service {
     ) {
         self.host = host
         self.port = port
-        node = holder.node
+        node = me.name
         self.provider = provider
         self.reconfiguring = reconfiguring
         self.registry = registry
-        authenticator = NodeAuthenticator(
-            holder: holder, secret: secret, log: RateLimitedLog(logger), clock: NodeClock.system)
+        self.secret = secret
+        replays = ReplayGuard(for: me.incarnation)
         refusals = Refusals(log: RateLimitedLog(logger))
         proxies = TrustedProxies(networks: trustedProxies)
         self.mostConnections = mostConnections
@@ -103,13 +104,14 @@ public struct KeeperServer: Service {
     /// Hummingbird's side of it.
     var application: Application<KeeperResponder> {
         let responder = KeeperResponder(
-            node: node, registry: registry, authenticator: authenticator, routes: RouteTable(routes),
+            node: node, registry: registry, routes: RouteTable(routes),
             refusals: refusals, proxies: proxies, readLimits: readLimits, certificates: certificates, audit: audit,
             samples: audit?.reads == .sampled ? ReadSamples() : nil,
             readCount: readCounts.ordinary, isDraining: { [provider] in provider.isDraining }, logger: logger)
         let source = ReadSource(
             provider: provider, registry: registry, node: node, reader: responder,
-            recognises: responder.samples == nil, counts: readCounts)
+            recognises: responder.samples == nil, counts: readCounts,
+            loops: Array(MultiThreadedEventLoopGroup.singleton.makeIterator()).count)
         let reads = answersReadsAtOnce && audit?.reads != .all ? Reads(source) : nil
         return Application(
             responder: responder,
@@ -140,7 +142,7 @@ public struct KeeperServer: Service {
                 tellOfRefusals()
             }
             try channel.pipeline.syncOperations.addHandlers(
-                [AcceptGuard(authenticator.log), housekeeper], position: .first)
+                [AcceptGuard(RateLimitedLog(logger)), housekeeper], position: .first)
         }.get()
     }
 

@@ -1,5 +1,6 @@
 internal import HTTPTypes
 internal import Hummingbird
+internal import NIOCore
 
 /// One path, and all that the server knows of it: how it is asked, who may ask, what it takes, and what answers.
 ///
@@ -22,8 +23,8 @@ struct Route: Sendable {
         case anyone(@Sendable () async throws -> Response)
         /// A client with this scope. A request that is put as to WeChat goes to `asWeChat` instead, if there is one.
         case client(Client.Scope, @Sendable (ClientRequest) async throws -> Response, asWeChat: DropIn?)
-        /// A node of this cluster.
-        case node(@Sendable (NodeRequest) async throws -> NodeAnswer)
+        /// A node of this cluster; the handler checks the seal.
+        case node(@Sendable (Request, any Channel, Footprint?) async throws -> Response)
         /// A program that takes us for WeChat, and proves itself by a field of its request.
         case weChat(DropIn)
     }
@@ -79,14 +80,6 @@ extension Route {
         .client(method, path, scope) { request in
             try await handle(request, form.fields(in: await request.body()))
         }
-    }
-
-    /// A path for the nodes of this cluster.
-    static func node(
-        _ method: HTTPRequest.Method, _ path: String,
-        _ handle: @escaping @Sendable (NodeRequest) async throws -> NodeAnswer
-    ) -> Route {
-        Route(path: path, methods: [method], access: .node(handle))
     }
 
     /// A path of WeChat's own.

@@ -19,8 +19,6 @@ struct ConnectionTable {
         /// The answer has begun and the caller has not taken all of it. Can transition to: `quiet`; `answering` or
         /// `body`, when the next request was sent ahead.
         case sending
-        /// The answer is a stream: it goes on as long as the caller takes its parts. Can transition to: `quiet`.
-        case streaming
 
         /// For how long it may last; nil where something else limits it.
         var limit: TimeAmount? {
@@ -28,8 +26,7 @@ struct ConnectionTable {
             case .quiet: ConnectionTable.longestQuiet
             case .answering: nil
             case .head: .seconds(10)
-            // A stream has a part to send every 15 seconds.
-            case .body, .sending, .streaming: .seconds(30)
+            case .body, .sending: .seconds(30)
             }
         }
 
@@ -86,10 +83,9 @@ struct ConnectionTable {
         }
     }
 
-    /// A quiet connection was used, and is quiet again; or of what is being sent a whole answer was taken, or a part of
-    /// a stream.
+    /// A quiet connection was used, and is quiet again; or of what is being sent a whole answer was taken.
     mutating func use(_ number: Int, at now: NIODeadline) {
-        guard let phase = entries[number]?.phase, [.quiet, .sending, .streaming].contains(phase) else { return }
+        guard let phase = entries[number]?.phase, [.quiet, .sending].contains(phase) else { return }
         entries[number]?.since = now
         if phase == .quiet { queueUp(number) }
     }

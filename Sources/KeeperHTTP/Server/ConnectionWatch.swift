@@ -42,14 +42,13 @@ final class ConnectionWatch: ChannelInboundHandler {
         /// A request was answered whose answer the caller has not taken yet.
         func owe() {
             owed += 1
-            begin(.sending)
+            begin()
         }
 
         /// An answer begins.
-        /// - Parameter phase: `sending` or `streaming`.
-        func begin(_ phase: ConnectionTable.Phase) {
+        func begin() {
             begun += 1
-            self.phase = phase
+            phase = .sending
         }
 
         /// An answer was taken.
@@ -61,8 +60,8 @@ final class ConnectionWatch: ChannelInboundHandler {
             onAnswer?()
         }
 
-        /// A request was answered, and its answer taken, before anything else could happen; or a part of a stream was,
-        /// or the answer before the one that is being sent.
+        /// A request was answered, and its answer taken, before anything else could happen; or the answer before
+        /// the one that is being sent was.
         func wasUsed() { use.occur() }
 
         /// After an answer: a request that was sent ahead may be waiting for us, or we for its body.
@@ -102,11 +101,7 @@ final class RequestWatch: ChannelDuplexHandler {
     func write(context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?) {
         switch unwrapOutboundIn(data) {
         case .head(let head) where head.status.kind != .informational:
-            progress.begin(head.headerFields[.contentType] == "text/event-stream" ? .streaming : .sending)
-        case .body where progress.phase == .streaming:
-            let written = promise ?? context.eventLoop.makePromise()
-            written.futureResult.assumeIsolated().whenSuccess { [progress] in progress.wasUsed() }
-            return context.write(data, promise: written)
+            progress.begin()
         case .end:
             let written = promise ?? context.eventLoop.makePromise()
             written.futureResult.assumeIsolated().whenSuccess { [progress] in progress.answerWasTaken() }

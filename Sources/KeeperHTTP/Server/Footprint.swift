@@ -1,13 +1,10 @@
 internal import KeeperCore
-internal import KeeperPorts
 internal import Synchronization
 
 /// What becomes known of a request while it is answered, for the audit.
 final class Footprint: Sendable {
     struct Known {
         var record: AuditRecord
-        /// The token that the caller reports, of which the audit gets the fingerprint.
-        var reported: Token?
         /// Whether more is asked than to read or to look: the audit is told of it in any case.
         var isDeed = false
         /// Whether the caller is refused for the first time of late.

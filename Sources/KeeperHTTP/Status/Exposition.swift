@@ -1,5 +1,4 @@
 internal import KeeperCore
-internal import KeeperPorts
 
 /// Figures in Prometheus's text format, version 0.0.4.
 ///

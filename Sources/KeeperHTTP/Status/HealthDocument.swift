@@ -14,7 +14,7 @@ struct ReadinessDocument: Encodable {
     init(_ health: NodeHealth) {
         ready = health.isReady
         reasons = health.reasonsNotReady.map(\.rawValue)
-        degraded = health.ill.filter { $0.left <= .zero }.map(\.app.rawValue)
+        degraded = health.ill.filter { $0.left ?? .zero <= .zero }.map(\.app.rawValue)
         errcode = ready ? nil : 503
         errmsg = ready ? nil : "not ready: \(health.reasonsNotReady.map(\.words.english).joined(separator: "; "))"
     }
@@ -56,7 +56,7 @@ struct HealthDocument: Encodable {
         reasons = health.reasonsNotReady.map(\.rawValue)
         role = health.role.rawValue
         leader = health.leader?.rawValue
-        epoch = health.epoch.rawValue
+        epoch = health.epoch
         leaseLeftMs = health.leaseLeft.map { $0.atLeastZero.milliseconds }
         redis = health.store
         redisCode = health.storeRefusal?.code
@@ -64,8 +64,8 @@ struct HealthDocument: Encodable {
         stale = health.isStale
         let ill = health.ill.prefix(NodeHealth.mostIll).map { app in
             Ill(
-                appid: app.app.rawValue, secondsLeft: app.left.wholeSeconds, uncertain: app.isUncertain,
-                errcode: app.errcode)
+                appid: app.app.rawValue, secondsLeft: app.left?.wholeSeconds ?? 0, uncertain: app.isInDoubt,
+                errcode: app.trouble?.errcode)
         }
         apps = Apps(total: health.appCount, well: health.appCount - health.illCount, ill: ill)
     }

@@ -1,5 +1,4 @@
 internal import KeeperCore
-internal import KeeperPorts
 
 /// The node's figures for Prometheus.
 ///
@@ -26,13 +25,12 @@ struct MetricsText {
     var text: String { figures.text }
 
     init(
-        _ status: NodeStatus, _ alarms: NodeAlarms?, _ measured: Measurements, _ served: Served, tellsAllApps: Bool
+        _ status: NodeStatus, _ measured: Measurements, _ served: Served, tellsAllApps: Bool
     ) {
         tell(status)
-        tell(alarms?.alarms ?? [])
+        tell(status.alarms)
         tell(status.apps)
-        tellEach(status.apps, alarmed: tellsAllApps ? nil : Set((alarms?.alarms ?? []).compactMap(\.app)))
-        tell(status.counters)
+        tellEach(status.apps, alarmed: tellsAllApps ? nil : Set(status.alarms.compactMap(\.app)))
         tell(measured)
         tell(served)
     }
@@ -43,19 +41,16 @@ struct MetricsText {
         figures.sample("info", "node=\"\(health.node)\"", "1")
         figures.gauge("ready", "Whether the node should be asked for tokens.", health.isReady)
         figures.gauge("leader", "Whether the node leads, by its own lease deadline.", health.role == .leader)
-        figures.gauge("epoch", "Newest term the node knows.", health.epoch.rawValue)
+        figures.gauge("epoch", "Newest term the node knows.", health.epoch)
         figures.gauge("redis_reachable", "Whether Redis answered the last command.", health.isStoreReachable)
         figures.gauge("stale", "Whether the node cannot confirm that it is up to date.", health.isStale)
-        figures.gauge("nodes", "Nodes with a living member record.", status.members.count)
+        figures.gauge(
+            "nodes", "Nodes seen in Redis within the last five seconds.", status.members.count { !$0.isMissing })
         figures.gauge("apps", "Apps kept.", health.appCount)
         figures.gauge("apps_ill", "Apps of which the token or a ticket needs attention.", health.illCount)
         figures.gauge("uptime_seconds", "Time since the node started.", status.uptime)
         figures.gauge("sync_age_seconds", "Time since everything known was confirmed.", health.syncAge)
         figures.gauge("lease_left_seconds", "What is left of the lease.", health.leaseLeft)
-        figures.gauge(
-            "quiet_left_seconds", "What is left of the time that a new leader waits before it rotates.",
-            status.quietLeft)
-        figures.gauge("pause_left_seconds", "What is left of a pause of takeovers.", status.pauseLeft)
     }
 
     /// The same words as in the messages about alarms.
@@ -119,55 +114,49 @@ struct MetricsText {
         each("left_seconds", "What is left of a token or ticket; 0 without one.") {
             Exposition.seconds($0.left ?? .zero)
         }
-        each("uncertain", "Whether it may not be the newest.") { $0.isUncertain ? "1" : "0" }
+        each("uncertain", "Whether it may not be the newest.") { $0.isInDoubt ? "1" : "0" }
         each("errcode", "WeChat's code for the last attempt that failed; -1 without one, 0 after a success.") {
             $0.trouble.map { "\($0.errcode ?? -1)" } ?? "0"
         }
-        each("version", "How many were published.") { "\($0.version)" }
-        each("external_rotations", "How many of it a program outside the cluster has ended.") {
+        each("external_rotations", "How often this node has seen it end early.") {
             "\($0.externalRotations?.count ?? 0)"
         }
-        each("rotations_today", "Rotating calls begun since midnight UTC.") { "\($0.rotationsToday)" }
+        each("rotations_today", "Rotations that this node has seen in its current 24 hours.") { "\($0.rotationsToday)" }
     }
 }
 
 // MARK: What is counted from the start of the node
 
 extension MetricsText {
-    /// Terms are told by how each came about; see below.
-    private mutating func tell(_ counters: Counters) {
-        figures.count("ticks", "Ticks sent to Redis.", counters.ticks)
-        figures.count("refreshes_done", "Tokens and tickets published by this node.", counters.refreshesDone)
-        figures.count("refreshes_failed", "Calls that brought none.", counters.refreshesFailed)
-        figures.count("unknown_calls", "Calls of unknown outcome.", counters.unknownCalls)
-        figures.count("stale_publications", "Publications that came too late.", counters.stalePublications)
-        figures.count(
-            "external_rotations", "Tokens that somebody outside the cluster had replaced.", counters.externalRotations)
-        figures.count("restorations", "Records written back after Redis had lost them.", counters.restorations)
-        figures.count("refreshes_asked", "Refreshes asked of this node.", counters.refreshesAsked)
-        figures.count("forwards", "Refreshes forwarded to the leader.", counters.forwards)
-        figures.count("renewals_failed", "Renewals of the lease that failed.", counters.renewalsFailed)
-        figures.count("redis_clock_steps", "Jumps of Redis's clock.", counters.storeClockSteps)
-    }
-
     private mutating func tell(_ measured: Measurements) {
+        figures.count("ticks", "Ticks sent to Redis.", measured.ticks.total)
+        figures.count("renewals_failed", "Ticks that failed.", measured.failedTicks)
+        figures.count("refreshes_done", "New tokens and tickets fetched by this node.", measured.fetched.total)
+        figures.count("refreshes_failed", "Calls that brought none.", measured.failedFetches)
+        figures.count("unknown_calls", "Failed calls that may have rotated a token.", measured.unknownCalls)
+        figures.count("stale_publications", "Tokens that reached Redis too late.", measured.storedLate)
+        figures.count("external_rotations", "Tokens that ended although no node replaced them.", measured.earlyDeaths)
+        figures.count("restorations", "Records written back after Redis had lost them.", measured.restorations)
+        figures.count("refreshes_asked", "Refreshes asked of this node.", measured.waits.total)
         figures.count("terms", "Terms won, by how the one before has ended.", measured.terms) {
             "before=\"\($0.rawValue)\""
         }
-        figures.count("lease_lapses", "Leases that ran out before they were renewed.", measured.lapses)
-        figures.count("redis_replacements", "How often Redis was found emptied or replaced.", measured.replacements)
-        figures.count("redis_forks", "Terms beside which another node led.", measured.forks)
-        figures.count("rotations", "Rotating calls begun, by what made them necessary.", measured.rotations) {
+        figures.count("lease_lapses", "Leases that this node lost without giving them up.", measured.lostLeases)
+        figures.count(
+            "redis_replacements", "How often Redis was found restarted, replaced or emptied.",
+            measured.storeReplacements)
+        figures.count("rotations", "New tokens and tickets, by why they were fetched.", measured.fetched) {
             "cause=\"\($0.rawValue)\""
         }
-        figures.count("wechat_calls", "Calls to WeChat, by what was asked and what came of it.", measured.outcomes) {
+        figures.count("wechat_calls", "Calls to WeChat, by what was asked and what came of it.", measured.callOutcomes)
+        {
             "kind=\"\($0.kind.rawValue)\",outcome=\"\($0.outcome.rawValue)\""
         }
         figures.count(
             "forward_requests", "Requests that carried refreshes to the leader, by what came back.",
             measured.forwardOutcomes
         ) { "outcome=\"\($0.rawValue)\"" }
-        figures.histogram("lease_renewal_seconds", "How long renewals of the lease took.", measured.renewals)
+        figures.histogram("lease_renewal_seconds", "How long ticks took; the leader's renew the lease.", measured.ticks)
         figures.histogram("wechat_call_seconds", "How long calls to WeChat took.", measured.calls)
         figures.histogram("forward_seconds", "How long requests to the leader took.", measured.forwards)
         figures.histogram(
@@ -205,6 +194,6 @@ extension AppStatus {
 
     fileprivate var condition: Condition {
         guard let left, left > .zero else { return .missing }
-        return trouble != nil ? .failing : isUncertain ? .uncertain : .well
+        return trouble != nil ? .failing : isInDoubt ? .uncertain : .well
     }
 }

@@ -9,7 +9,9 @@ extension NodeHealth.ReasonNotReady {
         case .starting: Phrase("it has not read the store yet", "还没有从 Redis 读到数据")
         case .appsNotAskedYet: Phrase("some app has never been asked for", "有的应用还从未取过 token")
         case .noValidToken: Phrase("no app has a valid token", "没有一个应用有可用的 token")
-        case .outOfStep: Phrase("it is out of step with the cluster", "与集群脱节")
+        case .outOfStep:
+            Phrase(
+                "it is out of step with the cluster and cannot confirm that its tokens work", "与集群脱节，无法确认 token 是否有效")
         }
     }
 
@@ -24,15 +26,15 @@ extension NodeHealth.ReasonNotReady {
             Phrase("Wait until a node leads: it asks WeChat for them at once", "等有了 leader，它会立刻去取")
         case .noValidToken: Phrase("See what is wrong with each app", "看每个应用出了什么问题")
         case .outOfStep:
-            Phrase("See whether it reaches Redis and the other nodes", "检查它能否连上 Redis 和其他节点")
+            Phrase("Restore its connection to Redis", "恢复它与 Redis 的连接")
         }
     }
 }
 
 extension StoreRefusal {
-    /// Reason and deed in one sentence, as `description` has them.
+    /// Reason and remedy in one sentence, as `description` has them.
     var words: Phrase {
         let book = PhraseBook.standard
-        return Phrase(description, "\(book.phrase(reason).chinese)（\(code)）；\(book.phrase(deed).chinese)")
+        return Phrase(description, "\(book.phrase(reason).chinese)（\(code)）；\(book.phrase(remedy).chinese)")
     }
 }

@@ -17,20 +17,20 @@ struct StatusDocument: Encodable {
     let redisCode: String?
     /// Why Redis refuses and what to do about it, in one sentence.
     let redisReason: String?
-    /// What was found in Redis within the last minute as no node has written it.
-    let redisSpoiled: [String]
     let syncAgeMs: Int64?
     let stale: Bool
     /// What is left of the leader's lease, as this node has seen it.
     let leaseLeftMs: Int64?
-    /// What is left of a maintenance pause, in which nobody takes the lease by itself; nil if there is none.
-    let pausedMs: Int64?
     let nodes: [Member]
-    /// Those that are there no more, nor another in their place.
+    /// Nodes that vanished within the last day without shutting down.
     let nodesMissing: [MissingMember]
     let apps: [App]
     let listing: Listing
+    /// The first `mostAlarms`; only the leader has alarms about apps and missing nodes.
+    let alarms: [AlarmEntry]
     let counters: Counters
+
+    static let mostAlarms = 20
 
     /// The node that answers.
     struct Node: Encodable {
@@ -39,23 +39,21 @@ struct StatusDocument: Encodable {
         let address: String
         let role: String
         let leaseLeftMs: Int64?
-        let quietLeftMs: Int64?
         let uptimeSeconds: Int64
     }
 
-    /// A node with a living member record.
+    /// A node that was seen in Redis just now.
     struct Member: Encodable {
         let name: String
         let incarnation: String
         let address: String
-        let epochSeen: UInt64
-        let draining: Bool
-        /// `fit`, `unfit` or `unknown`: whether it reaches WeChat, by its own word.
+        /// `fit` or `unfit`: whether it reaches WeChat, by its own word.
         let wechat: String
         let leader: Bool
-        /// What was found at its address: see `Neighbour.Finding.word`; nil of the node that answers.
-        let found: String?
-        /// What is wrong with that, for a person; nil if nothing is.
+        let lastSeenMs: Int64
+        /// Whether it keeps other apps than the node that answers.
+        let appsDiffer: Bool
+        /// What is wrong with it, for a person; nil if nothing is.
         let trouble: String?
     }
 
@@ -98,7 +96,7 @@ struct StatusDocument: Encodable {
         let externalRotations: ExternalRotationCount?
     }
 
-    /// What a program outside the cluster has done to an app.
+    /// Tokens that ended although no node of this cluster replaced them.
     struct ExternalRotationCount: Encodable {
         let count: Int
         let ageSeconds: Int64
@@ -126,57 +124,54 @@ struct StatusDocument: Encodable {
         let refreshesAsked: Int
         let forwards: Int
         let renewalsFailed: Int
-        let storeClockSteps: Int
     }
 }
 
 extension StatusDocument {
     /// Shows `status` as it is at `date`, with the apps that are chosen.
-    init(_ status: NodeStatus, _ choice: AppChoice = AppChoice(), at date: Date) {
+    init(_ status: NodeStatus, _ measured: Measurements, _ choice: AppChoice = AppChoice(), at date: Date) {
         let health = status.health
         let verdict = Verdict(status)
         level = verdict.level
         summary = verdict.summary.english
         node = Node(
-            name: status.holder.node.rawValue, incarnation: status.holder.incarnation.rawValue,
-            address: status.holder.address, role: health.role.rawValue,
-            leaseLeftMs: health.leaseLeft.map { $0.atLeastZero.milliseconds },
-            quietLeftMs: status.quietLeft?.milliseconds, uptimeSeconds: status.uptime.wholeSeconds)
+            name: status.me.name.rawValue, incarnation: String(status.me.incarnation, radix: 16),
+            address: status.me.address, role: health.role.rawValue,
+            leaseLeftMs: health.role == .leader ? health.leaseLeft?.milliseconds : nil,
+            uptimeSeconds: status.uptime.wholeSeconds)
         leader = health.leader?.rawValue
-        epoch = health.epoch.rawValue
+        epoch = health.epoch
         ready = health.isReady
         reasons = health.reasonsNotReady.map(\.rawValue)
         redis = health.store
         redisCode = health.storeRefusal?.code
-        redisReason = health.storeRefusal.map { "\($0.reason); \($0.deed)" }
-        redisSpoiled = status.spoiled.map(\.description)
+        redisReason = health.storeRefusal.map { "\($0.reason); \($0.remedy)" }
         syncAgeMs = health.syncAge?.milliseconds
         stale = health.isStale
-        leaseLeftMs = status.leaseLeft?.milliseconds
-        pausedMs = status.pauseLeft?.milliseconds
-        let findings = Dictionary(
-            status.neighbours.map { ($0.holder, $0.finding) }, uniquingKeysWith: { first, _ in first })
-        nodes = status.members.map { Member($0, leader: health.leader, finding: findings[$0.holder]) }
-        nodesMissing = status.missing.map { node in
+        leaseLeftMs = health.leaseLeft?.milliseconds
+        nodes = status.members.filter { !$0.isMissing }.map { Member($0, in: status) }
+        nodesMissing = status.members.filter(\.isMissing).map { node in
             MissingMember(
-                name: node.holder.node.rawValue, address: node.holder.address, goneSeconds: node.goneFor.wholeSeconds)
+                name: node.member.name.rawValue, address: node.member.address, goneSeconds: node.silence.wholeSeconds)
         }
+        alarms = status.alarms.prefix(Self.mostAlarms).map { AlarmEntry(nil, $0) }
         let chosen = choice.page(of: status.apps)
         apps = chosen.apps.map(App.init)
         listing = chosen.listing
         counters = Counters(
-            status.counters, startTime: date.addingTimeInterval(-status.uptime.inSeconds),
+            measured, startTime: date.addingTimeInterval(-status.uptime.inSeconds),
             secondsLeft: status.apps.lazy.compactMap(\.left).min()?.atLeastZero.wholeSeconds)
     }
 }
 
 extension StatusDocument.Member {
-    fileprivate init(_ member: Member, leader: NodeName?, finding: Neighbour.Finding?) {
+    fileprivate init(_ seen: SeenMember, in status: NodeStatus) {
+        let member = seen.member
         self.init(
-            name: member.holder.node.rawValue, incarnation: member.holder.incarnation.rawValue,
-            address: member.holder.address, epochSeen: member.epochSeen.rawValue, draining: member.isDraining,
-            wechat: "\(member.reachability)", leader: member.holder.node == leader, found: finding?.word,
-            trouble: finding?.trouble?.english)
+            name: member.name.rawValue, incarnation: String(member.incarnation, radix: 16), address: member.address,
+            wechat: member.reachesWeChat ? "fit" : "unfit", leader: member.name == status.health.leader,
+            lastSeenMs: status.lastSeen(seen).milliseconds, appsDiffer: seen.keepsOtherApps(than: status.me),
+            trouble: seen.trouble(seenBy: status.me)?.cause.english)
     }
 }
 
@@ -184,9 +179,9 @@ extension StatusDocument.App {
     fileprivate init(_ app: AppStatus) {
         self.init(
             appid: app.app.rawValue, line: app.line.name, well: app.isWell, state: app.words.english,
-            version: app.version, epoch: app.epoch.rawValue, fingerprint: app.fingerprint?.rawValue,
+            version: app.version, epoch: app.epoch, fingerprint: app.fingerprint?.rawValue,
             secondsLeft: app.left.map { $0.atLeastZero.wholeSeconds }, lifeSeconds: app.life?.wholeSeconds,
-            ageSeconds: app.age?.wholeSeconds, uncertain: app.isUncertain,
+            ageSeconds: app.age?.wholeSeconds, uncertain: app.isInDoubt,
             trouble: app.trouble.map { StatusDocument.Failure(errcode: $0.errcode, summary: $0.summary) },
             nextAttemptSeconds: app.nextAttempt.map { $0.atLeastZero.wholeSeconds },
             rotationsToday: app.rotationsToday,
@@ -197,13 +192,20 @@ extension StatusDocument.App {
 }
 
 extension StatusDocument.Counters {
-    fileprivate init(_ counters: Counters, startTime: Date, secondsLeft: Int64?) {
+    fileprivate init(_ measured: Measurements, startTime: Date, secondsLeft: Int64?) {
         self.init(
-            startTime: startTime.formatted(.iso8601), timerRuns: counters.ticks, secondsLeft: secondsLeft,
-            refreshesDone: counters.refreshesDone, refreshesFailed: counters.refreshesFailed, terms: counters.terms,
-            unknownCalls: counters.unknownCalls, stalePublications: counters.stalePublications,
-            externalRotations: counters.externalRotations, restorations: counters.restorations,
-            refreshesAsked: counters.refreshesAsked, forwards: counters.forwards,
-            renewalsFailed: counters.renewalsFailed, storeClockSteps: counters.storeClockSteps)
+            startTime: startTime.formatted(.iso8601), timerRuns: measured.ticks.total, secondsLeft: secondsLeft,
+            refreshesDone: measured.fetched.total, refreshesFailed: measured.failedFetches, terms: measured.terms.total,
+            unknownCalls: measured.unknownCalls, stalePublications: measured.storedLate,
+            externalRotations: measured.earlyDeaths, restorations: measured.restorations,
+            refreshesAsked: measured.waits.total, forwards: measured.forwards.total,
+            renewalsFailed: measured.failedTicks)
+    }
+}
+
+extension NodeStatus {
+    /// The time since a node's last known tick; without Redis, the list of nodes itself grows old.
+    func lastSeen(_ node: SeenMember) -> Duration {
+        node.silence + (health.isStoreReachable ? .zero : health.syncAge ?? .zero)
     }
 }

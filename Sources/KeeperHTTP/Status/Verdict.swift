@@ -1,11 +1,9 @@
 internal import KeeperCore
 
-/// How the cluster is, as one node sees it: in one sentence, and in all that somebody should look at.
+/// How the cluster is, as one node sees it, in one sentence.
 struct Verdict {
     let level: Level
     let summary: Phrase
-    /// What is wrong, the gravest first, each with what to do.
-    let concerns: [Concern]
 
     /// How much attention it asks for.
     enum Level: String, Encodable {
@@ -17,10 +15,10 @@ struct Verdict {
         case bad
     }
 
-    init(_ status: NodeStatus) {
-        (level, summary) = Self.judge(status)
-        concerns = Concern.all(in: status)
-    }
+    /// An early death of a token keeps the cluster from being well for this long, on followers too.
+    private static let recently = Duration.seconds(600)
+
+    init(_ status: NodeStatus) { (level, summary) = Self.judge(status) }
 
     private static func judge(_ status: NodeStatus) -> (Level, Phrase) {
         let health = status.health
@@ -30,22 +28,11 @@ struct Verdict {
             return (.bad, Phrase("This node is not ready: \(reasons.english)", "本节点未就绪：\(reasons.chinese)"))
         }
         if let refusal = health.storeRefusal { return (.attention, refusal.words) }
-        if health.leader == nil {
-            let pause = status.pauseLeft == nil ? Phrase("", "") : Phrase(", and takeovers are paused", "，而且接管已暂停")
-            return (
-                .attention,
-                Phrase(
-                    "Nobody leads right now\(pause.english); tokens are served from memory",
-                    "当前没有 leader\(pause.chinese)：现有 token 仍可读取，但不会更新")
-            )
-        }
+        // Without Redis a node cannot know whether anybody leads.
+        if !health.isStoreReachable { return (.attention, Alarm(nil, .storeUnreachable).cause) }
+        if health.leader == nil { return (.attention, Alarm(nil, .noLeader).cause) }
         if health.isStale {
             return (.attention, Phrase("This node cannot confirm that it is up to date", "本节点无法确认自己的数据是最新的"))
-        }
-        if !health.isStoreReachable {
-            return (
-                .attention, Phrase("Redis does not answer; tokens are served from memory", "Redis 没有响应：现有 token 仍可读取")
-            )
         }
         let concerns = sentences(about: status)
         guard concerns.isEmpty else { return (.attention, concerns.joined(by: ". ", "。")) }
@@ -67,11 +54,12 @@ struct Verdict {
                     "\(health.illCount) of \(health.appCount) apps \(verb) attention",
                     "\(health.appCount) 个应用里有 \(health.illCount) 个需要处理"))
         }
-        let troubles =
-            status.missing.map { ($0.holder.node, $0.words) }
-            + status.neighbours.compactMap { node in node.finding.trouble.map { (node.holder.node, $0) } }
-        let troubled = troubles.map { node, trouble in
-            Phrase("Node \(node): \(trouble.english)", "节点 \(node)：\(trouble.chinese)")
+        if status.apps.contains(where: { $0.externalRotations?.age ?? recently < recently }) {
+            sentences.append(
+                Phrase("A token ended early: another program may be fetching tokens", "有 token 提前失效：可能有别的程序在获取 token"))
+        }
+        let troubled = status.members.compactMap { node in
+            node.trouble(seenBy: status.me).map { node.prefix + $0.cause }
         }
         if var first = troubled.first {
             let others = troubled.count - 1
@@ -81,10 +69,6 @@ struct Verdict {
             }
             sentences.append(first)
         }
-        if let left = status.pauseLeft {
-            sentences.append(
-                Phrase("Takeovers are paused for another \(left.wholeSeconds) s", "接管已暂停，还剩 \(left.wholeSeconds) 秒"))
-        }
-        return sentences
+        return sentences + status.alarms.filter { $0.kind == .foreignWriting || $0.kind == .nameContested }.map(\.cause)
     }
 }

@@ -13,6 +13,13 @@ struct Phrase: Hashable, Sendable {
     /// A name, a number or an address, which is the same everywhere.
     init(same text: some CustomStringConvertible) { self.init("\(text)", "\(text)") }
 
+    static func + (left: Phrase, right: Phrase) -> Phrase {
+        Phrase(left.english + right.english, left.chinese + right.chinese)
+    }
+
+    /// The same as the start of a sentence.
+    var capitalized: Phrase { Phrase(english.prefix(1).uppercased() + english.dropFirst(), chinese) }
+
     subscript(language: Language) -> String {
         switch language {
         case .english: english

@@ -10,7 +10,6 @@ extension PhraseBook {
         ("the deadline has passed", "已经超时"),
         ("the deadline passed before sending", "发出之前已经超时"),
         ("the answer came after the deadline", "超时之后才收到响应"),
-        ("the check before sending said no", "发出之前失去了租约"),
         ("the client is stopping", "节点正在停机"),
         ("Timeout was reached", "超时"),
         ("Connection timed out after {} milliseconds", "连接超时（{} 毫秒）"),

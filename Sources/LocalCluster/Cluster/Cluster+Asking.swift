@@ -22,8 +22,11 @@ extension Cluster {
 
     /// Waits until every node serves every app that has a true secret, and the load balancer sends to all of them.
     package func awaitHealth(within limit: Duration = .seconds(30)) async throws {
+        let pause = Duration.milliseconds(50)
         for node in nodes {
-            try await eventually("\(node.name) is ready", within: limit) { await node.status("/readyz") == 200 }
+            try await eventually("\(node.name) is ready", within: limit, every: pause) {
+                await node.status("/readyz") == 200
+            }
             for app in plan.apps where app.hasTrueSecret {
                 try await eventually("\(node.name) serves \(app.id)", within: limit) {
                     (try? await read(app, from: node.port))?.status == 200
@@ -33,7 +36,7 @@ extension Cluster {
         // A stranger's request has no effect, and shows who would answer: for both of the balancer's ways.
         for question in [Question.get("/token"), try .post("/token/refresh", [:], key: "nobody")] {
             var seen: Set<String> = []
-            try await eventually("the load balancer uses all nodes for \(question.path)", within: limit) {
+            try await eventually("the load balancer uses all nodes for \(question.path)", within: limit, every: pause) {
                 if let node = (try? await ask(front, question))?.node { seen.insert(node) }
                 return seen.count == nodes.count
             }
@@ -49,8 +52,16 @@ extension Cluster {
         }
         for node in nodes {
             for relay in node.links?.all ?? [] { await relay.heal() }
+            guard !node.isAboutToRestart else { continue }
             // One that has just ended has nothing to wake from.
             if try node.process.ending == nil { try? node.send(.resume) } else { try await node.start() }
+        }
+    }
+
+    /// Prints the end of each node's log.
+    package func tellLogs(lines: Int = 40) {
+        for node in nodes {
+            print("--- node \(node.name) ---\n" + node.log.split(separator: "\n").suffix(lines).joined(separator: "\n"))
         }
     }
 

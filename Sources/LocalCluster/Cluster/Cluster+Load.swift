@@ -1,9 +1,7 @@
 package import ClusterObservation
 
 extension Cluster {
-    /// Callers, half of whom keep their connection and half of whom make a new one each time.
-    package static let readers = 20
-    /// Together 200 reads a second.
+    /// Half of the readers keep their connection, the others make a new one for each read.
     package static let readPause = Duration.milliseconds(100)
     package static let reporters = 2
     package static let reportPause = Duration.milliseconds(300)
@@ -12,10 +10,10 @@ extension Cluster {
     package func underLoad(_ body: (Load) async throws -> Void) async throws -> Load {
         let load = Load()
         try await withThrowingTaskGroup(of: Void.self) { group in
-            for number in 0..<Self.readers { group.addTask { try await readOn(load, number) } }
+            for number in 0..<plan.readers { group.addTask { try await readOn(load, number) } }
             for number in 0..<Self.reporters { group.addTask { try await reportOn(load, number) } }
             defer { group.cancelAll() }
-            try await eventually("the load has begun") { load.tally.reads > Self.readers * 2 }
+            try await eventually("the load has begun") { load.tally.reads > plan.readers * 2 }
             try await body(load)
             load.end()
             // Whoever still waits gets an answer, so that nobody's failure goes uncounted.
@@ -26,7 +24,7 @@ extension Cluster {
 
     private func readOn(_ load: Load, _ number: Int) async throws {
         var turn = number
-        var next = ContinuousClock.now + Self.readPause * number / Self.readers
+        var next = ContinuousClock.now + Self.readPause * number / plan.readers
         let apps = plan.servedApps
         while !load.isOver {
             try await pace(until: next)

@@ -10,7 +10,7 @@ package struct Cluster: Sendable {
     /// The only server of Redis, or the one that is its master at the start.
     package let redis: RedisProcess
     /// All of its servers, if it has several.
-    package let replicatedRedis: (any ReplicatedRedis)?
+    package let replicatedRedis: SentinelRedis?
     package let nodes: [ClusterNode]
     /// Every server of Redis.
     var redisServers: [RedisProcess] { replicatedRedis?.servers ?? [redis] }
@@ -42,13 +42,16 @@ package struct Cluster: Sendable {
             timing: try .init(lifetime: plan.lifetime, overlap: plan.overlap))
         return try await Folder.with { folder in
             try await WeChatSimulatorServer.withSimulator(configuration, logger: quiet) { wechat in
-                try await withChildren { children in
+                let value = try await withChildren { children in
                     try await withRelays { relays in
                         let cluster = try await Cluster(plan, wechat, children, relays, folder, program: program)
                         let trust = try cluster.certificate.map { try Trust(authorities: $0.path) }
                         return try await Trust.$current.withValue(trust) { try await cluster.overheard(body) }
                     }
                 }
+                // NIO traps if a server is cancelled while it accepts a connection, so let the backlog drain first.
+                _ = try? await ask(wechat.port, .get("/"))
+                return value
             }
         }
     }
@@ -73,11 +76,11 @@ package struct Cluster: Sendable {
         certificate =
             plan.hasTLS ? try await Certificate.make(for: "IP:\(Place.loopback),DNS:localhost", in: folder) : nil
         front = try await FreePorts.take()
-        replicatedRedis = try await plan.replicatedRedis(in: folder, children)
+        replicatedRedis =
+            plan.hasSentinels ? try await SentinelRedis(plan: plan, folder: folder, children: children) : nil
         let port = try await FreePorts.take()
         redis = replicatedRedis?.servers[0] ?? RedisProcess(port: port, plan: plan, folder: folder, children: children)
         try folder.write(secrets.cluster, to: "cluster.secret")
-        try folder.write(secrets.sealText, to: ClusterSecrets.sealFile)
         try folder.write(secrets.shop, to: "shop.secret")
         try folder.write(secrets.operate, to: "operator.secret")
         let wechatPort = try await wechat.port

@@ -1,5 +1,4 @@
 package import ClusterObservation
-internal import Foundation
 internal import JSONReading
 package import Subprocess
 internal import Synchronization
@@ -13,11 +12,14 @@ package final class ClusterNode: Sendable {
     package let links: Links?
     private let place: Place
     private let program: String
+    /// The path of its configuration file.
+    package let path: String
     private let arguments: [String]
     private let isSupervised: Bool
     private let environment: [String: String]
     private let children: Children
     private let lives = Mutex<[Child]>([])
+    private let isMachineLost = Mutex(false)
 
     /// The relays of one node.
     package struct Links: Sendable {
@@ -32,13 +34,14 @@ package final class ClusterNode: Sendable {
     init(name: String, port: Int, path: String, links: Links?, plan: ClusterPlan, program: String, children: Children) {
         self.name = name
         self.port = port
+        self.path = path
         self.links = links
         place = plan.places[name] ?? .here
         self.program = plan.nodePrograms[name] ?? program
         isSupervised = plan.isSupervised
         environment = plan.nodeEnvironments[name] ?? [:]
         arguments =
-            ["serve", "--config", path, "--log-level", plan.logLevel] + (plan.isSupervised ? ["--supervise"] : [])
+            ["serve", "--config", path, "--log-level", plan.logLevel]
             + (plan.eventLoops.map { ["--event-loops", "\($0)"] } ?? [])
             + (plan.isInspectable ? ["--inspectable"] : [])
         self.children = children
@@ -58,43 +61,58 @@ package final class ClusterNode: Sendable {
     /// - Parameter program: The path of another program than its own, for this life.
     @discardableResult
     package func start(as program: String? = nil) async throws -> Child {
-        let start = place.command(program ?? self.program, arguments)
-        let child = try await children.start(start.program, start.arguments, name: name, environment: environment)
+        let program = program ?? self.program
+        let start = place.command(program, arguments)
+        let child = try await children.start(start.program, start.arguments, name: name, environment: environment) {
+            // A restart that fails shows as a node that never comes back.
+            if self.isAboutToRestart { try? await self.releaseAndRestart(program) }
+        }
         lives.withLock { $0.append(child) }
+        isMachineLost.withLock { $0 = false }
         return child
     }
 
-    /// Sends a signal to the node itself; if a parent process watches it, the parent hears nothing of it.
-    package func send(_ signal: Signal) throws {
-        let process = try process
-        guard isSupervised else { return try process.send(signal) }
-        guard let node = ProcessTable.node(of: process.processID) else {
-            throw NotInTime(description: "the supervisor of \(name) has a node")
-        }
-        guard kill(node, signal.rawValue) == 0 else { throw NotInTime(description: "the node \(name) lives") }
+    /// Whether it was killed, and will be started again without anybody asking.
+    var isAboutToRestart: Bool {
+        guard isSupervised, !isMachineLost.withLock(\.self), case .signaled = try? process.ending else { return false }
+        return true
     }
 
-    /// Ends the node and whoever watches it, as the loss of their machine does: nobody is left to say that it is over.
-    package func loseMachine() throws {
-        // A supervisor that ran on might see the end of its node and give the lease back.
-        if isSupervised { try process.send(.suspend) }
+    /// What `ExecStopPost` and `Restart` do in the systemd unit.
+    private func releaseAndRestart(_ program: String) async throws {
+        let release = place.command(program, ["release", "--config", path])
+        _ = try await children.start(release.program, release.arguments, name: "release").ended()
+        try await hold("RestartSec", for: .milliseconds(100))
+        try await start(as: program)
+    }
+
+    package func send(_ signal: Signal) throws { try process.send(signal) }
+
+    /// Kills the node so that nobody releases its lease or restarts it.
+    package func loseMachine() async throws {
+        isMachineLost.withLock { $0 = true }
         try send(.kill)
-        if isSupervised { try process.send(.kill) }
+        _ = try await process.ended()
     }
 
-    /// Asks it to leave, as a service manager would: with its supervisor, if there is one.
-    package func askToLeave() throws { try process.send(.terminate) }
+    /// Asks it to leave, as `systemctl stop` does.
+    package func askToLeave() throws { try send(.terminate) }
+
+    /// Stops it gracefully and starts it again.
+    package func restart() async throws {
+        try await process.stop(within: .seconds(30))
+        try await start()
+    }
 
     /// The status of one of the paths that need no key; nil if it does not answer.
     package func status(_ path: String, within limit: Duration = .seconds(1)) async -> Int? {
         try? await ask(port, on: host, .get(path), within: limit).status
     }
 
-    /// Whether it leads, in a later term than `epoch`.
-    package func leads(after epoch: UInt64 = 0) async -> Bool {
-        guard await status("/leader") == 200 else { return false }
-        return epoch == 0 ? true : (try? await health()).map { $0.epoch > epoch } ?? false
-    }
+    package func leads() async -> Bool { await status("/leader") == 200 }
+
+    /// Whether it knows that another node leads.
+    package func follows() async -> Bool { ((try? await health())?.leader ?? name) != name }
 
     package func health() async throws -> Health {
         let answer = try await ask(port, on: host, .get("/health"))

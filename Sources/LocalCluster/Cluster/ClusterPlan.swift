@@ -4,8 +4,10 @@ package import WeChatSimulator
 package struct ClusterPlan: Sendable {
     package var nodes = 3
     /// `cluster.lease.ttl` and `wechat.timeout`.
-    package var ttl = "4s"
-    package var timeout = "2s"
+    package var ttl = "3s"
+    package var timeout = "3s"
+    /// `wechat.watch`; nil for the default.
+    package var watch: String?
     /// How long WeChat's tokens live, by default as long as the real ones: nothing is due while a cluster is tried.
     package var lifetime = Duration.seconds(7200)
     package var overlap = Duration.seconds(300)
@@ -13,7 +15,7 @@ package struct ClusterPlan: Sendable {
     package var logLevel = "notice"
     /// Whether every node reaches Redis and WeChat, and is reached by the others, through relays of its own.
     package var isRelayed = false
-    /// Whether every node is watched by a parent process: `serve --supervise`.
+    /// Whether a node that was killed is treated as under systemd: `wxkeeper release`, then a restart.
     package var isSupervised = false
     /// How many threads of a node serve callers: `serve --event-loops`; nil: as many as it takes by itself.
     package var eventLoops: Int?
@@ -38,15 +40,18 @@ package struct ClusterPlan: Sendable {
     package var webhook: String?
     /// Whether each node writes down who did what, in `NODE.audit` beside its configuration.
     package var isAudited = false
-    /// Whether each node writes down what it knows, in `NODE.snapshot` beside its configuration.
-    package var keepsSnapshots = false
+    /// How many callers `underLoad` has; each reads ten times a second.
+    package var readers = 20
     package var balancer = Balancer.haproxy
     /// Where nodes, by their name, and the servers of Redis run, if not beside everybody else.
     ///
     /// Of the load balancers HAProxy alone finds them there, and relays do not.
     package var places: [String: Place] = [:]
     package var redisPlaces: [Place] = []
-    package var redisForm = RedisForm.alone
+    /// Whether Redis is a `SentinelRedis`, which has no password and is reached without relays.
+    package var hasSentinels = false
+    /// More arguments for `redis-server`.
+    package var redisOptions: [String] = []
 
     package init(
         lifetime: Duration = .seconds(7200), overlap: Duration = .seconds(300),
@@ -57,22 +62,12 @@ package struct ClusterPlan: Sendable {
         self.apps = apps
     }
 
-    /// The lease that the default configuration has.
-    package static var defaultLease: ClusterPlan {
-        var plan = ClusterPlan()
-        plan.ttl = "6s"
-        plan.timeout = "3s"
-        return plan
-    }
+    /// The longest time from the loss of a leader's machine to the next leader: the default `ttl` plus 0.5 s.
+    package static let takeoverBound = Duration.milliseconds(3_500)
 
-    /// L′ + p: the longest time from the death of a leader to the next, unless it was supervised.
-    package var takeoverBound: Duration { ttl == "4s" ? .milliseconds(4_500) : .milliseconds(6_900) }
-
-    /// L′ + δ: the longest time that a new leader waits before it calls WeChat for a token.
-    package var quietBound: Duration { ttl == "4s" ? .milliseconds(6_240) : .milliseconds(8_310) }
-
-    /// 3·C + 1 s: the longest time until a leader that cannot reach WeChat gives way to a node that can.
-    package var reachabilityBound: Duration { ttl == "4s" ? .seconds(7) : .seconds(10) }
+    /// The longest time until a leader that cannot reach WeChat gives way: three checks of a reported token, each
+    /// after a pause of 2 s and with a timeout of 3 s, plus 1 s.
+    package static let reachabilityBound = Duration.seconds(16)
 
     /// The names of the nodes.
     package var names: [String] {
@@ -81,17 +76,6 @@ package struct ClusterPlan: Sendable {
 
     /// The apps whose token a caller can have.
     package var servedApps: [App] { apps.filter { $0.hasTrueSecret && $0.isRead } }
-
-    /// How many servers Redis has.
-    ///
-    /// Several have no password, and nodes come to them without relays.
-    package enum RedisForm: Sendable {
-        case alone
-        /// A master, two copies and three sentinels: `SentinelRedis`.
-        case sentinels
-        /// Three masters with a copy each: `ShardedRedis`.
-        case cluster
-    }
 
     /// What stands in front of the nodes.
     package enum Balancer: String, Sendable {
@@ -168,12 +152,11 @@ extension ClusterPlan {
                 .init(id: "shop", keyFile: "shop.secret", scopes: ["read", "refresh"]),
                 .init(id: "operator", keyFile: "operator.secret", scopes: ["read", "refresh", "observe", "operate"]),
             ])
-        configuration.sealFile = ClusterSecrets.sealFile
         configuration.ttl = ttl
         configuration.timeout = timeout
+        configuration.watch = watch
         configuration.webhook = webhook
         configuration.auditFile = isAudited ? "\(node).audit" : nil
-        configuration.snapshotFolder = keepsSnapshots ? "." : nil
         configuration.peersPort = peers
         configuration.host = places[node]?.host ?? Place.loopback
         configuration.redisPassword = redisPassword
@@ -185,4 +168,7 @@ extension ClusterPlan {
 
     /// Stands in every key of Redis.
     package static let clusterName = "drill"
+
+    /// The full name of one of the cluster's keys in Redis, such as `lease`.
+    package static func key(_ name: String) -> String { "wxkeeper:{\(clusterName)}:\(name)" }
 }

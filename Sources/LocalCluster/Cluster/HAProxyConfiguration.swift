@@ -45,7 +45,7 @@ package struct HAProxyConfiguration {
             http-request deny deny_status 404 if { path_beg \(hidden) }
             http-request set-header X-Forwarded-For %[src]
             acl held path,url_dec -m reg ^/+(token/+refresh|cgi-bin/+stable_token)/*$
-            use_backend refresh if held or { path_beg /operate/ /events }
+            use_backend refresh if held or { path_beg /operate/ }
             default_backend read
 
         backend read

@@ -62,7 +62,7 @@ package struct NginxConfiguration {
                     proxy_read_timeout 1s;
                     proxy_next_upstream error timeout http_502 http_503 http_504 non_idempotent;
                 }
-                location ~ ^/(token/refresh|cgi-bin/stable_token|events)/?$ {
+                location ~ ^/(token/refresh|cgi-bin/stable_token)/?$ {
                     proxy_pass \(scheme)://wxkeeper;
                     proxy_read_timeout 17s;
                     proxy_next_upstream error timeout non_idempotent;

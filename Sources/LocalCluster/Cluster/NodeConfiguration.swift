@@ -5,8 +5,6 @@ package import WeChatSimulator
 package struct NodeConfiguration: Sendable {
     /// `cluster.name` and the file of `cluster.secret`.
     package var cluster: (name: String, secretFile: String)
-    /// The file of the only key in `cluster.seal`; nil: tokens lie in Redis in the clear.
-    package var sealFile: String?
     /// `node.id`, and the port on which it listens.
     package var node: (name: String, port: Int)
     /// The addresses of the node and of Redis.
@@ -21,8 +19,10 @@ package struct NodeConfiguration: Sendable {
     package var redisURL: String?
     package var wechat: String
     /// `cluster.lease.ttl` and `wechat.timeout`, as they are written in the file.
-    package var ttl = "4s"
-    package var timeout = "2s"
+    package var ttl = "3s"
+    package var timeout = "3s"
+    /// `wechat.watch`; nil for the default.
+    package var watch: String?
     package var overlap: Duration
     package var apps: [App]
     package var clients: [Client]
@@ -30,8 +30,6 @@ package struct NodeConfiguration: Sendable {
     package var webhook: String?
     /// `audit.file`; nil: the file has no such section.
     package var auditFile: String?
-    /// `node.snapshot`; nil: the file has no such key.
-    package var snapshotFolder: String?
     /// `node.tls`, and what certificates of other nodes and of callers are checked against; nil: the file has neither.
     ///
     /// Whom it vouches for as `callerName` is a client that may read.
@@ -124,18 +122,17 @@ package struct NodeConfiguration: Sendable {
           redis: \(redis)
           secret: { file: \(cluster.secretFile) }
           lease: { ttl: \(ttl) }
-        \(sealFile.map { "  seal: [{ id: local, key: { file: \($0) } }]" } ?? "")
         node:
           id: \(node.name)
           listen: \(host):\(node.port)
           advertise: \(certificate == nil ? "http" : "https")://\(host):\(peersPort ?? node.port)
           drain: 3s
-        \(snapshotFolder.map { "  snapshot: \($0)" } ?? "")
         \(manner)
         wechat:
           base-url: \(wechat)
           timeout: \(timeout)
           overlap: \(overlap.wholeMilliseconds)ms
+        \(watch.map { "  watch: \($0)" } ?? "")
         apps:
         \(apps.map(\.text).joined(separator: "\n"))
         clients:

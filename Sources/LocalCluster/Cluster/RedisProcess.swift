@@ -16,14 +16,10 @@ package final class RedisProcess: Sendable {
     private let children: Children
     private let process = Mutex<Child?>(nil)
 
-    /// - Parameters:
-    ///   - number: Which of the plan's places it has.
-    ///   - options: What it is told beyond the plan at each start.
-    init(
-        _ number: Int = 0, port: Int, options: [String] = [], plan: ClusterPlan, folder: Folder, children: Children
-    ) {
+    /// - Parameter number: Which of the plan's places it has.
+    init(_ number: Int = 0, port: Int, plan: ClusterPlan, folder: Folder, children: Children) {
         self.port = port
-        self.options = options
+        options = plan.redisOptions
         place = plan.redisPlaces.indices.contains(number) ? plan.redisPlaces[number] : .here
         remembers = plan.redisRemembers
         password = plan.redisPassword
@@ -44,6 +40,8 @@ package final class RedisProcess: Sendable {
         // Without a password Redis answers to loopback alone, unless told that it is among friends.
         arguments += ["--bind", host, "--protected-mode", host == Place.loopback ? "yes" : "no"]
         if let password { arguments += ["--requirepass", password] }
+        // The search for secrets reads the dump.
+        arguments += ["--rdbcompression", "no"]
         // Who copies gets its copy at once, and not together with others after a while.
         arguments += ["--repl-diskless-sync-delay", "0"]
         if let master { arguments += ["--replicaof", "\(master.host) \(master.port)"] }
@@ -82,14 +80,20 @@ package final class RedisProcess: Sendable {
     package func run(_ command: String...) async throws -> String { try await run(command) }
 
     @discardableResult
-    func run(_ command: [String]) async throws -> String {
+    package func run(_ command: [String]) async throws -> String {
         let door = password.map { ["--no-auth-warning", "-a", $0, "-n", "\(Self.database)"] } ?? []
         return try await Finished(running: "redis-cli", ["-h", host, "-p", "\(port)"] + door + command).output
     }
 
+    /// Waits until a leader renews its lease on this server.
+    package func awaitHeartbeat() async throws {
+        let question = ["HMGET", ClusterPlan.key("lease"), "epoch", "beat"]
+        let before = try await run(question)
+        try await eventually("the lease is renewed", every: .milliseconds(50)) { try await run(question) != before }
+    }
+
     /// Writes all it knows into a file of the cluster's folder, nothing of it compressed.
     func writeDown() async throws {
-        try await run("CONFIG", "SET", "rdbcompression", "no")
         var word = ""
         // Not while somebody takes a copy.
         try await eventually("Redis writes down what it knows: \(word)", every: .milliseconds(100)) {

@@ -1,10 +1,13 @@
 internal import ClusterObservation
 
 /// A master of Redis with two copies, and beside each server a sentinel.
-package struct SentinelRedis: ReplicatedRedis {
+package struct SentinelRedis: Sendable {
     /// How long a master must be silent before another takes its place.
     private static let patience = Duration.seconds(1)
+    /// Each question starts a `redis-cli`, so poll slowly.
+    private static let pause = Duration.milliseconds(50)
 
+    /// The first is the master at the start.
     package let servers: [RedisProcess]
     package let watchers: [RedisProcess]
     private let folder: Folder
@@ -38,7 +41,37 @@ package struct SentinelRedis: ReplicatedRedis {
         }
     }
 
-    package func named() async throws -> [RedisProcess] {
+    /// The master, once all agree on it.
+    package func master() async throws -> RedisProcess { try await awaitMaster { _ in true } }
+
+    /// Waits until all agree on a master, and it is copied.
+    @discardableResult
+    package func awaitCopies() async throws -> RedisProcess { try await awaitMaster(isCopied) }
+
+    private func awaitMaster(_ isAsWished: (RedisProcess) async throws -> Bool) async throws -> RedisProcess {
+        var master = servers[0]
+        try await eventually("all name one master of Redis, which is copied", within: .seconds(40), every: Self.pause) {
+            let named = try await named()
+            guard let first = named.first, named.allSatisfy({ $0 === first }) else { return false }
+            master = first
+            return try await isAsWished(first)
+        }
+        return master
+    }
+
+    /// Waits until somebody names another master than `old`.
+    @discardableResult
+    package func successor(of old: RedisProcess) async throws -> RedisProcess {
+        var successor: RedisProcess?
+        try await eventually("somebody names another master of Redis", every: Self.pause) {
+            successor = try await named().first { $0 !== old }
+            return successor != nil
+        }
+        return successor ?? old
+    }
+
+    /// The master according to each sentinel that answers.
+    private func named() async throws -> [RedisProcess] {
         var named: [RedisProcess] = []
         for sentinel in watchers {
             let word = try await sentinel.run("SENTINEL", "GET-MASTER-ADDR-BY-NAME", SentinelConfiguration.master)
@@ -47,13 +80,9 @@ package struct SentinelRedis: ReplicatedRedis {
         return named
     }
 
-    package func isCopied(_ master: RedisProcess) async throws -> Bool {
+    private func isCopied(_ master: RedisProcess) async throws -> Bool {
         let words = try await master.run("INFO", "replication")
         return words.split(whereSeparator: \.isNewline).count { $0.contains("state=online") } == servers.count - 1
     }
 
-    package func relieve(_ master: RedisProcess) async throws {
-        let word = try await watchers[0].run("SENTINEL", "FAILOVER", SentinelConfiguration.master)
-        guard word == "OK\n" else { throw NotInTime(description: "the sentinel makes another the master: \(word)") }
-    }
 }

@@ -45,9 +45,14 @@ package struct Checker: Sendable {
             slowestRead: reads.map { $0.end - $0.start }.max() ?? .zero,
             refreshes: load.reports.count,
             failedRefreshes: load.reports.count { $0.status != 200 },
-            fetches: calls.count { $0.endpoint.bringsToken },
+            fetches: calls.count(where: \.isFetch),
             issues: issues, overlaps: overlaps, terms: terms)
     }
+}
+
+extension SimulatedWeChat.CallRecord {
+    /// Whether it asked for a new token; a `stable_token` call that returns the current one is only a check.
+    var isFetch: Bool { endpoint == .token || isForced || outcome == .issued }
 }
 
 /// A node has become the leader.
@@ -67,10 +72,9 @@ extension Cluster {
         nodes.reduce(0) { $0 + $1.log.split(separator: "\n").count { $0.contains("took the lease") } }
     }
 
-    /// Polls the nodes' own word every 10 ms until another than `old` leads.
-    /// - Parameter epoch: the term must be a later one, where its holder may be the same.
+    /// Polls the nodes every 10 ms until one other than `old` leads.
     package func takeover(
-        from old: ClusterNode?, after epoch: UInt64 = 0, since instant: ContinuousClock.Instant,
+        from old: ClusterNode?, since instant: ContinuousClock.Instant,
         within limit: Duration = .seconds(20)
     ) async throws -> Takeover {
         let deadline = instant + limit
@@ -78,7 +82,7 @@ extension Cluster {
             for node in nodes where node !== old {
                 group.addTask {
                     var stalled = Duration.zero
-                    while await !node.leads(after: epoch) {
+                    while await !node.leads() {
                         guard ContinuousClock.now < deadline else {
                             throw NotInTime(description: "another node leads: not within \(limit)")
                         }
@@ -94,7 +98,7 @@ extension Cluster {
     }
 
     /// Where an app's record stands in Redis.
-    package func key(of app: ClusterPlan.App) -> String { "wxkeeper:{\(ClusterPlan.clusterName)}:tok:\(app.id)" }
+    package func key(of app: ClusterPlan.App) -> String { ClusterPlan.key("tok:\(app.id)") }
 
     package func isStored(_ app: ClusterPlan.App) async throws -> Bool {
         try await redis.run("EXISTS", key(of: app)) == "1\n"

@@ -15,13 +15,11 @@ package enum FreePorts {
         }
     }
 
+    /// Connects instead of listening: a process forked at that moment would inherit the listener and block the port.
     private static func isFree(_ port: Int) async -> Bool {
-        do {
-            try await ServerBootstrap(group: .singletonMultiThreadedEventLoopGroup)
-                .bind(host: "127.0.0.1", port: port).get().close().get()
-            return true
-        } catch {
-            return false
-        }
+        let channel = try? await ClientBootstrap(group: .singletonMultiThreadedEventLoopGroup)
+            .connect(to: SocketAddress(ipAddress: "127.0.0.1", port: port)).get()
+        channel?.close(promise: nil)
+        return channel == nil
     }
 }

@@ -18,17 +18,19 @@ package struct Children: Sendable {
     }
 
     /// Starts `program` with nothing in its environment but `environment` and a path to find programs by.
+    /// - Parameter onEnd: Runs if the program ends before the scope does.
     package func start(
         _ program: String,
         _ arguments: [String],
         name: String,
         environment: [String: String] = [:],
-        hearing: Hearing = .kept
+        hearing: Hearing = .kept,
+        onEnd: @escaping @Sendable () async -> Void = {}
     ) async throws -> Child {
         let (started, continuation) = AsyncStream.makeStream(of: Result<Child, any Error>.self)
         let launch = Launch(
             program: program, arguments: arguments, name: name, environment: environment, hearing: hearing, roll: roll,
-            started: continuation)
+            started: continuation, onEnd: onEnd)
         launches.yield(launch)
         for await child in started { return try child.get() }
         throw CancellationError()
@@ -85,6 +87,7 @@ private struct Launch: Sendable {
     let hearing: Children.Hearing
     let roll: Roll
     let started: AsyncStream<Result<Child, any Error>>.Continuation
+    let onEnd: @Sendable () async -> Void
 
     /// Becomes the program, after leaving a watcher behind that kills it and whatever it has started when the standard
     /// input ends: so no program outlives a process that crashed or was killed, not even one that is frozen.
@@ -122,6 +125,7 @@ private struct Launch: Sendable {
                 case .signaled(let signal): .signaled(signal)
                 }
             child.withLock { $0?.end(ending) }
+            if !Task.isCancelled { await onEnd() }
         } catch {
             started.yield(.failure(error))
             child.withLock { $0?.end(.ended) }

@@ -74,16 +74,10 @@ package enum ProcessTable {
         try Data("5".utf8).write(to: URL(filePath: "/proc/\(processID)/clear_refs"))
     }
 
-    /// Its children that run the same program, such as the node of a supervisor.
+    /// Its children that run the same program, such as the workers of nginx.
     package static func likeChildren(of processID: Int32) -> [Int32] {
         let own = program(of: processID)
         return children(of: processID).filter { program(of: $0) == own }
-    }
-
-    /// The node of a supervisor, which calls it `wxkeeper` whatever its own file is called.
-    static func node(of supervisor: Int32) -> Int32? {
-        // The kernel may leave a child out of its list while others come and go: proc_tid_children(5).
-        (0..<10).lazy.compactMap { _ in children(of: supervisor).first { program(of: $0) == "wxkeeper" } }.first
     }
 
     /// What it has started and has not buried.

@@ -32,8 +32,7 @@ extension Cluster {
         let mirrored = Set(plan.apps.filter { !$0.publish.isEmpty }.map(\.id))
         let own = [
             HiddenText("cluster secret", secrets.cluster), HiddenText("key of the shop", secrets.shop),
-            HiddenText("key of the operator", secrets.operate), HiddenText("key of the seal", secrets.sealText),
-            HiddenText("key of the seal", secrets.seal),
+            HiddenText("key of the operator", secrets.operate),
         ]
         let appSecrets = plan.apps.map { HiddenText("AppSecret of \($0.id)", $0.secret) }
         let tokens = wechat.issued.map { appID, token in

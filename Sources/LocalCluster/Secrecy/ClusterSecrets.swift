@@ -1,5 +1,3 @@
-internal import Foundation
-
 /// Texts that must never be seen.
 package enum FreshSecret {
     package static func draw(_ purpose: String) -> String {
@@ -15,14 +13,4 @@ package struct ClusterSecrets: Sendable {
     package let shop = FreshSecret.draw("shop")
     /// The key of an operator: may do everything.
     package let operate = FreshSecret.draw("operator")
-    /// What seals the tokens in Redis: 32 bytes.
-    let seal = (0..<32).map { _ in UInt8.random(in: .min ... .max) }
-
-    /// The file of `seal`, beside the nodes' configurations.
-    package static let sealFile = "seal.secret"
-
-    /// `seal` in base64url, as a configuration takes it.
-    var sealText: String {
-        Data(seal).base64EncodedString().replacing("+", with: "-").replacing("/", with: "_").replacing("=", with: "")
-    }
 }

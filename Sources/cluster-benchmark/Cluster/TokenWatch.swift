@@ -2,7 +2,7 @@ internal import Foundation
 internal import NIOCore
 internal import NIOHTTP1
 internal import NIOPosix
-internal import RedisClient
+internal import RedisStore
 
 /// Asks a node for a token, over one connection, until it is another one.
 ///

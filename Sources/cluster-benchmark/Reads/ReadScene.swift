@@ -1,7 +1,6 @@
 internal import ClusterObservation
 internal import Foundation
 internal import LocalCluster
-internal import NIOHTTP1
 internal import WeChatSimulator
 
 /// A node that keeps so many apps, and where others are started that answer as it does.
@@ -63,15 +62,6 @@ struct ReadScene: Sendable {
         let path = try cluster.folder.write(answer.body, to: "answer")
         return try await started("Hummingbird, one route", BuiltProgram.ownPath) { port in
             ["plain", "--port", "\(port)", "--answer", path]
-        }
-    }
-
-    /// A loop that reads and sends.
-    func floor() async throws -> ReadServer {
-        let head = answer.headers.map { "\($0.name): \($0.value)\r\n" }.joined()
-        let path = try cluster.folder.write("HTTP/1.1 200 OK\r\n\(head)\r\n\(answer.body)", to: "message")
-        return try await started("a bare epoll loop", BuiltProgram.path(of: "epoll-floor")) { port in
-            ["\(port)", path, "\(ReadServer.eventLoops)"]
         }
     }
 

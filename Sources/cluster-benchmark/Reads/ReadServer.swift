@@ -31,7 +31,7 @@ struct ReadServer: Sendable {
 }
 
 extension Child {
-    /// Its own, and that of the children that run the same program: workers, or the node of a supervisor.
+    /// Its own, and that of the children that run the same program, such as nginx's workers.
     var processorTime: Duration {
         get throws { try family.reduce(.zero) { try $0 + ProcessTable.processorTime(of: $1) } }
     }

@@ -7,7 +7,7 @@ struct ReadsCommand: AsyncParsableCommand {
         commandName: "reads",
         abstract: "What a read of a token costs, beside servers that hand out the same bytes and look at nothing.",
         discussion: """
-            Needs wrk and nginx, which deploy/benchmark.sh installs, and epoll-floor of the same build. All servers run \
+            Needs wrk and nginx, which deploy/benchmark.sh installs. All servers run \
             on this machine and are asked in turn, round after round; the median of each counts. The processor's time \
             is the server's own.
             """)
@@ -43,7 +43,7 @@ struct ReadsCommand: AsyncParsableCommand {
                 $0.hasTLS = tls
             } _: { scene in
                 let nodes = count * 2 <= Self.mostRemembered ? [scene.node, scene.nodeByBasic] : [scene.node]
-                let others = tls ? [] : [try await scene.plain(), try await scene.floor()]
+                let others = tls ? [] : [try await scene.plain()]
                 let servers = [try await scene.nginx()] + nodes + others
                 for connections in connections {
                     print("\(count) apps, \(connections) connections, \(rounds)\n")

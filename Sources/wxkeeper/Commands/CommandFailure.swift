@@ -1,4 +1,5 @@
 internal import ClusterObservation
+internal import KeeperCore
 
 /// Why a command ends without having done its work: the sentence for the person, the number for the script.
 struct CommandFailure: Error, Sendable, Equatable {
@@ -19,6 +20,10 @@ extension CommandFailure {
 }
 
 extension ExitStatus {
+    init(_ error: StoreError) {
+        self = if case .rejected = error { .failed } else { .unreachable }
+    }
+
     fileprivate init(_ reason: InquiryFailure.Reason) {
         self =
             switch reason {

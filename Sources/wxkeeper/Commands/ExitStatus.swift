@@ -8,10 +8,8 @@ enum ExitStatus: Int32, Sendable, CaseIterable {
     case failed = 1
     /// The command line is wrong. The argument parser uses this number by itself.
     case usage = 64
-    /// The node could not be reached.
+    /// The node, Redis or WeChat could not be reached.
     case unreachable = 69
-    /// Another living node has this node's name.
-    case nameTaken = 75
     /// The configuration is wrong.
     case configuration = 78
 

@@ -3,7 +3,7 @@ internal import Foundation
 internal import KeeperConfiguration
 internal import KeeperHTTP
 
-/// Makes a client key or one for sealing, and the lines that make it known to the cluster.
+/// Makes a client key and the lines that make it known to the cluster.
 struct KeygenCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "keygen",
@@ -11,32 +11,23 @@ struct KeygenCommand: ParsableCommand {
         discussion: """
             The key is shown once and kept nowhere: the configuration holds only its SHA-256 digest. Give the key \
             to the client in a file or a variable, never in an argument list.
-
-            With --seal it is one under which tokens lie in Redis; every node of the cluster needs it.
             """
     )
 
-    @Option(name: .long, help: "The name of the client, or of the sealing key. (default: client, or k1)")
-    var id: String?
+    @Option(name: .long, help: "The name of the client.")
+    var id = "client"
 
-    @Flag(name: .long, help: "Make a key that seals the tokens in Redis.")
-    var seal = false
-
-    @Flag(name: .long, help: "Print one JSON object: id, key, and sha256 of a client key.")
+    @Flag(name: .long, help: "Print one JSON object: id, key, sha256.")
     var json = false
 
     func validate() throws {
-        guard id.map({ NameRule.dotted.check($0) != nil }) ?? true else {
+        guard NameRule.dotted.check(id) != nil else {
             throw ValidationError("--id: allowed are \(NameRule.dotted.allowed)")
         }
     }
 
     func run() throws {
-        if seal {
-            let made = GeneratedSeal(id: id ?? "k1", key: .draw())
-            return Console.output(json ? try made.json() : made.lines)
-        }
-        let made = GeneratedKey(clientID: id ?? "client", key: GeneratedKey.draw())
+        let made = GeneratedKey(clientID: id, key: GeneratedKey.draw())
         Console.output(json ? try made.json() : made.lines)
     }
 }
@@ -82,39 +73,9 @@ struct GeneratedKey: Equatable {
 
     /// For a program.
     func json() throws -> String {
-        try ["id": clientID, "key": key, "sha256": KeyDigest(of: key).hexadecimal].json()
-    }
-}
-
-/// A fresh key for the tokens in Redis, in the forms in which it is handed out.
-struct GeneratedSeal {
-    var id: String
-    var key: SealKey
-
-    /// For a person: the key, then the lines of the configuration.
-    var lines: String {
-        """
-        The key, shown only now; every node keeps it in a file:
-
-        \(key.reveal())
-
-        Lines for the configuration of every node, under `cluster:`. The first key seals, every one opens: to change \
-        it, add the new one behind the old on all nodes, then put it first, and two hours later take the old one out.
-
-          seal:
-            - { id: \(id), key: { file: /etc/wxkeeper/seal-\(id) } }
-        """
-    }
-
-    /// For a program.
-    func json() throws -> String { try ["id": id, "key": key.reveal()].json() }
-}
-
-extension [String: String] {
-    /// One line, its keys in order.
-    fileprivate func json() throws -> String {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys]
-        return String(decoding: try encoder.encode(self), as: UTF8.self)
+        let object = ["id": clientID, "key": key, "sha256": KeyDigest(of: key).hexadecimal]
+        return String(decoding: try encoder.encode(object), as: UTF8.self)
     }
 }

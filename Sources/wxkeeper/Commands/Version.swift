@@ -1,6 +1,6 @@
 internal import CurlClient
 internal import Foundation
-internal import RedisClient
+internal import RedisStore
 
 /// The version of this program and of what it is built from.
 enum Version {

@@ -93,14 +93,16 @@ struct DemoCluster: Sendable {
         }
     }
 
-    /// Starts a node again whenever it ends.
+    /// Does what the systemd unit does: whenever the node ends, releases its lease and starts it again.
     private func keepAlive(_ node: DemoPlan.Node, _ children: Children) async throws {
         while true {
-            let arguments = ["serve", "--config", plan.file("node-\(node.name).yaml")]
+            let config = ["--config", plan.file("node-\(node.name).yaml")]
             let child = try await children.start(
-                Programs.ourselves, arguments, name: "node \(node.name)", hearing: .shown)
+                Programs.ourselves, ["serve"] + config, name: "node \(node.name)", hearing: .shown)
             let ending = try await child.ended()
             Console.output("\(child.name) has ended (\(ending)); it is started again in 3 s")
+            _ = try await children.start(Programs.ourselves, ["release"] + config, name: "release", hearing: .shown)
+                .ended()
             try await letPass(Self.restartPause)
         }
     }

@@ -18,8 +18,8 @@ extension RemoteCluster {
         self.init(
             at: connection.url, NodeInquiry(connection: connection, version: Version.number),
             known: Known(
-                name: configuration.cluster.name, leaseTTL: DurationText.write(configuration.cluster.timing.ttl),
-                wechatTimeout: DurationText.write(configuration.wechat.timeout),
+                name: configuration.clusterName, leaseTTL: DurationText.write(configuration.schedule.ttl),
+                wechatTimeout: DurationText.write(configuration.schedule.callTimeout),
                 apps: configuration.apps.map(\.id.rawValue)))
     }
 }

@@ -2,56 +2,28 @@ internal import CurlClient
 internal import KeeperConfiguration
 internal import KeeperCore
 internal import KeeperHTTP
-internal import KeeperNode
-internal import KeeperPorts
 internal import Logging
-internal import RedisClient
-internal import RedisStores
+internal import RedisStore
 internal import WeChatAPI
 
 /// The configuration in the words of the rooms that need it.
 extension Configuration {
-    /// This start of the node.
-    func holder(_ incarnation: Incarnation) -> LeaseHolder {
-        LeaseHolder(node: node.id, incarnation: incarnation, address: node.advertise)
-    }
-
-    /// What the nodes share, asked by `holder`.
-    func store(as holder: LeaseHolder, _ logger: Logger, on executor: (any TaskExecutor)? = nil) -> RedisStore {
-        RedisStore(
-            cluster: cluster.name, route: redisRoute, replicas: cluster.replicas, secrets: storeSecrets,
-            caller: holder, logger: logger, executor: executor)
-    }
-
-    /// Who writes this node's part of the cluster's history.
-    func historian(before store: RedisStore, _ logger: Logger) -> Historian {
-        Historian(of: node.id, store: store, timeout: longCommandTimeout, logger: logger)
-    }
-
-    /// Time-out of a command that may be long, and no lease depends on: history and mirrors.
-    ///
-    /// With one that goes unanswered a round of mirrors still keeps its 15 s.
-    var longCommandTimeout: Duration { min(cluster.timing.commandTimeout * 4, .seconds(2)) }
-
-    /// How Redis is found.
-    var redisRoute: RedisRoute {
-        let redis = cluster.redis
-        func endpoints(_ user: String?, _ password: Secret?) -> [RedisEndpoint] {
-            redis.addresses.map { address in
-                RedisEndpoint(
-                    host: address.host, port: address.port, user: user,
-                    password: password.map { RedisPassword($0.reveal()) }, database: redis.database, tls: redis.tls)
+    /// The node's store, and the secret that seals it.
+    func openStore(_ logger: Logger) throws(CommandFailure) -> (store: any Store, secret: Secret) {
+        switch storage {
+        case .redis(let cluster):
+            let store = RedisStore(
+                cluster: cluster.name, route: cluster.redis.route, secret: cluster.secret.reveal(), logger: logger)
+            return (store, cluster.secret)
+        case .folder(let path):
+            logger.notice("runs as a single node, without Redis", metadata: ["node.state": "\(path)"])
+            let folder = StateFolder(path: path)
+            let secret = try folder.secret()
+            do {
+                return (try FileStore(path: folder.stateFile, secret: secret.reveal(), logger: logger), secret)
+            } catch {
+                throw CommandFailure(status: .failed, message: "cannot use \(folder.stateFile): \(error.sentence)")
             }
-        }
-        let servers = endpoints(redis.user, redis.password)
-        switch redis.form {
-        case .address: return .address(servers[0])
-        case .cluster: return .cluster(servers)
-        case .sentinel(let master):
-            var sentinels = endpoints(redis.sentinelLogin?.user, redis.sentinelLogin?.password)
-            // A sentinel has no databases.
-            for index in sentinels.indices { sentinels[index].database = 0 }
-            return .sentinel(master: master, sentinels: sentinels, server: servers[0])
         }
     }
 
@@ -68,33 +40,11 @@ extension Configuration {
             wecom: try WeChatBaseURL(wechat.wecomURL), accounts: accounts, identity: identity)
     }
 
-    /// The way to the other nodes.
-    func forwarder(_ client: CurlClient) -> HTTPForwarder {
-        HTTPForwarder(secret: clusterSecret, client: client, authorityFile: node.peersAuthorities)
-    }
-
-    var clusterSecret: ClusterSecret {
-        ClusterSecret(Array(cluster.secret.reveal().utf8), cluster: cluster.name)
-    }
-
-    /// What nodes know and Redis does not.
-    var storeSecrets: StoreSecrets {
-        let secret = clusterSecret
-        return StoreSecrets(proving: { secret.proof(ofRecord: $0) }, sealing: sealingKeys)
-    }
-
-    private var sealingKeys: [SealingKey] { cluster.seal.map { SealingKey(id: $0.id, bytes: $0.key.bytes) } }
-
-    /// Where the node writes down what it knows; nil if nowhere.
-    var snapshotStore: SnapshotFile? {
-        node.snapshotFile.map { SnapshotFile(path: $0, keys: sealingKeys, cluster: cluster.name, node: node.id) }
-    }
-
     /// Where alarms are told; nil if nowhere.
     func webhook(_ client: CurlClient) throws -> Webhook? {
         try alarms.map { alarms in
             Webhook(
-                try RequestURL(alarms.webhook.reveal()), format: alarms.format, cluster: cluster.name, node: node.id,
+                try RequestURL(alarms.webhook.reveal()), format: alarms.format, cluster: clusterName, node: node.id,
                 client: client)
         }
     }
@@ -107,11 +57,7 @@ extension Configuration {
         }
     }
 
-    var nodeSettings: NodeSettings {
-        NodeSettings(
-            timing: cluster.timing, apps: apps.flatMap(\.credentials),
-            overlap: wechat.overlap, watchPeriod: wechat.watch)
-    }
+    var credentials: [AppSettings] { apps.flatMap(\.credentials) }
 
     var knownApps: KnownApps {
         KnownApps(
@@ -125,6 +71,28 @@ extension Configuration {
     var clientDirectory: ClientDirectory {
         get throws(ClientDirectory.Conflict) {
             try ClientDirectory(clients.map(\.asKnownToHTTP), apps: apps.map(\.id))
+        }
+    }
+}
+
+extension RedisLocation {
+    /// How Redis is found.
+    var route: RedisRoute {
+        func endpoints(_ user: String?, _ password: Secret?) -> [RedisEndpoint] {
+            addresses.map { address in
+                RedisEndpoint(
+                    host: address.host, port: address.port, user: user,
+                    password: password.map { RedisPassword($0.reveal()) }, database: database, tls: tls)
+            }
+        }
+        let servers = endpoints(user, password)
+        switch form {
+        case .address: return .address(servers[0])
+        case .sentinel(let master):
+            var sentinels = endpoints(sentinelLogin?.user, sentinelLogin?.password)
+            // A sentinel has no databases.
+            for index in sentinels.indices { sentinels[index].database = 0 }
+            return .sentinel(master: master, sentinels: sentinels, server: servers[0])
         }
     }
 }

@@ -3,7 +3,6 @@ internal import KeeperConfiguration
 internal import KeeperCore
 internal import KeeperHTTP
 internal import KeeperNode
-internal import KeeperPorts
 internal import Logging
 internal import WeChatAPI
 
@@ -13,9 +12,8 @@ internal import WeChatAPI
 actor Reloader: Reconfiguring {
     /// The rooms that are told.
     struct Rooms: Sendable {
-        let node: Node
+        let node: NodeService
         let source: WeChatAPI
-        let mirrorWriter: MirrorWriter
         let registry: AccessRegistry
         /// Nil where callers come without TLS.
         let tls: ServerTLS?
@@ -50,7 +48,7 @@ actor Reloader: Reconfiguring {
         let before = last
         let task = Task {
             _ = await before?.value
-            return take(over: await readAgain())
+            return await take(over: await readAgain())
         }
         last = task
         return try await task.value.get()
@@ -73,10 +71,9 @@ actor Reloader: Reconfiguring {
             ?? .failure(Mistake(description: "a file could not be read to its end within \(Self.patience)"))
     }
 
-    /// Without a pause on the way, so that every room has the same apps.
     private func take(
         over outcome: Result<ConfigurationReader.Outcome, any Error>
-    ) -> Result<Reload, ReloadRefusal> {
+    ) async -> Result<Reload, ReloadRefusal> {
         defer { Memory.giveBack() }
         let next: Configuration
         let clients: ClientDirectory
@@ -105,8 +102,7 @@ actor Reloader: Reconfiguring {
         rooms.audit?.note(.reload(reload, clients: next.differentClients(from: configuration)))
         // WeChat's side first: nobody must be asked for an app whose secret is not known yet.
         rooms.source.configure(next.accounts)
-        rooms.node.configure(next.nodeSettings.apps)
-        rooms.mirrorWriter.configure(next.mirrorKeys)
+        await rooms.node.configure(next.credentials, mirrors: next.mirrorKeys)
         rooms.registry.replace(clients: clients, apps: next.knownApps)
         // What needs a restart stays different from what runs.
         configuration.apps = next.apps
@@ -127,7 +123,7 @@ actor Reloader: Reconfiguring {
             configuration.tls = material
             logger.notice("goes by the new files of node.tls from the next connection on")
         }
-        if configuration.cluster.redis.renewFiles(from: next.cluster.redis) {
+        if let redis = next.cluster?.redis, configuration.cluster?.redis.renewFiles(from: redis) == true {
             logger.notice("goes by the new files of cluster.redis-tls from the next connection on")
         }
     }

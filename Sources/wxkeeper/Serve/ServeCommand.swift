@@ -1,7 +1,6 @@
 internal import ArgumentParser
 internal import Foundation
 internal import KeeperConfiguration
-internal import KeeperNode
 internal import Logging
 internal import NIOCore
 
@@ -12,11 +11,9 @@ struct ServeCommand: AsyncParsableCommand {
         abstract: "Run one node in the foreground.",
         discussion: """
             SIGTERM or SIGINT hands the lease over at once, serves on for node.drain and ends with 0; a second signal \
-            ends at once. Ends with 75 if another living node has this node's name, and with 78 if the configuration \
-            is wrong.
+            ends at once. Ends with 78 if the configuration is wrong.
 
-            With --supervise a parent process starts the node again when it dies, and gives its lease up at that very \
-            moment instead of when it runs out.
+            Without a cluster section and WXKEEPER_REDIS, the node runs alone and keeps its tokens in node.state.
             """
     )
 
@@ -26,30 +23,20 @@ struct ServeCommand: AsyncParsableCommand {
     @Option(
         name: .long,
         help: ArgumentHelp(
-            "How many threads serve callers, from 1 to 64; if not told, one fewer than there are processors.",
+            "How many threads serve callers, 1 to 64; by default one fewer than the processors, at most 4.",
             valueName: "n"))
-    var eventLoops = min(max(1, System.coreCount - 1), Self.mostEventLoops)
+    var eventLoops = Self.defaultEventLoops(processors: System.coreCount)
     private static let mostEventLoops = 64
-
-    @Flag(name: .long, help: "Watch the node from a parent process.")
-    var supervise = false
 
     @Flag(
         name: .long,
         help: "Let debuggers, core dumps and backtraces see the node's memory, and with it its tokens and secrets.")
     var inspectable = false
 
-    /// Started by `--supervise`: standard input brings the incarnation, and ends with the parent.
-    @Flag(help: .hidden)
-    var supervised = false
-
     @OptionGroup var logs: LogOptions
 
-    /// What the node is started with by its parent: the environment is inherited, what is on the command line given on.
-    var childArguments: [String] {
-        ["serve", "--supervised", "--event-loops", "\(eventLoops)"] + (config.map { ["--config", $0] } ?? [])
-            + (inspectable ? ["--inspectable"] : []) + logs.arguments
-    }
+    /// Capped, because each loop has buffers and a cache of its own.
+    static func defaultEventLoops(processors: Int) -> Int { min(max(1, processors - 1), 4) }
 
     func validate() throws {
         guard (1...Self.mostEventLoops).contains(eventLoops) else {
@@ -78,25 +65,15 @@ struct ServeCommand: AsyncParsableCommand {
         defer { writer.finish() }
         let logger = logs.logger(node: node, to: writer)
         if !isSecluded { logger.warning("the kernel does not let this process close its memory to others") }
-        guard supervise else { return try await serve(outcome, logger) }
-        let supervisor = Supervisor(outcome.configuration, arguments: childArguments, logger: logger, read: reading)
-        throw ExitCode(try await supervisor.run())
-    }
-
-    /// Reads the configuration again.
-    private var reading: @Sendable () throws(ConfigurationProblems) -> ConfigurationReader.Outcome {
-        { [config] () throws(ConfigurationProblems) in try ConfigurationFile.load(config) }
-    }
-
-    private func serve(_ outcome: ConfigurationReader.Outcome, _ logger: Logger) async throws {
         for warning in outcome.warnings { logger.warning("\(warning)") }
         do {
-            let parent = supervised ? Parent.met() : nil
-            let assembly = try Assembly(outcome.configuration, parent: parent, logger: logger, read: reading)
+            let assembly = try Assembly(outcome.configuration, logger: logger) {
+                [config] () throws(ConfigurationProblems) in try ConfigurationFile.load(config)
+            }
             try await assembly.run()
-        } catch let error as NameTakenError {
-            logger.critical("\(error)")
-            throw ExitStatus.nameTaken.exitCode
+        } catch let failure as CommandFailure {
+            logger.critical("\(failure.message)")
+            throw failure.status.exitCode
         } catch {
             logger.critical("the node ended: \(error)")
             throw ExitStatus.failed.exitCode

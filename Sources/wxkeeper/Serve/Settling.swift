@@ -1,4 +1,5 @@
 internal import KeeperCore
+internal import KeeperHTTP
 internal import KeeperNode
 internal import ServiceLifecycle
 
@@ -7,7 +8,7 @@ internal import ServiceLifecycle
 /// A start runs twice as much code as the years after it, and it reads the configuration. A node that is not ready for
 /// minutes has not started yet.
 struct Settling: Service {
-    let node: Node
+    let node: NodeService
 
     /// How often it is looked whether the node is ready: nothing tells it, and nothing waits for this.
     private static let period = Duration.seconds(5)

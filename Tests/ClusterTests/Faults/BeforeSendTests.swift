@@ -5,9 +5,8 @@ import Testing
 import WeChatSimulator
 
 extension ClusterTests {
-    /// The leader dies or stands still between the last check and the first byte to WeChat: F3 and F9 of the fault
-    /// table.
-    @Suite(.serialized, .enabled(if: isLong)) struct BeforeSendTests {
+    /// The leader dies or stands still between the last check and the first byte to WeChat.
+    @Suite(.enabled(if: isLong)) struct BeforeSendTests {
         @Test func leaderKilledBeforeItSends_IsFollowedByOneRepair() async throws {
             try await withShim { cluster, shim in
                 let app = cluster.plan.apps[0]
@@ -25,7 +24,7 @@ extension ClusterTests {
                     return takeover
                 }
                 verdict.expectRepaired(issues: 1)
-                takeover.expect(atMost: cluster.plan.takeoverBound)
+                takeover.expect(atMost: ClusterPlan.takeoverBound)
                 #expect(verdict.terms == 1)
             }
         }
@@ -58,7 +57,7 @@ extension ClusterTests {
                 }
                 print("  newest_after_ms=\(wait.wholeMilliseconds)")
                 verdict.expectRepaired(issues: 3)
-                #expect(wait < .seconds(5))
+                #expect(wait < .seconds(8), "repairs are six seconds apart")
             }
         }
 

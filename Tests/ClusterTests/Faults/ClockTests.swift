@@ -4,15 +4,14 @@ import Subprocess
 import Testing
 
 extension ClusterTests {
-    /// Somebody sets the clock of Redis or of a node, or a node's machine was suspended: F13, F14 and
-    /// F16 of the fault table.
-    @Suite(.serialized) struct ClockTests {
+    /// Somebody sets the clock of Redis or of a node, or a node's machine was suspended.
+    @Suite struct ClockTests {
         /// What becomes of a clock.
         enum Trouble: String, Sendable {
             case hourAhead, hourBehind, frozen, strobe
         }
 
-        /// Where a lock is believed, a clock set back keeps a dead leader in office for an hour.
+        /// A lease that relied on a key's TTL would outlive its dead holder by an hour.
         @Test(arguments: cases([Trouble.hourBehind], [.hourAhead, .frozen, .strobe]))
         func wrongClockOfRedis_IsNoticedByNobody_NotEvenIfTheLeaderDies(_ trouble: Trouble) async throws {
             try await Folder.with { folder in
@@ -26,7 +25,6 @@ extension ClusterTests {
                     var restarted: String?
                     let (verdict, takeover) = try await cluster.trial("clock of Redis: \(trouble), kill") { trial in
                         try await clock.suffer(trouble)
-                        // A new term may begin meanwhile, for the lock may be gone with the hour.
                         let leader = try await cluster.awaitLeader()
                         restarted = leader.name
                         let killed = ContinuousClock.now
@@ -37,9 +35,7 @@ extension ClusterTests {
                         return takeover
                     }
                     verdict.expectUnnoticed()
-                    takeover.expect(atMost: plan.takeoverBound)
-                    // A clock that stands still never jumps.
-                    if trouble != .frozen { #expect(cluster.lines(saying: "the clock of Redis jumped") > 0) }
+                    takeover.expect(atMost: ClusterPlan.takeoverBound)
                     for node in cluster.nodes {
                         let left = try await cluster.secondsLeft(of: app, at: node)
                         // A node that has just started may believe the token to end earlier, never later.
@@ -50,7 +46,6 @@ extension ClusterTests {
             }
         }
 
-        /// The proofs between nodes bear the time of day, and a node learns by how much another's differs.
         @Test(arguments: cases([Duration.seconds(3600)], [.seconds(-3600), .seconds(30)]))
         func wrongClockOfANode_IsNoticedByNobody(_ step: Duration) async throws {
             try await Folder.with { folder in
@@ -96,7 +91,7 @@ extension ClusterTests {
                         try leader.send(.resume)
                         let awake = ContinuousClock.now
                         try await eventually("the old leader follows", within: .seconds(2)) {
-                            await leader.status("/follower") == 200
+                            await leader.follows()
                         }
                         print("  follows_after_ms=\((ContinuousClock.now - awake).wholeMilliseconds)")
                         try await trial.refreshIsAnswered(since: awake)
@@ -105,7 +100,7 @@ extension ClusterTests {
                     }
                     verdict.expectUnnoticed()
                     #expect(verdict.failedRefreshes == 0)
-                    takeover.expect(atMost: plan.takeoverBound)
+                    takeover.expect(atMost: ClusterPlan.takeoverBound)
                     #expect(verdict.terms == 1)
                 }
             }

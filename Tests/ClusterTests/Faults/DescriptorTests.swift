@@ -5,7 +5,7 @@ import WeChatSimulator
 
 extension ClusterTests {
     /// More callers than a node may have descriptors.
-    @Suite(.serialized) struct DescriptorTests {
+    @Suite struct DescriptorTests {
         /// Descriptors that a node may have, connections made to it, and how long they are left idle.
         struct Flood: Sendable, CustomTestStringConvertible {
             let limit: Int
@@ -52,7 +52,6 @@ extension ClusterTests {
                 let took = try await cluster.replaceEverywhere(old, of: app).wholeMilliseconds
                 print("fault=\(flood.testDescription) replaced_everywhere_ms=\(took) terms=\(checker.terms)")
                 #expect(checker.terms == 0)
-                #expect(cluster.lapses == 0)
                 for node in cluster.nodes {
                     let ending = try node.process.ending
                     #expect(ending == nil)

@@ -5,8 +5,8 @@ import Testing
 import WeChatSimulator
 
 extension ClusterTests {
-    /// The leader dies inside a call to WeChat, or just after it, or is told to go: F3 to F6 of the fault table.
-    @Suite(.serialized) struct KilledInCallTests {
+    /// The leader dies inside a call to WeChat, or just after it, or is told to go.
+    @Suite struct KilledInCallTests {
         /// What WeChat makes of a call whose caller has died.
         enum Fate: String, CaseIterable, Sendable {
             /// It never sees to it.
@@ -35,7 +35,7 @@ extension ClusterTests {
         func leaderKilledInACall_IsFollowedByOneRepair(_ fate: Fate, isSupervised: Bool) async throws {
             var plan = ClusterPlan.soonRotated
             plan.isSupervised = isSupervised
-            let bound = isSupervised ? .milliseconds(500) : plan.takeoverBound
+            let bound = isSupervised ? .milliseconds(200) : ClusterPlan.takeoverBound
             try await withCluster(plan) { cluster in
                 let app = plan.apps[0]
                 let leader = try await cluster.awaitLeader()
@@ -44,12 +44,12 @@ extension ClusterTests {
                 let (verdict, takeover) = try await cluster.trial("kill -9 of \(who) in a call, \(fate)") { trial in
                     let killed = try await cluster.kill(leader, inACallFor: app, fate)
                     let takeover = try await cluster.takeover(from: leader, since: killed)
-                    try await eventually("the token is replaced", within: .seconds(10)) {
+                    try await eventually("the token is replaced", every: .milliseconds(100)) {
                         try await cluster.token(of: app) != old
                     }
                     print("  repaired_after_ms=\((ContinuousClock.now - killed).wholeMilliseconds)")
                     try await trial.refreshIsAnswered(since: killed)
-                    if try leader.process.ending != nil { try await leader.start() }
+                    try await cluster.mend()
                     return takeover
                 }
                 verdict.expectRepaired(issues: fate.issues)
@@ -74,7 +74,9 @@ extension ClusterTests {
                 leader.links?.peers.delay(by: .seconds(1))
                 try cluster.wechat.revoke(app.id, line: app.line)
                 async let first = cluster.refresh(app, reporting: old, at: follower.port)
-                try await eventually("the new token is in Redis") { try await cluster.storedFingerprint(app) != stored }
+                try await eventually("the new token is in Redis", every: .milliseconds(50)) {
+                    try await cluster.storedFingerprint(app) != stored
+                }
                 try leader.send(.kill)
                 let killed = ContinuousClock.now
                 let answer = try await first
@@ -90,7 +92,7 @@ extension ClusterTests {
             }
         }
 
-        @Test(.enabled(if: isLong)) func leaderToldToGoInACall_EndsItFirst_AndIsMissedByNobody() async throws {
+        @Test func leaderStoppedInACall_HandsOverAtOnce_AndStillStoresItsToken() async throws {
             try await withCluster(.soonRotated) { cluster in
                 let app = cluster.plan.apps[0]
                 let leader = try await cluster.awaitLeader()
@@ -105,16 +107,14 @@ extension ClusterTests {
                     try leader.send(.terminate)
                     let takeover = try await cluster.takeover(from: leader, since: told)
                     #expect(try await answer.status == 200)
-                    // C + drain + 1 s.
-                    #expect(try await process.ended(within: told + .seconds(6) - .now) == .exited(0))
+                    #expect(try await process.ended(within: .seconds(20)) == .exited(0))
                     try await trial.refreshIsAnswered(since: told)
                     try await leader.start()
                     return takeover
                 }
                 verdict.expectRepaired(issues: 1)
                 #expect(verdict.failedRefreshes == 0)
-                // What is left of the call, and the handing over.
-                takeover.expect(atMost: .milliseconds(1_500) + .milliseconds(300))
+                takeover.expect(atMost: .milliseconds(100))
                 #expect(verdict.terms == 1)
             }
         }

@@ -5,7 +5,7 @@ import Testing
 
 extension ClusterTests {
     /// Every node and Redis are on a machine of their own, as far as the kernel's network knows, and ways between the
-    /// machines are lost: F2, F18, F25, F26 and F27 of the fault table.
+    /// machines are lost.
     ///
     /// Unlike a relay, which must answer for one side to the other, the kernel just drops what is sent.
     @Suite(.serialized, .enabled(if: OwnNetwork.isHere || isLong)) struct NamespaceTests {
@@ -25,7 +25,9 @@ extension ClusterTests {
 
         @Test(.enabled(if: !OwnNetwork.isHere)) func lostWays_InANetworkOfOurOwn() async throws {
             let filter = "NamespaceTests/leaderWithoutItsWays"
-            guard let said = try await OwnNetwork.run(filter, within: .seconds(600)) else { return }
+            guard let said = try await turns.take({ try await OwnNetwork.run(filter, within: .seconds(600)) }) else {
+                return
+            }
             #expect(said.split(separator: "\n").count { $0.hasPrefix("fault=lost ways") } == Loss.allCases.count)
         }
 
@@ -38,19 +40,13 @@ extension ClusterTests {
                 plan.redisPlaces = [try network.place("redis")]
                 try await withCluster(plan) { cluster in
                     let old = try await cluster.awaitLeader()
-                    let watch = LeaderWatch()
                     let (verdict, takeover) = try await cluster.trial("lost ways of the leader, \(loss)") { trial in
-                        try await withThrowingTaskGroup(of: Void.self) { group in
-                            group.addTask { await watch.run(on: cluster) }
-                            defer { group.cancelAll() }
-                            return try await cluster.lose(loss, of: old, in: network, trial)
-                        }
+                        try await cluster.lose(loss, of: old, in: network, trial)
                     }
                     verdict.expectUnnoticed()
                     // The last renewal that Redis saw may be a whole period younger than the loss of its answer.
                     let late: Duration = loss == .answersOfRedis ? .milliseconds(1_100) : .zero
-                    takeover.expect(atMost: plan.takeoverBound + late)
-                    #expect(watch.momentsOfTwoLeaders == 0)
+                    takeover.expect(atMost: ClusterPlan.takeoverBound + late)
                     #expect(verdict.terms <= 2)
                 }
             }
@@ -71,7 +67,7 @@ extension Cluster {
         case .everything: try await network.unplug(old.name)
         case .machine:
             try await network.unplug(old.name)
-            try old.loseMachine()
+            try await old.loseMachine()
         }
         let takeover = try await self.takeover(from: old, since: trial.start)
         let calls = trial.checker.calls(by: old)

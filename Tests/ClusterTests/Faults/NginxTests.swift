@@ -5,7 +5,7 @@ import Testing
 
 extension ClusterTests {
     /// nginx in front of the nodes, with the configuration that we ship.
-    @Suite(.serialized) struct NginxTests {
+    @Suite struct NginxTests {
         private static let isInstalled = ProgramPath.text.split(separator: ":").contains {
             FileManager.default.isExecutableFile(atPath: "\($0)/nginx")
         }
@@ -25,7 +25,7 @@ extension ClusterTests {
                 }
                 verdict.expectUnnoticed()
                 #expect(verdict.failedRefreshes == 0)
-                takeover.expect(atMost: plan.takeoverBound)
+                takeover.expect(atMost: ClusterPlan.takeoverBound)
                 #expect(verdict.terms == 1)
             }
         }

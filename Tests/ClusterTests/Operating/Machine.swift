@@ -27,11 +27,11 @@ struct Machine: Sendable {
     func furnish(appSecret: String, cluster name: String) throws {
         let files = FileManager.default
         try files.createDirectory(atPath: settings, withIntermediateDirectories: true)
-        let names = ["cluster.secret": "cluster-secret", ClusterSecrets.sealFile: "seal-k1", appSecret: "appsecret"]
+        let names = ["cluster.secret": "cluster-secret", appSecret: "appsecret"]
         let own = "\(cluster.folder.path)/\(node.name).yaml"
         var text = try String(contentsOfFile: own, encoding: .utf8)
             .replacing("name: \(ClusterPlan.clusterName)", with: "name: \(name)")
-            .replacing("id: local", with: "id: k1").replacing("drain: 3s", with: "drain: 1500ms")
+            .replacing("drain: 3s", with: "drain: 1500ms")
         for file in try files.contentsOfDirectory(atPath: cluster.folder.path) where file.hasSuffix(".secret") {
             let place = "\(settings)/\(names[file] ?? file)"
             try files.copyItem(atPath: "\(cluster.folder.path)/\(file)", toPath: place)

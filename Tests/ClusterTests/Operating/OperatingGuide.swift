@@ -21,7 +21,6 @@ struct OperatingGuide {
         case anywhere = "# on one machine"
         case everywhere = "# on every machine"
         case leaderLast = "# on every machine in turn, the leader's last"
-        case leaderFirst = "# on every machine in turn, the leader's first"
         case leaving = "# on the machine that goes"
         case coming = "# on the machine that comes"
         case predecessor = "# where the old server runs"

@@ -11,9 +11,8 @@ extension ClusterTests {
         private static let shop = ClusterPlan.App("wx0123456789abcdef", .classic)
         private static let news = ClusterPlan.App("wxfedcba9876543210", .stable, hasTrueSecret: false, isRead: false)
 
-        /// WeChat keeps an old token for a shorter time than it does, so that a young one may be replaced.
         private static var plan: ClusterPlan {
-            var plan = ClusterPlan(overlap: .seconds(25), apps: [shop, .init("wx-stable", .stable), news])
+            var plan = ClusterPlan(overlap: .seconds(300), apps: [shop, .init("wx-stable", .stable), news])
             plan.apps[2].publish = ["seed"]
             return plan
         }
@@ -58,9 +57,6 @@ extension ClusterTests {
         ) async throws {
             switch procedure.title {
             case "The AppSecret":
-                try await eventually("the token is old enough to be replaced") {
-                    try await cluster.secondsLeft(of: Self.shop) < 7200 - 25
-                }
                 let renewed = ClusterPlan.App(Self.shop.id, .classic)
                 try cluster.wechat.update(renewed.simulated)
                 // The old one is void at once, and that stops whoever asks.

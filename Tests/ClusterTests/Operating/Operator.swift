@@ -83,7 +83,6 @@ struct Operator {
         case .anywhere: Array(followers.prefix(1))
         case .everywhere: machines
         case .leaderLast: followers + leaders
-        case .leaderFirst: leaders + followers
         case .leaving, .coming: [goer]
         case .predecessor: []
         }

@@ -1,3 +1,4 @@
+import Foundation
 import Hummingbird
 import Logging
 import Synchronization
@@ -12,6 +13,19 @@ final class AlarmReceiver: Sendable {
     /// Where to post.
     var url: String { "http://127.0.0.1:\(port)/hook" }
     var bodies: [String] { posted.withLock { $0 } }
+
+    struct Alarm: Decodable {
+        let state, kind: String
+        let appid: String?
+        let errcode: Int?
+    }
+
+    /// The alarms of one kind that were raised so far.
+    func raised(_ kind: String) throws -> [Alarm] {
+        struct Message: Decodable { let alarms: [Alarm] }
+        return try bodies.flatMap { try JSONDecoder().decode(Message.self, from: Data($0.utf8)).alarms }
+            .filter { $0.state == "raised" && $0.kind == kind }
+    }
 
     /// Runs `body` with a receiver, which is gone afterwards.
     static func with(_ body: (AlarmReceiver) async throws -> Void) async throws {

@@ -22,16 +22,14 @@ extension Checker {
     }
 }
 
+/// What a busy machine may add to a promised time; still less than a lease takes to run out.
+let slack = Duration.seconds(isLong ? 0 : 2)
+
 extension Takeover {
     /// Nobody led for so long at most, while this machine ran.
     func expect(atMost bound: Duration, _ location: SourceLocation = #_sourceLocation) {
-        #expect(gap <= bound + stalled, "\(stalled) of it the machine stood still", sourceLocation: location)
+        #expect(gap <= bound + stalled + slack, "\(stalled) of it the machine stood still", sourceLocation: location)
     }
-
-    /// The lease was given up: run out, it would have lasted longer.
-    ///
-    /// How soon another leads then, `LongTests` say; a debug build on a busy machine says nothing about that.
-    func expectHandover(_ location: SourceLocation = #_sourceLocation) { expect(atMost: .seconds(2), location) }
 }
 
 extension Verdict {

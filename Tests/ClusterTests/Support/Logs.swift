@@ -1,20 +1,8 @@
-import LocalCluster
-
 /// The words of `text` that are as long as a token of WeChat's, which has at least 136 characters.
 ///
 /// Nothing else that we say has half as many in one word.
 func wordsLikeTokens(in text: String) -> [Substring] {
     text.split { !$0.isPartOfToken }.filter { $0.count > 64 }
-}
-
-extension Cluster {
-    /// What the nodes said, for whoever has to find out what went wrong.
-    func tellLogs() {
-        for node in nodes {
-            let lines = node.log.split(separator: "\n").suffix(40).joined(separator: "\n")
-            print("--- node \(node.name), its last lines ---\n\(lines)")
-        }
-    }
 }
 
 extension Character {

@@ -12,7 +12,6 @@ import time
 from playwright.sync_api import sync_playwright
 
 LEADER, WATCHED = os.environ["LEADER_URL"], os.environ["WATCHED_URL"]
-CANDIDATE, APPID = os.environ["CANDIDATE"], os.environ["APPID"]
 PICTURES = os.environ.get("SCREENSHOTS")
 # What is no sentence, however it looks.
 COMMANDS = ["sudo -u wxkeeper wxkeeper check --live --config /etc/wxkeeper/wxkeeper.yaml"]
@@ -36,10 +35,9 @@ def visit(browser, url, locale, **settings):
     return page
 
 
-def order(page, name, button):
-    """Presses a button in the row of that name, and agrees; returns when the answer has come."""
-    row = page.get_by_role("row").filter(has=page.get_by_role("rowheader", name=name, exact=True))
-    row.get_by_role("button", name=button).click()
+def order(page, button):
+    """Presses a button and confirms; returns when the answer has come."""
+    page.locator("main").get_by_role("button", name=button).click()
     with page.expect_response("**/operate/**") as answer:
         page.get_by_role("dialog").get_by_role("button", name=button).click()
     assert answer.value.ok, f"{button}: {answer.value.status}"
@@ -74,16 +72,14 @@ with sync_playwright() as playwright:
     watcher = visit(browser, WATCHED, "zh-CN")
     sight = {"languages": [page.locator("html").get_attribute("lang") for page in (operator, watcher)]}
 
-    answered = order(operator, CANDIDATE, "Let it lead")
-    leader_ms = seen(watcher, ".summary", f"当前 leader：{CANDIDATE}。", answered)
+    answered = order(operator, "Step down")
+    successor = operator.request.get(f"{LEADER}/health").json()["leader"]
+    leader_ms = seen(watcher, ".summary", f"当前 leader：{successor}。", answered)
     # The history comes out of Redis, and may be a second old.
     seen(watcher, ".reason", "由 operator 发起", answered)
 
-    # WeChat promises that the token before the last lives on: so a good one is not replaced at once.
-    while operator.request.get(f"{LEADER}/status").json()["apps"][0]["age_seconds"] < 4:
-        time.sleep(0.1)
     old = watcher.locator("tbody .code").first.inner_text()
-    answered = order(operator, APPID, "Replace")
+    answered = order(operator, "Replace")
     watcher.wait_for_function("old => !document.querySelector('main').innerText.includes(old)", arg=old)
     sight["longest_ms"] = max(leader_ms, round((time.monotonic() - answered) * 1000))
 

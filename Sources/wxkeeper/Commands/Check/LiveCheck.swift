@@ -1,9 +1,7 @@
 internal import CurlClient
 internal import KeeperConfiguration
 internal import KeeperCore
-internal import KeeperPorts
-internal import RedisClient
-internal import RedisStores
+internal import RedisStore
 internal import WeChatAPI
 
 /// Asks Redis and WeChat whether a configuration would work here.
@@ -51,32 +49,17 @@ struct LiveCheck {
         func add(_ text: String, _ verdict: Verdict = .good) {
             findings.append(Finding(place: "redis", text: text, verdict: verdict))
         }
-        let replicas = configuration.cluster.replicas
-        do throws(RedisError) {
+        guard let cluster = configuration.cluster else { return nil }
+        do {
             let redis = try await RedisInspection(
-                of: configuration.redisRoute, replicas: replicas, secrets: configuration.storeSecrets,
-                cluster: configuration.cluster.name, apps: configuration.apps.map(\.id), patience: Self.patience)
-            let (address, standing) = (redis.address, redis.standing)
-            if standing.isReplica {
-                add("\(address) copies another Redis and takes no writes; name that one", .bad(.failed))
-            } else if let version = RedisVersion(redis.version), version < RedisVersion.least {
-                add("\(redis.version) at \(address) is too old: use \(RedisVersion.least) or later", .bad(.failed))
-            } else if let trouble = redis.trouble {
-                switch trouble {
-                case .rejected(let refusal): add("a node would fail at \(address): \(refusal)", .bad(.failed))
-                case .unreachable, .timedOut: add("\(address) does not answer our scripts in time", .bad(.unreachable))
-                }
-            } else {
-                add("\(redis.version) at \(address) lets us in, takes writes, runs our scripts and sends hints")
-                add(standing.promise(in: configuration.cluster.redis.form, asking: replicas))
-            }
-            for warning in standing.warnings(asking: replicas) { add(warning, .warning) }
+                cluster: cluster.name, route: cluster.redis.route, secret: cluster.secret.reveal(),
+                apps: configuration.apps.map(\.id), hasMirrors: !configuration.mirrorKeys.isEmpty,
+                patience: Self.patience)
+            add("\(redis.version ?? "the server") at \(redis.address) lets us in, takes writes and runs our scripts")
+            for warning in redis.warnings { add(warning, .warning) }
             return redis
         } catch {
-            switch error {
-            case .rejected: add("\(error)", .bad(.failed))
-            case .notSent, .timedOut, .connectionLost, .cancelled: add("\(error)", .bad(.unreachable))
-            }
+            add("a node would fail at \(cluster.redis): \(error.sentence)", .bad(ExitStatus(error)))
             return nil
         }
     }
@@ -112,7 +95,7 @@ struct LiveCheck {
         guard let source = try? configuration.source(curl, as: "check") else {
             return finding("cannot be tried", .bad(.configuration))
         }
-        switch await source.probe(app, token, before: .now + Self.patience, mayBegin: { true }) {
+        switch await source.probe(app, token, before: .now + Self.patience) {
         case .alive: return finding("WeChat accepts the one that is kept for \(app)")
         case .dead(let errcode):
             return finding("WeChat refuses the one that is kept for \(app): \(errcode)", .bad(.failed))

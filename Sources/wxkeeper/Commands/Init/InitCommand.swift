@@ -76,7 +76,7 @@ struct InitCommand: AsyncParsableCommand {
         for warning in outcome.warnings { Console.error("warning: \(warning)") }
         let configuration = outcome.configuration
         if join != nil, !configuration.node.listen.isLoopback,
-            configuration.cluster.redis.addresses.allSatisfy(\.isLoopback)
+            let cluster = configuration.cluster, cluster.redis.addresses.allSatisfy(\.isLoopback)
         {
             Console.error(
                 "warning: cluster.redis: it is looked for on this machine itself. If the first node has another one, "

@@ -17,7 +17,7 @@ struct NextSteps {
             } else {
                 """
                   wxkeeper check --live \(configuration)
-                  wxkeeper serve --supervise \(configuration)
+                  wxkeeper serve \(configuration)
                 """
             }
         return "Ask Redis and WeChat, and start the node:\n\n\(commands)"

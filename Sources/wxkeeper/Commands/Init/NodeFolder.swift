@@ -18,7 +18,7 @@ struct NodeFolder {
         let admin = GeneratedKey(
             clientID: "admin", key: GeneratedKey.draw(), scopes: "read, refresh, observe, operate")
         files = [
-            "cluster-secret": GeneratedKey.draw(), "seal-k1": SealKey.draw().reveal(),
+            "cluster-secret": GeneratedKey.draw(),
             "appsecret": answers.appSecret.reveal(), "shop.key": shop.key, "admin.key": admin.key,
         ].mapValues { $0 + "\n" }
         files[Self.configuration] = """
@@ -27,8 +27,7 @@ struct NodeFolder {
             cluster:
               name: prod
               redis: "\(answers.redis)"
-              secret: { file: cluster-secret }              # the same on every node, as is what follows
-              seal: [{ id: k1, key: { file: seal-k1 } }]    # tokens lie sealed in Redis
+              secret: { file: cluster-secret }    # the same on every node; it also seals the tokens in Redis
 
             \(answers.node.section)
 
@@ -61,6 +60,10 @@ struct NodeFolder {
             }
         }
         let lines = (files[Self.configuration] ?? "").split(separator: "\n", omittingEmptySubsequences: false)
+        guard lines.contains(where: { $0.hasPrefix("cluster:") }) else {
+            throw CommandFailure(
+                status: .usage, message: "--join: that node runs alone; add a cluster: section to it first")
+        }
         guard let begin = lines.firstIndex(of: "node:") else {
             throw CommandFailure(
                 status: .usage, message: "--join: \(Self.configuration) has no section node: that could be replaced")

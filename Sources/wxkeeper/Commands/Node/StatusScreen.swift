@@ -39,8 +39,8 @@ struct StatusScreen {
         case yellow = 33
 
         private static let words: [(Colour, [String])] = [
-            (.red, ["NOT READY", "SPOILED", "  ILL  ", "leader  none", "no answer"]),
-            (.yellow, ["  uncertain  ", "PAUSED", ", stale", "draining", "  gone for "]),
+            (.red, ["NOT READY", "  ILL  ", "leader  none", "no answer"]),
+            (.yellow, ["  uncertain  ", ", stale", "  gone for "]),
             (.green, ["  leader  "]),
             (.bold, ["NODE  ", "APP  "]),
         ]

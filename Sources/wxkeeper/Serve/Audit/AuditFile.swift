@@ -1,5 +1,5 @@
 internal import Foundation
-internal import KeeperPorts
+internal import KeeperHTTP
 internal import SystemPackage
 
 /// The file in which the audit stands, and the full ones before it: `audit.jsonl.1` is the last of them.

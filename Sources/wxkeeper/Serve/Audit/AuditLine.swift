@@ -1,5 +1,5 @@
 internal import Foundation
-internal import KeeperPorts
+internal import KeeperHTTP
 
 /// A record of the audit, with when it was and who writes it.
 struct AuditLine: WaitingLine {

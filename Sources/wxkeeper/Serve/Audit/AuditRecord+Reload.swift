@@ -1,5 +1,5 @@
 internal import KeeperCore
-internal import KeeperPorts
+internal import KeeperHTTP
 
 extension AuditRecord {
     /// So many names of a kind are written out.

@@ -1,5 +1,5 @@
 internal import KeeperCore
-internal import KeeperPorts
+internal import KeeperHTTP
 internal import Logging
 internal import Synchronization
 

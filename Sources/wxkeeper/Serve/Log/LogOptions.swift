@@ -24,10 +24,7 @@ struct LogOptions: ParsableArguments {
         return level
     }
 
-    /// The same options for another process.
-    var arguments: [String] { ["--log-format", logFormat.rawValue, "--log-level", logLevel.rawValue] }
-
-    /// Writes the lines of a node, or of whoever watches it, on standard error.
+    /// Writes the lines of a node on standard error.
     func writer(node: NodeName) -> LogWriter {
         LogWriter(node: "\(node)") { [logFormat] line in Console.error(line.written(as: logFormat)) }
     }

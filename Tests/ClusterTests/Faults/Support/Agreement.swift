@@ -9,14 +9,3 @@ extension Cluster {
         return said.count == 1 && said.first != .some(nil)
     }
 }
-
-extension LeaderWatch {
-    /// How often a node said that it leads while another had not yet taken that back.
-    var momentsOfTwoLeaders: Int {
-        var words: [String: Word] = [:]
-        return changes.count { change in
-            words[change.node] = change.word
-            return words.values.count { $0 == .leads } > 1
-        }
-    }
-}

@@ -2,6 +2,7 @@ import ClusterObservation
 import Foundation
 import LocalCluster
 import Testing
+import WeChatSimulator
 
 /// Whether there is time for every case of every test: if `WXKEEPER_LONG` is set.
 ///
@@ -49,9 +50,6 @@ extension Cluster {
         nodes.reduce(0) { $0 + $1.log.split(separator: "\n").count { $0.contains(words) } }
     }
 
-    /// How often a node has lost its lease because it was not renewed in time.
-    var lapses: Int { lines(saying: "the lease ran out") }
-
     /// The newest term any node knows.
     func epoch() async throws -> UInt64 {
         var newest: UInt64 = 0
@@ -61,14 +59,14 @@ extension Cluster {
 
     func followers(of leader: ClusterNode) -> [ClusterNode] { nodes.filter { $0 !== leader } }
 
-    /// A key of the cluster's in Redis, such as `lock`.
-    func key(_ name: String) -> String { "wxkeeper:{\(ClusterPlan.clusterName)}:\(name)" }
 }
 
 extension ClusterPlan {
-    /// Lives so short that a young token may be replaced within the time a request is held, and so long that none is
-    /// due while a test runs.
-    static var soonRotated: ClusterPlan { ClusterPlan(lifetime: .seconds(56), overlap: .seconds(14)) }
+    /// A short overlap, so that a token may be replaced again after six seconds.
+    static var soonRotated: ClusterPlan { ClusterPlan(overlap: .seconds(30)) }
+
+    /// One stable app, whose first token does not wait for the call window; for tests that need no rotating call.
+    static var quickToStart: ClusterPlan { ClusterPlan(apps: [App("wx-stable", .stable)]) }
 }
 
 extension Verdict {

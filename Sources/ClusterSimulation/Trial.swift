@@ -1,0 +1,126 @@
+package import KeeperCore
+
+/// Draws a world from a seed, subjects it to faults and callers, and then expects it to recover.
+///
+/// All the while it checks that rotating calls never overlap, no rotation is lost without a mark, no node goes back to
+/// an older token or promises one for too long, and every caller gets one answer in time.
+package struct Trial: Sendable {
+    package enum Kind: String, CaseIterable, Sendable {
+        /// A fault every three seconds; 1 % of replies are lost.
+        case ordinary
+        /// The same behind Sentinel, with two masters again and again.
+        case replicas
+        /// A fault every 0.7 s; 25 % of replies are lost.
+        case harsh
+    }
+
+    package struct Outcome: Equatable, Sendable {
+        package var violation: World.Violation?
+        package var faults: Int
+        package var rotations: Int
+    }
+
+    private static let stormLength = 30.0
+    /// Enough for the longest fault to end, a lost token to die, and the watch to notice.
+    private static let recoveryLimit = 90.0
+
+    private let kind: Kind
+    private let omittedRule: Rule?
+
+    package init(_ kind: Kind, without rule: Rule? = nil) { (self.kind, omittedRule) = (kind, rule) }
+
+    /// Runs one world; `trace` receives a line for every fault and action, which makes the run far slower.
+    package func run(seed: UInt64, trace: ((String) -> Void)? = nil) -> Outcome {
+        var random = SplitMix64(seed: seed)
+        // Two promises need either the nodes or Redis to remember: no needless rotation, and unequal settings.
+        let spared = random.pick([[], [], Fault.restarts, kind == .replicas ? [] : Fault.dataLoss])
+        let hasUnequalSettings = !spared.isEmpty && random.pick([true, false])
+        let (life, overlap) = random.pick([(8.0, 4), (8, 4), (30, 10), (7200, 20)])
+        let isQuiet = !spared.isEmpty && life == 7200 && random.pick([true, false])
+
+        let schedules = (0..<3).map { _ in
+            var schedule = Schedule(
+                ttl: .seconds(hasUnequalSettings ? random.pick([2, 3, 12]) : 3),
+                callTimeout: .seconds(hasUnequalSettings ? random.pick([1, 3, 8]) : 3), overlap: .seconds(overlap),
+                watch: .seconds(10))
+            schedule.omittedRule = omittedRule
+            return schedule
+        }
+        let others: [AppSettings] = random.pick([[], [.stable], [.wecom], [.ticket], [.otherClassic, .stable]])
+        let apps = [.classic] + others.filter { life > 8 || !$0.line.isTicket }
+        var faults = Fault.allCases.filter {
+            $0 != .failOver && !spared.contains($0) && !(isQuiet && Fault.tokenLoss.contains($0))
+        }
+        // A few kinds of fault again and again reach corners that an even mix does not.
+        if random.pick([true, false]) { faults = (0..<5).map { _ in random.pick(faults) } }
+        if kind == .replicas { faults += Array(repeating: .failOver, count: faults.count / 2) }
+
+        let world = World(seed: random.next(), apps: apps, schedules: schedules, life: life)
+        defer { world.end() }
+        if kind == .replicas { world.redis.replicaLag = world.between(0.001, 0.2) }
+        if let trace {
+            trace("tokens live \(life) s and overlap \(overlap) s; W is \(schedules.map(\.callWindow.inSeconds))")
+            world.observer = { node, action in action.summary.map { trace("\(world.now) \(node.name) \($0)") } }
+        }
+        world.run(for: world.between(2, 7))
+        if isQuiet {
+            world.settle(within: Self.recoveryLimit)
+            world.run(for: 1)
+            (world.expects.noRotation, world.redis.backups) = (true, [])
+        }
+        let count = storm(world, with: faults, apps: apps, trace: trace)
+        world.settle(within: Self.recoveryLimit)
+        return Outcome(violation: world.violation, faults: count, rotations: world.weChat.rotations)
+    }
+
+    private func storm(_ world: World, with faults: [Fault], apps: [AppSettings], trace: ((String) -> Void)?) -> Int {
+        (world.loss, world.lateCalls) = kind == .harsh ? (0.25, 0.7) : (0.01, world.pick([0.1, 0.7]))
+        defer { (world.loss, world.lateCalls, world.onRotatingCall) = (0, 0, nil) }
+        var count = 0
+        func injectFault() {
+            let (fault, app, anyNode) = (world.pick(faults), world.pick(apps), world.pick(world.nodes))
+            let node = world.chance(0.5) ? world.leader ?? anyNode : anyNode
+            trace?("\(world.now) fault: \(fault) (\(node.name), \(app.id))")
+            world.inject(fault, at: node, app: app)
+            count += 1
+        }
+        // The worst moment for a fault is during a call.
+        world.onRotatingCall = { while world.chance(0.5) { world.after(world.between(0, 0.3), injectFault) } }
+        let end = world.now + Self.stormLength
+        while world.now < end, world.violation == nil {
+            world.run(for: world.between(0, kind == .harsh ? 0.7 : 3))
+            let (anyNode, app) = (world.pick(world.nodes), world.pick(apps))
+            if world.chance(0.5) {
+                injectFault()
+            } else if world.chance(0.3), !world.expects.noRotation {
+                anyNode.ask(RefreshRequest(app: app.owner ?? app.id, reason: .order)) { _ in }
+            } else if let held = anyNode.read(app.owner ?? app.id)?.credential.fingerprint {
+                for node in world.nodes {
+                    node.ask(RefreshRequest(app: app.owner ?? app.id, reason: .report(held))) { _ in }
+                }
+            }
+        }
+        return count
+    }
+}
+
+extension AppSettings {
+    static let classic = AppSettings(id: AppID("classic"), line: .classic)
+    static let otherClassic = AppSettings(id: AppID("other"), line: .classic)
+    static let stable = AppSettings(id: AppID("stable"), line: .stable)
+    static let wecom = AppSettings(id: AppID("wecom"), line: .wecom)
+    static let ticket = AppSettings(ticket: .jsapi, of: classic.id)
+}
+
+extension Action {
+    /// A line for the trace; nil for routine.
+    fileprivate var summary: String? {
+        switch self {
+        case .send(.tick), .publishAll: nil
+        case .publish(_, let state):
+            "serves \(state.app.id) \(state.credential.map { "\($0.fingerprint), version \($0.version)" } ?? "nothing")"
+                + (state.promisedUntil == nil ? "" : ", in doubt")
+        default: "\(self)".replacing("KeeperCore.", with: "")
+        }
+    }
+}

@@ -1,0 +1,53 @@
+/// Decides when a rotating call may be made for one app, so that two never overlap.
+///
+/// A rotating call retires the previous token, and WeChat cannot check a fencing number. Five rules keep the calls apart,
+/// with W for `Schedule.callWindow`:
+///
+/// 1. **Announce, then call.** `begin` writes the call into the app's record, by compare-and-set on the record and the
+///    term. The call is over, even at WeChat, W after `begin` was sent.
+/// 2. **Wait for an open call.** Nobody begins over a call they have seen open for less than its W. They saw it after it
+///    was sent, so by then it is over.
+/// 3. **A missing record is an open call**, because it may have held one.
+/// 4. **After a change of Redis, wait W**, because it may have forgotten one.
+/// 5. **Store only under the open call**, so that a late result cannot close somebody else's. The store enforces this.
+///
+/// They assume that W is long enough, that nobody edits an open call out of a record, and that two Redis masters never
+/// both confirm announcements. With Sentinel, a replica's acknowledgement sees to the last.
+struct CallGuard {
+    /// The record as we last saw it, and as `begin` expects to find it; nil if it was missing.
+    private(set) var revision: Record.Revision?
+    private var window: Duration?
+    /// When we first saw the current open call, or saw the record missing.
+    private(set) var openSince = Instant.never
+
+    mutating func observe(_ record: Record?, at now: Instant) {
+        let isUnchanged = (revision == nil) == (record == nil) && revision?.call == record?.call?.id
+        openSince = isUnchanged ? min(openSince, now) : now
+        (revision, window) = (record?.revision, record?.call?.window)
+    }
+
+    /// The moment from which no earlier call can still be under way: rules 2, 3 and 4.
+    func earliestAnnouncement(_ context: Context) -> Instant {
+        let (situation, omitted) = (context.situation, context.schedule.omittedRule)
+        var earliest = Instant.origin
+        // The window is not sealed, so it is believed only within bounds.
+        if let window, omitted != .waitForOpenCall {
+            earliest = openSince + min(max(window, context.schedule.callWindow), Schedule.callWindowLimit)
+        }
+        // Before our term, another leader may have announced a call in a record that we never saw.
+        if revision == nil, omitted != .missingRecordIsOpenCall {
+            earliest = max(openSince, situation.termStart) + situation.longestCallWindow
+        }
+        if omitted != .waitAfterStoreChange {
+            earliest = max(earliest, situation.storeChangedAt + situation.longestCallWindow)
+        }
+        return earliest
+    }
+
+    /// Whether a call that starts now still ends within W (rule 1), and stands in the store that we waited for (rule 4).
+    func allowsCall(announcedAt start: Instant, _ context: Context) -> Bool {
+        let omitted = context.schedule.omittedRule
+        return (context.now <= start + context.schedule.commandTimeout || omitted == .announceThenCall)
+            && (context.situation.storeChangedAt < start || omitted == .waitAfterStoreChange)
+    }
+}

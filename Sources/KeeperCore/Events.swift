@@ -1,0 +1,123 @@
+/// Something that happened to a node.
+///
+/// The shell answers every `send`, `call`, `probe` and `forward` action with exactly one event, in any order.
+public indirect enum Event: Sendable {
+    /// The node has started, or `Node.nextWakeUp` has come.
+    case woke
+    /// The store published that something has changed. Hints only save time, and may be lost.
+    case hinted
+    case replied(to: StoreCommand, Result<StoreReply, StoreError>)
+    case called(AppID, CallOutcome)
+    case probed(AppID, ProbeOutcome)
+    /// The leader's answer; nil if none came, or it was not authentic.
+    case forwarded(Forward, RefreshAnswer?)
+    /// A caller wants another token, and gets exactly one `answer` within `Schedule.longestWait`.
+    case asked(WaiterID, RefreshRequest, isForwarded: Bool)
+    /// The configuration was read again.
+    case configured([AppSettings])
+    /// An operator wants another node to lead.
+    case stepDown
+    /// The process is shutting down; see `Node.hasLeft`.
+    case leave
+}
+
+/// Something for the shell to do, in the order given.
+public indirect enum Action: Sendable {
+    /// Send a command to the store, once, and give up after `Schedule.commandTimeout`.
+    case send(StoreCommand)
+    /// Ask WeChat for a credential, once. Nothing may be sent after the deadline (rule 1).
+    case call(AppID, CallKind, deadline: Instant)
+    /// Ask WeChat whether a token works.
+    case probe(AppID, Token, deadline: Instant)
+    /// Pass a request on to the leader, and give up after `Schedule.longestWait`.
+    case forward(Forward)
+    case answer(WaiterID, RefreshAnswer)
+    /// Replace one element of `Snapshot.apps`.
+    case publish(index: Int, AppState)
+    /// Replace all of `Snapshot.apps`.
+    case publishAll([AppState])
+    case note(Notice)
+}
+
+/// Numbers the callers who wait for an answer.
+public typealias WaiterID = UInt64
+
+/// A request for another token; it contains no token, so it is safe to forward.
+public struct RefreshRequest: Hashable, Codable, Sendable {
+    /// Who is asking.
+    public enum Reason: Hashable, Codable, Sendable {
+        /// A caller says that WeChat refused this token.
+        case report(Fingerprint)
+        /// An operator wants a new token even if the current one works.
+        case order
+    }
+
+    /// The app.
+    public var app: AppID
+    /// Who is asking.
+    public var reason: Reason
+    /// The request's id in the audit log.
+    public var trace: String?
+
+    /// Describes a request.
+    public init(app: AppID, reason: Reason, trace: String? = nil) {
+        (self.app, self.reason, self.trace) = (app, reason, trace)
+    }
+}
+
+/// A request on its way to the leader.
+public struct Forward: Hashable, Sendable {
+    /// What is asked.
+    public var request: RefreshRequest
+    /// Who is asked.
+    public var leader: Member
+    var sentAt: Instant
+}
+
+/// The answer to a `RefreshRequest`, for a caller or for the node that forwarded it.
+public enum RefreshAnswer: Hashable, Codable, Sendable {
+    /// The token to use, with its times on a clock that reads `time`. It has already been published.
+    case token(Credential, time: Instant, refreshed: Bool, stillValid: Bool)
+    /// The token was replaced too recently, or too often today.
+    case tooSoon(retryAfter: Duration)
+    /// WeChat refused to issue a token.
+    case refused(Trouble, retryAfter: Duration)
+    /// WeChat could not be asked.
+    case unreachable(Trouble, retryAfter: Duration)
+    /// No node led in time or, for a forwarded request, this one does not lead.
+    case noLeader
+    /// The leader could not be reached, or did not finish in time.
+    case timedOut
+    case tooManyWaiting
+    /// This node, or the leader, does not keep the app.
+    case unknownApp
+}
+
+/// Something worth a line in the log, the history or the metrics.
+public enum Notice: Hashable, Sendable {
+    /// How the previous term ended.
+    public enum TermEnd: String, Sendable, CaseIterable { case expired, released, unknown }
+    /// Why a leader gives up the lease.
+    public enum Resignation: Sendable { case leaving, ordered, cannotReachWeChat }
+
+    case tookLease(Epoch, from: NodeName?, TermEnd)
+    case resigned(Epoch, Resignation)
+    case lostLease(Epoch)
+    case follows(Member, Epoch)
+    /// The store stopped answering, or refuses for a new reason.
+    case storeFailed(StoreError)
+    case storeRecovered
+    /// The store was restarted, failed over or emptied.
+    case storeReplaced
+
+    /// WeChat returned a different credential than before.
+    case fetched(AppID, Credential, took: Duration)
+    /// `failures` counts the failed calls in a row; the next call comes no sooner than `retryAfter`.
+    case fetchFailed(AppID, Cause, Trouble, mayHaveRotated: Bool, failures: Int, retryAfter: Duration)
+    /// A token ended although no node of this cluster replaced it.
+    case diedEarly(AppID, errcode: Int?)
+    /// Our call was no longer the open one when its token arrived (rule 5).
+    case storedLate(AppID)
+    /// The store had lost a credential, and this node wrote it back.
+    case restored(AppID)
+}

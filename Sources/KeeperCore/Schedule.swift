@@ -1,0 +1,151 @@
+/// Every time and limit that the core uses: four are configured, the rest follow or are fixed.
+///
+/// Figures in comments are for the defaults and tokens that live two hours. Most shrink with `overlap` or the token's
+/// life, so that a demo with two-minute tokens behaves like production.
+public struct Schedule: Equatable, Sendable {
+    /// How long the lease must show the same heartbeat before another node takes it (`lease.ttl`).
+    public let ttl: Duration
+    /// The time limit of a call to WeChat (`wechat.timeout`).
+    public let callTimeout: Duration
+    /// How long WeChat keeps the previous token alive (`wechat.overlap`).
+    public let overlap: Duration
+    /// How often the leader checks each token (`wechat.watch`); zero turns the routine check off.
+    public let watch: Duration
+    /// The time limit of a store command: 0.5 s, and up to 1 s with a long lease.
+    public let commandTimeout: Duration
+    /// W: a call is over this long after it was announced, on any node's clock (5.8 s).
+    public let callWindow: Duration
+    /// A node that has been out of touch with the store for this long checks its classic tokens itself (210 s).
+    public let isolatedAfter: Duration
+    /// The simulation takes one rule out to show that worlds break without it.
+    package var omittedRule: Rule?
+
+    /// Derives all figures; `ttl` and `callTimeout` must be within their allowed ranges.
+    public init(
+        ttl: Duration = .seconds(3), callTimeout: Duration = .seconds(3), overlap: Duration = .seconds(300),
+        watch: Duration = .seconds(60)
+    ) {
+        (self.ttl, self.callTimeout, self.overlap, self.watch) = (ttl, callTimeout, overlap, watch)
+        commandTimeout = min(max(ttl / 12, .milliseconds(500)), .seconds(1))
+        // Clocks may run 1 % apart, and a request needs a moment to leave after the last look at the clock.
+        callWindow = .milliseconds((commandTimeout + callTimeout + Self.lateness).scaled(by: 1.01).milliseconds + 250)
+        isolatedAfter = min(.seconds(210), overlap.scaled(by: 0.7))
+    }
+
+    // MARK: The cluster
+
+    /// The range of `lease.ttl`.
+    public static let allowedTTL = Duration.seconds(2)...(.seconds(300))
+    /// The range of `wechat.timeout`.
+    public static let allowedCallTimeout = Duration.milliseconds(100)...(.seconds(60))
+    /// We assume that WeChat does not carry out a request later than this after we gave up on it.
+    public static let lateness = Duration.seconds(2)
+    /// Answers say `stale` when the store has not confirmed them for this long.
+    public static let staleAfter = Duration.seconds(5)
+    /// A node whose loop has not run for this long is stuck.
+    public static let stuckAfter = Duration.seconds(10)
+    /// The longest that a caller waits for a refresh.
+    public static let longestWait = Duration.seconds(10)
+    /// The period of the daily limits, and how long a vanished node stays listed.
+    public static let day = Duration.seconds(86_400)
+    /// The most credentials that a node works on at once.
+    public static let mostCalls = 64
+
+    /// The same for every `ttl`, so that a node with a long lease does not look dead to one with a short lease.
+    static let tickPeriod = Duration.milliseconds(350)
+    /// No valid configuration has a longer call window, whatever a record claims.
+    static let callWindowLimit = Schedule(ttl: allowedTTL.upperBound, callTimeout: allowedCallTimeout.upperBound)
+        .callWindow
+    /// Records are reread in turn, because eviction and tampering do not show up as changes.
+    static let sweep = (records: 64, period: Duration.seconds(1))
+    /// The pause before a write or a forward is repeated.
+    static let retryPause = Duration.milliseconds(250)
+    /// Followers leave the leader this much time to restore a record before they do.
+    static let restoreDelay = Duration.seconds(1)
+    /// WeChat counts in whole seconds, so a smaller change in a token's expiry is no news.
+    static let expiryTolerance = Duration.milliseconds(1500)
+    /// WeCom has no new token until the old one ends, so the old one is served this much longer.
+    static let weComGrace = Duration.seconds(2)
+    /// A jump of the store's clock counts from this size on.
+    static let clockTolerance = Duration.seconds(5)
+    /// How long a passing observation, such as foreign data in the store, stays an alarm.
+    static let alarmMemory = Duration.seconds(60)
+    static let earlyDeathMemory = Duration.seconds(600)
+    static let mostWaiters = 10_000
+    /// The most different tokens of one app that a follower asks the leader about at once.
+    static let mostQuestions = 64
+    static let earlierTokens = 4
+    static let failuresBeforeResigning = 3
+    /// A leader that resigned takes the lease back if nobody else has after this long.
+    static let abstention = Duration.seconds(3)
+
+    /// How long a node lets others lead after WeChat was out of its reach.
+    static let unfitPeriod = Duration.seconds(120)
+    /// After this many failures in a row, calls that may have rotated are `repairSpacing` apart.
+    static let quickRetries = 2
+
+    // MARK: Renewing
+
+    /// When to renew a credential; `jitter` in `0..<1` spreads apps that started together.
+    func dueTime(of credential: Credential, jitter: Double) -> Instant {
+        switch credential.line {
+        case .classic: credential.expiresAt - credential.life.scaled(by: 0.55 - 0.1 * jitter)
+        // WeChat renews these only in their last five minutes, so ask five seconds into that window.
+        case .stable, .wecom: credential.expiresAt - min(overlap, credential.life.scaled(by: 0.5)).scaled(by: 59 / 60)
+        case .ticket: credential.expiresAt - trust(in: credential)
+        }
+    }
+
+    /// How soon to ask again when a credential is due and WeChat still returns it: 20 s, or 5 minutes for a ticket.
+    func pollPause(for credential: Credential) -> Duration {
+        let pause =
+            credential.line.isTicket
+            ? min(credential.life.scaled(by: 1 / 24), .seconds(300))
+            : min(min(overlap, credential.life).scaled(by: 1 / 15), .seconds(20))
+        return max(pause, Self.retryPause)
+    }
+
+    /// How long to rely on a credential whose age is unknown.
+    func trust(in credential: Credential) -> Duration { min(pollPause(for: credential) * 2, credential.life) }
+
+    /// How long a token certainly lives after a call that may have replaced it (270 s).
+    var usableOverlap: Duration { overlap.scaled(by: 0.9) }
+
+    /// The pause after the given number of failed calls in a row.
+    func pause(after reaction: Refusal.Reaction, failures: Int, jitter: Double) -> Duration {
+        switch reaction {
+        case .backOff:
+            min(.seconds(1 << min(failures - 1, 5)), max(overlap / 10, .seconds(1))).scaled(by: 0.5 + jitter / 2)
+        case .nextMinute: .seconds(62)
+        case .slowly: .seconds(120)
+        case .pause(let duration): duration
+        case .stop: .seconds(3600)
+        }
+    }
+
+    // MARK: Checking and repairing
+
+    /// WeChat's verdict on a reported token answers everyone for this long.
+    static let verdictLife = Duration.seconds(2)
+    /// Routine checks of different apps are this far apart on average, so `watch` stretches beyond 3000 apps.
+    static let checkSpacing = Duration.milliseconds(20)
+    /// The most unplanned rotations of an app in a day; WeChat allows a new account 2000 calls.
+    ///
+    /// Doubt can be forged, so it must not use up what dead tokens need.
+    static let dailyRepairs = (inDoubt: 200, dead: 1000)
+
+    /// The least time between two unplanned rotations of an app, and between two ordered ones (60 s).
+    public var repairSpacing: Duration { min(.seconds(60), overlap.scaled(by: 0.2)) }
+
+    /// The least time between checks after takeovers, and the period of an isolated node's checks (10 s).
+    var closeWatch: Duration { max(overlap.scaled(by: 1 / 30), .seconds(1)) }
+}
+
+/// The five rules that keep rotating calls apart; `CallGuard` explains them.
+package enum Rule: String, CaseIterable, Sendable {
+    case announceThenCall = "announce-then-call"
+    case waitForOpenCall = "wait-for-open-call"
+    case missingRecordIsOpenCall = "missing-record-is-open-call"
+    case waitAfterStoreChange = "wait-after-redis-change"
+    case storeUnderOpenCall = "store-under-open-call"
+}

@@ -1,0 +1,181 @@
+/// What health checks and load balancers need to know about a node.
+public struct NodeHealth: Equatable, Sendable {
+    /// What a node does in the cluster.
+    public enum Role: String, Sendable { case follower, leader }
+
+    /// Why callers should not be sent to a node.
+    public enum ReasonNotReady: String, Sendable, CaseIterable {
+        /// It is shutting down.
+        case draining
+        /// Its loop has stopped.
+        case stuck
+        /// It has not read the store yet.
+        case starting
+        /// The leader has not yet tried to fetch every token.
+        case appsNotAskedYet
+        case noValidToken
+        /// It has lost the store, and one of its classic tokens is dead or cannot be checked.
+        case outOfStep
+    }
+
+    /// The most entries in `ill`.
+    public static let mostIll = 20
+
+    /// The node.
+    public var node: NodeName
+    /// Whether it leads.
+    public var role: Role
+    /// The leader it knows of.
+    public var leader: NodeName?
+    /// The current term.
+    public var epoch: Epoch
+    /// What is left of the leader's lease.
+    public var leaseLeft: Duration?
+    /// Whether the last tick succeeded.
+    public var isStoreReachable: Bool
+    /// The error that the store answers with.
+    public var storeRefusal: StoreRefusal?
+    /// The time since the store last confirmed what the node knows; nil if it never has.
+    public var syncAge: Duration?
+    /// Empty if the node is ready.
+    public var reasonsNotReady: [ReasonNotReady]
+    /// Whether its answers say `stale`.
+    public var isStale: Bool
+    /// The number of apps, without their tickets.
+    public var appCount: Int
+    /// The first tokens and tickets that are not well.
+    public var ill: [AppStatus]
+    /// The number of apps with a token or ticket that is not well.
+    public var illCount: Int
+    /// Whether callers should be sent here.
+    public var isReady: Bool { reasonsNotReady.isEmpty }
+}
+
+/// The cluster as one node sees it; contains no secret.
+public struct NodeStatus: Equatable, Sendable {
+    /// The node's health.
+    public var health: NodeHealth
+    /// The node itself.
+    public var me: Member
+    /// The time since it started.
+    public var uptime: Duration
+    /// All nodes by name, including those that are missing.
+    public var members: [SeenMember]
+    /// Every token and ticket by name.
+    public var apps: [AppStatus]
+    /// What a person should look at.
+    public var alarms: [Alarm]
+}
+
+/// A token or ticket without its secret.
+public struct AppStatus: Equatable, Sendable {
+    /// Its name.
+    public var app: AppID
+    /// Where it comes from.
+    public var line: CredentialLine
+    /// Its version; zero if there is none.
+    public var version: UInt64
+    /// The term in which it was fetched.
+    public var epoch: Epoch
+    /// Its fingerprint.
+    public var fingerprint: Fingerprint?
+    /// What is left of its life.
+    public var left: Duration?
+    /// The life that WeChat gave it.
+    public var life: Duration?
+    /// The time since it was fetched.
+    public var age: Duration?
+    /// Whether it is dead, or a call may have replaced it.
+    public var isInDoubt: Bool
+    /// Why the last call failed.
+    public var trouble: Trouble?
+    /// The time until the next call; only the leader knows.
+    public var nextAttempt: Duration?
+    /// The rotations that this node has seen in its current period of 24 hours.
+    public var rotationsToday: Int
+    /// Nil unless a token died early within the last day.
+    public var externalRotations: ExternalRotations?
+    /// Whether it is valid, not in doubt, and the last call succeeded.
+    public var isWell: Bool { left ?? .zero > .zero && !isInDoubt && trouble == nil }
+}
+
+/// Tokens that ended although no node of this cluster replaced them.
+public struct ExternalRotations: Hashable, Sendable {
+    /// How many this node has seen.
+    public var count: Int
+    /// The time since the last one.
+    public var age: Duration
+}
+
+/// Something that a person should look at.
+public struct Alarm: Hashable, Sendable {
+    /// What is wrong.
+    public enum Reason: Hashable, Sendable {
+        case notReady([NodeHealth.ReasonNotReady])
+        case storeUnreachable
+        case storeRefuses(StoreRefusal)
+        /// The store holds data that was written without this cluster's secret.
+        case foreignWriting
+        case noLeader
+        case noToken
+        /// Another living node, at this address, has our name.
+        case nameContested(by: String)
+        case appsDiffer(leader: NodeName)
+        /// WeChat rejects the app's configuration.
+        case stopped(Trouble)
+        case externalRotation(ExternalRotations)
+        case nodeMissing([SeenMember])
+        /// The last call failed.
+        case failing(Trouble)
+    }
+
+    /// A word for each reason, the gravest first.
+    public enum Kind: String, Sendable, CaseIterable {
+        case notReady = "not-ready"
+        case storeUnreachable = "redis-unreachable"
+        case storeRefuses = "redis-refusing"
+        case foreignWriting = "redis-foreign"
+        case noLeader = "no-leader"
+        case noToken = "no-token"
+        case nameContested = "name-contested"
+        case appsDiffer = "apps-differ"
+        case stopped
+        case externalRotation = "external-rotation"
+        case nodeMissing = "node-missing"
+        case failing
+    }
+
+    /// The app; nil if the alarm is about the node or the cluster.
+    public var app: AppID?
+    /// What is wrong.
+    public var reason: Reason
+
+    /// Describes an alarm.
+    public init(_ app: AppID?, _ reason: Reason) { (self.app, self.reason) = (app, reason) }
+
+    /// WeChat's code, if it gave one.
+    public var errcode: Int? {
+        switch reason {
+        case .stopped(let trouble), .failing(let trouble): trouble.errcode
+        default: nil
+        }
+    }
+
+    /// The word for its reason.
+    public var kind: Kind {
+        switch reason {
+        case .notReady: .notReady
+        case .storeUnreachable: .storeUnreachable
+        case .storeRefuses: .storeRefuses
+        case .foreignWriting: .foreignWriting
+        case .noLeader: .noLeader
+        case .noToken: .noToken
+        case .nameContested: .nameContested
+        case .appsDiffer: .appsDiffer
+        case .stopped: .stopped
+        case .externalRotation: .externalRotation
+        case .nodeMissing: .nodeMissing
+        case .failing: .failing
+        }
+    }
+}

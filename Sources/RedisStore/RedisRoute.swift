@@ -1,0 +1,54 @@
+/// How to find the Redis that takes our writes.
+public enum RedisRoute: Sendable, CustomStringConvertible {
+    /// One server, or whatever answers behind one address.
+    case address(RedisEndpoint)
+    /// The master that the sentinels name. `server` says how to log in there; its host and port are ignored.
+    case sentinel(master: String, sentinels: [RedisEndpoint], server: RedisEndpoint)
+
+    /// The addresses, without passwords.
+    public var description: String {
+        switch self {
+        case .address(let endpoint): endpoint.address
+        case .sentinel(let master, let sentinels, _): "\(master) by \(sentinels.map(\.address).joined(separator: ","))"
+        }
+    }
+}
+
+/// The address of a server or sentinel, and how to log in there.
+public struct RedisEndpoint: Sendable, Hashable {
+    /// A name or an IP address, without brackets.
+    public var host: String
+    /// The TCP port.
+    public var port: Int
+    /// The ACL user; nil means `default`.
+    public var user: String?
+    /// Nil means that no `AUTH` is sent.
+    public var password: RedisPassword?
+    /// The number for `SELECT`.
+    public var database: Int
+    /// Nil means plain TCP.
+    public var tls: RedisTLS?
+    /// `host:port`, with brackets for IPv6.
+    public var address: String { host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }
+
+    /// Describes an endpoint.
+    public init(
+        host: String, port: Int = 6379, user: String? = nil, password: RedisPassword? = nil, database: Int = 0,
+        tls: RedisTLS? = nil
+    ) {
+        (self.host, self.port, self.user) = (host, port, user)
+        (self.password, self.database, self.tls) = (password, database, tls)
+    }
+}
+
+/// A password that prints as `<redacted>`.
+public struct RedisPassword: Sendable, Hashable, CustomStringConvertible, CustomReflectable {
+    let text: String
+
+    /// Wraps a password that is already percent-decoded.
+    public init(_ text: String) { self.text = text }
+    /// Never the password.
+    public var description: String { "<redacted>" }
+    /// Empty, so that `dump` shows nothing either.
+    public var customMirror: Mirror { Mirror(self, children: []) }
+}

@@ -1,0 +1,209 @@
+internal import Foundation
+public import KeeperCore
+public import Logging
+internal import Synchronization
+
+/// The store of a cluster: `scripts.lua` in one Redis, behind an address or found through Sentinel.
+///
+/// The protocol's commands have a connection to themselves. Whatever may be slow or may block has another, so that it
+/// cannot cost the lease.
+public final class RedisStore: Store {
+    /// See `Store`.
+    public let hints: AsyncStream<Void>
+
+    let scripts: Scripts
+    let commands: RedisLink
+    /// History, mirrors and `INFO`.
+    private let chores: RedisLink
+    private let subscription: RedisLink
+    private let sentinels: Sentinels?
+    private let replicas: ReplicaWait?
+    private let hint: AsyncStream<Void>.Continuation
+    private let lookup: RedisConnection.Lookup
+    private let reviewPeriod: Duration
+    private let logger: Logger
+    private let hasMirrors = Atomic(false)
+    /// The last line on each topic, so that none is repeated.
+    private let logged = Mutex<[String: String]>([:])
+
+    /// A store that connects with its first command.
+    ///
+    /// Its keys begin with `wxkeeper:{cluster}:`.
+    public convenience init(cluster: String, route: RedisRoute, secret: String, logger: Logger) {
+        self.init(Scripts(cluster: cluster, secret: secret), route: route, logger: logger)
+    }
+
+    init(
+        _ scripts: Scripts, route: RedisRoute, logger: Logger, reviewPeriod: Duration = .seconds(60),
+        lookup: @escaping RedisConnection.Lookup = RedisConnection.dns
+    ) {
+        (self.scripts, self.logger, self.reviewPeriod, self.lookup) = (scripts, logger, reviewPeriod, lookup)
+        (hints, hint) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
+        switch route {
+        case .address(let endpoint):
+            commands = RedisLink { () throws(StoreError) in try await RedisConnection(to: endpoint, lookup: lookup) }
+            (sentinels, replicas) = (nil, nil)
+        case .sentinel(let name, let endpoints, let server):
+            let sentinels = Sentinels(endpoints, name: name, server: server)
+            commands = RedisLink { () throws(StoreError) in
+                try await RedisConnection(to: sentinels.master(), lookup: lookup)
+            }
+            (self.sentinels, replicas) = (sentinels, ReplicaWait(beside: commands))
+        }
+        (chores, subscription) = (RedisLink(beside: commands), RedisLink(beside: commands))
+    }
+
+    // MARK: Commands
+
+    /// See `Store`.
+    public func perform(
+        _ command: StoreCommand, before deadline: ContinuousClock.Instant
+    ) async throws(StoreError) -> StoreReply {
+        let (answer, connection) = try await evaluate(scripts.encode(command), before: deadline)
+        var reply = try scripts.decode(answer, for: command, connection: connection)
+        if let replicas, case .begin(let app, let call, _, _, _, _) = command, reply.records[0]?.call?.id == call.id {
+            do {
+                reply.isReplicated = try await replicas.isReplicated(scripts.confirm(call, of: app), before: deadline)
+            } catch {
+                // The call is open all the same, and the node must learn that to close it.
+                reply.isReplicated = false
+                if case .rejected(let refusal) = error { log("cannot run WAIT in Redis: \(refusal)", on: "wait") }
+            }
+        }
+        return reply
+    }
+
+    @StoreActor private func evaluate(
+        _ script: RedisCommand, before deadline: Deadline
+    ) async throws(StoreError) -> (RedisReply, connection: UInt64) {
+        let connection = try await commands.connection(before: deadline)
+        do {
+            return (try await connection.evaluate(script, before: deadline), connection.id)
+        } catch {
+            // A new connection logs in again, and may lead to the new master.
+            if case .rejected(let refusal) = error, ["READONLY", "NOAUTH", "NOREPLICAS"].contains(refusal.code) {
+                connection.retire()
+            }
+            throw error
+        }
+    }
+
+    /// See `Store`.
+    public func append(
+        _ entry: [UInt8], to list: HistoryList, before deadline: ContinuousClock.Instant
+    ) async throws(StoreError) {
+        guard entry.count <= HistoryList.longestEntry else { return }
+        _ = try await chores.connection(before: deadline).evaluate(scripts.append(entry, to: list), before: deadline)
+    }
+
+    /// See `Store`.
+    public func history(
+        _ list: HistoryList, limit: Int, before deadline: ContinuousClock.Instant
+    ) async throws(StoreError) -> [[UInt8]] {
+        guard limit > 0 else { return [] }
+        let connection = try await chores.connection(before: deadline)
+        let reply = try await connection.evaluate(scripts.history(list, limit: limit), before: deadline)
+        return scripts.entries(in: reply, of: list)
+    }
+
+    /// See `Store`.
+    public func mirror(_ mirrors: [TokenMirror], before deadline: ContinuousClock.Instant) async throws(StoreError) {
+        let writes = mirrors.filter { $0.left.milliseconds > 0 }.flatMap { mirror in
+            mirror.keys.map { ["SET", $0.name, mirror.value(for: $0.content), "PX", "\(mirror.left.milliseconds)"] }
+        }
+        guard !writes.isEmpty else { return }
+        hasMirrors.store(true, ordering: .relaxed)
+        let replies = try await chores.connection(before: deadline).pipeline(writes, before: deadline)
+        for reply in replies { _ = try reply.get() }
+    }
+
+    // MARK: Background work
+
+    /// Listens for hints, follows the master, and warns of risky settings.
+    public func run() async {
+        await withDiscardingTaskGroup { group in
+            group.addTask(executorPreference: StoreActor.thread) { await self.listen() }
+            group.addTask(executorPreference: StoreActor.thread) { await self.followSentinels() }
+            group.addTask(executorPreference: StoreActor.thread) { await self.followHostName() }
+            group.addTask(executorPreference: StoreActor.thread) { await self.reviewSettings() }
+            while await pause(for: Schedule.day) {}
+            await close()
+        }
+    }
+
+    /// Closes all connections for good; only needed if `run()` is never called.
+    public func close() async {
+        for link in [commands, chores, subscription, replicas?.link] { await link?.close() }
+        await sentinels?.close()
+        hint.finish()
+    }
+
+    func subscribe() async throws(StoreError) {
+        try await subscription.connection().subscribe(to: scripts.channel) { [hint] in hint.yield() }
+    }
+
+    func serverInfo() async throws(StoreError) -> ServerInfo {
+        do {
+            return ServerInfo(try await chores.connection().send(["INFO"]).text)
+        } catch {
+            guard error.isDenial else { throw error }
+            return ServerInfo("")
+        }
+    }
+
+    private func listen() async {
+        repeat {
+            do { try await subscribe() } catch { if error.isDenial { log(ServerInfo.noHints, on: "hints") } }
+        } while await pause(for: .seconds(1))
+    }
+
+    /// An old master may go on answering, so no error would tell us of a failover.
+    @StoreActor private func followSentinels() async {
+        while let sentinels, await pause(for: .milliseconds(250)) {
+            guard let master = try? await sentinels.master(), let connection = commands.current else { continue }
+            guard connection.isUsable, connection.endpoint.address != master.address else { continue }
+            connection.retire()
+            hint.yield()
+        }
+    }
+
+    /// Stays as long as the name lists our address, in whatever order, or cannot be looked up.
+    @StoreActor private func followHostName() async {
+        while await pause(for: reviewPeriod) {
+            guard let connection = commands.current, connection.endpoint.hasHostName else { continue }
+            guard let addresses = try? await lookup(connection.endpoint.host) else { continue }
+            if !addresses.contains(connection.ip) { connection.retire() }
+        }
+    }
+
+    /// Reads `INFO` for each new connection and once a minute.
+    @StoreActor private func reviewSettings() async {
+        var last: (connection: UInt64, info: ServerInfo, expiry: Deadline)?
+        repeat {
+            guard let connection = try? await commands.connection() else { continue }
+            let ip = connection.endpoint.hasHostName ? " (\(connection.ip))" : ""
+            log("connected to Redis at \(connection.endpoint.address)\(ip)", on: "address", level: .info)
+            let isCurrent = last.map { $0.connection == connection.id && .now < $0.expiry } ?? false
+            if !isCurrent, let info = try? await serverInfo() { last = (connection.id, info, .now + reviewPeriod) }
+            log(last?.info.warning(hasMirrors: hasMirrors.load(ordering: .relaxed)), on: "settings")
+        } while await pause(for: min(reviewPeriod, .seconds(1)))
+    }
+
+    /// Returns false if the task was cancelled.
+    private func pause(for duration: Duration) async -> Bool { (try? await Task.sleep(for: duration)) != nil }
+
+    private func log(_ line: String?, on topic: String, level: Logger.Level = .warning) {
+        let previous = logged.withLock { $0.updateValue(line ?? "", forKey: topic) }
+        if let line, line != previous { logger.log(level: level, "\(line)") }
+    }
+}
+
+extension TokenMirror {
+    fileprivate func value(for content: MirrorKey.Content) -> String {
+        switch content {
+        case .token: token.secret
+        case .quotedToken: String(decoding: (try? JSONEncoder().encode(token.secret)) ?? Data(), as: UTF8.self)
+        case .end(let margin): "\(Int(Date.now.timeIntervalSince1970 + left.inSeconds) - margin)"
+        }
+    }
+}

@@ -1,0 +1,275 @@
+-- Everything that wxkeeper does to its keys in Redis. ARGV[1] names the script to run.
+--
+-- KeeperCore/MemoryStore.swift does the same in Swift. What this file adds is distrust: anyone may have written to
+-- these keys. Replies and comparisons use the same readers, so a node can always overwrite what it was shown.
+
+local leaseKey, nodesKey, changesKey = KEYS[1], KEYS[2], KEYS[3]
+local ownKey = KEYS[4] -- The record or list that the script is about; a tick has any number of records here.
+local scriptName, channel = ARGV[1], ARGV[2]
+
+local clock = redis.call('TIME')
+local now = clock[1] * 1000 + math.floor(clock[2] / 1000)
+
+local DAY = 86400 * 1000
+local MOST_NODES, MOST_CHANGES = 256, 200000
+local LONGEST_NAME, LONGEST_MEMBER, LONGEST_ENTRY, LONGEST_FIELD = 256, 2048, 6000, 32768
+
+-- Reading with distrust ----------------------------------------------------------------------------------------------
+
+-- A whole number within bounds; anything else is zero.
+local function integer(text, least, most)
+  local number = #text <= 17 and text:match('^%-?%d+$') and tonumber(text)
+  return number and number >= least and number <= most and number or 0
+end
+
+-- An epoch, beat or version. The bound rises with the clock, so a forged value always leaves room for the next one.
+local function counter(text)
+  return integer(text, 0, 2 ^ 48 + now)
+end
+
+-- Lua would write a large number with an exponent.
+local function digits(number)
+  return string.format('%.0f', number)
+end
+
+-- Whether the key exists with this type. A key of another type is deleted.
+local function checkType(key, expected)
+  local found = redis.call('TYPE', key).ok
+  if found ~= expected and found ~= 'none' then redis.call('UNLINK', key) end
+  return found == expected
+end
+
+-- These fields of a hash, with '' for a missing one; nil if there is no hash. An oversized field is deleted.
+local function readHash(key, names)
+  if not checkType(key, 'hash') then return nil end
+  local hash = {}
+  for index, value in ipairs(redis.call('HMGET', key, unpack(names))) do
+    if value and #value > LONGEST_FIELD then
+      redis.call('HDEL', key, names[index])
+      value = nil
+    end
+    hash[names[index]] = value or ''
+  end
+  return hash
+end
+
+local function writeHash(key, hash)
+  local fields = {}
+  for name, value in pairs(hash) do
+    table.insert(fields, name)
+    table.insert(fields, type(value) == 'number' and digits(value) or value)
+  end
+  redis.call('HSET', key, unpack(fields))
+end
+
+-- Hints only save time, so a denied PUBLISH is no error.
+local function hint()
+  redis.pcall('PUBLISH', channel, scriptName)
+end
+
+-- The lease and the list of nodes ------------------------------------------------------------------------------------
+
+local function readLease()
+  local lease = readHash(leaseKey, { 'epoch', 'beat', 'holder', 'node', 'member' })
+  if not lease or counter(lease.epoch) == 0 then return { epoch = 0, beat = 0, holder = '', member = '' } end
+  lease.epoch, lease.beat = counter(lease.epoch), counter(lease.beat)
+  return lease
+end
+
+local function renewOrTakeLease(me, takesReleased, expiredEpoch, expiredBeat, highestEpoch)
+  local lease = readLease()
+  local isReleased = lease.holder == '' and lease.epoch ~= 0
+  local isExpired = lease.epoch == expiredEpoch and lease.beat == expiredBeat
+  if lease.holder == me.holder then
+    me.epoch, me.beat = lease.epoch, lease.beat + 1
+  elseif isReleased and takesReleased or isExpired then
+    me.epoch, me.beat = math.max(lease.epoch, highestEpoch, math.floor(now / 1000)) + 1, 1
+  else
+    return lease
+  end
+  writeHash(leaseKey, me)
+  if lease.holder ~= me.holder then hint() end
+  return me
+end
+
+-- Lists { name, silence, sealed member } for each node, and forgets those not seen for a day.
+local function readNodes()
+  if checkType(nodesKey, 'hash') and redis.call('HLEN', nodesKey) > MOST_NODES then redis.call('UNLINK', nodesKey) end
+  local nodes, fields = {}, redis.call('HGETALL', nodesKey)
+  for index = 1, #fields, 2 do
+    local name, entry = fields[index], fields[index + 1]
+    local seenAt, member
+    if #name <= LONGEST_NAME and #entry <= LONGEST_MEMBER then seenAt, member = entry:match('^(%d+) (.+)$') end
+    seenAt = integer(seenAt or '', 0, now + DAY)
+    if seenAt ~= 0 then table.insert(nodes, { name, math.max(now - seenAt, 0), member }) end
+    if seenAt < now - DAY then redis.call('HDEL', nodesKey, name) end
+  end
+  return nodes
+end
+
+-- The list of changes ------------------------------------------------------------------------------------------------
+
+-- Rounded up, or a cursor would never get past a fraction.
+local function position(score)
+  return math.max(math.ceil(tonumber(score or 0) or 0), 0)
+end
+
+-- Repairs the list if need be, and returns the position of its newest change.
+local function newestChange()
+  if not checkType(changesKey, 'zset') then return 0 end
+  if redis.call('ZCARD', changesKey) > MOST_CHANGES then redis.call('UNLINK', changesKey) end
+  local future = '(' .. digits((now + DAY) * 1000)
+  if redis.call('ZCOUNT', changesKey, future, '+inf') > 0 then
+    redis.call('ZREMRANGEBYSCORE', changesKey, future, '+inf')
+  end
+  local newest = redis.call('ZRANGE', changesKey, -1, -1, 'WITHSCORES')
+  if newest[1] and #newest[1] > LONGEST_NAME then redis.call('ZREM', changesKey, newest[1]) end
+  return position(newest[2])
+end
+
+-- The apps that changed after a position, and the next cursor.
+local function readChanges(after, pageSize)
+  local apps, cursor = {}, newestChange()
+  if after == '' then return apps, cursor end
+  local page = redis.call('ZRANGEBYSCORE', changesKey, '(' .. after, '+inf', 'WITHSCORES', 'LIMIT', 0, pageSize)
+  for index = 1, #page, 2 do
+    local app = page[index]
+    if #app <= LONGEST_NAME then table.insert(apps, app) else redis.call('ZREM', changesKey, app) end
+    cursor = position(page[index + 1])
+  end
+  return apps, cursor
+end
+
+-- Records ------------------------------------------------------------------------------------------------------------
+
+local function readRecord(key)
+  local record = readHash(key, { 'version', 'token', 'trouble', 'call', 'window', 'doubt' })
+  if not record then return nil end
+  record.version, record.doubt = counter(record.version), integer(record.doubt, 0, 1)
+  record.call, record.window = integer(record.call, -2 ^ 52, 2 ^ 52), integer(record.window, 0, DAY)
+  return record
+end
+
+local function recordReply(key)
+  local record = readRecord(key)
+  if not record then return false end
+  return { record.version, record.token, record.trouble, record.call, record.window, record.doubt }
+end
+
+-- Writes these fields of the app's record, and tells the other nodes.
+local function update(app, fields)
+  writeHash(ownKey, fields)
+  -- Positions follow the clock, so that they keep rising after Redis was emptied.
+  redis.call('ZADD', changesKey, digits(math.max(now * 1000, newestChange() + 1)), app)
+  hint()
+end
+
+-- The six commands of the protocol; see StoreCommand -----------------------------------------------------------------
+
+local scripts = {}
+
+function scripts.tick(incarnation, node, address, sealedHolder, sealedMember, isLeaving, takesReleased,
+                      expiredEpoch, expiredBeat, highestEpoch, after, pageSize)
+  local me = { holder = incarnation, node = node, address = address, member = sealedHolder }
+  local lease =
+    renewOrTakeLease(me, takesReleased == '1', tonumber(expiredEpoch), tonumber(expiredBeat), counter(highestEpoch))
+  local nodes = readNodes()
+  if isLeaving == '1' then
+    redis.call('HDEL', nodesKey, node)
+  else
+    redis.call('HSET', nodesKey, node, digits(now) .. ' ' .. sealedMember)
+  end
+  local changes, cursor = readChanges(after, pageSize)
+  local records = {}
+  for index = 4, #KEYS do table.insert(records, recordReply(KEYS[index])) end
+  return { lease.epoch, lease.beat, lease.holder, lease.member, nodes, changes, cursor, records }
+end
+
+function scripts.release(node)
+  local lease = readLease()
+  if lease.holder ~= '' and lease.node == node then
+    writeHash(leaseKey, { holder = '', node = '', address = '', member = '' })
+    hint()
+  end
+  return false
+end
+
+-- seenVersion is '' if the sender saw no record.
+function scripts.begin(app, call, window, seenVersion, seenCall, incarnation, epoch, isInDoubt)
+  local lease, record = readLease(), readRecord(ownKey)
+  local isHolder = lease.holder == incarnation and lease.epoch == tonumber(epoch)
+  local isAsSeen = seenVersion == ''
+  if record then isAsSeen = record.version == tonumber(seenVersion) and record.call == tonumber(seenCall) end
+  if isHolder and isAsSeen then
+    local fields = { call = call, window = window }
+    if isInDoubt == '1' then fields.doubt = 1 end
+    update(app, fields)
+  end
+  return recordReply(ownKey)
+end
+
+function scripts.store(app, call, version, token, fingerprint)
+  local record = readRecord(ownKey)
+  -- Rule 5: store only under the open call.
+  if record and record.call == tonumber(call) then
+    update(app, {
+      version = version, token = token, fingerprint = fingerprint, trouble = '', call = 0, window = 0, doubt = 0,
+    })
+  elseif record and record.version ~= tonumber(version) then -- The same version is a retry after a lost reply.
+    update(app, { doubt = 1 })
+  end
+  return recordReply(ownKey)
+end
+
+function scripts.finish(app, call)
+  local record = readRecord(ownKey)
+  if record and record.call == tonumber(call) then update(app, { call = 0, window = 0 }) end
+  return recordReply(ownKey)
+end
+
+function scripts.put(app, version, token, fingerprint, trouble, seenVersion, placeholder, window, isInDoubt)
+  local record = readRecord(ownKey)
+  if (record and record.version or 0) == tonumber(seenVersion) then
+    local fields = { version = version, token = token, fingerprint = fingerprint, trouble = trouble }
+    if not record then fields.call, fields.window = placeholder, window end
+    if isInDoubt == '1' then fields.doubt = 1 end
+    update(app, fields)
+  end
+  return recordReply(ownKey)
+end
+
+-- Outside the protocol -----------------------------------------------------------------------------------------------
+
+-- Writes an open call once more, because WAIT only covers the writes of its own connection.
+function scripts.confirm(call)
+  local record = readRecord(ownKey)
+  if not record or record.call ~= tonumber(call) then return 0 end
+  writeHash(ownKey, { call = call })
+  return 1
+end
+
+function scripts.append(entry, capacity)
+  checkType(ownKey, 'list')
+  redis.call('LPUSH', ownKey, entry)
+  redis.call('LTRIM', ownKey, 0, capacity - 1)
+  return false
+end
+
+function scripts.history(limit)
+  local entries = {}
+  checkType(ownKey, 'list')
+  for index, entry in ipairs(redis.call('LRANGE', ownKey, 0, limit - 1)) do
+    if #entry <= LONGEST_ENTRY then table.insert(entries, entry) else redis.call('LSET', ownKey, index - 1, '') end
+  end
+  return entries
+end
+
+-- Every reply names the server that ran the script, so a proxy cannot hide a failover (rule 4).
+local function info(section, field)
+  local text = redis.pcall('INFO', section)
+  local start = type(text) == 'string' and text:find(field, 1, true)
+  return start and text:match('^%x+', start + #field) or ''
+end
+
+local result = scripts[scriptName](unpack(ARGV, 3))
+return { now, info('server', 'run_id:'), info('replication', 'master_replid:'), result }

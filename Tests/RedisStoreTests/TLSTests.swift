@@ -1,0 +1,95 @@
+import Foundation
+import KeeperCore
+import KeeperTestKit
+import LocalCluster
+import Testing
+
+@testable import RedisStore
+
+extension StoreTests {
+    /// `rediss://` against a real server.
+    @Suite struct TLS {
+        /// Runs `body` with a server whose certificate is its own authority.
+        private func withServer(
+            for names: String, isOver: Bool = false, wantsOurs: Bool = false,
+            _ body: (RedisEndpoint, Certificate) async throws -> Void
+        ) async throws {
+            try await Folder.with { folder in
+                let certificate = try await Certificate.make(for: names, in: folder, isOver: isOver)
+                let port = try await FreePorts.take()
+                let arguments = [
+                    "--tls-port", "\(port)", "--tls-cert-file", certificate.path, "--tls-key-file", certificate.keyPath,
+                    "--tls-ca-cert-file", certificate.path, "--tls-auth-clients", wantsOurs ? "yes" : "no",
+                ]
+                try await withRedisServer(arguments) { _ in
+                    try await body(RedisEndpoint(host: "127.0.0.1", port: port), certificate)
+                }
+            }
+        }
+
+        private func text(_ path: String) throws -> String { try String(contentsOfFile: path, encoding: .utf8) }
+
+        private func complaint(of endpoint: RedisEndpoint) async -> String {
+            do throws(StoreError) {
+                let redis = try await RedisConnection(to: endpoint)
+                await redis.close()
+                return "none"
+            } catch {
+                guard case .unreachable(let reason) = error else { return error.sentence }
+                return reason
+            }
+        }
+
+        @Test func serverIsVerifiedByNameOrAddressAndAuthoritiesCanBeReloaded() async throws {
+            try await withServer(for: "DNS:localhost,IP:127.0.0.1") { endpoint, certificate in
+                for host in ["localhost", "127.0.0.1"] {
+                    var endpoint = endpoint
+                    (endpoint.host, endpoint.tls) = (host, try RedisTLS(authorities: text(certificate.path)))
+                    try await withStore(.address(endpoint)) { store in
+                        try await store.append([1], to: .terms, before: .soon)
+                    }
+                }
+                var stranger = endpoint
+                stranger.tls = try RedisTLS()
+                #expect(await complaint(of: stranger).contains("no authority that is known here vouches"))
+                // A reload replaces the authorities through a copy.
+                let copy = stranger.tls
+                copy?.replace(by: try RedisTLS(authorities: text(certificate.path)))
+                #expect(await complaint(of: stranger) == "none")
+            }
+        }
+
+        @Test(arguments: [
+            ("DNS:redis.example,IP:127.0.0.2", false, "for another name or address"),
+            ("IP:127.0.0.1", true, "its certificate has expired"),
+        ])
+        func wrongCertificateIsExplained(names: String, isOver: Bool, words: String) async throws {
+            try await withServer(for: names, isOver: isOver) { endpoint, certificate in
+                var endpoint = endpoint
+                endpoint.tls = try RedisTLS(authorities: text(certificate.path))
+                let complaint = await complaint(of: endpoint)
+                #expect(complaint.contains(words) && complaint.contains(endpoint.address), "\(complaint)")
+            }
+        }
+
+        /// Whoever controls DNS could point the name at an address that they have a certificate for.
+        @Test func certificateForTheAddressDoesNotProveTheName() async throws {
+            try await withServer(for: "DNS:redis.example,IP:127.0.0.1,IP:::1") { endpoint, certificate in
+                var endpoint = endpoint
+                (endpoint.host, endpoint.tls) = ("localhost", try RedisTLS(authorities: text(certificate.path)))
+                #expect(await complaint(of: endpoint).contains("for another name or address"))
+            }
+        }
+
+        @Test func clientCertificateIsPresented() async throws {
+            try await withServer(for: "IP:127.0.0.1", wantsOurs: true) { endpoint, certificate in
+                var endpoint = endpoint
+                let authority = try text(certificate.path)
+                endpoint.tls = try RedisTLS(authorities: authority)
+                #expect(await complaint(of: endpoint).contains("it wants to see a certificate of ours"))
+                endpoint.tls = try RedisTLS(authorities: authority, showing: (authority, text(certificate.keyPath)))
+                #expect(await complaint(of: endpoint) == "none")
+            }
+        }
+    }
+}
