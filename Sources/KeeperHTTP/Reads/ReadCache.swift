@@ -7,8 +7,8 @@ internal import NIOCore
 /// Promises: what it hands out is what the ordinary way would answer at that moment, but for the date, which may be a
 /// second old. The caches of all loops share one budget, so memory does not grow with the number of processors.
 final class ReadCache {
-    /// The requests that all loops together know by their bytes; they keep as many answers.
-    static let totalCapacity = 8192
+    /// The requests that all loops together know by their bytes; they keep as many answers, up to 3 KB each.
+    static let totalCapacity = 2048
 
     /// The answer to one read.
     private final class Message {
