@@ -98,6 +98,13 @@ struct AppToken {
     /// A result is served only once the store has had its chance to take it, so that other nodes have it too.
     var isStoringResult: Bool { if case .writing(_, isResult: true) = activity { true } else { false } }
 
+    var isFetching: Bool {
+        switch activity {
+        case .announcing, .calling: true
+        case .writing, .probing, nil: isStoringResult
+        }
+    }
+
     // MARK: What to do next
 
     /// The step that is due first; nil if there is none, or one is under way.

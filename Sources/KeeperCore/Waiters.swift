@@ -32,11 +32,12 @@ struct Waiters {
 
     /// Answers what `token` can answer, gives up on callers who have waited too long, and forwards the rest.
     mutating func advance(with token: AppToken, lease: Lease, _ context: inout Context) {
-        let isLeader = context.situation.isLeader
+        // A former leader finishes its call first, or its successor would carry out the same order again.
+        let answersHere = context.situation.isLeader || token.isFetching
         for index in questions.indices.reversed() {
             if let answer = token.answer(to: questions[index].request.reason, since: questions[index].since, context) {
                 close(index, with: answer, &context)
-            } else if questions[index].isForwarded, !isLeader {
+            } else if questions[index].isForwarded, !answersHere {
                 close(index, with: .noLeader, &context)
             } else {
                 while let caller = questions[index].callers.first, caller.deadline <= context.now {
@@ -46,7 +47,7 @@ struct Waiters {
                 if questions[index].callers.isEmpty {
                     questions.remove(at: index)
                 } else {
-                    forward(index, to: lease.holder, &context)
+                    forward(index, to: answersHere ? nil : lease.holder, &context)
                 }
             }
         }

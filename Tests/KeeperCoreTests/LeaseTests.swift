@@ -45,6 +45,15 @@ struct LeaseTests {
         #expect(cluster.rotations.count == 2 && cluster.running.allSatisfy { $0.isWell })
     }
 
+    @Test func anOrderIsNotRepeatedWhenTheLeaseMovesDuringItsCall() {
+        let cluster = Cluster()
+        cluster.world.weChat.refusal = Refusal(errcode: 40125, .stop)
+        cluster.world.onRotatingCall = { [leader = cluster.leader] in leader.deliver(.stepDown) }
+        cluster.leader.ask(RefreshRequest(app: AppSettings.classic.id, reason: .order)) { _ in }
+        cluster.world.run(for: 20)
+        #expect(cluster.terms == 1 && cluster.calls.count == 1)
+    }
+
     @Test func anEvictedLeaseStaysWithItsHolder() {
         let cluster = Cluster()
         cluster.run(for: 60, every: 0.9) { cluster.world.redis.wipe() }
