@@ -119,7 +119,7 @@ extension Notice {
             Message(
                 level: .error,
                 text: "the token ended early: another program, perhaps one of our own nodes with another Redis, "
-                    + "fetches tokens for this app",
+                    + "may be fetching tokens for this app",
                 record: AuditRecord("repair", .begun), app: app, errcode: errcode)
         case .storedLate(let app):
             Message(

@@ -182,7 +182,7 @@ public final class RedisStore: Store {
         repeat {
             guard let connection = try? await commands.connection() else { continue }
             let ip = connection.endpoint.hasHostName ? " (\(connection.ip))" : ""
-            log("connected to Redis at \(connection.endpoint.address)\(ip)", on: "address", level: .info)
+            log("connected to Redis at \(connection.endpoint.address)\(ip)", on: "address", level: .notice)
             let isCurrent = last.map { $0.connection == connection.id && .now < $0.expiry } ?? false
             if !isCurrent, let info = try? await serverInfo() { last = (connection.id, info, .now + reviewPeriod) }
             log(last?.info.warning(hasMirrors: hasMirrors.load(ordering: .relaxed)), on: "settings")

@@ -23,9 +23,9 @@ extension PhraseBook {
         ),
         ("got no {}: {}; next attempt in {} s", "没有取到 {}：{}；{} 秒后重试"),
         (
-            "the token ended early: another program, perhaps one of our own nodes with another Redis, fetches tokens "
-                + "for this app",
-            "token 提前失效：有别的程序在获取这个应用的 token，可能就是连到另一个 Redis 的 wxkeeper 节点"
+            "the token ended early: another program, perhaps one of our own nodes with another Redis, may be fetching "
+                + "tokens for this app",
+            "token 提前失效：可能有别的程序在获取这个应用的 token，比如连到另一个 Redis 的 wxkeeper 节点"
         ),
         ("a token arrived too late to be stored; the leader will fetch another", "token 返回太晚，未能保存；leader 会重新获取"),
         ("there was none", "首次获取或已过期"),
