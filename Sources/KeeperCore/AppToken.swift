@@ -398,7 +398,11 @@ struct AppToken {
         if let theirs = record?.credential {
             // After the store's clock was set back, two nodes can give out the same version; the store decides.
             let isTie = theirs.version == credential?.version && theirs.token != credential?.token
-            isAdopted = isTie || theirs.version > credential?.version ?? 0
+            // We may have read this version while that clock was far ahead, and taken it for expired.
+            let isMisread =
+                theirs.version == credential?.version && credential?.expiresAt ?? .never <= context.now
+                && theirs.expiresAt > storeTime + Schedule.clockTolerance
+            isAdopted = isTie || isMisread || theirs.version > credential?.version ?? 0
             if isAdopted {
                 adopt(theirs.received(storeTime: storeTime, sentAt: sentAt), context)
             } else if let ours = credential, ours.version == theirs.version, context.situation.isLeader, !isBusy {
