@@ -103,7 +103,7 @@ extension Cluster {
         #expect(wechat.calls(after: first, appID: app.id).contains { $0.fault == bad.fault.kind }, "\(bad.name)")
         try await eventually("the log says what happened to \(bad.name)", every: .milliseconds(500)) {
             // Some of these answers make the leader hand over.
-            nodes.flatMap { $0.log.split(separator: "\n") }.contains { line in
+            nodes.map(\.log).joined().split(separator: "\n").contains { line in
                 line.contains("got no token") && "\(line) ".contains("\(app.id) ")
             }
         }
