@@ -137,7 +137,7 @@ import Testing
 
     @Test(arguments: [(2, true), (64, false)]) func loops_ShareOneBudget(loops: Int, keepsAll: Bool) throws {
         let provider = FakeProvider.withToken()
-        let apps = (2..<2000).map { AppID("wx\($0)") }
+        let apps = (2..<ReadCache.totalCapacity / 4).map { AppID("wx\($0)") }
         provider.change { state in
             state.lasts = .seconds(600)
             for app in apps { state.readings[app] = state.readings[AppID("wx1")] }
