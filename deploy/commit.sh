@@ -1,8 +1,6 @@
 #!/bin/sh
-# Writes FOLDER/Commit.swift, which names the commit that PACKAGE is at: commit.sh PACKAGE FOLDER
-#
-# The same commit always gives the same bytes. A change that is not committed is told; WXKEEPER_COMMIT says it for a
-# build without a repository, and where nothing does, it is unknown. The file is written only if it is different.
+# Writes FOLDER/Commit.swift with the commit of PACKAGE, unless it is up to date: commit.sh PACKAGE FOLDER
+# Set WXKEEPER_COMMIT when building outside a repository.
 set -u
 package=$1
 folder=$2

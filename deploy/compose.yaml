@@ -1,39 +1,37 @@
-# Three nodes, Redis and HAProxy on this machine, for one app and one client. It asks the real WeChat.
+# Three nodes, Redis and HAProxy on one machine, for one app. It calls the real WeChat. Create deploy/.env (mode 600):
 #
-#   cat >deploy/.env             # read by itself; keep it to yourself (chmod 600)
 #   WXKEEPER_APPID=wx0123456789abcdef
-#   WXKEEPER_APPSECRET=          # of that app
-#   WXKEEPER_CLUSTER_SECRET=     # openssl rand -hex 32
-#   WXKEEPER_CLIENT_KEY=         # openssl rand -hex 32
+#   WXKEEPER_APPSECRET=…
+#   WXKEEPER_CLUSTER_SECRET=…    # openssl rand -hex 32
+#   WXKEEPER_CLIENT_KEY=…        # openssl rand -hex 32
 #
 #   docker compose --file deploy/compose.yaml up --detach --wait
-#   curl -u default:KEY 'http://127.0.0.1:2130/token?appid=wx0123456789abcdef'
+#   curl -H 'Authorization: Bearer CLIENT_KEY' http://127.0.0.1:2130/token
 #
-# For more than one app mount a file, with secrets as files, and take the variables out that it makes needless:
-# docs/configuration.md. For machines that may fail one by one: docs/install.md.
+# For several apps, mount a configuration file: docs/configuration.md.
 name: wxkeeper
 
 x-node: &node
   image: wxkeeper
   build: { context: .., dockerfile: deploy/docker/Dockerfile }
-  command: [serve]
   depends_on: { redis: { condition: service_healthy } }
   restart: unless-stopped
   # Longer than node.drain and a call to WeChat together.
   stop_grace_period: 30s
   read_only: true
+  # The gateway buffers large uploads here.
+  volumes: [/var/tmp]
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
   ulimits: { nofile: 65536 }
 
 x-settings: &settings
   WXKEEPER_REDIS: redis://redis:6379
-  WXKEEPER_CLUSTER_SECRET: ${WXKEEPER_CLUSTER_SECRET:?write it into deploy/.env}
-  WXKEEPER_APPID: ${WXKEEPER_APPID:?write it into deploy/.env}
-  WXKEEPER_APPSECRET: ${WXKEEPER_APPSECRET:?write it into deploy/.env}
-  WXKEEPER_CLIENT_KEY: ${WXKEEPER_CLIENT_KEY:?write it into deploy/.env}
+  WXKEEPER_CLUSTER_SECRET: ${WXKEEPER_CLUSTER_SECRET:?set it in deploy/.env}
+  WXKEEPER_APPID: ${WXKEEPER_APPID:?set it in deploy/.env}
+  WXKEEPER_APPSECRET: ${WXKEEPER_APPSECRET:?set it in deploy/.env}
+  WXKEEPER_CLIENT_KEY: ${WXKEEPER_CLIENT_KEY:?set it in deploy/.env}
   WXKEEPER_LISTEN: 0.0.0.0:2130
-  # Within the network of this file.
   WXKEEPER_PLAINTEXT: "true"
 
 services:
@@ -61,7 +59,7 @@ services:
     image: haproxy:2.8-bookworm
     depends_on: [a, b, c]
     restart: unless-stopped
-    # The file for machines, with the addresses of this network.
+    # The standard configuration, rewritten for this network's addresses.
     command:
       - sh
       - -c
@@ -73,5 +71,5 @@ services:
 
 volumes: { redis: {} }
 
-# Addresses that stay, since HAProxy looks names up once.
+# Fixed addresses, because HAProxy resolves names only once.
 networks: { default: { ipam: { config: [{ subnet: 10.213.0.0/24 }] } } }

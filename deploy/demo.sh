@@ -1,11 +1,13 @@
 #!/usr/bin/env bash
-# The whole cluster on this machine: three nodes, a private redis-server, a simulated WeChat, HAProxy in front.
-# Ctrl-C ends all of it. Arguments are passed on to `wxkeeper demo`.
+# Builds and starts a whole cluster on this machine: three nodes, Redis, HAProxy and a simulated WeChat.
+# Ctrl-C ends everything. Arguments go to `wxkeeper-lab demo`.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
 deploy/install.sh
-# With Swift's libraries inside, as packages and benchmarks have it: so nothing is compiled twice.
-build=(swift build -c release --static-swift-stdlib)
-"${build[@]}" --product wxkeeper
-exec "$("${build[@]}" --show-bin-path)/wxkeeper" demo "$@"
+echo "Building the demo. The first build takes a few minutes." >&2
+# The quickest build that runs: no optimisation, debug information, index or tests.
+for product in wxkeeper wxkeeper-lab; do
+    swift build --product "$product" -debug-info-format none --disable-index-store
+done
+exec .build/debug/wxkeeper-lab demo "$@"

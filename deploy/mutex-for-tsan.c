@@ -1,8 +1,5 @@
-/// Tells ThreadSanitizer of contended locks.
-///
-/// What Swift's `Mutex` does when another thread holds the lock stands in Swift's own library, which the sanitizer does not
-/// see: without this, every such lock would be a data race. Loaded before the tests (LD_PRELOAD), in place of these two
-/// functions, which it calls.
+// Makes Swift's Mutex visible to ThreadSanitizer, through LD_PRELOAD. Its contended path lives in the uninstrumented
+// standard library, so every contended lock would otherwise be reported as a race.
 
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -13,7 +10,7 @@
 #define LOCK_SLOW "$s15Synchronization12_MutexHandleV9_lockSlowyys6UInt32VF"
 #define UNLOCK_SLOW "$s15Synchronization12_MutexHandleV11_unlockSlowyyF"
 
-// The sanitizer's own; a process without it has neither.
+// Null in a process without the sanitizer.
 extern void __tsan_acquire(void *lock) __attribute__((weak));
 extern void __tsan_release(void *lock) __attribute__((weak));
 

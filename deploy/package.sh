@@ -1,80 +1,115 @@
 #!/usr/bin/env bash
-# Makes what a server installs, in .build/packages: a Debian package for Debian 12 and later, and the same program with
-# its documentation as a tar.gz, with their SHA-256 sums. Neither needs Swift, or any library but libcurl.
+# Builds a Debian package and a tar.gz in .build/packages. Both need glibc 2.36 (Debian 12, Ubuntu 24.04), libcurl and
+# libcrypto, but not Swift.
 #
-# The release build for it takes some minutes the first time. WXKEEPER_VERSION names another version than that of the
-# program, such as 0.1.0+1.
+#   deploy/package.sh [PROGRAM]     With PROGRAM, packages that file instead of building one.
+#
+# WXKEEPER_VERSION overrides the package's version.
 set -euo pipefail
+given=${1:+$(realpath "$1")}
 cd "$(dirname "$0")/.."
 
 deploy/install.sh dpkg-dev binutils python3
 packages=$PWD/.build/packages
 work=$packages/work
+program=$work/wxkeeper
 rm -rf "$packages"
 mkdir -p "$work"
 
-# Foundation's tables of all languages are a third of the program. The linker takes what is given by name before it
-# looks into a library, so these take the place of those.
-tables() {
-    local name
-    ar p "$toolchain/lib/swift_static/linux/lib_FoundationICU.a" icu_packaged_data.cpp.o >"$work/all.o"
-    name=$(nm --defined-only --format=just-symbols "$work/all.o")
+# Foundation brings 34 MB of locale data. An object file with the same symbol takes precedence over the library's.
+shrink_locale_data() {
+    local resources symbol
+    resources=$(swiftc -print-target-info | sed -n 's|.*"runtimeResourcePath": "\(.*\)".*|\1|p')
+    ar p "${resources}_static/linux/lib_FoundationICU.a" icu_packaged_data.cpp.o >"$work/all.o"
+    symbol=$(nm --defined-only --format=just-symbols "$work/all.o")
     objcopy --output-target=binary --only-section=.rodata "$work/all.o" "$work/all"
-    deploy/package/languages.py "$work/all" "$work/fewer"
-    gcc -x assembler -c -o "$work/tables.o" - <<ASSEMBLER
+    deploy/package/languages.py "$work/all" "$work/english"
+    gcc -x assembler -c -o "$work/locales.o" - <<ASSEMBLER
 .section .rodata
 .balign 16
-.globl $name
-$name: .incbin "$work/fewer"
+.globl $symbol
+$symbol: .incbin "$work/english"
 .section .note.GNU-stack,"",@progbits
 ASSEMBLER
 }
 
-# One program with Swift's libraries inside, and with little that it does not need: 88 MB become 39.
-# See docs/decisions/0051-what-a-packaged-program-leaves-out.md.
 compile() {
-    toolchain=$(swiftc -print-target-info | sed -n 's|.*"runtimeResourcePath": "\(.*\)/lib/.*".*|\1|p')
-    tables
-    # The linker takes the first libhiredis that it finds: this folder has only the one that is put into the program.
-    mkdir "$work/libraries"
-    ln -s "$(gcc -print-file-name=libhiredis.a)" "$work/libraries/"
-    local build=(swift build -c release --product wxkeeper --static-swift-stdlib --disable-local-rpath) flag
+    shrink_locale_data
+    # The name of hiredis's shared library differs between distributions, so the linker must find the static one first.
+    ln -s "$(gcc -print-file-name=libhiredis.a)" "$work/"
+    local build=(swift build -c release --product wxkeeper --static-swift-stdlib --disable-local-rpath) flag built
     for flag in --no-export-dynamic --icf=all -z pack-relative-relocs -z now --strip-all; do
         build+=(-Xlinker "$flag")
     done
-    # Of what links it no build takes note.
-    rm -f "$("${build[@]}" --show-bin-path)/wxkeeper"
-    local linking="$work/tables.o -L$work/libraries -ld-path=$PWD/deploy/package/linker.py"
-    PATH=$toolchain/bin:$PATH WXKEEPER_LINKING=$linking "${build[@]}"
-    install -D "$("${build[@]}" --show-bin-path)/wxkeeper" "$work/wxkeeper"
+    built=$("${build[@]}" --show-bin-path)/wxkeeper
+    rm -f "$built"
+    WXKEEPER_LINKING="$work/locales.o -L$work -use-ld=lld" "${build[@]}"
+    install "$built" "$program"
 }
 
-# What others have written and is in the program wants its licence along.
-licences() {
-    local text
-    for text in .build/checkouts/*/{LICENSE,NOTICE}* /usr/share/doc/libhiredis-dev/copyright; do
-        [[ ! -f $text ]] || printf '\n==== %s ====\n\n%s\n' "${text#.build/checkouts/}" "$(cat "$text")"
-    done
+# The program that holds the AppSecrets contains no simulator, drill or process control. Module names survive stripping.
+check_contents() {
+    grep --quiet --text KeeperServer "$program" || { echo "cannot find module names in the program" >&2; exit 1; }
+    if grep --text --only-matching -E 'WeChatSimulator|ClusterLab|ClusterSimulation|SubprocessError' "$program"; then
+        echo "the program contains parts of wxkeeper-lab" >&2
+        exit 1
+    fi
 }
 
-# README and pages, and the files that they lead to.
-documents() {
+copy_documents() {
     mkdir -p "$1"
-    cp -r README.md LICENSE docs "$1"
-    cp -r --parents deploy/{compose.yaml,docker,grafana,haproxy,kubernetes,nginx,prometheus,systemd} "$1"
-    licences >"$1/LICENSES-OF-OTHERS"
+    cp -r --parents README.md LICENSE docs deploy/{compose.yaml,grafana,haproxy,kubernetes,nginx,prometheus,systemd} "$1"
+    local file
+    for file in .build/checkouts/*/{LICENSE,NOTICE}* /usr/share/doc/libhiredis-dev/copyright; do
+        [[ ! -f $file ]] || printf '\n==== %s ====\n\n%s\n' "${file#.build/checkouts/}" "$(cat "$file")"
+    done >"$1/THIRD-PARTY-LICENSES"
 }
 
-compile
-program=$work/wxkeeper
+make_archive() {
+    local name=wxkeeper-$version-linux-$architecture
+    copy_documents "$work/$name"
+    install "$program" "$work/$name/"
+    tar --create --gzip --owner=0 --group=0 --file "$packages/$name.tar.gz" --directory "$work" "$name"
+}
+
+make_debian_package() {
+    local root=$work/root libraries
+    put() { install -D --mode=644 /dev/stdin "$root/usr/$1"; }
+    install -D "$program" "$root/usr/bin/wxkeeper"
+    install -D --target-directory "$root/DEBIAN" deploy/package/debian/*
+    copy_documents "$root/usr/share/doc/wxkeeper"
+    put share/doc/wxkeeper/copyright <deploy/package/copyright
+    put lib/systemd/system/wxkeeper.service <deploy/systemd/wxkeeper.service
+    "$program" --generate-completion-script bash | put share/bash-completion/completions/wxkeeper
+    "$program" --generate-completion-script zsh | put share/zsh/vendor-completions/_wxkeeper
+    "$program" --generate-completion-script fish | put share/fish/vendor_completions.d/wxkeeper.fish
+
+    # dpkg-shlibdeps insists on a debian/control, and misses that packed relocations need glibc 2.36.
+    install -D /dev/null "$work/debian/control"
+    libraries=$(cd "$work" && dpkg-shlibdeps --ignore-missing-info -O root/usr/bin/wxkeeper)
+    cat >"$root/DEBIAN/control" <<CONTROL
+Package: wxkeeper
+Version: $version
+Architecture: $architecture
+Maintainer: the wxkeeper authors <wxkeeper@localhost>
+Installed-Size: $(du --summarize --block-size=1024 "$root/usr" | cut -f1)
+Depends: ${libraries#shlibs:Depends=}, libc6 (>= 2.36), adduser, ca-certificates
+Suggests: redis-server | valkey-server, haproxy
+Section: net
+Priority: optional
+Description: central server for WeChat access tokens
+ Fetches and renews WeChat tokens and tickets for all your programs, on a single
+ node or on a cluster that elects its leader through Redis.
+CONTROL
+    chmod -R go-w,a+rX "$root"
+    dpkg-deb --root-owner-group -Zxz --build "$root" "$packages" >/dev/null
+}
+
+if [[ -n $given ]]; then install --strip "$given" "$program"; else compile; fi
+check_contents
 version=${WXKEEPER_VERSION:-$("$program" --version)}
 architecture=$(dpkg --print-architecture)
-
-name=wxkeeper-$version-linux-$architecture
-documents "$work/$name"
-install "$program" "$work/$name/wxkeeper"
-tar --create --gzip --owner=0 --group=0 --file "$packages/$name.tar.gz" --directory "$work" "$name"
-
-deploy/package/debian.sh "$program" "$version" "$work/$name" "$packages"
+make_archive
+make_debian_package
 rm -r "$work"
 (cd "$packages" && sha256sum -- * | tee SHA256SUMS)

@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
-# Looks at everything by which wxkeeper is installed and watched: the unit, the image, what puts nodes together, the
-# alerts. Takes seconds.
+# Lints the systemd unit, the Dockerfile, the manifests, the alert rules and the dashboard.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -12,14 +11,14 @@ if [[ ! -x $tools/bin/kubernetes-validate ]]; then
 fi
 work=$(mktemp -d)
 trap 'rm -r "$work"' EXIT
-# Of Prometheus one tool alone: the package would start a server, and brings fifty others.
+# Only promtool is needed; installing the package would start a server.
 if [[ ! -x $tools/bin/promtool ]]; then
     (cd "$work" && apt-get -qq -o APT::Sandbox::User=root download prometheus)
     dpkg-deb --fsys-tarfile "$work"/prometheus_*.deb | tar --extract --directory "$work" ./usr/bin/promtool
     mv "$work/usr/bin/promtool" "$tools/bin/"
 fi
 
-# Every word of the unit is known; the program need not be here. Its exposure is at most 2.0 of 10.
+# The unit must be valid, with an exposure score of at most 2.0 out of 10.
 sed 's#/usr/bin/wxkeeper#/bin/true#' deploy/systemd/wxkeeper.service >"$work/wxkeeper.service"
 complaints=$(systemd-analyze verify --man=no "$work/wxkeeper.service" 2>&1 | grep wxkeeper.service || true)
 [[ -z $complaints ]] || { echo "$complaints" >&2; exit 1; }
@@ -27,16 +26,14 @@ systemd-analyze security --offline=true --threshold=20 --no-pager deploy/systemd
     { cat "$work/exposure" >&2; exit 1; }
 
 "$tools/bin/hadolint" deploy/docker/Dockerfile
-# The schemas know nothing of what kustomize and the Prometheus operator read.
 "$tools/bin/kubernetes-validate" --strict --quiet deploy/kubernetes/{statefulset,service,disruption,network}.yaml
 
-# Each alert comes when it should, and no other.
 "$tools/bin/promtool" check rules deploy/prometheus/alerts.yml >"$work/rules" &&
     "$tools/bin/promtool" test rules deploy/prometheus/alerts.test.yml >"$work/rules" 2>&1 ||
     { cat "$work/rules" >&2; exit 1; }
 "$tools/bin/python" -m json.tool deploy/grafana/wxkeeper.json /dev/null
 
-# Every file is YAML, and HAProxy takes what compose.yaml makes of its configuration.
+# All YAML must parse, and HAProxy must accept its configuration as compose.yaml rewrites it.
 "$tools/bin/python" - "$work/haproxy.cfg" <<'PYTHON'
 import pathlib, subprocess, sys, yaml
 
@@ -46,4 +43,4 @@ command = yaml.safe_load(pathlib.Path("deploy/compose.yaml").read_text())["servi
 command[-1] = command[-1].replace(" /haproxy.cfg", " deploy/haproxy/haproxy.cfg").replace("/tmp/haproxy.cfg", sys.argv[1])
 subprocess.run([*command[:-1], command[-1].replace("exec haproxy -W -db", "exec haproxy -c -q")], check=True)
 PYTHON
-echo "unit, image, manifests and alerts are as they should be"
+echo "the deployment files are valid"

@@ -1,21 +1,22 @@
 #!/usr/bin/env bash
-# Makes what the SDK tests call wxkeeper with: in the folder given a Python with the SDKs, schemathesis and Playwright; Java,
-# Go, Node and PHP, with what the classes of docs/sdk/client.md need; a browser; and the load balancers that stand in
-# between.
+# Installs what SDKTests needs: Java, Go, Node, PHP, nginx and a browser from the distribution, and a Python environment
+# with the SDKs, schemathesis and Playwright in FOLDER. Run the tests with WXKEEPER_SDKS=FOLDER.
 set -euo pipefail
+folder="$(realpath -m "${1:?usage: deploy/sdks.sh FOLDER}")"
 cd "$(dirname "$0")/.."
-folder="$1"
 requirements=Tests/SDKTests/Programs/requirements.txt
 
-deploy/install.sh python3-venv php-cli php-curl php-redis php-symfony-http-client default-jdk-headless \
-    libgoogle-gson-java golang-go nodejs nginx wget chromium fonts-wqy-microhei
 [[ ! -e "$folder" || -e "$folder/pyvenv.cfg" ]] || {
-    echo "$folder is there and holds no Python environment" >&2
+    echo "$folder exists and is not a Python environment; choose another folder" >&2
     exit 64
 }
+deploy/install.sh python3-venv
+
+# apt and pip run side by side.
+deploy/install.sh php-cli php-curl default-jdk-headless golang-go nodejs nginx chromium fonts-wqy-microhei &
 if ! cmp -s "$requirements" "$folder/requirements.txt"; then
-    rm -rf "$folder"
-    python3 -m venv "$folder"
-    "$folder/bin/pip" install --quiet --disable-pip-version-check -r "$requirements"
+    python3 -m venv --clear "$folder"
+    "$folder/bin/pip" install --quiet --disable-pip-version-check --no-compile -r "$requirements"
     cp "$requirements" "$folder/requirements.txt"
 fi
+wait $!

@@ -17,7 +17,7 @@ enum Fault: CaseIterable {
 
 extension World {
     /// Lets a fault happen; it ends by itself.
-    func inject(_ fault: Fault, at node: SimulatedNode, app: AppSettings) {
+    func inject(_ fault: Fault, at node: SimulatedNode, app: CredentialKey) {
         if Fault.dataLoss.contains(fault) && fault != .deleteLease || fault == .foreignFetch {
             expects.marksOnLostTokens = false
         }
@@ -31,8 +31,8 @@ extension World {
         case .redisDown: redis.downUntil = now + between(0.5, 9)
 
         case .reload:
-            node.deliver(.configured(node.apps.filter { $0 != app && $0.owner != app.id }))
-            node.after(between(0.1, 2)) { node.deliver(.configured(node.apps), after: 0.01) }
+            node.deliver(.configured(node.apps.filter { $0 != app && $0.owner != app.id }.grouped))
+            node.after(between(0.1, 2)) { node.deliver(.configured(node.apps.grouped), after: 0.01) }
         case .kill, .killAndRelease:
             node.kill()
             if fault == .killAndRelease { after(0.05) { self.perform(.release(node.name)) } }

@@ -4,7 +4,7 @@ internal import KeeperCore
 final class SimulatedNode {
     let name: NodeName
     let schedule: Schedule
-    var apps: [AppSettings]
+    var apps: [CredentialKey]
     var frozenUntil = 0.0
     /// For how long it freezes just after its next `begin`.
     var freezeAtNextAnnouncement: Double?
@@ -27,7 +27,7 @@ final class SimulatedNode {
     private var callers: [WaiterID: (RefreshAnswer) -> Void] = [:]
     private var lastCaller: WaiterID = 0
 
-    init(_ name: NodeName, apps: [AppSettings], schedule: Schedule, in world: World) {
+    init(_ name: NodeName, apps: [CredentialKey], schedule: Schedule, in world: World) {
         (self.name, self.apps, self.schedule, self.world) = (name, apps, schedule, world)
         clockRate = world.between(0.995, 1.005)
         core = Self.process(name, apps, schedule, seed: 0)
@@ -66,9 +66,9 @@ final class SimulatedNode {
 
     func kill() { (isRunning, life, frozenUntil, callers, served) = (false, life + 1, 0, [:], []) }
 
-    private static func process(_ name: NodeName, _ apps: [AppSettings], _ schedule: Schedule, seed: UInt64) -> Node {
+    private static func process(_ name: NodeName, _ apps: [CredentialKey], _ schedule: Schedule, seed: UInt64) -> Node {
         let me = Member(name: name, incarnation: seed | 1, address: name.rawValue)
-        return Node(me: me, apps: apps, schedule: schedule, seed: seed) { Fingerprint($0.secret) }
+        return Node(me: me, apps: apps.grouped, schedule: schedule, seed: seed) { Fingerprint($0.secret) }
     }
 
     /// Runs `work` in the current process, as soon after `delay` as that is not frozen.
@@ -210,6 +210,17 @@ final class SimulatedNode {
 }
 
 extension Trouble {
-    static let timeout = Trouble(summary: "timed out", contact: .failed)
-    static let shutOut = Trouble(errcode: 40164, summary: "not allowed", contact: .shutOut)
+    static let timeout = Trouble("no-answer", contact: .failed)
+    static let shutOut = Trouble("address-refused", errcode: 40164, contact: .shutOut)
+}
+
+extension [CredentialKey] {
+    /// The apps that have these tokens and tickets.
+    var grouped: [App] {
+        let all = Set(map(\.id))
+        return filter { $0.owner == nil }.map { key in
+            let tickets = TicketType.allCases.filter { all.contains(key.id.ticket($0)) }
+            return App(id: key.id, secret: Secret(""), line: key.line, tickets: tickets)
+        }
+    }
 }

@@ -74,6 +74,6 @@ extension World {
 
 extension Refusal {
     init(errcode: Int, _ reaction: Reaction) {
-        self.init(trouble: Trouble(errcode: errcode, summary: "refused", contact: .met), reaction: reaction)
+        self.init(trouble: Trouble("wechat-refused", errcode: errcode, contact: .met), reaction: reaction)
     }
 }

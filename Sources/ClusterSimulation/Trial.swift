@@ -46,7 +46,7 @@ package struct Trial: Sendable {
             schedule.omittedRule = omittedRule
             return schedule
         }
-        let others: [AppSettings] = random.pick([[], [.stable], [.wecom], [.ticket], [.otherClassic, .stable]])
+        let others: [CredentialKey] = random.pick([[], [.stable], [.wecom], [.ticket], [.otherClassic, .stable]])
         let apps = [.classic] + others.filter { life > 8 || !$0.line.isTicket }
         var faults = Fault.allCases.filter {
             $0 != .failOver && !spared.contains($0) && !(isQuiet && Fault.tokenLoss.contains($0))
@@ -73,7 +73,7 @@ package struct Trial: Sendable {
         return Outcome(violation: world.violation, faults: count, rotations: world.weChat.rotations)
     }
 
-    private func storm(_ world: World, with faults: [Fault], apps: [AppSettings], trace: ((String) -> Void)?) -> Int {
+    private func storm(_ world: World, with faults: [Fault], apps: [CredentialKey], trace: ((String) -> Void)?) -> Int {
         (world.loss, world.lateCalls) = kind == .harsh ? (0.25, 0.7) : (0.01, world.pick([0.1, 0.7]))
         defer { (world.loss, world.lateCalls, world.onRotatingCall) = (0, 0, nil) }
         var count = 0
@@ -104,12 +104,12 @@ package struct Trial: Sendable {
     }
 }
 
-extension AppSettings {
-    static let classic = AppSettings(id: AppID("classic"), line: .classic)
-    static let otherClassic = AppSettings(id: AppID("other"), line: .classic)
-    static let stable = AppSettings(id: AppID("stable"), line: .stable)
-    static let wecom = AppSettings(id: AppID("wecom"), line: .wecom)
-    static let ticket = AppSettings(ticket: .jsapi, of: classic.id)
+extension CredentialKey {
+    static let classic = CredentialKey(id: AppID("classic"), line: .classic)
+    static let otherClassic = CredentialKey(id: AppID("other"), line: .classic)
+    static let stable = CredentialKey(id: AppID("stable"), line: .stable)
+    static let wecom = CredentialKey(id: AppID("wecom"), line: .wecom)
+    static let ticket = CredentialKey(ticket: .jsapi, of: classic.id)
 }
 
 extension Action {

@@ -31,7 +31,7 @@ package final class World {
     private var agenda: [(time: Double, happen: () -> Void)] = []
 
     /// Starts one node for each schedule.
-    init(seed: UInt64, apps: [AppSettings], schedules: [Schedule], life: Double) {
+    init(seed: UInt64, apps: [CredentialKey], schedules: [Schedule], life: Double) {
         random = SplitMix64(seed: seed)
         weChat = SimulatedWeChat(life: life, overlap: schedules[0].overlap.inSeconds)
         redis.omitsRule5 = schedules[0].omittedRule == .storeUnderOpenCall

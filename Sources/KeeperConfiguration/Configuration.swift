@@ -1,206 +1,261 @@
 package import KeeperCore
-package import KeeperHTTP
+package import KeeperSupport
 package import RedisStore
 
-/// All that an operator decides about one node: the cluster it belongs to, itself, WeChat, the apps and the clients.
+/// Everything that an operator decides about one node; `docs/keys.md` describes each key.
 ///
-/// A value of this type has passed every check of `ConfigurationReader`. It holds secrets in the clear, wrapped in
-/// `Secret` so that none is printed by accident; of client keys it holds digests only.
-package struct Configuration: Sendable, Equatable {
-    package var storage: Storage
-    /// The lease and the times of the `wechat` section.
-    package var schedule: Schedule
+/// Each section reads itself from a `Value`, and asking for a key is what makes it a known key. A wrong value is
+/// recorded and reads as nil, so that one pass finds every mistake; a configuration with mistakes is never returned.
+package struct Configuration: Sendable {
+    /// Nil for a single node without Redis.
+    package var cluster: Cluster?
     package var node: Node
     package var wechat: WeChat
+    /// The lease and the times of the `wechat` section.
+    package var schedule: Schedule
     package var apps: [App]
+    /// May be empty; a single node then makes a key of its own.
     package var clients: [Client]
-    /// The certificate that callers see, and what theirs are checked against (`node.tls`); nil: they come without TLS.
-    package var tls: TLSMaterial?
-    /// Where alarms are told; nil: nowhere but in the log, `/health`, `/status` and the metrics.
+    /// Nil if alarms only go to the log and the status page.
     package var alarms: Alarms?
-    /// Where it is written down who did what; nil: nowhere.
-    package var audit: Audit?
+    /// What is allowed, but probably not intended.
+    package var warnings: [Problem] = []
 
-    /// Nil for a single node.
-    package var cluster: Cluster? { if case .redis(let cluster) = storage { cluster } else { nil } }
-    /// The name in alarms and seals; a single node has the default name.
-    package var clusterName: String { cluster?.name ?? Self.defaultClusterName }
+    /// The name in alarms and seals, which a single node has too.
+    package var clusterName: String { cluster?.name ?? Cluster.defaultName }
 
-    /// The keys of every app that has mirrors.
-    package var mirrorKeys: [AppID: [MirrorKey]] {
-        let mirrored = apps.filter { !$0.mirrors.isEmpty }.map { ($0.id, $0.mirrors) }
-        return Dictionary(mirrored, uniquingKeysWith: { first, _ in first })
+    /// Reads a file and the variables that override it, or the variables alone.
+    package init(file: String?, environment: [String: String]) throws(ConfigurationError) {
+        try self.init(Reader(file: file, environment: environment))
+    }
+
+    /// Reads YAML text, in which relative paths start at `folder`.
+    package init(yaml: String, environment: [String: String] = [:], folder: String = ".") throws(ConfigurationError) {
+        try self.init(Reader(Array(yaml.utf8), file: "wxkeeper.yaml", folder: folder, environment: environment))
+    }
+
+    init(_ reader: Reader) throws(ConfigurationError) {
+        let root = try reader.parse()
+        cluster = Cluster(root["cluster"])
+        node = Node(root["node"], in: cluster)
+        wechat = WeChat(root["wechat"])
+        schedule = Schedule(lease: root["cluster"]["lease"], wechat: root["wechat"])
+        apps = App.list(root["apps"], hasRedis: cluster != nil)
+        clients = Client.list(root["clients"], apps: Set(apps.map(\.id)))
+        alarms = Alarms(root["alarms"])
+        root.rejectUnknownKeys()
+        try reader.finish()
+        warnings = reader.warnings + reader.unknownVariables
+    }
+
+    /// Reads only what it takes to find this node's lease; nil for a single node.
+    ///
+    /// Other sections may be wrong, and no secret file is opened for them. The cluster's `secret` is left empty.
+    package static func membership(
+        file: String?, environment: [String: String]
+    ) throws(ConfigurationError) -> (node: NodeName, cluster: Cluster)? {
+        let reader = try Reader(file: file, environment: environment)
+        let root = try reader.parse(only: ["cluster", "node"])
+        let membership = Cluster(root["cluster"], needsSecret: false).map { (Node.id(in: root["node"]), $0) }
+        try reader.finish()
+        return membership
+    }
+
+    /// The sections in which `next` differs by more than a reload can apply.
+    package func sectionsNeedingRestart(for next: Configuration) -> [String] {
+        var renewed = node
+        if node.tls != nil { renewed.tls = next.node.tls ?? node.tls }
+        let times = { (schedule: Schedule) in [schedule.callTimeout, schedule.overlap, schedule.watch] }
+        var sections: [String] = []
+        if cluster?.identity != next.cluster?.identity || schedule.ttl != next.schedule.ttl { sections += ["cluster"] }
+        if renewed != next.node { sections += ["node"] }
+        if wechat != next.wechat || times(schedule) != times(next.schedule) { sections += ["wechat"] }
+        if alarms != next.alarms { sections += ["alarms"] }
+        return sections
     }
 }
 
 extension Configuration {
-    /// Where the node keeps its tokens.
-    package enum Storage: Sendable, Equatable {
-        case redis(Cluster)
-        /// The absolute path of a single node's `node.state`, which may not exist yet.
-        case folder(String)
-    }
+    /// What all nodes of a cluster share.
+    package struct Cluster: Sendable {
+        static let defaultName = "default"
 
-    /// What all nodes of one cluster share.
-    package struct Cluster: Sendable, Equatable {
-        /// Stands in braces in every Redis key, `wxkeeper:{name}:…`.
+        /// Redis keys begin with `wxkeeper:{name}:`.
         package var name: String
-        package var redis: RedisLocation
-        /// Authenticates nodes to each other, seals the tokens and keys their fingerprints.
+        package var redis: RedisRoute
+        /// Authenticates nodes to each other and seals the tokens in Redis.
         package var secret: Secret
-    }
+        /// The certificates that all endpoints of `redis` share.
+        package var redisTLS: RedisTLS? { redis.endpoints.first?.tls }
 
-    /// Enough to find a node's lease.
-    package struct Membership: Sendable {
-        package var node: NodeName
-        package var cluster: String
-        package var redis: RedisLocation
+        init?(_ section: Value, needsSecret: Bool = true) {
+            let url = section["redis", or: "WXKEEPER_REDIS"]
+            let secret = section["secret", or: "WXKEEPER_CLUSTER_SECRET"]
+            // An empty `cluster:` is a mistake, not a single node: single nodes would replace each other's tokens.
+            guard section.yaml != nil || url.isGiven || secret.isGiven else { return nil }
+            name = section["name"].name() ?? Self.defaultName
+            redis =
+                RedisRoute(url: url.required, tls: section["redis-tls"], sentinel: section["sentinel"])
+                ?? .address(RedisEndpoint(host: "localhost"))
+            self.secret = (needsSecret ? secret.required.secret() : nil) ?? Secret("")
+        }
+
+        /// Everything but the certificates, which a reload renews.
+        fileprivate var identity: [AnyHashable] {
+            let logins = redis.endpoints.flatMap { [$0.user, $0.password, $0.database] as [AnyHashable] }
+            return [name, secret, redis.description, redisTLS == nil, logins]
+        }
     }
 
     /// What is this node's own.
     package struct Node: Sendable, Equatable {
-        /// Stays the same across restarts, and must be unique in the cluster.
+        /// Unique in the cluster, and the same after a restart.
         package var id: NodeName
         package var listen: HostPort
-        /// How long HTTP goes on after the node was asked to leave.
-        package var drain: Duration
-        /// The URL at which the other nodes reach this one, without a slash at its end.
+        /// The URL at which the other nodes reach this one, without a trailing slash.
         package var advertise: String
-        /// The path of a file of certificates that other nodes' ones are checked against; nil: the system's.
-        package var peersAuthorities: String?
-        /// The load balancers that are believed who asks through them.
-        package var trustedProxies: [Network] = []
+        /// How long HTTP goes on after SIGTERM.
+        package var drain: Duration
+        package var tls: TLS?
+        /// The path of the authorities for other nodes' certificates; nil means the system's.
+        package var peersCA: String?
+        /// The load balancers whose `X-Forwarded-For` is trusted.
+        package var trustedProxies: [Network]
+        /// The folder of a single node, which may not exist yet.
+        package var state: String
+
+        init(_ section: Value, in cluster: Cluster?) {
+            let address = section["listen", or: "WXKEEPER_LISTEN"]
+            let authorities = section["peers-ca"].certificates()
+            id = Self.id(in: section)
+            listen =
+                address.read(("host:port, such as 0.0.0.0:2130", "主机:端口，例如 0.0.0.0:2130")) { HostPort($0) }
+                ?? HostPort(host: "127.0.0.1", port: 2130)
+            advertise = Self.advertise(in: section, listen: listen, cluster: cluster)
+            drain = section["drain"].duration(in: .zero ... .seconds(300)) ?? (cluster == nil ? .zero : .seconds(6))
+            tls = TLS(section["tls"], privateAuthorities: authorities?.certificates ?? [])
+            peersCA = authorities?.file.path
+            trustedProxies = section["trusted-proxies"].networks()
+            state = Self.state(section["state", or: "WXKEEPER_STATE"], isUsed: cluster == nil)
+            if section["plaintext", or: "WXKEEPER_PLAINTEXT"].flag() != true, tls == nil, !listen.isLoopback {
+                address.warn(
+                    "keys and tokens cross the network unencrypted; set node.tls, or node.plaintext: true if you trust it",
+                    "密钥和 token 会以明文传输；请配置 node.tls，内网可信时也可以设置 node.plaintext: true")
+            }
+        }
+
+        static func id(in section: Value) -> NodeName {
+            let id = section["id", or: "WXKEEPER_NODE_ID"]
+            return NodeName((Reader.hostName.isName() ? id : id.required).name() ?? Reader.hostName)
+        }
+
+        private static func advertise(in section: Value, listen: HostPort, cluster: Cluster?) -> String {
+            let scheme = section["tls"].isGiven ? "https" : "http"
+            let value = section["advertise", or: "WXKEEPER_ADVERTISE"]
+            let allowed = (
+                "the URL at which other nodes reach this one, such as \(scheme)://10.0.0.11:2130",
+                "其他节点访问本节点用的 URL，例如 \(scheme)://10.0.0.11:2130"
+            )
+            let given = (cluster != nil && !listen.isConcrete ? value.required : value).baseURL(allowed) {
+                $0.address.isConcrete && $0.path.utf8.count <= 1
+            }
+            let url = given ?? "\(scheme)://\(listen)"
+            if !url.hasPrefix("\(scheme):") {
+                value.warn(
+                    "this node listens with \(scheme)://, but the URL does not", "本节点监听的是 \(scheme)://，与此 URL 不一致")
+            }
+            if (try? HTTPURL(url))?.address.isLoopback == true, cluster?.redis.isLocal == false {
+                value.warn(
+                    "nodes on other machines cannot reach \(url); set node.listen and node.advertise",
+                    "其他机器上的节点访问不到 \(url)；请设置 node.listen 和 node.advertise")
+            }
+            return url
+        }
+
+        /// systemd's `StateDirectory=`, which may list several, or else the XDG state home.
+        package static func defaultState(_ environment: [String: String]) -> String {
+            func path(_ name: String) -> String? { environment[name].flatMap { $0.hasPrefix("/") ? $0 : nil } }
+            if let folders = path("STATE_DIRECTORY") { return String(folders.prefix { $0 != ":" }) }
+            return "\(path("XDG_STATE_HOME") ?? "\(path("HOME") ?? ".")/.local/state")/wxkeeper"
+        }
+
+        private static func state(_ value: Value, isUsed: Bool) -> String {
+            let allowed = ("a folder that this user can write or create", "当前用户可以写入或创建的目录")
+            guard let folder = value.read(allowed, value.reader.resolve) else {
+                return defaultState(value.reader.environment)
+            }
+            if isUsed, !SmallFile.canWrite(inFolder: folder) { value.reject(allowed: allowed) }
+            return folder
+        }
     }
 
-    /// Where WeChat is.
+    /// How to reach WeChat; no URL has a trailing slash.
     package struct WeChat: Sendable, Equatable {
-        /// Without a slash at its end.
         package var baseURL: String
-        /// Other domains of the same WeChat, tried in this order where `baseURL` cannot be reached.
-        package var fallbackURLs: [String]
-        /// Where WeCom is; without a slash at its end.
         package var wecomURL: String
+        /// Tried in this order when `baseURL` is unreachable.
+        package var fallbackURLs: [String]
+        /// The URL of an HTTP proxy, which may contain a password.
+        package var proxy: Secret?
+        /// The path of the authorities for WeChat's certificate; nil means the system's.
+        package var ca: String?
+
+        init(_ section: Value) {
+            baseURL = Self.url(section["base-url", or: "WXKEEPER_WECHAT_BASE_URL"]) ?? "https://api.weixin.qq.com"
+            let isSimulator = (try? HTTPURL(baseURL))?.address.isLoopback == true
+            wecomURL = Self.url(section["wecom-url"]) ?? (isSimulator ? baseURL : "https://qyapi.weixin.qq.com")
+            fallbackURLs = section["fallback-urls"].list(limit: 4).compactMap(Self.url)
+            proxy = section["proxy", or: "WXKEEPER_WECHAT_PROXY"].proxyURL()
+            ca = section["ca"].certificates()?.file.path
+        }
+
+        private static func url(_ value: Value) -> String? {
+            value.baseURL(("https://host[:port], or http:// to this machine", "https://主机[:端口]，只有本机地址可以用 http://")) {
+                $0.isTLS || $0.address.isLoopback
+            }
+        }
     }
 
-    /// Where people are told what is wrong.
+    /// Where alarms are sent.
     package struct Alarms: Sendable, Equatable {
-        /// The whole URL, since robots know their callers by it.
+        package enum Format: String, Sendable, CaseIterable {
+            case json, wecom, dingtalk, feishu
+        }
+
+        /// The whole URL is secret, because it contains the robot's key.
         package var webhook: Secret
         package var format: Format
+        package var language: Language
+        /// Signs the messages to a robot of DingTalk or Feishu.
+        package var secret: Secret?
 
-        package typealias Format = Webhook.Format
+        init?(_ section: Value) {
+            guard section.isGiven else { return nil }
+            webhook = section["webhook"].required.webhookURL() ?? Secret("")
+            format = section["format"].choice(of: Format.allCases) ?? .json
+            language = section["language"].choice(of: Language.allCases) ?? .english
+            secret = section["secret"].secret(shortest: 1)
+            if format != .dingtalk, format != .feishu { section["secret"].forbid(without: "format: dingtalk | feishu") }
+        }
     }
-
-    /// Where it is written down who did what.
-    package struct Audit: Sendable, Equatable {
-        /// The path from the root of the machine.
-        package var file: String
-        package var reads: AuditedReads
-        /// How large a file may become, in millions of bytes.
-        package var megabytes: Int
-        /// How many full ones are kept.
-        package var keep: Int
-    }
-
-    /// One WeChat account whose token is kept.
-    package struct App: Sendable, Equatable {
-        package var id: AppID
-        /// For people: logs and the status page.
-        package var name: String
-        package var secret: Secret
-        package var api: API
-        /// The corporation whose application it is; nil unless it is one of WeCom.
-        package var corporation: String?
-        /// The tickets kept besides the token, each once.
-        package var tickets: [TicketType] = []
-        /// Whether the AppSecret opens the drop-in paths, besides the clients' keys.
-        package var takesSecretAsKey = false
-        /// The keys in Redis under which the token stands besides; no other app has one of them.
-        package var mirrors: [MirrorKey] = []
-        /// The hosts whose pages `/jssdk/config` signs; empty: any.
-        package var jsDomains: [String] = []
-    }
-
-    /// What an app is at WeChat.
-    package enum Kind: String, Sendable, CaseIterable {
-        case officialAccount = "official-account"
-        case miniProgram = "mini-program"
-        case wecom
-    }
-
-    /// What opens the drop-in paths for an app besides the clients' keys.
-    package enum DropIn: String, Sendable, CaseIterable {
-        case appsecret
-    }
-
-    /// The endpoint of WeChat that issues an app's token.
-    package enum API: String, Sendable, CaseIterable {
-        case stable, classic
-    }
-
-    /// One business server that may ask, known by the digests of its keys, or by its certificate.
-    package struct Client: Sendable, Equatable {
-        package var id: String
-        package var keys: [ClientKey]
-        /// What an authority of `node.tls.client-ca` names it; nil: it needs a key.
-        package var certificate: CertificateName?
-        package var apps: AppGrant
-        package var scopes: Set<Scope>
-        /// Where it may come from; empty: anywhere.
-        package var networks: [Network] = []
-        /// How often it may ask.
-        package var limits = ClientLimits()
-    }
-
-    /// The apps a client may ask for.
-    package enum AppGrant: Sendable, Equatable {
-        case all
-        case only([AppID])
-    }
-
-    /// What a client may do.
-    package typealias Scope = KeeperHTTP.Client.Scope
 }
 
-/// What each key is when it is left out.
-extension Configuration {
-    static let defaultClusterName = "default"
-    static let defaultAuditSize = 100
-    static let defaultAuditKeep = 10
-    static let defaultListen = HostPort(host: "127.0.0.1", port: 2130)
-    static let defaultDrain = Duration.seconds(6)
-    /// Most `wechat.fallback-urls`; WeChat has four domains besides the usual one.
-    static let mostFallbacks = 4
-    static let defaultBaseURL = "https://api.weixin.qq.com"
-    static let defaultWeComURL = "https://qyapi.weixin.qq.com"
-    static let defaultScopes: Set<Scope> = [.read, .refresh]
-}
-
-/// How much of anything a configuration may hold.
-package enum ConfigurationLimit {
-    static let fileBytes = 16 << 20
-    package static let secretFileBytes = 4096
-    /// The system's own file of authorities has a quarter of this.
-    static let certificateFileBytes = 1 << 20
-    static let secretCharacters = 512
-    static let nameCharacters = 64
-    static let urlCharacters = 1024
-    static let apps = 20_000
-    static let clients = 10_000
-    static let jsDomains = 100
-    /// The sentinels in one URL.
-    static let redisHosts = 16
-    /// The old one and the new one.
-    static let keysOfAClient = 2
-    static let networks = 100
-    /// Of what a client's `limits` name.
-    static let requestsPerSecond = 1_000_000
-    static let mirrors = 16
-    static let mirrorKeyBytes = 256
-    static let nestingDepth = 12
-    /// A shorter one can be guessed: who has seen a message between two nodes can try a cluster's secret on it at home,
-    /// billions of times a second.
-    ///
-    /// Sixteen random letters and digits are 95 bits.
-    static let leastSecretCharacters = 16
+extension Schedule {
+    fileprivate init(lease: Value, wechat: Value) {
+        let usual = Schedule()
+        let range = Duration.seconds(1) ... .seconds(3600)
+        self.init(
+            ttl: lease["ttl"].duration(in: Self.allowedTTL) ?? usual.ttl,
+            callTimeout: wechat["timeout"].duration(in: Self.allowedCallTimeout) ?? usual.callTimeout,
+            overlap: wechat["overlap"].duration(in: range) ?? usual.overlap,
+            watch: wechat["watch"].duration(in: range, orZero: true) ?? usual.watch)
+        // If a leader dies during a call, the next one waits for the lease and for that call, then makes its own.
+        let repair = ttl + callWindow + callTimeout
+        if overlap < repair {
+            wechat["overlap"].warn(
+                "\(overlap.text) is shorter than a takeover and a repair (\(repair.text)), so callers may get a dead "
+                    + "token; lower cluster.lease.ttl or wechat.timeout",
+                "\(overlap.text) 不够完成接管和修复（\(repair.text)），调用方可能拿到失效的 token；请调小 cluster.lease.ttl 或 wechat.timeout")
+        }
+    }
 }

@@ -39,7 +39,7 @@ struct AppToken {
         var isForeign: Bool
     }
 
-    private(set) var app: AppSettings
+    private(set) var app: CredentialKey
     /// The newest credential this node knows; the store can never take it back to an older one.
     private(set) var credential: Credential?
     /// For a ticket, the token that fetches it.
@@ -88,7 +88,7 @@ struct AppToken {
     /// The result of the last check of a report: the token works, unless there was trouble.
     private var verdict: (until: Instant, trouble: Trouble?)?
 
-    init(_ app: AppSettings, isAwaited: Bool, jitter: Double) {
+    init(_ app: CredentialKey, isAwaited: Bool, jitter: Double) {
         (self.app, self.isAwaited, self.jitter) = (app, isAwaited && app.owner == nil, jitter)
     }
 
@@ -225,9 +225,7 @@ struct AppToken {
     private mutating func announced(_ call: Call, _ reply: StoreReply?, _ context: inout Context) {
         guard let reply else { return trouble = .lateAnnouncement }
         guard let id = call.id, callGuard.revision?.call == id else { return }
-        guard reply.isReplicated else {
-            return ended(call, .notSent(Trouble(summary: StoreRefusal.noReplica.description)), &context)
-        }
+        guard reply.isReplicated else { return ended(call, .notSent(Trouble("redis-noacks")), &context) }
         if callGuard.allowsCall(announcedAt: call.startedAt, context) { return make(call, &context) }
         trouble = .lateAnnouncement
         close(.finish(app.id, call: id), &context)
@@ -542,7 +540,7 @@ struct AppToken {
     }
 
     /// Takes over new settings, which may fix what WeChat refused.
-    mutating func configure(_ app: AppSettings) {
+    mutating func configure(_ app: CredentialKey) {
         self.app = app
         if backoff?.reaction == .stop { backoff = nil }
     }
@@ -562,6 +560,5 @@ struct AppToken {
 }
 
 extension Trouble {
-    fileprivate static let lateAnnouncement = Trouble(
-        summary: "the call could not be announced in time; check Redis, or the disk of a single node")
+    fileprivate static let lateAnnouncement = Trouble("late-announcement")
 }

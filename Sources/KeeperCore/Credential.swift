@@ -1,5 +1,5 @@
-/// One credential to keep: an app's token or one of its tickets.
-public struct AppSettings: Hashable, Sendable {
+/// Identifies one credential: an app's token or one of its tickets.
+public struct CredentialKey: Hashable, Sendable {
     /// The credential's name.
     public var id: AppID
     /// Where it comes from.
@@ -174,33 +174,4 @@ public struct Refusal: Hashable, Sendable {
 
     /// Describes a refusal.
     public init(trouble: Trouble, reaction: Reaction) { (self.trouble, self.reaction) = (trouble, reaction) }
-}
-
-/// Why a call failed, in words that contain no secret.
-public struct Trouble: Hashable, Codable, Sendable {
-    /// Longer summaries are cut.
-    public static let longestSummary = 240
-
-    /// WeChat's `errcode`, if it gave one.
-    public var errcode: Int?
-    /// One sentence.
-    public var summary: String
-    /// Whether another node might do better.
-    public var contact: Contact
-
-    /// Describes a failure.
-    public init(errcode: Int? = nil, summary: String, contact: Contact = .untried) {
-        (self.errcode, self.summary, self.contact) = (errcode, String(summary.prefix(Self.longestSummary)), contact)
-    }
-}
-
-/// What a failed call says about this node's route to WeChat.
-public enum Contact: String, Codable, Sendable {
-    case untried
-    /// WeChat answered.
-    case met
-    /// No name, no connection, no TLS or no answer in time.
-    case failed
-    /// WeChat refuses this node's address (40164).
-    case shutOut
 }

@@ -14,7 +14,7 @@ public indirect enum Event: Sendable {
     /// A caller wants another token, and gets exactly one `answer` within `Schedule.longestWait`.
     case asked(WaiterID, RefreshRequest, isForwarded: Bool)
     /// The configuration was read again.
-    case configured([AppSettings])
+    case configured([App])
     /// An operator wants another node to lead.
     case stepDown
     /// The process is shutting down; see `Node.hasLeft`.
@@ -98,7 +98,7 @@ public enum Notice: Hashable, Sendable {
     /// How the previous term ended.
     public enum TermEnd: String, Sendable, CaseIterable { case expired, released, unknown }
     /// Why a leader gives up the lease.
-    public enum Resignation: Sendable { case leaving, ordered, cannotReachWeChat }
+    public enum Resignation: String, Sendable { case leaving, ordered, cannotReachWeChat }
 
     case tookLease(Epoch, from: NodeName?, TermEnd)
     case resigned(Epoch, Resignation)

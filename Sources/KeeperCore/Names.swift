@@ -23,6 +23,10 @@ public struct AppID: Name {
     public func ticket(_ type: TicketType) -> AppID { AppID("\(rawValue)#\(type.rawValue)") }
     /// Whether this names a ticket, which callers may not use as an appid.
     public var isTicket: Bool { rawValue.utf8.contains(UInt8(ascii: "#")) }
+    /// The app that this credential belongs to.
+    public var app: AppID { isTicket ? AppID(String(rawValue.prefix { $0 != "#" })) : self }
+    /// `token`, or a ticket's type followed by `ticket`; Chinese uses the same words.
+    public var noun: String { isTicket ? "\(rawValue.drop { $0 != "#" }.dropFirst()) ticket" : "token" }
 }
 
 /// A node's name, which stays the same across restarts.

@@ -24,8 +24,7 @@ public struct Node: Sendable {
     private var nextTick = Instant.origin
     private var hasSaidGoodbye = false
     private var server: UInt64?
-    private var tickError: StoreError?
-    private var writeRefusal: (refusal: StoreRefusal, until: Instant)?
+    private var writeRefusal: (refusal: Trouble, until: Instant)?
     private var cursor: UInt64?
     private var unread = TimerQueue(count: 0)
     private var sweep = (index: 0, at: Instant.origin)
@@ -35,12 +34,12 @@ public struct Node: Sendable {
     /// A node that starts with its first event.
     /// - Parameters:
     ///   - me: its name, incarnation and address.
-    ///   - apps: the credentials to keep, each once.
+    ///   - apps: the apps to keep, each once.
     ///   - schedule: its times and limits.
     ///   - seed: random, and different for every start; call ids are drawn from it.
     ///   - fingerprint: the same function on every node of a cluster.
     public init(
-        me: Member, apps: [AppSettings], schedule: Schedule, seed: UInt64,
+        me: Member, apps: [App], schedule: Schedule, seed: UInt64,
         fingerprint: @escaping @Sendable (Token) -> Fingerprint
     ) {
         state = NodeState(me: me)
@@ -161,12 +160,13 @@ public struct Node: Sendable {
         for index in 0..<appCount { settle(index, publishes: false) }
     }
 
-    private mutating func configure(_ apps: [AppSettings]) {
+    private mutating func configure(_ apps: [App]) {
         let (oldTokens, isStart) = (tokens, server == nil)
         var oldWaiters = waiters
         (tokens, waiters, state.me.appsDigest) = ([], [], 0)
-        tokens.reserveCapacity(apps.count)
-        for app in apps.sorted(by: { $0.id < $1.id }) {
+        let keys = apps.flatMap(\.credentials).sorted { $0.id < $1.id }
+        tokens.reserveCapacity(keys.count)
+        for app in keys {
             let old = indices.removeValue(forKey: app.id)
             var token =
                 old.map { oldTokens[$0] } ?? AppToken(app, isAwaited: isStart, jitter: context.random.nextUnit())
@@ -185,8 +185,8 @@ public struct Node: Sendable {
             waiters.append(Waiters())
         }
         indices = Dictionary(uniqueKeysWithValues: zip(tokens.map(\.app.id), 0...))
-        appCount = apps.count
-        context.checkRound = Schedule.checkSpacing * apps.count { $0.owner == nil }
+        appCount = keys.count
+        context.checkRound = Schedule.checkSpacing * apps.count
         let empty = TimerQueue(count: tokens.count)
         (steps, waiterTimers, unread) = (empty, empty, empty)
         rereadAll()
@@ -283,12 +283,12 @@ public struct Node: Sendable {
     }
 
     private mutating func noteTick(_ error: StoreError?) {
-        if let error, tickError == nil || error.refusal != nil && error.refusal != tickError?.refusal {
+        if let error, state.tickError == nil || error.refusal != nil && error.refusal != state.tickError?.refusal {
             context.note(.storeFailed(error))
         }
-        if error == nil, tickError != nil { context.note(.storeRecovered) }
+        if error == nil, state.tickError != nil { context.note(.storeRecovered) }
         if let until = writeRefusal?.until, until <= context.now { writeRefusal = nil }
-        (tickError, state.storeRefusal) = (error, error?.refusal ?? writeRefusal?.refusal)
+        (state.tickError, state.storeRefusal) = (error, error?.refusal ?? writeRefusal?.refusal)
         (state.isStoreReachable, context.situation.isStoreReachable) = (error == nil, error == nil)
     }
 

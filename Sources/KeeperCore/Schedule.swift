@@ -112,7 +112,7 @@ public struct Schedule: Equatable, Sendable {
     var usableOverlap: Duration { overlap.scaled(by: 0.9) }
 
     /// The pause after the given number of failed calls in a row.
-    func pause(after reaction: Refusal.Reaction, failures: Int, jitter: Double) -> Duration {
+    package func pause(after reaction: Refusal.Reaction, failures: Int, jitter: Double) -> Duration {
         switch reaction {
         case .backOff:
             min(.seconds(1 << min(failures - 1, 5)), max(overlap / 10, .seconds(1))).scaled(by: 0.5 + jitter / 2)

@@ -7,6 +7,10 @@ public struct Snapshot: Sendable {
     public var node: NodeState
     /// Every credential, kept up to date by the `publish` actions.
     public var apps: [AppState]
+    /// Whether the store is a file, so that alarms must not mention Redis.
+    public var isSingleNode = false
+    /// Alarms that the shell has raised.
+    public var gatewayAlarms: [Alarm] = []
 
     /// Puts the two parts together.
     public init(node: NodeState, apps: [AppState]) { (self.node, self.apps) = (node, apps) }
@@ -35,34 +39,36 @@ public struct Snapshot: Sendable {
     /// What a person should look at; only the leader reports on apps and missing nodes, so nothing is reported twice.
     public func alarms(at now: Instant) -> [Alarm] {
         guard !node.isDraining else { return [] }
-        var reasons: [Alarm.Reason] = []
-        let notReady = reasonsNotReady(at: now)
-        if !notReady.isEmpty { reasons.append(.notReady(notReady)) }
+        var alarms = reasonsNotReady(at: now).prefix(1).map { Alarm(.notReady, $0.trouble) } + gatewayAlarms
         if let refusal = node.storeRefusal {
-            reasons.append(.storeRefuses(refusal))
+            alarms.append(Alarm(isSingleNode ? .stateFile : .storeRefuses, refusal))
         } else if !node.isStoreReachable {
-            reasons.append(.storeUnreachable)
+            let trouble = Trouble("redis-unreachable", ["cause": node.tickError.map { .trouble($0.trouble) }])
+            alarms.append(isSingleNode ? Alarm(.stateFile, Trouble("disk-slow")) : Alarm(.storeUnreachable, trouble))
         } else if node.leader(at: now) == nil {
-            reasons.append(.noLeader)
+            alarms.append(Alarm(.noLeader, Trouble("no-leader")))
         }
-        if now < node.foreignDataUntil { reasons.append(.foreignWriting) }
-        if let namesake = node.namesake, now < namesake.until { reasons.append(.nameContested(by: namesake.address)) }
-        guard node.isLeader(at: now) else {
-            if let leader = node.leader(at: now), leader.appsDigest != node.me.appsDigest {
-                reasons.append(.appsDiffer(leader: leader.name))
-            }
-            return reasons.map { Alarm(nil, $0) }
+        if now < node.foreignDataUntil { alarms.append(Alarm(.foreignWriting, Trouble("redis-foreign"))) }
+        if let namesake = node.namesake, now < namesake.until {
+            alarms.append(Alarm(.nameContested, Trouble("name-contested", ["address": .text(namesake.address)])))
         }
-        return reasons.map { Alarm(nil, $0) } + clusterAlarms(at: now)
+        if node.isLeader(at: now) { return alarms + clusterAlarms(at: now) }
+        if let leader = node.leader(at: now), leader.appsDigest != node.me.appsDigest {
+            let trouble = Trouble("apps-differ", ["node": "\(node.me.name)", "other": "\(leader.name)"])
+            alarms.append(Alarm(.appsDiffer, trouble))
+        }
+        return alarms
     }
 
     /// The alarms about apps and missing nodes, whether or not this node leads.
     public func clusterAlarms(at now: Instant) -> [Alarm] {
-        let missing = node.members.filter(\.isMissing)
+        let missing = node.members.filter(\.isMissing).map {
+            Alarm(.nodeMissing, Trouble("node-missing", ["node": "\($0.member.name)", "time": .duration($0.silence)]))
+        }
         // A ticket cannot be fetched without its app's token, and one alarm is enough for both.
         let tokenless = Set(apps.lazy.filter { !$0.isValid(at: now) }.map(\.app.id))
-        return (missing.isEmpty ? [] : [Alarm(nil, .nodeMissing(missing))])
-            + apps.lazy.filter { $0.app.owner.map(tokenless.contains) != true }.flatMap { $0.alarms(at: now) }
+        let reported = apps.lazy.filter { $0.app.owner.map(tokenless.contains) != true }
+        return missing + reported.flatMap { $0.alarms(isSingleNode: isSingleNode, at: now) }
     }
 
     private func reasonsNotReady(at now: Instant) -> [NodeHealth.ReasonNotReady] {
@@ -97,7 +103,8 @@ public struct NodeState: Sendable {
     var holder: Member?
     var leaseEnd = Instant.origin
     var isStoreReachable = false
-    var storeRefusal: StoreRefusal?
+    var storeRefusal: Trouble?
+    var tickError: StoreError?
     var foreignDataUntil = Instant.origin
     var namesake: (address: String, until: Instant)?
     /// False once a leader was seen that keeps other apps, and so may never fetch ours.
@@ -117,7 +124,7 @@ public struct NodeState: Sendable {
 /// One credential in a snapshot.
 public struct AppState: Equatable, Sendable {
     /// Which one.
-    public var app: AppSettings
+    public var app: CredentialKey
     /// The newest one known; it may have expired.
     public var credential: Credential?
     /// While the token is in doubt, the moment until which it certainly works.
@@ -125,8 +132,10 @@ public struct AppState: Equatable, Sendable {
 
     /// When the doubt stops being an ordinary call in progress.
     var doubtShowsAt = Instant.never
-    var trouble: Trouble?
-    var nextAttempt: Instant?
+    /// Why the last call failed.
+    public var trouble: Trouble?
+    /// When the next call is due; only the leader knows.
+    public var nextAttempt: Instant?
     var rotationsToday = 0
     var earlyDeaths = 0
     var lastEarlyDeath: Instant?
@@ -142,12 +151,10 @@ public struct AppState: Equatable, Sendable {
     public func reading(staleAt: Instant, at now: Instant) -> Reading? {
         guard let credential, isValid(at: now) else { return nil }
         let promised = min(promisedUntil ?? .never, credential.expiresAt)
-        let end = now < promised ? promised : servedUntil
-        let seconds = (end - now).wholeSeconds
+        let seconds = (promised - now).wholeSeconds
         return Reading(
             credential: credential, expiresIn: now < promised ? max(seconds, promisedUntil == nil ? 0 : 1) : 1,
-            isStale: now >= min(staleAt, promised),
-            until: min(end - .seconds(seconds), now < staleAt ? staleAt : .never))
+            isStale: now >= min(staleAt, promised))
     }
 
     private var servedUntil: Instant {
@@ -158,7 +165,8 @@ public struct AppState: Equatable, Sendable {
     func isWell(at now: Instant) -> Bool { isValid(at: now) && !isInDoubt(at: now) && trouble == nil }
     private func isInDoubt(at now: Instant) -> Bool { now >= doubtShowsAt }
 
-    func status(at now: Instant) -> AppStatus {
+    /// The same without its secret.
+    public func status(at now: Instant) -> AppStatus {
         let deaths = lastEarlyDeath.map { ExternalRotations(count: earlyDeaths, age: now - $0) }
         return AppStatus(
             app: app.id, line: app.line, version: credential?.version ?? 0, epoch: credential?.epoch ?? 0,
@@ -168,13 +176,20 @@ public struct AppState: Equatable, Sendable {
             externalRotations: deaths.flatMap { $0.age < Schedule.day ? $0 : nil })
     }
 
-    func alarms(at now: Instant) -> [Alarm] {
-        var reasons: [Alarm.Reason] = isValid(at: now) ? [] : [.noToken]
-        if let trouble { reasons.append(isStopped ? .stopped(trouble) : .failing(trouble)) }
-        if let lastEarlyDeath, now - lastEarlyDeath < Schedule.earlyDeathMemory {
-            reasons.append(.externalRotation(ExternalRotations(count: earlyDeaths, age: now - lastEarlyDeath)))
+    func alarms(isSingleNode: Bool, at now: Instant) -> [Alarm] {
+        var alarms: [Alarm] = []
+        if !isValid(at: now) {
+            let trouble = Trouble("no-token", ["token": .text(app.id.noun), "cause": trouble.map { .trouble($0) }])
+            alarms.append(Alarm(.noToken, trouble, app: app.id))
         }
-        return reasons.map { Alarm(app.id, $0) }
+        if let trouble {
+            let trouble = Trouble("failing", ["token": .text(app.id.noun), "cause": .trouble(trouble)])
+            alarms.append(Alarm(isStopped ? .stopped : .failing, trouble, app: app.id))
+        }
+        if let lastEarlyDeath, now - lastEarlyDeath < Schedule.earlyDeathMemory {
+            alarms.append(Alarm(.externalRotation, .earlyDeath(isSingleNode: isSingleNode), app: app.id))
+        }
+        return alarms
     }
 }
 
@@ -186,6 +201,4 @@ public struct Reading: Equatable, Sendable {
     public var expiresIn: Int64
     /// Whether the node cannot confirm that it is the newest.
     public var isStale: Bool
-    /// Time alone does not change this reading before then; at most a second away.
-    public var until: Instant
 }

@@ -16,6 +16,9 @@ public struct NodeHealth: Equatable, Sendable {
         case noValidToken
         /// It has lost the store, and one of its classic tokens is dead or cannot be checked.
         case outOfStep
+
+        /// The reason for people.
+        public var trouble: Trouble { Trouble("not-ready.\(rawValue)") }
     }
 
     /// The most entries in `ill`.
@@ -34,7 +37,7 @@ public struct NodeHealth: Equatable, Sendable {
     /// Whether the last tick succeeded.
     public var isStoreReachable: Bool
     /// The error that the store answers with.
-    public var storeRefusal: StoreRefusal?
+    public var storeRefusal: Trouble?
     /// The time since the store last confirmed what the node knows; nil if it never has.
     public var syncAge: Duration?
     /// Empty if the node is ready.
@@ -109,37 +112,22 @@ public struct ExternalRotations: Hashable, Sendable {
 
 /// Something that a person should look at.
 public struct Alarm: Hashable, Sendable {
-    /// What is wrong.
-    public enum Reason: Hashable, Sendable {
-        case notReady([NodeHealth.ReasonNotReady])
-        case storeUnreachable
-        case storeRefuses(StoreRefusal)
-        /// The store holds data that was written without this cluster's secret.
-        case foreignWriting
-        case noLeader
-        case noToken
-        /// Another living node, at this address, has our name.
-        case nameContested(by: String)
-        case appsDiffer(leader: NodeName)
-        /// WeChat rejects the app's configuration.
-        case stopped(Trouble)
-        case externalRotation(ExternalRotations)
-        case nodeMissing([SeenMember])
-        /// The last call failed.
-        case failing(Trouble)
-    }
-
-    /// A word for each reason, the gravest first.
+    /// The names that monitoring sees, the gravest first.
     public enum Kind: String, Sendable, CaseIterable {
         case notReady = "not-ready"
         case storeUnreachable = "redis-unreachable"
         case storeRefuses = "redis-refusing"
+        /// A single node cannot use its disk.
+        case stateFile = "state-file"
         case foreignWriting = "redis-foreign"
         case noLeader = "no-leader"
         case noToken = "no-token"
         case nameContested = "name-contested"
         case appsDiffer = "apps-differ"
+        /// WeChat rejects the app's configuration.
         case stopped
+        /// WeChat refuses calls through this node's gateway.
+        case addressRefused = "address-refused"
         case externalRotation = "external-rotation"
         case nodeMissing = "node-missing"
         case failing
@@ -147,35 +135,13 @@ public struct Alarm: Hashable, Sendable {
 
     /// The app; nil if the alarm is about the node or the cluster.
     public var app: AppID?
+    /// Its name.
+    public var kind: Kind
     /// What is wrong.
-    public var reason: Reason
+    public var trouble: Trouble
 
     /// Describes an alarm.
-    public init(_ app: AppID?, _ reason: Reason) { (self.app, self.reason) = (app, reason) }
-
-    /// WeChat's code, if it gave one.
-    public var errcode: Int? {
-        switch reason {
-        case .stopped(let trouble), .failing(let trouble): trouble.errcode
-        default: nil
-        }
-    }
-
-    /// The word for its reason.
-    public var kind: Kind {
-        switch reason {
-        case .notReady: .notReady
-        case .storeUnreachable: .storeUnreachable
-        case .storeRefuses: .storeRefuses
-        case .foreignWriting: .foreignWriting
-        case .noLeader: .noLeader
-        case .noToken: .noToken
-        case .nameContested: .nameContested
-        case .appsDiffer: .appsDiffer
-        case .stopped: .stopped
-        case .externalRotation: .externalRotation
-        case .nodeMissing: .nodeMissing
-        case .failing: .failing
-        }
+    public init(_ kind: Kind, _ trouble: Trouble, app: AppID? = nil) {
+        (self.kind, self.trouble, self.app) = (kind, trouble, app)
     }
 }

@@ -174,33 +174,19 @@ public struct StoreReply: Equatable, Sendable {
 /// Why a command has no answer.
 public enum StoreError: Error, Hashable, Sendable {
     /// There is no connection.
-    case unreachable(reason: String)
+    case unreachable(Trouble)
     /// No answer came in time; the command may have run, or may still run.
     case timedOut
     /// The store answered with an error.
-    case rejected(StoreRefusal)
+    case rejected(Trouble)
 
-    var refusal: StoreRefusal? { if case .rejected(let refusal) = self { refusal } else { nil } }
-}
-
-/// An error from the store in our own words, never in words that came from it.
-public struct StoreRefusal: Hashable, Sendable, CustomStringConvertible {
-    /// With Sentinel, a call must be announced on a replica too.
-    public static let noReplica = StoreRefusal(
-        code: "NOACKS", reason: "no replica of Redis confirms writes, so classic tokens cannot be renewed",
-        remedy: "bring a replica back, or reconnect this node to the current master")
-
-    /// One word for machines, such as `OOM`.
-    public var code: String
-    /// What is wrong.
-    public var reason: String
-    /// What to do about it.
-    public var remedy: String
-    /// All three in one sentence.
-    public var description: String { "\(reason) (\(code)); \(remedy)" }
-
-    /// Describes an error.
-    public init(code: String, reason: String, remedy: String) {
-        (self.code, self.reason, self.remedy) = (code, reason, remedy)
+    /// The error for people.
+    public var trouble: Trouble {
+        switch self {
+        case .unreachable(let trouble), .rejected(let trouble): trouble
+        case .timedOut: Trouble("no-answer")
+        }
     }
+
+    var refusal: Trouble? { if case .rejected(let refusal) = self { refusal } else { nil } }
 }

@@ -1,5 +1,16 @@
-internal import KeeperCore
-internal import KeeperHTTP
+import KeeperCore
+
+/// Alarms that differ only in their app, and so share one line of a message.
+struct AlarmGroup {
+    enum State: String, CaseIterable { case raised, cleared, lasting }
+
+    let state: State
+    /// Never empty; sorted by app.
+    let alarms: [Alarm]
+
+    /// Raised alarms are paced by kind; reminders and all-clears share the key nil.
+    fileprivate var pace: Alarm.Kind? { state == .raised ? alarms[0].kind : nil }
+}
 
 /// Decides which alarms go to the webhook, and when.
 ///
@@ -10,14 +21,13 @@ struct AlarmBook {
     /// A takeover or a restart of Redis is over by then; an alarm must also be gone this long to be cleared.
     static let patience = Duration.seconds(60)
     /// These do not go away by themselves, or point to another program.
-    static let immediateKinds: Set<Alarm.Kind> = [.stopped, .externalRotation, .foreignWriting]
+    static let immediateKinds: Set<Alarm.Kind> = [.stopped, .addressRefused, .externalRotation, .foreignWriting]
     /// A shorter gap does not restart the patience: a Redis that answers every other command is in trouble.
     static let longestGap = Duration.seconds(15)
     static let reminder = Duration.seconds(3600)
     /// Chat robots accept twenty messages a minute.
     static let pauses = Duration.seconds(10)...(.seconds(600))
     static let retryPause = Duration.seconds(30)
-    static let mostPerMessage = 10
 
     private struct Entry {
         var alarm: Alarm
@@ -29,13 +39,12 @@ struct AlarmBook {
     }
 
     private var entries: [Subject: Entry] = [:]
-    /// By the kind of alarm raised; reminders and all-clears share the key nil.
     private var backOffs: [Alarm.Kind?: (pause: Duration, until: Instant)] = [:]
     private var notBefore = Instant.origin
 
-    /// The message to send now, if any; call `sent` or `failed` before asking again.
+    /// What is due now, the gravest first; call `sent` or `failed` before asking again.
     /// - Parameter unowned: alarms that are now another node's to raise. They only hold back our own all-clear.
-    mutating func report(on alarms: [Alarm], unowned: [Alarm], at now: Instant) -> AlarmReport? {
+    mutating func due(_ alarms: [Alarm], unowned: [Alarm], at now: Instant) -> [AlarmGroup] {
         for alarm in unowned { entries[Subject(alarm)]?.lastSeen = now }
         for alarm in alarms {
             var entry = entries[Subject(alarm)] ?? Entry(alarm: alarm, since: now, lastSeen: now)
@@ -43,58 +52,55 @@ struct AlarmBook {
             entries[Subject(alarm)] = entry
         }
         entries = entries.filter { $0.value.needsAllClear || now - $0.value.lastSeen < Self.longestGap }
-        guard now >= notBefore, !entries.isEmpty else { return nil }
+        guard now >= notBefore, !entries.isEmpty else { return [] }
 
         let silent = Set((alarms + unowned).flatMap(\.hiddenSubjects) + unowned.map(Subject.init))
-        var due = AlarmReport()
+        var due: [AlarmGroup.State: [Alarm]] = [:]
         for (subject, entry) in entries where !silent.contains(subject) {
             if entry.lastSeen < now {
-                if now - entry.lastSeen >= Self.patience { due.cleared.append(entry.alarm) }
+                if now - entry.lastSeen >= Self.patience { due[.cleared, default: []].append(entry.alarm) }
             } else if let sent = entry.sent, !entry.alarm.isNews(after: sent.alarm) {
-                if now - sent.at >= Self.reminder { due.lasting.append(entry.alarm) }
+                if now - sent.at >= Self.reminder { due[.lasting, default: []].append(entry.alarm) }
             } else if Self.immediateKinds.contains(entry.alarm.kind) || now - entry.since >= Self.patience {
-                due.raised.append(entry.alarm)
+                due[.raised, default: []].append(entry.alarm)
             }
         }
-        return message(from: due, at: now)
+        return AlarmGroup.State.allCases
+            .flatMap { state in Self.grouped(due[state] ?? []).map { AlarmGroup(state: state, alarms: $0) } }
+            .filter { now >= backOffs[$0.pace]?.until ?? now }
     }
 
-    mutating func sent(_ report: AlarmReport, at now: Instant) {
-        for alarm in report.raised + report.lasting {
-            entries[Subject(alarm)]?.sent = (alarm, now)
-            entries[Subject(alarm)]?.needsAllClear = true
+    mutating func sent(_ groups: [AlarmGroup], at now: Instant) {
+        for group in groups {
+            for alarm in group.alarms {
+                if group.state == .cleared { entries[Subject(alarm)] = nil }
+                entries[Subject(alarm)]?.sent = (alarm, now)
+                entries[Subject(alarm)]?.needsAllClear = true
+            }
         }
-        for alarm in report.cleared { entries[Subject(alarm)] = nil }
-        for kind in Set(report.raised.map(\.kind)) { backOff(kind, at: now) }
-        if !(report.lasting + report.cleared).isEmpty { backOff(nil, at: now) }
+        for kind in Set(groups.map(\.pace)) { backOff(kind, at: now) }
         notBefore = now + Self.pauses.lowerBound
     }
 
-    mutating func failed(_ report: AlarmReport, at now: Instant) {
-        for alarm in report.raised { entries[Subject(alarm)]?.needsAllClear = true }
-        // The all-clear may have arrived, so raise the alarm again if it comes back.
-        for alarm in report.cleared { entries[Subject(alarm)]?.sent = nil }
+    mutating func failed(_ groups: [AlarmGroup], at now: Instant) {
+        for group in groups {
+            for alarm in group.alarms {
+                entries[Subject(alarm)]?.needsAllClear = true
+                // The all-clear may have arrived, so raise the alarm again if it comes back.
+                if group.state == .cleared { entries[Subject(alarm)]?.sent = nil }
+            }
+        }
         notBefore = now + Self.retryPause
     }
 
-    /// As much of what is due as fits into one message, the gravest first.
-    private func message(from due: AlarmReport, at now: Instant) -> AlarmReport? {
-        var count = 0
-        func take(_ alarms: [Alarm], backOff key: (Alarm) -> Alarm.Kind?) -> [Alarm] {
-            let ready = alarms.filter { now >= backOffs[key($0)]?.until ?? now }
-            let sorted = Alarm.Kind.allCases.flatMap { kind in
-                ready.filter { $0.kind == kind }.sorted { $0.app?.rawValue ?? "" < $1.app?.rawValue ?? "" }
-            }
-            let taken = sorted.prefix(Self.mostPerMessage - count)
-            count += taken.count
-            return Array(taken)
+    private static func grouped(_ alarms: [Alarm]) -> [[Alarm]] {
+        let sorted = alarms.sorted { $0.app?.rawValue ?? "" < $1.app?.rawValue ?? "" }
+        return Alarm.Kind.allCases.flatMap { kind in
+            Dictionary(grouping: sorted.filter { $0.kind == kind }) { alarm -> [AnyHashable] in
+                let cause = alarm.rootCause
+                return [cause.code, cause.errcode, cause["node"], cause["address"], alarm.app?.noun]
+            }.values.sorted { $0.count > $1.count }
         }
-        var report = AlarmReport()
-        report.raised = take(due.raised) { $0.kind }
-        report.cleared = take(due.cleared) { _ in nil }
-        report.lasting = take(due.lasting) { _ in nil }
-        report.more = due.raised.count + due.cleared.count + due.lasting.count - count
-        return count > 0 ? report : nil
     }
 
     private mutating func backOff(_ kind: Alarm.Kind?, at now: Instant) {
@@ -107,11 +113,15 @@ struct AlarmBook {
 }
 
 /// What an alarm is about; kinds that turn into each other share a subject, so there is no false all-clear between them.
-private struct Subject: Hashable {
+struct Subject: Hashable {
     let app: AppID?
     let kind: Alarm.Kind
+    private var node: Trouble.Argument?
 
-    init(_ alarm: Alarm) { self.init(alarm.app, alarm.kind) }
+    init(_ alarm: Alarm) {
+        self.init(alarm.app, alarm.kind)
+        if kind == .nodeMissing { node = alarm.trouble["node"] }
+    }
 
     init(_ app: AppID?, _ kind: Alarm.Kind) {
         self.app = app
@@ -120,6 +130,8 @@ private struct Subject: Hashable {
 }
 
 extension Alarm {
+    var rootCause: Trouble { trouble.cause ?? trouble }
+
     /// What `Snapshot.alarms` leaves out while this alarm lasts, although it may not be over.
     fileprivate var hiddenSubjects: [Subject] {
         if Subject(self).kind == .storeUnreachable { return [Subject(nil, .noLeader)] }
@@ -129,12 +141,8 @@ extension Alarm {
 
     /// Whether it calls for another remedy than the alarm that was sent.
     fileprivate func isNews(after sent: Alarm) -> Bool {
-        switch (reason, sent.reason) {
-        case (.nodeMissing(let missing), .nodeMissing(let known)):
-            missing.contains { $0.silence >= AlarmBook.patience && !known.map(\.member.name).contains($0.member.name) }
-        case (.storeRefuses, _): reason != sent.reason
+        if kind == .storeRefuses { return trouble.code != sent.trouble.code }
         // -1 only means that WeChat is busy.
-        default: errcode ?? 0 > 0 && errcode != sent.errcode
-        }
+        return kind != .noToken && rootCause.errcode ?? 0 > 0 && rootCause.errcode != sent.rootCause.errcode
     }
 }

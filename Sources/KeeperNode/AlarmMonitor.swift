@@ -1,40 +1,47 @@
-internal import KeeperCore
-internal import KeeperHTTP
-internal import Logging
+import KeeperCore
+import KeeperSupport
+import Logging
 
 /// Checks the node's alarms every two seconds, logs new ones, and posts what the `AlarmBook` selects.
 ///
 /// It polls because most alarms mean that something has not happened, and there is no event for that.
 struct AlarmMonitor {
     private static let period = Duration.seconds(2)
-    private static let timeout = Duration.seconds(5)
+    /// For the other kinds, the `Reporter` has already logged the cause.
+    private static let loggedKinds: Set<Alarm.Kind> = [
+        .appsDiffer, .nameContested, .foreignWriting, .nodeMissing, .addressRefused,
+    ]
 
     let table: ReadTable
     let clock: NodeClock
-    let webhook: (any AlarmSink)?
+    let webhook: Webhook?
     let logger: Logger
 
     func run() async {
         var book = AlarmBook()
-        var logged: Set<String> = []
-        var lastFailure: AlarmFailure?
+        var logged: Set<Subject> = []
+        var lastFailure: Trouble?
         while (try? await Task.sleep(for: Self.period)) != nil {
             let (alarms, unowned, now) = current()
             // A node that is leaving shows no alarms, which must not count as an all-clear.
             guard !table.isDraining else { return }
-            for alarm in alarms where !logged.isSuperset(of: alarm.logKeys) {
-                logger.warning("\(alarm.sentence)", metadata: ["alarm": "\(alarm.kind.rawValue)"])
+            let loggable = alarms.filter { Self.loggedKinds.contains($0.kind) }
+            for alarm in loggable where !logged.contains(Subject(alarm)) {
+                logger.log(alarm.trouble, metadata: table.metadata(of: alarm.app))
             }
-            logged = Set(alarms.flatMap(\.logKeys))
+            logged = Set(loggable.map(Subject.init))
 
-            guard let webhook, let report = book.report(on: alarms, unowned: unowned, at: now) else { continue }
+            guard let webhook else { continue }
+            let due = book.due(alarms, unowned: unowned, at: now)
+            guard !due.isEmpty else { continue }
+            let groups = webhook.fitting(due)
             do {
-                try await webhook.post(report, before: .now + Self.timeout)
-                book.sent(report, at: clock.now)
-                if lastFailure.take() != nil { logger.notice("the alarm webhook works again") }
+                try await webhook.post(groups, more: due.dropFirst(groups.count).flatMap(\.alarms).count)
+                book.sent(groups, at: clock.now)
+                lastFailure = nil
             } catch {
-                book.failed(report, at: clock.now)
-                if error != lastFailure, !Task.isCancelled { logger.warning("cannot send alarms: \(error.reason)") }
+                book.failed(groups, at: clock.now)
+                if error != lastFailure, !Task.isCancelled { logger.log(error) }
                 lastFailure = error
             }
         }
@@ -44,16 +51,5 @@ struct AlarmMonitor {
     private func current() -> ([Alarm], unowned: [Alarm], Instant) {
         let (snapshot, now) = (table.snapshot, clock.now)
         return (snapshot.alarms(at: now), snapshot.node.isLeader(at: now) ? [] : snapshot.clusterAlarms(at: now), now)
-    }
-}
-
-extension Alarm {
-    /// The alarm is logged when one of these is new; empty for alarms whose cause a `Notice` has already logged.
-    fileprivate var logKeys: [String] {
-        switch reason {
-        case .appsDiffer, .nameContested, .foreignWriting: [kind.rawValue]
-        case .nodeMissing(let nodes): nodes.map { "missing \($0.member.name)" }
-        default: []
-        }
     }
 }

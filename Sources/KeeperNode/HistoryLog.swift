@@ -1,9 +1,9 @@
-internal import Foundation
-internal import KeeperCore
-internal import KeeperHTTP
-internal import Logging
-internal import RedisStore
-internal import Synchronization
+import KeeperCore
+import KeeperServer
+import KeeperSupport
+import Logging
+import RedisStore
+import Synchronization
 
 /// Writes this node's entries to the cluster's history in the background, and reads those of all nodes.
 ///
@@ -23,7 +23,7 @@ final class HistoryLog: Sendable {
 
     init(store: any Store, logger: Logger) { (self.store, self.logger) = (store, logger) }
 
-    func append(_ entry: HistoryEntry) { (entry.appid == nil ? terms : rotations).continuation.yield(entry) }
+    func append(_ entry: HistoryEntry) { (entry.app == nil ? terms : rotations).continuation.yield(entry) }
 
     func run() async {
         await withDiscardingTaskGroup { group in
@@ -49,18 +49,18 @@ final class HistoryLog: Sendable {
             return read
         }
         let all = try await read.value.get()
-        let rotations = all.rotations.filter { app == nil || $0.appid?.prefix { $0 != "#" } == app?.rawValue[...] }
-        return History(terms: Array(all.terms.prefix(most)), rotations: Array(rotations.prefix(most)))
+        let rotations = all.rotations.filter { app == nil || $0.app?.app == app }
+        return (terms: Array(all.terms.prefix(most)), rotations: Array(rotations.prefix(most)))
     }
 
     private func write(_ entry: HistoryEntry, to list: HistoryList) async {
-        guard let bytes = try? [UInt8](JSONEncoder().encode(entry)) else { return }
+        let bytes = JSON.encode(entry)
         var hasWarned = false
         while !Task.isCancelled {
             do {
                 return try await store.append(bytes, to: list, before: .now + Self.timeout)
             } catch {
-                if !hasWarned { logger.warning("cannot write the history yet: \(error.sentence)") }
+                if !hasWarned { logger.log(Trouble("history-unwritten", ["cause": .trouble(error.trouble)])) }
                 hasWarned = true
                 try? await Task.sleep(for: Self.retryPause)
             }
@@ -73,11 +73,11 @@ final class HistoryLog: Sendable {
             var seen: Set<[UInt8]> = []
             return try await store.history(list, limit: min(limit, list.capacity), before: .now + Self.timeout)
                 .filter { seen.insert($0).inserted }
-                .compactMap { try? JSONDecoder().decode(HistoryEntry.self, from: Data($0)) }
+                .compactMap { try? JSON.decode(HistoryEntry.self, from: $0) }
                 .sorted { $0.atMs > $1.atMs }
         }
         do {
-            return .success(History(terms: try await entries(.terms), rotations: try await entries(.rotations)))
+            return .success((terms: try await entries(.terms), rotations: try await entries(.rotations)))
         } catch {
             return .failure(error)
         }

@@ -1,8 +1,9 @@
-internal import KeeperCore
-internal import KeeperHTTP
-internal import Logging
-internal import RedisStore
-internal import Synchronization
+import KeeperCore
+import KeeperServer
+import KeeperSupport
+import Logging
+import RedisStore
+import Synchronization
 
 /// While the node leads, copies tokens to the Redis keys where other programs read them.
 ///
@@ -14,7 +15,7 @@ final class MirrorWriter: Sendable {
     private static let retryPause = Duration.seconds(2)
     private static let batchSize = 100
 
-    private let state: Mutex<(keys: [AppID: [MirrorKey]], pending: Set<AppID>)>
+    private let pending = Mutex<Set<AppID>>([])
     private let failed = Mutex<Set<AppID>>([])
     private let wakeUps = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
     private let table: ReadTable
@@ -22,24 +23,21 @@ final class MirrorWriter: Sendable {
     private let clock: NodeClock
     private let logger: Logger
 
-    init(keys: [AppID: [MirrorKey]], table: ReadTable, store: any Store, clock: NodeClock, logger: Logger) {
-        state = Mutex((keys, []))
+    init(table: ReadTable, store: any Store, clock: NodeClock, logger: Logger) {
         (self.table, self.store, self.clock, self.logger) = (table, store, clock, logger)
     }
 
-    /// A key that is no longer listed expires with the token it holds.
-    func configure(_ keys: [AppID: [MirrorKey]]) { state.withLock { $0.keys = keys } }
-
     /// Adds apps to the queue; the loop calls this after every event, so a queue resumes as soon as the node leads.
     func update(_ apps: some Sequence<AppID>) {
-        let hasWork = state.withLock { state in
-            for app in apps where state.keys[app] != nil { state.pending.insert(app) }
-            return !state.pending.isEmpty
+        let mirrored = apps.filter { !$0.isTicket && table.app($0)?.mirrors.isEmpty == false }
+        let hasWork = pending.withLock { pending in
+            pending.formUnion(mirrored)
+            return !pending.isEmpty
         }
         if hasWork, isLeader { wakeUps.continuation.yield() }
     }
 
-    func updateAll() { update(state.withLock { $0.keys }.keys) }
+    func updateAll() { update(table.apps.lazy.filter { !$0.mirrors.isEmpty }.map(\.id)) }
 
     func run() async {
         await withDiscardingTaskGroup { group in
@@ -57,7 +55,7 @@ final class MirrorWriter: Sendable {
                         if !mirrors.isEmpty { try await store.mirror(mirrors, before: .now + Self.timeout) }
                     } catch {
                         if clock.now >= nextWarning {
-                            logger.warning("cannot write every mirror of the tokens: \(error.sentence)")
+                            logger.log(Trouble("mirror-unwritten", ["cause": .trouble(error.trouble)]))
                             nextWarning = clock.now + Self.period
                         }
                         // Set aside, so that a key that Redis keeps refusing does not hold up the others.
@@ -71,16 +69,16 @@ final class MirrorWriter: Sendable {
     private var isLeader: Bool { table.node.isLeader(at: clock.now) }
 
     private func nextBatch() -> [AppID]? {
-        state.withLock { state in
-            let batch = Array(state.pending.prefix(Self.batchSize))
-            state.pending.subtract(batch)
+        pending.withLock { pending in
+            let batch = Array(pending.prefix(Self.batchSize))
+            pending.subtract(batch)
             return batch.isEmpty ? nil : batch
         }
     }
 
     /// Doubt does not shorten a mirror's life: a program that finds no token fetches its own, which is worse.
     private func mirror(of app: AppID) -> TokenMirror? {
-        guard case .token(let reading, _) = table.read(app), let keys = state.withLock({ $0.keys[app] }) else {
+        guard case .token(let reading) = table.read(app), let keys = table.app(app)?.mirrors else {
             return nil
         }
         return TokenMirror(token: reading.credential.token, left: reading.credential.expiresAt - clock.now, keys: keys)

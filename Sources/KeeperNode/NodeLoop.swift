@@ -1,8 +1,8 @@
-internal import KeeperCore
-internal import KeeperHTTP
-internal import NIOCore
-internal import RedisStore
-internal import Synchronization
+import KeeperCore
+import KeeperServer
+import NIOCore
+import RedisStore
+import Synchronization
 
 /// Feeds events to the core and carries out its actions; it decides nothing.
 ///
@@ -17,7 +17,7 @@ struct NodeLoop {
         case event(Event, observer: AsyncStream<Progress>.Continuation? = nil)
         case request(RefreshRequest, isForwarded: Bool, caller: AsyncStream<RefreshAnswer>.Continuation)
         /// An entry for the history, which needs the core's estimate of the store's clock.
-        case order(AuditRecord, at: Instant)
+        case order(HistoryEntry)
     }
 
     private let service: NodeService
@@ -45,8 +45,9 @@ struct NodeLoop {
                     lastCaller += 1
                     callers[lastCaller] = caller
                     handle(.asked(lastCaller, request, isForwarded: isForwarded), in: &group)
-                case .order(let order, let moment):
-                    service.reporter.report(order, storeTime: node.storeTime(at: moment))
+                case .order(let entry):
+                    // A millisecond early, so that an order sorts before its effect.
+                    service.reporter.record(entry, storeTime: node.storeTime(at: service.now - .milliseconds(1)))
                 }
             }
             group.cancelAll()

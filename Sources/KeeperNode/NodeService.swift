@@ -1,20 +1,22 @@
-public import KeeperCore
-public import KeeperHTTP
-public import Logging
-public import RedisStore
-public import ServiceLifecycle
-internal import Synchronization
-public import WeChatAPI
+import KeeperConfiguration
+import KeeperCore
+import KeeperServer
+import KeeperSupport
+import Logging
+import RedisStore
+import Synchronization
+import WeChatClient
 
 /// A running node: the loop around `Node`, and the background work for history, mirrors and alarms.
 ///
 /// Questions are answered from the `ReadTable` on the caller's thread. Only requests that change something reach the loop.
-public final class NodeService: Service {
+final class NodeService: Sendable {
     private static let longestStepDown = Duration.seconds(8)
     private static let longestFlush = Duration.seconds(1)
 
     let clock = NodeClock()
-    let thread: TaskThread
+    let thread = TaskThread()
+    let secret: ClusterSecret
     let table: ReadTable
     let reporter: Reporter
     let mirrors: MirrorWriter
@@ -23,35 +25,41 @@ public final class NodeService: Service {
     private let schedule: Schedule
     private let store: any Store
     private let weChat: WeChatAPI
-    private let forwarder: HTTPForwarder
-    private let secret: ClusterSecret
+    private let peers: Peers
+    private let logger: Logger
+    private let nextForwardWarning = Mutex(Instant.origin)
     private let history: HistoryLog
     private let alarms: AlarmMonitor
     /// `run` moves the core into the loop, which is then its only owner and changes it in place.
     private let unstarted: Mutex<Node?>
 
     /// Prepares a node; nothing happens until `run`.
-    /// - Parameter thread: runs the loop, and must not serve callers.
-    public init(
-        me: Member, apps: [AppSettings], mirrors: [AppID: [MirrorKey]] = [:], schedule: Schedule, store: any Store,
-        weChat: WeChatAPI, forwarder: HTTPForwarder, secret: ClusterSecret, audit: (any Auditing)? = nil,
-        webhook: (any AlarmSink)? = nil, thread: TaskThread, logger: Logger
-    ) {
-        let node = Node(me: me, apps: apps, schedule: schedule, seed: .random(in: 0...UInt64.max)) {
+    init(_ configuration: Configuration, store: any Store, secret: Secret, logger: Logger) throws {
+        let secret = ClusterSecret(secret, cluster: configuration.clusterName)
+        (schedule, self.store, self.secret, self.logger) = (configuration.schedule, store, secret, logger)
+        weChat = try WeChatAPI(WeChatRoute(configuration))
+        peers = Peers(secret: secret, caFile: configuration.node.peersCA)
+
+        let me = Member(
+            name: configuration.node.id, incarnation: .random(in: 1 ... .max), address: configuration.node.advertise)
+        let node = Node(me: me, apps: configuration.apps, schedule: schedule, seed: .random(in: 0 ... .max)) {
             secret.fingerprint(of: $0)
         }
-        (self.schedule, self.store, self.weChat) = (schedule, store, weChat)
-        (self.forwarder, self.secret, self.thread) = (forwarder, secret, thread)
-        table = ReadTable(node.snapshot, overlap: schedule.overlap, clock: clock)
+        var snapshot = node.snapshot
+        snapshot.isSingleNode = configuration.cluster == nil
+        table = ReadTable(snapshot, apps: configuration.apps, overlap: schedule.overlap, clock: clock)
         history = HistoryLog(store: store, logger: logger)
-        reporter = Reporter(node: me.name, logger: logger, audit: audit, history: history)
+        reporter = Reporter(table: table, history: history, logger: logger)
+        mirrors = MirrorWriter(table: table, store: store, clock: clock, logger: logger)
+        let webhook = configuration.alarms.map { [table] in
+            Webhook(settings: $0, cluster: configuration.cluster?.name, node: me.name, app: table.app)
+        }
         alarms = AlarmMonitor(table: table, clock: clock, webhook: webhook, logger: logger)
-        self.mirrors = MirrorWriter(keys: mirrors, table: table, store: store, clock: clock, logger: logger)
         unstarted = Mutex(node)
     }
 
-    /// Runs the node and its store, once, until graceful shutdown or cancellation; call `leave` before either.
-    public func run() async {
+    /// Runs the node and its store, once, until `stop` or cancellation; call `leave` before either.
+    func run() async {
         await withDiscardingTaskGroup { group in
             group.addTask { await self.store.run() }
             group.addTask { await self.history.run() }
@@ -61,29 +69,27 @@ public final class NodeService: Service {
                 // One hint at a time; the store merges those that arrive meanwhile.
                 for await _ in self.store.hints { await self.send(.hinted) }
             }
-            await withGracefulShutdownHandler {
-                await withTaskExecutorPreference(thread) { await runLoop() }
-            } onGracefulShutdown: {
-                self.inputs.continuation.finish()
-            }
+            await withTaskExecutorPreference(thread) { await runLoop() }
             await withTimeout(Self.longestFlush) { await self.history.flush() }
             group.cancelAll()
         }
     }
 
+    func stop() { inputs.continuation.finish() }
+
     /// Returns once the node knows what the store holds, or after `limit`.
-    public func waitForFirstRead(within limit: Duration) async {
+    func waitForFirstRead(within limit: Duration) async {
         await withTimeout(limit) { await self.send(.woke) { $0.state.confirmedAt != nil } }
     }
 
-    /// Replaces the apps and their mirrors, and returns once reads show the change.
-    public func configure(_ apps: [AppSettings], mirrors keys: [AppID: [MirrorKey]] = [:]) async {
-        mirrors.configure(keys)
+    /// Replaces the apps, and returns once reads show the change.
+    func configure(_ apps: [App]) async {
+        table.configure(apps)
         await send(.configured(apps))
     }
 
     /// Gives up the lease for good, and waits for open calls, at most `callWindow` plus 2 s; reads go on.
-    public func leave() async {
+    func leave() async {
         await withTimeout(schedule.callWindow + .seconds(2)) { await self.send(.leave) { $0.hasLeft } }
     }
 
@@ -97,14 +103,42 @@ public final class NodeService: Service {
             } catch {
                 return .replied(to: command, .failure(error))
             }
-        case .call(let app, let kind, let deadline):
-            return .called(app, await weChat.fetch(app, kind, before: clock[deadline]))
-        case .probe(let app, let token, let deadline):
-            return .probed(app, await weChat.probe(app, token, before: clock[deadline]))
+        case .call(let id, let kind, let deadline):
+            guard let app = table.app(id) else { return .called(id, .notSent(Trouble("app-removed"))) }
+            let outcome = await weChat.fetch(app, kind, before: clock[deadline])
+            guard case .refused(var refusal) = outcome else { return .called(id, outcome) }
+            refusal.trouble = namingThisNode(refusal.trouble)
+            // A reload during the call may have brought the right secret.
+            if refusal.reaction == .stop, table.app(id) != app { refusal.reaction = .backOff }
+            if refusal.reaction != .backOff, kind != .stableForced {
+                refusal.trouble.retryAfter = schedule.pause(after: refusal.reaction, failures: 1, jitter: 0)
+            }
+            return .called(id, .refused(refusal))
+        case .probe(let id, let token, let deadline):
+            guard let app = table.app(id) else { return .probed(id, .inconclusive(Trouble("app-removed"))) }
+            let outcome = await weChat.probe(app, token, before: clock[deadline])
+            guard case .inconclusive(let trouble) = outcome else { return .probed(id, outcome) }
+            return .probed(id, .inconclusive(namingThisNode(trouble)))
         case .forward(let forward):
-            return .forwarded(forward, await forwarder.forward(forward, before: clock[start + Schedule.longestWait]))
+            do {
+                return .forwarded(forward, try await peers.forward(forward.request, to: forward.leader))
+            } catch {
+                nextForwardWarning.withLock { next in
+                    guard now >= next, !Task.isCancelled else { return }
+                    next = now + Schedule.longestWait
+                    logger.log(error)
+                }
+                return .forwarded(forward, nil)
+            }
         case .answer, .publish, .publishAll, .note: preconditionFailure("this action needs no I/O")
         }
+    }
+
+    /// Other nodes show the trouble too, so it has to say whose address was refused.
+    private func namingThisNode(_ trouble: Trouble) -> Trouble {
+        var trouble = trouble
+        if trouble.contact == .shutOut { trouble["node"] = "\(state.me.name)" }
+        return trouble
     }
 
     @concurrent private func runLoop() async {
@@ -123,28 +157,19 @@ public final class NodeService: Service {
     }
 }
 
-extension NodeService: CredentialProvider {
-    /// The token or ticket to serve right now.
-    public func read(_ app: AppID) -> TokenReading { table.read(app) }
-    /// Changes whenever a cached reading may be wrong.
-    public var readGeneration: UInt64 { table.generation.load(ordering: .acquiring) }
-    /// The app whose current or previous token this is.
-    public func owner(of token: Token) -> AppID? { table.owner(of: secret.fingerprint(of: token)) }
-    /// Whether the node is leaving.
-    public var isDraining: Bool { table.isDraining }
-    /// Whether this node leads.
-    public func role() -> NodeHealth.Role { table.node.isLeader(at: clock.now) ? .leader : .follower }
-    /// The time since the loop last ran.
-    public func idleTime() -> Duration { (clock.now - table.node.lastEventAt).atLeastZero }
-    /// How the node is doing.
-    public func health() -> NodeHealth { table.snapshot.health(at: clock.now) }
-    /// The cluster as this node sees it.
-    public func status() -> NodeStatus { table.snapshot.status(at: clock.now) }
-    /// What the node has counted since it started.
-    public func measurements() -> Measurements { reporter.measurements.withLock { $0 } }
+extension NodeService: Provider {
+    var now: Instant { clock.now }
+    var state: NodeState { table.node }
+    var snapshot: Snapshot { table.snapshot }
+    var isDraining: Bool { table.isDraining }
+    var measurements: Measurements { reporter.measurements.withLock { $0 } }
+
+    func read(_ app: AppID) -> TokenReading { table.read(app) }
+    func owner(of token: Token) -> AppID? { table.owner(of: secret.fingerprint(of: token)) }
+    func noteAddressRefusal(_ trouble: Trouble?, app: AppID) { table.setRefusal(trouble.map(namingThisNode), of: app) }
 
     /// Asks for another token; answers `noLeader` at once if the task is cancelled or the node has stopped.
-    public func refresh(_ request: RefreshRequest, isForwarded: Bool) async -> RefreshAnswer {
+    func refresh(_ request: RefreshRequest, isForwarded: Bool) async -> RefreshAnswer {
         let start = clock.now
         // A forwarded request is counted by the node where its caller waits.
         defer { if !isForwarded { reporter.measurements.withLock { $0.waits.note(clock.now - start) } } }
@@ -156,7 +181,7 @@ extension NodeService: CredentialProvider {
     }
 
     /// Gives up the lease, and waits up to eight seconds for another node to take it.
-    public func stepDown() async -> StepDownOutcome {
+    func stepDown() async -> StepDownOutcome {
         let (before, start) = (table.node, clock.now)
         guard before.isLeader(at: start) else { return .notLeader(before.leader(at: start), before.epoch) }
         guard !before.peers.isEmpty else { return .noPeer }
@@ -168,13 +193,15 @@ extension NodeService: CredentialProvider {
     }
 
     /// The cluster's history, at most a second old.
-    public func history(of app: AppID?, most: Int) async throws(StoreError) -> History {
+    func history(of app: AppID?, most: Int) async throws(StoreError) -> History {
         try await history.read(of: app, most: most)
     }
 
-    /// Adds an operator's order to the history.
-    public func note(_ order: AuditRecord, at moment: ContinuousClock.Instant) {
-        inputs.continuation.yield(.order(order, at: Instant(moment - clock.origin)))
+    func noteOrder(by client: String, app: AppID?) {
+        let order = Trouble(app == nil ? "ordered-step-down" : "ordered-refresh", ["client": .text(client)])
+        var entry = HistoryEntry(.order, .begun, order)
+        (entry.client, entry.app) = (client, app)
+        inputs.continuation.yield(.order(entry))
     }
 }
 

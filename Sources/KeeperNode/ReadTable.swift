@@ -1,37 +1,64 @@
-internal import KeeperCore
-internal import KeeperHTTP
-internal import Synchronization
+import FoundationEssentials
+import KeeperCore
+import KeeperServer
+import Synchronization
 
 /// The node's latest `Snapshot` behind one short lock: the loop writes it, and any thread may read it.
 ///
 /// This is all that `GET /token` touches.
 final class ReadTable: Sendable {
-    /// Goes up when a reading changes before its `until`, and when the node starts to drain.
-    let generation = Atomic<UInt64>(0)
+    let isSingleNode: Bool
 
     private let content: Mutex<Content>
+    private let draining = Atomic(false)
+    private let configured = Mutex<(apps: [App], indices: [AppID: Int])>(([], [:]))
+    /// The apps whose last call through the gateway was refused for its address.
+    private let refusals = Mutex<[AppID: (trouble: Trouble, until: Instant)]>([:])
     private let overlap: Duration
     private let clock: NodeClock
 
-    init(_ snapshot: Snapshot, overlap: Duration, clock: NodeClock) {
-        (self.overlap, self.clock) = (overlap, clock)
+    init(_ snapshot: Snapshot, apps: [App], overlap: Duration, clock: NodeClock) {
+        (isSingleNode, self.overlap, self.clock) = (snapshot.isSingleNode, overlap, clock)
         var content = Content(snapshot: snapshot)
         content.replaceAll(with: snapshot.apps)
         self.content = Mutex(content)
+        configure(apps)
     }
 
-    /// A cheap copy to work on outside the lock; drop it soon, because a write meanwhile copies all apps.
-    var snapshot: Snapshot { content.withLock { $0.snapshot } }
     var node: NodeState { content.withLock { $0.snapshot.node } }
-    var isDraining: Bool { content.withLock { $0.snapshot.node.isDraining } }
+    var isDraining: Bool { draining.load(ordering: .relaxed) }
+    var apps: [App] { configured.withLock { $0.apps } }
+
+    /// A cheap copy to work on outside the lock; drop it soon, because a write meanwhile copies all apps.
+    var snapshot: Snapshot {
+        var snapshot = content.withLock { $0.snapshot }
+        let refused = refusals.withLock { $0 }.filter { clock.now < $0.value.until && app($0.key) != nil }
+        snapshot.gatewayAlarms = refused.sorted { $0.key < $1.key }.map { Alarm(.addressRefused, $1.trouble, app: $0) }
+        return snapshot
+    }
 
     func read(_ app: AppID) -> TokenReading {
         let now = clock.now
         return content.withLock { content in
             guard let index = content.indexByApp[app] else { return .unknownApp }
-            let reading = content.snapshot.apps[index].reading(staleAt: content.snapshot.node.staleAt, at: now)
-            return reading.map { .token($0, until: clock[$0.until]) } ?? .none
+            if let reading = content.snapshot.apps[index].reading(staleAt: content.snapshot.node.staleAt, at: now) {
+                return .token(reading)
+            }
+            return content.explainMissing(at: index, now: now)
         }
+    }
+
+    /// The app that a token or ticket belongs to.
+    func app(_ id: AppID) -> App? { configured.withLock { all in all.indices[id.app].map { all.apps[$0] } } }
+
+    func configure(_ apps: [App]) {
+        let indices = Dictionary(uniqueKeysWithValues: zip(apps.map(\.id), apps.indices))
+        configured.withLock { $0 = (apps, indices) }
+    }
+
+    /// Keeps the alarm until a call succeeds, for a day at most.
+    func setRefusal(_ trouble: Trouble?, of app: AppID) {
+        refusals.withLock { $0[app] = trouble.map { ($0, clock.now + Schedule.day) } }
     }
 
     /// The app that has this token, or had it less than `overlap` ago.
@@ -46,33 +73,36 @@ final class ReadTable: Sendable {
     /// - Returns: the apps that got another credential, unless the list of apps itself has changed.
     func publish(_ actions: [Action], node: NodeState) -> [AppID] {
         content.withLock { content in
-            let old = content.snapshot.node
-            // The clock is read under the lock, so it is no earlier than that of any reader who saw the old state.
-            let isFreshAgain = node.staleAt > old.staleAt && clock.now >= old.staleAt
-            var readingsDiffer = isFreshAgain || node.staleAt < old.staleAt || node.isDraining != old.isDraining
             var changed: [AppID] = []
             func update(_ index: Int, to new: AppState) {
                 // Skipping what has not changed also spares the copy if somebody holds a snapshot.
                 guard new != content.snapshot.apps[index] else { return }
                 let old = content.replace(at: index, with: new)
                 if new.credential != old.credential { changed.append(new.app.id) }
-                if new.promisedUntil != old.promisedUntil { readingsDiffer = true }
             }
             for action in actions {
                 switch action {
                 case .publish(let index, let new): update(index, to: new)
                 case .publishAll(let apps) where apps.elementsEqual(content.snapshot.apps, by: { $0.app == $1.app }):
                     for index in apps.indices { update(index, to: apps[index]) }
-                case .publishAll(let apps):
-                    content.replaceAll(with: apps)
-                    readingsDiffer = true
+                case .publishAll(let apps): content.replaceAll(with: apps)
                 default: break
                 }
             }
             content.snapshot.node = node
-            if readingsDiffer || !changed.isEmpty { generation.add(1, ordering: .releasing) }
+            if node.isDraining { draining.store(true, ordering: .relaxed) }
             return changed
         }
+    }
+}
+
+extension Trouble {
+    /// The time until the leader tries again; it travels with the trouble as Unix time, so that followers can tell too.
+    var retryAfter: Duration? {
+        get {
+            if case .duration(let time) = self["retry"] { time - .seconds(Date.now.timeIntervalSince1970) } else { nil }
+        }
+        set { self["retry"] = newValue.map { .duration($0 + .seconds(Int(Date.now.timeIntervalSince1970))) } }
     }
 }
 
@@ -81,6 +111,18 @@ private struct Content {
     var indexByApp: [AppID: Int] = [:]
     /// Keyed by fingerprint, so that previous tokens need not be kept.
     var indexByToken: [Fingerprint: Int] = [:]
+
+    func explainMissing(at index: Int, now: Instant) -> TokenReading {
+        // A ticket waits for its app's token.
+        let owner = snapshot.apps[indexByApp[snapshot.apps[index].app.id.app] ?? index]
+        let state = owner.reading(staleAt: now, at: now) == nil ? owner : snapshot.apps[index]
+        var node = snapshot
+        node.apps = []
+        let obstacles: [Alarm.Kind] = [.storeUnreachable, .storeRefuses, .stateFile, .noLeader, .appsDiffer]
+        let trouble = state.trouble ?? node.alarms(at: now).first { obstacles.contains($0.kind) }?.trouble
+        let wait = state.nextAttempt.map { $0 - now } ?? state.trouble?.retryAfter ?? .zero
+        return .missing(trouble, retryAfter: max(wait, .seconds(1)))
+    }
 
     /// Returns the state that was replaced.
     mutating func replace(at index: Int, with new: AppState) -> AppState {

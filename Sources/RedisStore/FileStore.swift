@@ -1,5 +1,6 @@
-internal import Foundation
+import FoundationEssentials
 public import KeeperCore
+import KeeperSupport
 public import Logging
 
 /// The store of a single node without Redis: a `MemoryStore` whose records and history are kept in one sealed file.
@@ -10,6 +11,8 @@ public actor FileStore: Store {
 
     /// See `Store`.
     public nonisolated let hints: AsyncStream<Void>
+    /// What a single node has in place of `cluster.secret`.
+    public nonisolated var secret: Secret { file.secret }
 
     private let hint: AsyncStream<Void>.Continuation
     private let file: StateFile
@@ -27,15 +30,13 @@ public actor FileStore: Store {
         unsafe StoreActor.shared.unownedExecutor
     }
 
-    /// Locks and reads the file at `path`, whose folder must exist.
+    /// Locks `folder` and reads the files `state` and `secret` in it, creating whatever is missing.
     ///
-    /// A missing or damaged file counts as empty.
-    public init(path: String, secret: String, logger: Logger) throws(StoreError) {
-        let file = try StateFile(path: path, secret: secret)
+    /// A damaged state file counts as empty.
+    public init(folder: String, logger: Logger) throws(StoreError) {
+        let file = try StateFile(folder: folder)
         let found = try file.read()
-        if found == nil {
-            logger.warning("the state file \(path) is damaged or sealed with another key; starting without tokens")
-        }
+        if found == nil { logger.log(Trouble("state-damaged", ["path": .text(folder)])) }
         let contents = found ?? StateFile.Contents()
         (self.file, saved, history) = (file, contents, contents.history)
         memory = MemoryStore(server: .random(in: 1 ... .max), records: contents.records)

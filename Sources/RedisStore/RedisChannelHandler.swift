@@ -1,6 +1,6 @@
-internal import KeeperCore
-internal import NIOCore
-internal import NIOSSL
+import KeeperCore
+import NIOCore
+import NIOSSL
 
 /// The end of a connection's pipeline: the queue of requests that wait for replies.
 ///
@@ -48,7 +48,7 @@ final class RedisChannelHandler: ChannelInboundHandler {
             caller.resume(returning: result)
         }
         let timer = loop.assumeIsolated().scheduleTask(in: TimeAmount(max(timeLeft, Self.leastPatience))) {
-            self.close(because: "no answer in time")
+            self.close(because: Trouble("no-answer"))
         }
         requests.append(Request(commandCount: commands.count, deadline: deadline, timer: timer, promise: promise))
         context.writeAndFlush(wrapOutboundOut(buffer), promise: nil)
@@ -57,8 +57,8 @@ final class RedisChannelHandler: ChannelInboundHandler {
     /// Ends the connection.
     ///
     /// Commands that were sent may still run, so they fail with `timedOut`.
-    func close(because reason: String) {
-        end = end ?? .unreachable(reason: reason)
+    func close(because reason: Trouble = Trouble("connection-closed")) {
+        end = end ?? .unreachable(reason)
         while let request = requests.popFirst() {
             request.timer.cancel()
             request.promise.succeed(.failure(.timedOut))
@@ -70,8 +70,8 @@ final class RedisChannelHandler: ChannelInboundHandler {
         if let onMessage, reply[0].text == "message" { return onMessage() }
         guard !requests.isEmpty else {
             // A Redis that is full or in protected mode says so unasked.
-            if case .error(let line) = reply { end = end ?? .rejected(StoreRefusal(line: line)) }
-            return close(because: "it sent a reply that nobody asked for")
+            if case .error(let line) = reply { end = end ?? .rejected(Trouble(redisError: line)) }
+            return close(because: Trouble("redis-err"))
         }
         requests[requests.startIndex].replies.append(reply)
         guard let request = requests.first, request.replies.count == request.commandCount else { return }
@@ -86,13 +86,13 @@ final class RedisChannelHandler: ChannelInboundHandler {
             try decoder.feed(unwrapInboundIn(data))
             while let reply = try decoder.next() { deliver(reply) }
         } catch {
-            close(because: "it does not speak the Redis protocol")
+            close(because: Trouble("redis-err"))
         }
     }
 
     func handlerAdded(context: ChannelHandlerContext) { self.context = context }
-    func handlerRemoved(context: ChannelHandlerContext) { close(because: "the connection was closed") }
-    func channelInactive(context: ChannelHandlerContext) { close(because: "the server closed the connection") }
+    func handlerRemoved(context: ChannelHandlerContext) { close() }
+    func channelInactive(context: ChannelHandlerContext) { close() }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
         close(because: RedisTLS.reason(error, try? context.pipeline.syncOperations.nioSSL_peerCertificate()))

@@ -1,6 +1,6 @@
-internal import CHiredis
-internal import KeeperCore
-internal import NIOCore
+import CHiredis
+import KeeperCore
+import NIOCore
 
 /// A command's name and arguments.
 ///
@@ -23,7 +23,7 @@ enum RedisReply: Sendable, Equatable {
 
     /// The reply itself, unless it is an error.
     func get() throws(StoreError) -> RedisReply {
-        if case .error(let line) = self { throw .rejected(StoreRefusal(line: line)) }
+        if case .error(let line) = self { throw .rejected(Trouble(redisError: line)) }
         return self
     }
 }

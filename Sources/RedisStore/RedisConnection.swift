@@ -1,8 +1,8 @@
-internal import Foundation
-internal import HostNames
-internal import KeeperCore
-internal import NIOCore
-internal import NIOPosix
+import Glibc
+import KeeperCore
+import KeeperSupport
+import NIOCore
+import NIOPosix
 
 /// One connection to one server.
 ///
@@ -67,40 +67,35 @@ internal import NIOPosix
     func retire() {
         isRetired = true
         StoreActor.loop.scheduleTask(in: TimeAmount(Self.timeout)) { [handler] in
-            handler.value.close(because: "the connection was replaced")
+            handler.value.close()
         }
     }
 
-    func close() { handler.value.close(because: "the connection was closed") }
+    func close() { handler.value.close() }
 
     // MARK: Connecting
 
     private func logIn() async throws(StoreError) {
         // Any reply also shows that both sides accepted the TLS handshake.
-        let greeting = endpoint.password.map { ["AUTH", endpoint.user, $0.text].compactMap(\.self) } ?? ["PING"]
+        let greeting = endpoint.password.map { ["AUTH", endpoint.user, $0.reveal()].compactMap(\.self) } ?? ["PING"]
         do throws(StoreError) {
             try await send(greeting)
             if endpoint.database != 0 { try await send(["SELECT", "\(endpoint.database)"]) }
         } catch {
             defer { close() }
             if case .rejected = error { throw error }
-            throw endpoint.unreachable((handler.value.end ?? error).sentence)
+            throw endpoint.unreachable((handler.value.end ?? error).trouble)
         }
     }
 
     private nonisolated static func connect(
         to endpoint: RedisEndpoint, at addresses: [String]
     ) async throws -> (any Channel, NIOLoopBound<RedisChannelHandler>) {
-        #if canImport(Darwin)
-            let keepAliveIdle = TCP_KEEPALIVE
-        #else
-            let keepAliveIdle = TCP_KEEPIDLE
-        #endif
-        return try await ClientBootstrap(group: StoreActor.loop)
+        try await ClientBootstrap(group: StoreActor.loop)
             .channelOption(.tcpOption(.tcp_nodelay), value: 1)
             // Firewalls forget idle connections after minutes; Linux would send its first probe after two hours.
             .channelOption(.socketOption(.so_keepalive), value: 1)
-            .channelOption(.tcpOption(.init(rawValue: keepAliveIdle)), value: 60)
+            .channelOption(.tcpOption(.init(rawValue: TCP_KEEPIDLE)), value: 60)
             .connectTimeout(TimeAmount(timeout))
             .resolver(KnownAddresses(all: addresses.compactMap { try? .init(ipAddress: $0, port: endpoint.port) }))
             .connect(host: endpoint.host, port: endpoint.port) { channel in
@@ -113,15 +108,14 @@ internal import NIOPosix
             }
     }
 
-    private static func reason(_ error: any Error) -> String {
+    private static func reason(_ error: any Error) -> Trouble {
         switch error {
-        case let error as HostNames.Failure: error.reason
+        case is HostNames.Failure: Trouble("host-unknown")
         case let error as NIOConnectionError:
-            Set(error.connectionErrors.map { reason($0.error) }).sorted().joined(separator: "; ")
-        case let error as IOError where error.errnoCode == ECONNREFUSED: "connection refused"
-        case let error as IOError where [EHOSTUNREACH, ENETUNREACH].contains(error.errnoCode): "no route to host"
-        case ChannelError.connectTimeout: "no answer in time"
-        default: "\(error)"
+            error.connectionErrors.last.map { reason($0.error) } ?? Trouble("host-unknown")
+        case let error as IOError where error.errnoCode == ECONNREFUSED: Trouble("connection-refused")
+        case ChannelError.connectTimeout: Trouble("no-answer")
+        default: Trouble(unexpected: error)
         }
     }
 }
@@ -129,8 +123,8 @@ internal import NIOPosix
 extension RedisEndpoint {
     var hasHostName: Bool { (try? SocketAddress(ipAddress: host, port: 0)) == nil }
 
-    fileprivate func unreachable(_ reason: String) -> StoreError {
-        .unreachable(reason: "no connection to \(address): \(reason)")
+    fileprivate func unreachable(_ cause: Trouble) -> StoreError {
+        .unreachable(Trouble("at-address", ["address": .text(address), "cause": .trouble(cause)]))
     }
 }
 

@@ -1,21 +1,21 @@
 public import KeeperCore
-internal import Logging
+import Logging
 
 /// What `wxkeeper check --live` finds out about Redis.
 ///
 /// It writes only scratch keys, and removes them.
 public struct RedisInspection: Sendable {
-    /// The number of apps that are searched for a token.
-    public static let mostApps = 100
+    /// Whether a cluster's lease is held.
+    public enum Activity: Sendable { case running, stopped }
 
     /// The server's version; nil if it does not tell.
     public private(set) var version: String?
     /// The `host:port` that answered.
     public private(set) var address = ""
-    /// Settings that should be changed, one sentence each.
-    public private(set) var warnings: [String] = []
-    /// The first token that has not expired.
-    public private(set) var found: (app: AppID, token: Token)?
+    /// Settings that should be changed.
+    public private(set) var warnings: [Trouble] = []
+    /// Set if a cluster of the same name uses another secret.
+    public private(set) var otherSecret: Activity?
 
     private let patience: Duration
     private var deadline: Deadline { .now + patience }
@@ -23,7 +23,7 @@ public struct RedisInspection: Sendable {
     /// Runs every script as a node would, allowing `patience` for each.
     /// - Throws: the reason why a node could not work with this Redis.
     public init(
-        cluster: String, route: RedisRoute, secret: String, apps: [AppID], hasMirrors: Bool, patience: Duration
+        cluster: String, route: RedisRoute, secret: Secret, hasMirrors: Bool, patience: Duration
     ) async throws(StoreError) {
         self.patience = patience
         let scratch = Scripts(cluster: cluster, secret: secret, scratch: "check:\(UInt32.random(in: 0 ... .max)):")
@@ -32,12 +32,12 @@ public struct RedisInspection: Sendable {
         var failure: StoreError?
         do throws(StoreError) {
             let connection = try await store.commands.connection(before: deadline)
-            let now = try await runScripts(in: store, on: app)
+            try await runScripts(in: store, on: app)
             let info = try await store.serverInfo()
             (version, address) = (info.version, connection.endpoint.address)
             if let warning = info.warning(hasMirrors: hasMirrors) { warnings.append(warning) }
             do { try await store.subscribe() } catch { if error.isDenial { warnings.append(ServerInfo.noHints) } }
-            found = try await firstToken(of: apps, Scripts(cluster: cluster, secret: secret), on: connection, at: now)
+            otherSecret = try await findOtherSecret(Scripts(cluster: cluster, secret: secret), on: connection)
         } catch {
             failure = error
         }
@@ -47,8 +47,7 @@ public struct RedisInspection: Sendable {
         if let failure { throw failure }
     }
 
-    /// Returns the store's time.
-    private func runScripts(in store: RedisStore, on app: AppID) async throws(StoreError) -> Instant {
+    private func runScripts(in store: RedisStore, on app: AppID) async throws(StoreError) {
         let me = Member(name: NodeName("check"), incarnation: 1, address: "")
         let call = OpenCall(id: 1, window: .zero)
         var tick = Tick(member: me)
@@ -62,30 +61,27 @@ public struct RedisInspection: Sendable {
             .tick(tick), .release(me.name),
         ]
         for command in commands {
-            guard try await store.perform(command, before: deadline).isReplicated else { throw .rejected(.noReplica) }
+            guard try await store.perform(command, before: deadline).isReplicated else {
+                throw .rejected(Trouble("redis-noacks"))
+            }
         }
         try await store.append([0], to: .terms, before: deadline)
         _ = try await store.history(.terms, limit: 1, before: deadline)
-        return first.time
     }
 
-    private func firstToken(
-        of apps: [AppID], _ scripts: Scripts, on connection: RedisConnection, at now: Instant
-    ) async throws(StoreError) -> (AppID, Token)? {
-        let reads = apps.prefix(Self.mostApps).map { ["HMGET", scripts.key(of: $0), "version", "token"] }
-        for (app, fields) in zip(apps, try await connection.pipeline(reads, before: deadline)) {
-            let credential = scripts.credential(fields[1].text, of: app, version: UInt64(fields[0].text) ?? 0)
-            if let credential, credential.expiresAt > now { return (app, credential.token) }
+    private func findOtherSecret(_ scripts: Scripts, on redis: RedisConnection) async throws(StoreError) -> Activity? {
+        let lease = try await redis.send(["HMGET", scripts.sharedKeys[0], "holder", "member"], before: deadline)
+        if !lease[0].text.isEmpty {
+            return scripts.holder(lease[0].text, sealed: lease[1].text) == nil ? .running : nil
         }
-        return nil
+        let term = try await redis.evaluate(scripts.history(.terms, limit: 1), before: deadline)
+        return Scripts.result(of: term).elements.count > scripts.entries(in: term, of: .terms).count ? .stopped : nil
     }
 }
 
 /// What `INFO` says, and what should be changed.
 struct ServerInfo {
-    static let noHints =
-        "Redis does not allow SUBSCRIBE, so new tokens take up to 0.4 s to reach this node; "
-        + "allow PUBLISH and SUBSCRIBE as in docs/redis.md"
+    static let noHints = Trouble("redis-no-subscribe")
 
     private var fields: [Substring: String] = [:]
 
@@ -98,15 +94,12 @@ struct ServerInfo {
 
     var version: String? { fields["valkey_version"].map { "\($0) (Valkey)" } ?? fields["redis_version"] }
 
-    func warning(hasMirrors: Bool) -> String? {
+    func warning(hasMirrors: Bool) -> Trouble? {
         let policy = fields["maxmemory_policy"] ?? ""
         // Only mirrors have a TTL, so the volatile policies leave the other keys alone.
         if policy.hasPrefix("allkeys-") || policy.hasPrefix("volatile-") && hasMirrors {
-            let victims = policy.hasPrefix("allkeys-") ? "the lease and the tokens" : "the mirrored tokens"
-            return "Redis may evict \(victims) under maxmemory-policy \(policy); set maxmemory-policy noeviction"
+            return Trouble("redis-evicts", ["policy": .text(policy)])
         }
-        guard fields["run_id"] == nil || fields["master_replid"] == nil else { return nil }
-        return "Redis does not identify itself through INFO, so every reconnection pauses rotations for a few seconds "
-            + "and a failover behind a proxy can go unnoticed; allow INFO"
+        return fields["run_id"] == nil || fields["master_replid"] == nil ? Trouble("redis-no-info") : nil
     }
 }

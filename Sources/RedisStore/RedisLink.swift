@@ -1,4 +1,4 @@
-internal import KeeperCore
+import KeeperCore
 
 /// A connection that is opened on demand, and again after it has ended.
 @StoreActor final class RedisLink {
@@ -42,7 +42,7 @@ internal import KeeperCore
         if let failure, .now < failure.retryAt { throw failure.error }
         if attempt == nil { attempt = Task { await reconnect() } }
         guard let result = await attempt?.value(before: deadline) else {
-            throw failure?.error ?? .unreachable(reason: "no connection to Redis: no answer in time")
+            throw failure?.error ?? .unreachable(Trouble("no-answer"))
         }
         return try result.get()
     }

@@ -1,3 +1,5 @@
+public import KeeperCore
+
 /// How to find the Redis that takes our writes.
 public enum RedisRoute: Sendable, CustomStringConvertible {
     /// One server, or whatever answers behind one address.
@@ -23,7 +25,7 @@ public struct RedisEndpoint: Sendable, Hashable {
     /// The ACL user; nil means `default`.
     public var user: String?
     /// Nil means that no `AUTH` is sent.
-    public var password: RedisPassword?
+    public var password: Secret?
     /// The number for `SELECT`.
     public var database: Int
     /// Nil means plain TCP.
@@ -33,22 +35,10 @@ public struct RedisEndpoint: Sendable, Hashable {
 
     /// Describes an endpoint.
     public init(
-        host: String, port: Int = 6379, user: String? = nil, password: RedisPassword? = nil, database: Int = 0,
+        host: String, port: Int = 6379, user: String? = nil, password: Secret? = nil, database: Int = 0,
         tls: RedisTLS? = nil
     ) {
         (self.host, self.port, self.user) = (host, port, user)
         (self.password, self.database, self.tls) = (password, database, tls)
     }
-}
-
-/// A password that prints as `<redacted>`.
-public struct RedisPassword: Sendable, Hashable, CustomStringConvertible, CustomReflectable {
-    let text: String
-
-    /// Wraps a password that is already percent-decoded.
-    public init(_ text: String) { self.text = text }
-    /// Never the password.
-    public var description: String { "<redacted>" }
-    /// Empty, so that `dump` shows nothing either.
-    public var customMirror: Mirror { Mirror(self, children: []) }
 }

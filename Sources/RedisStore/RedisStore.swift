@@ -1,7 +1,8 @@
-internal import Foundation
+import FoundationEssentials
 public import KeeperCore
+import KeeperSupport
 public import Logging
-internal import Synchronization
+import Synchronization
 
 /// The store of a cluster: `scripts.lua` in one Redis, behind an address or found through Sentinel.
 ///
@@ -24,12 +25,12 @@ public final class RedisStore: Store {
     private let logger: Logger
     private let hasMirrors = Atomic(false)
     /// The last line on each topic, so that none is repeated.
-    private let logged = Mutex<[String: String]>([:])
+    private let logged = Mutex<[String: Trouble]>([:])
 
     /// A store that connects with its first command.
     ///
     /// Its keys begin with `wxkeeper:{cluster}:`.
-    public convenience init(cluster: String, route: RedisRoute, secret: String, logger: Logger) {
+    public convenience init(cluster: String, route: RedisRoute, secret: Secret, logger: Logger) {
         self.init(Scripts(cluster: cluster, secret: secret), route: route, logger: logger)
     }
 
@@ -67,7 +68,7 @@ public final class RedisStore: Store {
             } catch {
                 // The call is open all the same, and the node must learn that to close it.
                 reply.isReplicated = false
-                if case .rejected(let refusal) = error { log("cannot run WAIT in Redis: \(refusal)", on: "wait") }
+                if case .rejected(let refusal) = error { log(refusal, on: "wait") }
             }
         }
         return reply
@@ -81,7 +82,7 @@ public final class RedisStore: Store {
             return (try await connection.evaluate(script, before: deadline), connection.id)
         } catch {
             // A new connection logs in again, and may lead to the new master.
-            if case .rejected(let refusal) = error, ["READONLY", "NOAUTH", "NOREPLICAS"].contains(refusal.code) {
+            if ["redis-readonly", "redis-noauth", "redis-noreplicas"].contains(error.trouble.code) {
                 connection.retire()
             }
             throw error
@@ -182,7 +183,7 @@ public final class RedisStore: Store {
         repeat {
             guard let connection = try? await commands.connection() else { continue }
             let ip = connection.endpoint.hasHostName ? " (\(connection.ip))" : ""
-            log("connected to Redis at \(connection.endpoint.address)\(ip)", on: "address", level: .notice)
+            log(Trouble("redis-connected", ["address": .text(connection.endpoint.address + ip)]), on: "address")
             let isCurrent = last.map { $0.connection == connection.id && .now < $0.expiry } ?? false
             if !isCurrent, let info = try? await serverInfo() { last = (connection.id, info, .now + reviewPeriod) }
             log(last?.info.warning(hasMirrors: hasMirrors.load(ordering: .relaxed)), on: "settings")
@@ -192,9 +193,9 @@ public final class RedisStore: Store {
     /// Returns false if the task was cancelled.
     private func pause(for duration: Duration) async -> Bool { (try? await Task.sleep(for: duration)) != nil }
 
-    private func log(_ line: String?, on topic: String, level: Logger.Level = .warning) {
-        let previous = logged.withLock { $0.updateValue(line ?? "", forKey: topic) }
-        if let line, line != previous { logger.log(level: level, "\(line)") }
+    private func log(_ trouble: Trouble?, on topic: String) {
+        let previous = logged.withLock { exchange(&$0[topic], with: trouble) }
+        if let trouble, trouble != previous { logger.log(trouble) }
     }
 }
 
@@ -202,7 +203,7 @@ extension TokenMirror {
     fileprivate func value(for content: MirrorKey.Content) -> String {
         switch content {
         case .token: token.secret
-        case .quotedToken: String(decoding: (try? JSONEncoder().encode(token.secret)) ?? Data(), as: UTF8.self)
+        case .quotedToken: JSON.quoted(token.secret)
         case .end(let margin): "\(Int(Date.now.timeIntervalSince1970 + left.inSeconds) - margin)"
         }
     }

@@ -1,7 +1,8 @@
-internal import Foundation
-internal import NIOCore
-internal import NIOSSL
-internal import Synchronization
+import Glibc
+import KeeperCore
+import NIOCore
+import NIOSSL
+import Synchronization
 
 /// The authorities that we trust for Redis, and our own certificate if it asks for one.
 ///
@@ -114,34 +115,23 @@ extension RedisTLS: CustomStringConvertible, CustomReflectable {
 extension RedisTLS {
     /// BoringSSL's error names and what they mean here.
     private static let meanings = [
-        ("WRONG_VERSION_NUMBER", "it does not speak TLS at this port"),
-        ("UNSUPPORTED_PROTOCOL", "it speaks no TLS of version 1.2 or later"),
-        ("PROTOCOL_VERSION", "it speaks no TLS of version 1.2 or later"),
-        ("CERTIFICATE_REQUIRED", "it wants to see a certificate of ours"),
-        ("HANDSHAKE_FAILURE", "it refuses us, maybe since it wants to see a certificate of ours"),
-        ("UNKNOWN_CA", "it does not believe the authority of our certificate"),
-        ("BAD_CERTIFICATE", "it does not accept our certificate"),
-        ("CERTIFICATE_EXPIRED", "our certificate has expired"),
-        ("uncleanShutdown", "the server closed it"),
+        ("WRONG_VERSION_NUMBER", "redis-tls-version"), ("UNSUPPORTED_PROTOCOL", "redis-tls-version"),
+        ("PROTOCOL_VERSION", "redis-tls-version"), ("uncleanShutdown", "connection-closed"),
+        ("CERTIFICATE_REQUIRED", "redis-tls-client"), ("HANDSHAKE_FAILURE", "redis-tls-client"),
+        ("UNKNOWN_CA", "redis-tls-client"), ("BAD_CERTIFICATE", "redis-tls-client"),
+        ("CERTIFICATE_EXPIRED", "redis-tls-client"),
     ]
 
     /// Why a connection failed, given the server's certificate if it sent one.
-    static func reason(_ error: any Error, _ certificate: NIOSSLCertificate?) -> String {
-        let words = "\(error)"
-        if words.contains("CERTIFICATE_VERIFY_FAILED") { return complaint(about: certificate) }
-        if (error as? NIOSSLExtraError) == .failedToValidateHostname {
-            return "its certificate is for another name or address"
+    static func reason(_ error: any Error, _ certificate: NIOSSLCertificate?) -> Trouble {
+        if (error as? NIOSSLExtraError) == .failedToValidateHostname { return Trouble("redis-tls-name") }
+        let names = "\(error)"
+        guard names.contains("CERTIFICATE_VERIFY_FAILED") else {
+            return meanings.first { names.contains($0.0) }.map { Trouble($0.1) } ?? Trouble(unexpected: error)
         }
-        return meanings.first { words.contains($0.0) }?.1 ?? words
-    }
-
-    /// BoringSSL does not say why it rejected a certificate, so check the dates here.
-    private static func complaint(about certificate: NIOSSLCertificate?) -> String {
+        // BoringSSL does not say why it rejected a certificate, so check the dates here.
         let now = time(nil)
-        if let end = certificate?.notValidAfter, end < now { return "its certificate has expired" }
-        if let start = certificate?.notValidBefore, start > now {
-            return "its certificate is not valid yet, by the clock of this machine"
-        }
-        return "no authority that is known here vouches for its certificate"
+        let isOutOfDate = certificate.map { now < $0.notValidBefore || $0.notValidAfter < now } ?? false
+        return isOutOfDate ? Trouble("redis-tls-date") : Trouble("redis-tls-authority")
     }
 }

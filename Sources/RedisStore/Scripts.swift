@@ -1,11 +1,12 @@
-internal import Foundation
-internal import KeeperCore
-internal import Synchronization
+import FoundationEssentials
+import KeeperCore
+import KeeperSupport
+import Synchronization
 
 /// The Swift side of `scripts.lua`: key names, arguments and replies, sealed on the way in and opened on the way out.
 final class Scripts: Sendable {
     static let source = String(decoding: PackageResources.scripts_lua, as: UTF8.self)
-    static let digest = sha1(source)
+    static let digest = Crypto.sha1(source.utf8).hex
 
     private let prefix: String
     private let seal: Seal
@@ -13,7 +14,7 @@ final class Scripts: Sendable {
     private let lastSealed = Mutex<(member: Member, seals: [String])?>(nil)
 
     /// `scratch` extends the prefix of all keys, for trials that must not touch the cluster's own.
-    init(cluster: String, secret: String, scratch: String = "") {
+    init(cluster: String, secret: Secret, scratch: String = "") {
         prefix = "wxkeeper:{\(cluster)}:\(scratch)"
         seal = Seal(secret: secret, cluster: cluster + scratch)
     }
@@ -118,7 +119,7 @@ final class Scripts: Sendable {
             guard records.count == tick.reads.count else { throw .unexpectedReply }
             decoded.heartbeat = try Heartbeat(epoch: result[0].counter, beat: result[1].counter)
             decoded.isHeld = !holder.isEmpty
-            decoded.holder = seal.open(sealedHolder, for: Purpose.holder(holder))
+            decoded.holder = self.holder(holder, sealed: sealedHolder)
             decoded.members = try nodes.map(member).compactMap { $0 }.sorted { $0.member.name < $1.member.name }
             decoded.changes = changes.map { AppID($0.text) }
             decoded.cursor = try result[6].counter
@@ -135,6 +136,8 @@ final class Scripts: Sendable {
     func credential(_ sealed: String, of app: AppID, version: UInt64) -> Credential? {
         seal.open(sealed, for: Purpose.token(app, version))
     }
+
+    func holder(_ holder: String, sealed: String) -> Member? { seal.open(sealed, for: Purpose.holder(holder)) }
 
     private func member(_ fields: RedisReply) throws(StoreError) -> SeenMember? {
         guard let member: Member = seal.open(fields[2].text, for: Purpose.node(fields[0].text)) else { return nil }

@@ -1,4 +1,4 @@
-internal import KeeperCore
+import KeeperCore
 
 /// Asks the sentinels where the master is.
 @StoreActor final class Sentinels {
@@ -44,17 +44,17 @@ internal import KeeperCore
     private func poll() async throws(StoreError) -> [Answer] {
         let (results, continuation) = AsyncStream.makeStream(of: Result<Answer, StoreError>.self)
         for link in links { Task { continuation.yield(await ask(link)) } }
-        var (answers, reasons) = ([Answer](), Set<String>())
+        var (answers, failure) = ([Answer](), StoreError.timedOut)
         for await result in results.prefix(links.count) {
             switch result {
             case .success(let answer): answers.append(answer)
-            case .failure(.rejected(let refusal)): reasons.insert("refused with \(refusal.code), see cluster.sentinel")
-            case .failure(let error): reasons.insert(error.sentence)
+            case .failure(let error): failure = error
             }
             if answers.count > links.count / 2 { break }
         }
         guard answers.isEmpty else { return answers }
-        throw .unreachable(reason: "no sentinel names the master: \(reasons.sorted().joined(separator: "; "))")
+        if case .rejected = failure { throw .unreachable(Trouble("sentinel-refuses")) }
+        throw .unreachable(Trouble("no-sentinel", ["cause": .trouble(failure.trouble)]))
     }
 
     private func ask(_ link: RedisLink) async -> Result<Answer, StoreError> {
@@ -66,7 +66,7 @@ internal import KeeperCore
                 before: .now + RedisConnection.timeout)
             let address = try replies[1].get()
             guard address[0].text.isPlainWord, let port = UInt16(address[1].text) else {
-                throw .unreachable(reason: "\(sentinel.endpoint.address) knows no master called \(name)")
+                throw .unreachable(Trouble("unknown-master", ["name": .text(name)]))
             }
             let epoch = try replies[0].get().elements.drop { $0.text != "config-epoch" }.dropFirst().first
             var master = server

@@ -1,6 +1,9 @@
-internal import Foundation
-internal import KeeperCore
-internal import Synchronization
+import Dispatch
+import FoundationEssentials
+import Glibc
+import KeeperCore
+import KeeperSupport
+import Synchronization
 
 /// The file behind `FileStore`: lines of JSON, sealed as a whole and replaced atomically.
 final class StateFile: Sendable {
@@ -18,29 +21,36 @@ final class StateFile: Sendable {
     private static let purpose = "state file"
     private static let newline = UInt8(ascii: "\n")
 
-    private let url: URL
+    let secret: Secret
+    private let folder: String
     private let seal: Seal
     /// A file of its own, because a lock on the state file would be lost when that is replaced.
-    private let lock: FileHandle
+    private let lock: Descriptor
     private let queue = DispatchQueue(label: "state-file")
     /// Encoding thousands of unchanged records would take longer than writing them.
     private let encoded = Mutex<[AppID: (record: Record, line: Data)]>([:])
 
-    /// Takes the lock.
-    init(path: String, secret: String) throws(StoreError) {
-        (url, seal) = (URL(fileURLWithPath: path), Seal(secret: secret, cluster: ""))
-        do { lock = try Self.openFile(path + ".lock", O_RDWR | O_CREAT) } catch { throw Self.refusal(error) }
-        guard flock(lock.fileDescriptor, LOCK_EX | LOCK_NB) == 0 else {
-            throw .rejected(.named(errno == EWOULDBLOCK ? "LOCKED" : "STATEFILE"))
+    /// Takes the lock, then reads or creates the secret.
+    init(folder: String) throws(StoreError) {
+        try? FileManager.default.createDirectory(
+            atPath: folder, withIntermediateDirectories: true, attributes: [.posixPermissions: 0o700])
+        lock = try Descriptor(folder + "/state.lock", O_RDWR | O_CREAT)
+        guard flock(lock.number, LOCK_EX | LOCK_NB) == 0 else {
+            throw errno == EWOULDBLOCK ? .rejected(Trouble("state-locked", ["path": .text(folder)])) : .file(folder)
         }
+        var text = try Self.read(folder + "/secret").map { String(decoding: $0, as: UTF8.self).trimmed } ?? ""
+        if text.utf8.count < 32 {
+            text = Crypto.randomBytes(32).hex
+            try Self.replace("secret", in: folder, with: Data("\(text)\n".utf8))
+        }
+        (self.folder, secret, seal) = (folder, Secret(text), Seal(secret: Secret(text), cluster: ""))
     }
 
-    func unlock() { _ = flock(lock.fileDescriptor, LOCK_UN) }
+    func unlock() { _ = flock(lock.number, LOCK_UN) }
 
     /// Nil if the file is damaged; one that cannot be read may be intact, so that is an error.
     func read() throws(StoreError) -> Contents? {
-        guard FileManager.default.fileExists(atPath: url.path) else { return Contents() }
-        guard let sealed = try? Data(contentsOf: url) else { throw .rejected(.named("STATEFILE")) }
+        guard let sealed = try Self.read(folder + "/state") else { return Contents() }
         guard let plain = seal.open(bytes: sealed, for: Self.purpose) else { return nil }
         var contents = Contents()
         for line in plain.split(separator: Self.newline) {
@@ -60,10 +70,10 @@ final class StateFile: Sendable {
         await withCheckedContinuation { continuation in
             queue.async { [self] in
                 do {
-                    try replace(with: seal.seal(bytes: encode(contents), for: Self.purpose))
+                    try Self.replace("state", in: folder, with: seal.seal(bytes: encode(contents), for: Self.purpose))
                     continuation.resume(returning: nil)
                 } catch {
-                    continuation.resume(returning: Self.refusal(error))
+                    continuation.resume(returning: error as? StoreError ?? .rejected(Trouble(unexpected: error)))
                 }
             }
         }
@@ -83,31 +93,49 @@ final class StateFile: Sendable {
         }
     }
 
-    private func replace(with bytes: Data) throws {
-        let draft = url.path + ".new"
-        // SAFETY: here and below, C only reads the paths during the call.
+    private static func read(_ path: String) throws(StoreError) -> Data? {
+        guard FileManager.default.fileExists(atPath: path) else { return nil }
+        guard let data = FileManager.default.contents(atPath: path) else { throw .file(path) }
+        return data
+    }
+
+    private static func replace(_ name: String, in folder: String, with bytes: Data) throws(StoreError) {
+        let (path, draft) = ("\(folder)/\(name)", "\(folder)/\(name).new")
+        // SAFETY: here and below, C only reads the paths and bytes during the call.
         unsafe unlink(draft)
         defer { unsafe unlink(draft) }
-        let file = try Self.openFile(draft, O_WRONLY | O_CREAT | O_EXCL)
-        try file.write(contentsOf: bytes)
-        try file.synchronize()
-        guard unsafe rename(draft, url.path) == 0 else { throw Self.lastError }
+        let file = try Descriptor(draft, O_WRONLY | O_CREAT | O_EXCL)
+        var rest = bytes
+        while !rest.isEmpty {
+            let count = unsafe rest.withUnsafeBytes { unsafe Glibc.write(file.number, $0.baseAddress, $0.count) }
+            guard count > 0 else { throw .file(path) }
+            rest = rest.dropFirst(count)
+        }
+        guard file.sync(), unsafe rename(draft, path) == 0 else { throw .file(path) }
         // The rename survives a power cut only once the folder is synced; some file systems cannot do that.
-        try? Self.openFile(url.deletingLastPathComponent().path, O_RDONLY).synchronize()
+        _ = try? Descriptor(folder, O_RDONLY).sync()
     }
+}
 
-    private static func openFile(_ path: String, _ flags: Int32) throws -> FileHandle {
+/// An open file; a new one is readable by this user only.
+private struct Descriptor: ~Copyable {
+    let number: Int32
+
+    init(_ path: String, _ flags: Int32) throws(StoreError) {
         // SAFETY: C only reads the path during the call.
-        let descriptor = unsafe open(path, flags | O_CLOEXEC, 0o600)
-        guard descriptor >= 0 else { throw lastError }
-        return FileHandle(fileDescriptor: descriptor, closeOnDealloc: true)
+        let number = unsafe open(path, flags | O_CLOEXEC, 0o600)
+        guard number >= 0 else { throw .file(path) }
+        self.number = number
     }
 
-    private static var lastError: CocoaError {
-        CocoaError(errno == ENOSPC || errno == EDQUOT ? .fileWriteOutOfSpace : .fileWriteUnknown)
-    }
+    func sync() -> Bool { fsync(number) == 0 }
 
-    static func refusal(_ error: any Error) -> StoreError {
-        .rejected(.named((error as? CocoaError)?.code == .fileWriteOutOfSpace ? "DISKFULL" : "STATEFILE"))
+    deinit { close(number) }
+}
+
+extension StoreError {
+    /// Describes the system call on `path` that has just failed.
+    static func file(_ path: String, code: Int32 = errno) -> StoreError {
+        .rejected(Trouble(code == ENOSPC || code == EDQUOT ? "disk-full" : "state-unusable", ["path": .text(path)]))
     }
 }

@@ -57,23 +57,3 @@ public struct TokenMirror: Hashable, Sendable {
         (self.token, self.left, self.keys) = (token, left, keys)
     }
 }
-
-/// One key of a mirror.
-public struct MirrorKey: Hashable, Sendable {
-    /// What a key holds.
-    public enum Content: Hashable, Sendable {
-        case token
-        /// The token as a JSON string.
-        case quotedToken
-        /// The token's expiry minus a margin, in Unix seconds.
-        case end(lessSeconds: Int)
-    }
-
-    /// The full name; no prefix is added.
-    public var name: String
-    /// What it holds.
-    public var content: Content
-
-    /// Describes a key.
-    public init(_ name: String, _ content: Content) { (self.name, self.content) = (name, content) }
-}

@@ -1,4 +1,4 @@
-internal import CScheduling
+import CLinux
 public import NIOCore
 public import NIOPosix
 
@@ -26,7 +26,7 @@ extension MultiThreadedEventLoopGroup {
     /// It asks for time slices of 0.1 ms, which Linux 6.12 and later schedules sooner; see `sched_setattr(2)`.
     public static func prompt() -> MultiThreadedEventLoopGroup {
         let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
-        group.next().execute { cscheduling_ask_for_turns(100_000) }
+        group.next().execute { clinux_set_time_slice(100_000) }
         return group
     }
 }

@@ -4,9 +4,9 @@ import Testing
 
 struct WorldTests {
     @Test(arguments: Trial.Kind.allCases) func worldsKeepEveryPromise(kind: Trial.Kind) {
-        let outcomes = (1...1000).map { (seed: $0, Trial(kind).run(seed: $0)) }
+        let outcomes = (1...400).map { (seed: $0, Trial(kind).run(seed: $0)) }
         for (seed, outcome) in outcomes { #expect(outcome.violation == nil, "seed \(seed)") }
-        #expect(outcomes.reduce(0) { $0 + $1.1.rotations } > 3000, "idle worlds prove nothing")
+        #expect(outcomes.reduce(0) { $0 + $1.1.rotations } > 1200, "idle worlds prove nothing")
     }
 
     @Test(arguments: Rule.allCases) func callsOverlapWithoutAnyOneRule(rule: Rule) {

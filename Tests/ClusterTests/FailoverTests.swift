@@ -1,48 +1,104 @@
-import ClusterObservation
-import LocalCluster
-import Subprocess
+import KeeperCore
+import TestSupport
 import Testing
+import WeChatClient
 import WeChatSimulator
 
-extension ClusterTests {
-    /// The leader or Redis fails while callers read.
-    @Suite struct FailoverTests {
-        @Test(arguments: ClusterFault.allCases)
-        func fault_CostsNoReadAndNoRotation(_ fault: ClusterFault) async throws {
-            try await withCluster(fault.adapt(.soonRotated)) { cluster in
-                let app = cluster.plan.apps[0]
-                try await fault.prepare(cluster)
-                try await cluster.rotate(app)
-                let (verdict, takeover) = try await cluster.trial(fault.rawValue) { _ in
-                    let takeover = try await fault.inflict(on: cluster)
-                    try await hold("a needless rotation would come after the call window", for: .seconds(7))
-                    return takeover
-                }
-                verdict.expectUnnoticed()
-                if let bound = fault.takeoverBound {
-                    takeover.expect(atMost: bound)
-                    #expect(verdict.terms == 1)
-                    #expect(verdict.failedRefreshes == 0 || fault == .leaderCutOff)
-                }
-                #expect(try await cluster.agreesOnItsLeader())
-                try await cluster.rotate(app)
-            }
-        }
+/// Judges all but the time to a new leader, which depends on the machine; `wxkeeper-lab drill` judges that too.
+private func rehearse(_ name: String, hasTLS: Bool = false) async throws {
+    let drill = try #require(Drill.all.first { $0.name == name })
+    var options = Drill.Options()
+    (options.readsPerSecond, options.hasTLS) = (20, hasTLS)
+    let violations = try await drill.run(options).violations(rotations: drill.neededRotations)
+    #expect(violations == [])
+}
 
-        @Test func leaderFrozenForLessThanItsLease_KeepsIt() async throws {
-            var plan = ClusterPlan.quickToStart
-            plan.ttl = "6s"
-            try await withCluster(plan) { cluster in
-                let leader = try await cluster.awaitLeader()
-                let (verdict, _) = try await cluster.trial("leader frozen for 3.5 s, ttl 6s") { trial in
-                    try leader.send(.suspend)
-                    try await hold("the leader is frozen", for: .milliseconds(3500))
-                    try leader.send(.resume)
-                    try await trial.refreshIsAnswered(since: .now)
-                }
-                verdict.expectUnnoticed()
-                #expect(verdict.terms == 0)
-            }
+@Suite(.serialized) struct FailoverTests {
+    @Test func leaderKilledInACallIsFollowedByOneRepair() async throws { try await rehearse("kill-leader-in-call") }
+
+    @Test func leaderThatIsCutOffIsReplacedOverTLS() async throws { try await rehearse("cut-leader", hasTLS: true) }
+
+    @Test func oldBackupBringsNoDeadTokenBack() async throws { try await rehearse("redis-restore") }
+
+    @Test func sentinelFailoverGoesUnnoticed() async throws { try await rehearse("redis-failover") }
+}
+
+/// Something happens to the leader around a rotating call.
+@Suite(.serialized) struct OpenCallTests {
+    @Test func stoppedLeaderStillStoresItsToken() async throws {
+        try await withCluster {
+            $0.apps = [.init(classic, .classic)]
+        } do: { cluster in
+            let leader = try await cluster.leader()
+            cluster.wechat.arm(SimulatedFault(.delay, endpoint: .token, times: 1, delayAfter: .seconds(1)))
+            async let answer = leader.http.order(classic)
+            try await eventually("the call is open") { cluster.issued == 2 }
+            try await leader.stop()
+            #expect(try await answer.status == 200)
+            try await cluster.token(of: classic)
+            #expect(cluster.issued == 2)
         }
     }
+
+    /// The sleeper's request arrives after its successor's, so the stored token is no longer the newest.
+    @Test func leaderFrozenJustBeforeSendingIsRepairedWhenItWakes() async throws {
+        try await withCluster {
+            ($0.apps, $0.overlap, $0.nodes, $0.startsNodes) = ([.init(classic, .classic)], .seconds(20), 2, false)
+        } do: { cluster in
+            let (library, trigger) = (cluster.sandbox.path + "/freeze.so", cluster.sandbox.path + "/trigger")
+            try await Finished(running: "clang", ["-shared", "-fPIC", "-o", library, "-xc", "-"], input: Self.freezer)
+                .checked()
+            for node in cluster.nodes {
+                try await node.start(environment: ["LD_PRELOAD": library, "TRIGGER": trigger])
+            }
+            try await cluster.mend()
+            let (leader, follower) = try await (cluster.leader(), cluster.follower())
+            let old = cluster.wechat.token(of: classic)
+
+            try cluster.sandbox.write("", to: "trigger")
+            async let _ = leader.http.order(classic)
+            try await eventually("the successor has a new token", every: .milliseconds(100)) {
+                await follower.http.token(of: classic) ?? old != old
+            }
+            leader.send(.resume)
+            try await eventually("the late request arrives") { cluster.issued >= 3 }
+            try await cluster.token(of: classic)
+            let callers = cluster.wechat.calls.filter(\.isRotating).map(\.node)
+            #expect(callers == [leader, follower, leader, follower].map(\.name))
+        }
+    }
+
+    @Test func callOfALeaderWithLongerTimeoutsIsWaitedFor() async throws {
+        try await withCluster {
+            ($0.apps, $0.overlap, $0.nodes) = ([.init(classic, .classic)], .seconds(20), 2)
+            ($0.hasRelays, $0.startsNodes) = (true, false)
+        } do: { cluster in
+            let slow = cluster.nodes[0]
+            try slow.configure(replacing: "ttl: 3s", with: "ttl: 12s")
+            try slow.configure(replacing: "timeout: 3s", with: "timeout: 8s")
+            try cluster.nodes[1].configure(replacing: "timeout: 3s", with: "timeout: 1s")
+            try await slow.start()
+            try await cluster.leader()
+            try await cluster.mend()
+
+            cluster.wechat.arm(SimulatedFault(.delay, endpoint: .token, times: 1, delayBefore: .seconds(7.5)))
+            async let _ = slow.http.order(classic)
+            try await eventually("the call is open") { cluster.wechat.calls.contains { $0.fault != nil } }
+            slow.relays[.redis]?.cut()
+            try await eventually("the next leader has called too") { cluster.issued >= 3 }
+        }
+    }
+
+    /// Stops the process after its last look at the clock, once the trigger file exists.
+    private static let freezer = """
+        #include <signal.h>
+        #include <stdlib.h>
+        #include <string.h>
+        #include <sys/socket.h>
+        #include <unistd.h>
+        ssize_t send(int socket, const void *bytes, size_t count, int flags) {
+            if (count > 19 && !memcmp(bytes, "GET /cgi-bin/token?", 19) && !unlink(getenv("TRIGGER"))) raise(SIGSTOP);
+            return sendto(socket, bytes, count, flags, 0, 0);
+        }
+        """
 }

@@ -1,87 +1,119 @@
-import ClusterObservation
-import Foundation
-import LocalCluster
+import KeeperCore
+import TestSupport
 import Testing
+import WeChatClient
 import WeChatSimulator
 
-extension ClusterTests {
-    /// Long tokens, wrong secrets, and what must never be told.
-    @Suite struct TokenTests {
-        @Test func longTokens_PassThroughEverything_AndAWrongSecretTakesNoNodeOut() async throws {
-            let plan = ClusterPlan(
-                lifetime: .seconds(100), overlap: .seconds(20),
-                apps: [
-                    .init("wx-512", .classic, tokenLength: 512), .init("wx-2048", .stable, tokenLength: 2048),
-                    .init("wx-wrong", .stable, hasTrueSecret: false),
-                ])
-            try await withCluster(plan) { cluster in
-                let leader = try await cluster.awaitLeader()
-                let followers = cluster.nodes.filter { $0 !== leader }
-                for app in plan.apps.prefix(2) {
-                    let old = try await cluster.token(of: app)
-                    #expect(old.count == app.tokenLength)
-                    try cluster.wechat.revoke(app.id, line: app.line)
-                    let answer = try await cluster.refresh(app, reporting: old, at: followers[0].port)
-                    #expect(answer.status == 200)
-                    #expect(answer.fields.refreshed == true)
-                    let new = answer.token ?? ""
-                    #expect(new.count == app.tokenLength && new != old)
-                    for node in cluster.nodes {
-                        try await eventually("\(node.name) serves the new token", within: .seconds(2)) {
-                            try await cluster.token(of: app, from: node.port) == new
-                        }
-                    }
-                }
-                for node in cluster.nodes {
-                    #expect(await node.status("/readyz") == 200)
-                    let ill = try await node.health().apps.ill
-                    #expect(ill.map(\.appid) == ["wx-wrong"])
-                    #expect(try await cluster.read(plan.apps[2], from: node.port).status == 503)
-                }
-                let told = try await leader.health().apps.ill.first?.errcode
-                #expect(told == 40125, "the leader knows why")
+@Suite(.serialized) struct TokenTests {
+    @Test func reportsAtAllNodesReplaceADeadTokenOnceAndALiveOneNever() async throws {
+        try await withCluster { cluster in
+            let old = try await cluster.token(of: stable)
+            func reportEverywhere() async throws -> Set<String?> {
+                Set(
+                    try await (0..<30).concurrentMap {
+                        try await cluster.nodes[$0 % 3].http.report(old, of: stable)["access_token"]
+                    })
             }
+            #expect(try await reportEverywhere() == [old])
+            cluster.wechat.revoke(stable)
+            try await eventually("all get the new token", every: .milliseconds(500)) {
+                try await reportEverywhere().allSatisfy { cluster.wechat.isAlive($0 ?? "") }
+            }
+            #expect(cluster.issued == 2)
         }
+    }
 
-        @Test func noProcess_TellsASecret_HoweverMuchItSays() async throws {
-            var plan = ClusterPlan(overlap: .seconds(8))
-            plan.logLevel = "trace"
-            try await withCluster(plan) { cluster in
-                let leader = try await cluster.awaitLeader()
-                for app in plan.apps {
-                    let old = try await cluster.token(of: app)
-                    // A live one, a dead one, a wrong key, a wish of an operator: through every node.
-                    for node in cluster.nodes {
-                        #expect(try await cluster.refresh(app, reporting: old, at: node.port).status == 200)
-                        let stranger = Question.get("/token?appid=\(app.id)", key: old)
-                        #expect(try await ask(node.port, stranger).status == 401)
-                    }
-                    try cluster.wechat.arm(.init(.status(502)), appID: app.id, endpoint: app.endpoint, times: 1)
-                    try cluster.wechat.revoke(app.id, line: app.line)
+    @Test func earlyDeathOnEveryLineIsRepairedWithOneAlarm() async throws {
+        try await withCluster {
+            $0.apps += [.init(classic, .classic), .init("office", .wecom)]
+            ($0.watch, $0.startsNodes) = (.seconds(2), false)
+        } do: { cluster in
+            try cluster.collectAlarms()
+            try await cluster.mend()
+            let apps = cluster.plan.apps.map(\.id)
+            for app in apps { cluster.wechat.revoke(app) }
+            for app in apps { try await cluster.token(of: app) }
+            try await eventually("alarms name every app: \(cluster.alarms)", within: .seconds(90)) {
+                apps.allSatisfy { cluster.alarms.contains($0) }
+            }
+            #expect(apps.map { cluster.alarms.ranges(of: $0).count } == [1, 1, 1])
+            #expect(cluster.alarms.contains("another program"))
+            #expect(cluster.issued == 6)
+        }
+    }
+
+    @Test func twoClustersByAccidentAreNoticed() async throws {
+        let plan = Cluster.Plan {
+            ($0.apps, $0.nodes, $0.startsNodes) = ([.init(classic, .classic)], 2, false)
+            ($0.overlap, $0.watch) = (.seconds(3), .seconds(1))
+        }
+        // Not `withCluster`: the calls of two clusters may overlap.
+        try await Cluster.with(plan) { cluster in
+            try cluster.nodes[1].configure(replacing: cluster.redis.url, with: cluster.redis.url + "/1")
+            try await cluster.nodes[0].start()
+            try await cluster.token(of: classic)
+            try await cluster.nodes[1].start()
+            try await eventually(cluster.front, shows: "the same cluster.redis")
+        }
+    }
+
+    @Test func ticketsMirrorsAndHistoryOutliveTheLeader() async throws {
+        try await withCluster {
+            $0.apps = [.init(stable, settings: "tickets: [jsapi], publish: [seed]")]
+        } do: { cluster in
+            func expectEverywhere(_ token: String) async throws {
+                try await eventually("there is a ticket") { cluster.wechat.ticket(of: stable) != nil }
+                for node in cluster.nodes where node.isRunning {
                     try await eventually(
-                        "\(app.id) has a new token, once WeChat's last word is old", every: .milliseconds(200)
-                    ) {
-                        _ = try await cluster.refresh(app, reporting: old, at: cluster.nodes[0].port)
-                        return try await cluster.token(of: app) != old
-                    }
+                        node.http, shows: cluster.wechat.ticket(of: stable) ?? "",
+                        at: "/ticket?appid=\(stable)&type=jsapi")
+                    try await eventually(node.http, shows: stable, at: "/history")
                 }
-                for node in cluster.nodes {
-                    let arguments = ProcessTable.arguments(of: try node.process.processID)
-                    #expect(arguments.contains("serve --config"), "\(arguments)")
+                try await eventually("the mirror is current", every: .milliseconds(200)) {
+                    try await cluster.redis.run("GET", "WCH_access_token") == token
                 }
-                #expect(leader.log.contains("fetched a new token"))
-                try await expectPlantedSecretIsFound(in: cluster)
             }
+            try await expectEverywhere(cluster.token(of: stable))
+            try await cluster.leader().kill()
+            try await expectEverywhere(cluster.replaceToken(of: stable))
         }
+    }
 
-        /// Every cluster is searched at its end: this shows that the search can find something.
-        private func expectPlantedSecretIsFound(in cluster: Cluster) async throws {
-            try await cluster.requireSecrecy()
-            let pair = Data("shop:\(cluster.secrets.shop)".utf8).base64EncodedString()
-            try cluster.folder.write("Authorization: Basic \(pair)", to: "planted.log")
-            let told = await #expect(throws: SecretsTold.self) { try await cluster.requireSecrecy() }
-            #expect(told?.findings.count == 1 && told?.description.contains("key of the shop") == true)
-            try cluster.folder.write("", to: "planted.log")
+    @Test func neitherRedisNorPagesNorLogsHoldASecret() async throws {
+        try await withCluster { cluster in
+            let token = try await cluster.token(of: stable)
+            let echo = "\(cluster.plan.apps[0].secret) is wrong"
+            cluster.wechat.arm(SimulatedFault(.error(49999, message: echo)))
+            var shown = try await cluster.follower().http.order(stable).text
+            #expect(shown.contains("49999"))
+            shown += try await cluster.front.get("/cgi-bin/menu/get?access_token=\(token)").text
+            for path in ["/", "/status", "/health", "/history", "/metrics"] {
+                shown += try await cluster.front.get(path).text
+            }
+            try await cluster.redis.run("SAVE")
+            shown += try readFile("\(cluster.sandbox.path)/\(cluster.redis.port).rdb")
+            let leaks = try await cluster.linesWithSecrets(in: shown + "\nplanted \(token)")
+            #expect(leaks == "planted \(token)\n")
+        }
+    }
+
+    @Test func pipelinedStatusRequestsDoNotCostTheLease() async throws {
+        try await withCluster {
+            $0.apps = (1...50).map { .init("wx\($0)") }
+        } do: { cluster in
+            let (leader, terms) = (try await cluster.leader(), cluster.terms)
+            let request = "GET /status HTTP/1.1\r\nHost: n\r\nAuthorization: Bearer \(cluster.plan.key)\r\n\r\n"
+            let flood = """
+                IFS= read -rd '' requests
+                for _ in {1..400}; do exec {socket}<>/dev/tcp/127.0.0.1/$0; sockets+=($socket); done
+                for socket in ${sockets[@]}; do printf %s "$requests" >&$socket; done
+                sleep 1; head -1 <&${sockets[0]}
+                """
+            let share = String(repeating: request, count: 2_900_000 / 400 / request.utf8.count)
+            let answer = try await Finished(running: "bash", ["-c", flood, "\(leader.http.port)"], input: share).output
+            #expect(answer.contains("200"))
+            try await Task.sleep(for: .seconds(3))
+            #expect(cluster.terms == terms)
         }
     }
 }

@@ -11,7 +11,7 @@ final class Cluster {
     private(set) var probes = 0
     private(set) var notices: [Notice] = []
 
-    init(_ apps: [AppSettings] = [.classic], schedules: [Schedule]? = nil, settles: Bool = true) {
+    init(_ apps: [CredentialKey] = [.classic], schedules: [Schedule]? = nil, settles: Bool = true) {
         world = World(seed: 1, apps: apps, schedules: schedules ?? [Schedule(), Schedule(), Schedule()], life: 7200)
         world.expects.marksOnLostTokens = false
         if settles {
@@ -39,16 +39,16 @@ final class Cluster {
 
     /// The classic app's record in Redis.
     var record: Record? {
-        get { world.redis.master.records[AppSettings.classic.id] }
-        set { world.redis.master.records[AppSettings.classic.id] = newValue }
+        get { world.redis.master.records[CredentialKey.classic.id] }
+        set { world.redis.master.records[CredentialKey.classic.id] = newValue }
     }
 
-    func token(_ app: AppSettings = .classic) -> Fingerprint {
+    func token(_ app: CredentialKey = .classic) -> Fingerprint {
         leader.read(app.id)?.credential.fingerprint ?? Fingerprint("none")
     }
 
     /// Whether every running node serves a credential that WeChat accepts.
-    func serves(_ app: AppSettings = .classic) -> Bool {
+    func serves(_ app: CredentialKey = .classic) -> Bool {
         running.allSatisfy { $0.read(app.id).map { world.weChat.accepts($0.credential.token, at: world.now) } == true }
     }
 
@@ -71,7 +71,7 @@ final class Cluster {
     }
 
     /// Asks a follower and returns the gist of its answer.
-    func ask(_ reason: RefreshRequest.Reason, _ app: AppSettings = .classic) -> String {
+    func ask(_ reason: RefreshRequest.Reason, _ app: CredentialKey = .classic) -> String {
         var gist = ""
         follower.ask(RefreshRequest(app: app.id, reason: reason)) { gist = $0.gist }
         time { !gist.isEmpty }

@@ -16,7 +16,7 @@ struct LeaseTests {
     @Test func aLeavingLeaderHandsOverAtOnceAndFinishesItsCall() {
         let cluster = Cluster()
         let old = cluster.leader
-        old.ask(RefreshRequest(app: AppSettings.classic.id, reason: .order)) { _ in }
+        old.ask(RefreshRequest(app: CredentialKey.classic.id, reason: .order)) { _ in }
         cluster.time { !cluster.calls.isEmpty }
         old.deliver(.leave)
         #expect(cluster.time { cluster.terms == 1 } < 0.05)
@@ -36,7 +36,7 @@ struct LeaseTests {
         let cluster = Cluster()
         let (old, world) = (cluster.leader, cluster.world)
         world.weChat.isMute = isFrozen
-        old.ask(RefreshRequest(app: AppSettings.classic.id, reason: .order)) { _ in }
+        old.ask(RefreshRequest(app: CredentialKey.classic.id, reason: .order)) { _ in }
         cluster.time { !world.weChat.callsUnderWay.isEmpty }
         if isFrozen { old.frozenUntil = world.now + 15 } else { old.cutOffUntil = world.now + 15 }
         world.run(for: 1)
@@ -49,7 +49,7 @@ struct LeaseTests {
         let cluster = Cluster()
         cluster.world.weChat.refusal = Refusal(errcode: 40125, .stop)
         cluster.world.onRotatingCall = { [leader = cluster.leader] in leader.deliver(.stepDown) }
-        cluster.leader.ask(RefreshRequest(app: AppSettings.classic.id, reason: .order)) { _ in }
+        cluster.leader.ask(RefreshRequest(app: CredentialKey.classic.id, reason: .order)) { _ in }
         cluster.world.run(for: 20)
         #expect(cluster.terms == 1 && cluster.calls.count == 1)
     }
@@ -85,7 +85,7 @@ struct LeaseTests {
     @Test func aNodeWithOtherAppsSaysSoAndStaysReady() {
         let cluster = Cluster()
         let node = cluster.follower
-        node.deliver(.configured([.classic, .stable]))
+        node.deliver(.configured([CredentialKey.classic, .stable].grouped))
         cluster.world.run(for: 1)
         #expect(node.health.isReady && cluster.alarms == [.appsDiffer])
         node.kill()

@@ -31,8 +31,8 @@ struct StoreTests {
         let node = cluster.follower
         node.cutOffUntil = .infinity
         cluster.world.run(for: 400)
-        #expect(node.health.isReady && node.read(AppSettings.classic.id)?.isStale == true)
-        cluster.world.weChat.revoke(AppSettings.classic.id)
+        #expect(node.health.isReady && node.read(CredentialKey.classic.id)?.isStale == true)
+        cluster.world.weChat.revoke(CredentialKey.classic.id)
         #expect(cluster.time { node.health.reasonsNotReady == [.outOfStep] } < 11)
         node.cutOffUntil = 0
         #expect(cluster.time { node.health.isReady } < 2)
@@ -43,9 +43,9 @@ struct StoreTests {
         cluster.world.weChat.refusal = Refusal(errcode: 45009, .stop)
         cluster.record?.isInDoubt = true
         cluster.world.run(for: 2)
-        #expect((260...270).contains(cluster.follower.read(AppSettings.classic.id)?.expiresIn ?? 0))
+        #expect((260...270).contains(cluster.follower.read(CredentialKey.classic.id)?.expiresIn ?? 0))
         cluster.world.run(for: 280)
-        #expect(cluster.follower.read(AppSettings.classic.id)?.isStale == true)
+        #expect(cluster.follower.read(CredentialKey.classic.id)?.isStale == true)
     }
 
     @Test func forgedDoubtCannotUseUpTheQuotaEvenIfTheLeaseMoves() {
@@ -57,7 +57,7 @@ struct StoreTests {
         let times = cluster.rotations
         #expect(times.count == 200 && zip(times, times.dropFirst()).allSatisfy { $1 - $0 > 59.5 })
         #expect(cluster.running.allSatisfy { $0.health.isReady })
-        cluster.world.weChat.revoke(AppSettings.classic.id)
+        cluster.world.weChat.revoke(CredentialKey.classic.id)
         #expect(cluster.ask(.report(cluster.token())) == "refreshed")
         #expect(cluster.ask(.order) == "refreshed")
     }
@@ -65,7 +65,7 @@ struct StoreTests {
     @Test func aRecordThatIsPutBackDuringACallLosesNoRotation() {
         let cluster = Cluster()
         let old = cluster.record
-        cluster.leader.ask(RefreshRequest(app: AppSettings.classic.id, reason: .order)) { _ in }
+        cluster.leader.ask(RefreshRequest(app: CredentialKey.classic.id, reason: .order)) { _ in }
         cluster.time { !cluster.calls.isEmpty }
         cluster.run(for: 0.45, every: 0.001) { cluster.record = old }
         #expect(cluster.time { cluster.running.allSatisfy { $0.isWell } } < 3)
@@ -111,6 +111,6 @@ struct StoreTests {
         node.kill()
         node.start()
         cluster.world.run(for: 1)
-        #expect((6970...7000).contains(node.read(AppSettings.classic.id)?.expiresIn ?? 0))
+        #expect((6970...7000).contains(node.read(CredentialKey.classic.id)?.expiresIn ?? 0))
     }
 }

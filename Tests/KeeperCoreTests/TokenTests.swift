@@ -4,9 +4,9 @@ import Testing
 @testable import KeeperCore
 
 struct TokenTests {
-    private static let lines: [AppSettings] = [.classic, .stable, .wecom]
+    private static let lines: [CredentialKey] = [.classic, .stable, .wecom]
 
-    @Test(arguments: lines) func tokensAreRenewedWithoutAGap(app: AppSettings) {
+    @Test(arguments: lines) func tokensAreRenewedWithoutAGap(app: CredentialKey) {
         let cluster = Cluster([app], schedules: [Schedule(watch: .zero)])
         var (gaps, deadFor) = (0, 0.0)
         cluster.run(for: 15_000, every: 0.1) {
@@ -20,13 +20,13 @@ struct TokenTests {
 
     @Test func aTicketIsTrustedForTwoHoursOnlyAfterItWasSeenToChange() {
         let cluster = Cluster([.classic, .ticket])
-        var left: Int64 { cluster.follower.read(AppSettings.ticket.id)?.expiresIn ?? 0 }
+        var left: Int64 { cluster.follower.read(CredentialKey.ticket.id)?.expiresIn ?? 0 }
         cluster.run(for: 7000, every: 50) { #expect((250...600).contains(left)) }
         cluster.world.run(for: 600)
         #expect(left > 6000 && cluster.serves(.ticket))
     }
 
-    @Test(arguments: lines) func manyReportsCostOneQuestionAndOneCall(app: AppSettings) {
+    @Test(arguments: lines) func manyReportsCostOneQuestionAndOneCall(app: CredentialKey) {
         let cluster = Cluster([app])
         let dead = cluster.token(app)
         cluster.world.weChat.revoke(app.id)
@@ -54,7 +54,7 @@ struct TokenTests {
         let cluster = Cluster()
         cluster.leader.frozenUntil = cluster.world.now + 60
         var answers: [String] = []
-        let request = RefreshRequest(app: AppSettings.classic.id, reason: .report(cluster.token()))
+        let request = RefreshRequest(app: CredentialKey.classic.id, reason: .report(cluster.token()))
         for node in cluster.running { node.ask(request) { answers.append($0.gist) } }
         cluster.world.run(for: 4.5)
         #expect(answers == ["valid", "valid"])
@@ -69,7 +69,7 @@ struct TokenTests {
         #expect(cluster.rotations.count == 1 && cluster.alarms.isEmpty)
     }
 
-    @Test(arguments: lines) func aTokenThatDiesUnreportedIsReplacedWithOneAlarm(app: AppSettings) {
+    @Test(arguments: lines) func aTokenThatDiesUnreportedIsReplacedWithOneAlarm(app: CredentialKey) {
         let cluster = Cluster([app])
         cluster.world.weChat.revoke(app.id)
         #expect(cluster.time { cluster.serves(app) } < 60)
@@ -118,18 +118,18 @@ struct TokenTests {
         cluster.world.weChat.refusesProbes = true
         cluster.world.run(for: 130)
         #expect(cluster.alarms == [.failing])
-        cluster.world.weChat.revoke(AppSettings.wecom.id)
+        cluster.world.weChat.revoke(CredentialKey.wecom.id)
         #expect(cluster.time { cluster.serves(.wecom) } < 61)
     }
 
     @Test func whileARepairHasToWaitNoNodeVouchesForTheToken() {
         let cluster = Cluster()
         for answer in ["refreshed", "tooSoon"] {
-            cluster.world.weChat.revoke(AppSettings.classic.id)
+            cluster.world.weChat.revoke(CredentialKey.classic.id)
             #expect(cluster.ask(.report(cluster.token())) == answer)
         }
         cluster.world.run(for: 1)
-        #expect(cluster.follower.read(AppSettings.classic.id)?.expiresIn ?? .max <= 270)
+        #expect(cluster.follower.read(CredentialKey.classic.id)?.expiresIn ?? .max <= 270)
         #expect((55...61).contains(cluster.time { cluster.serves() }))
     }
 
@@ -139,12 +139,12 @@ struct TokenTests {
         cluster.world.run(for: 600)
         #expect(cluster.calls.count == 1 && cluster.alarms.contains(.stopped))
         cluster.world.weChat.refusal = nil
-        cluster.leader.deliver(.configured([.stable]))
+        cluster.leader.deliver(.configured([CredentialKey.stable].grouped))
         #expect(cluster.time { cluster.serves(.stable) } < 1)
     }
 
     @Test func manyAppsStartSixtyFourAtATimeAndCallersGoFirst() {
-        let apps = (1000..<2000).map { AppSettings(id: AppID("wx\($0)"), line: .stable) }
+        let apps = (1000..<2000).map { CredentialKey(id: AppID("wx\($0)"), line: .stable) }
         let cluster = Cluster(apps, settles: false)
         cluster.time { cluster.calls.count >= 64 }
         cluster.world.run(for: 0.015)

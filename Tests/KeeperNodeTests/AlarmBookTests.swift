@@ -1,16 +1,15 @@
 import KeeperCore
-import KeeperHTTP
 import Testing
 
 @testable import KeeperNode
 
 /// The book is tested directly, because its promises span hours.
 @Suite struct AlarmBookTests {
-    private let noToken = Alarm(shop, .noToken)
-    private let stopped = Alarm(shop, .stopped(Trouble(errcode: 40125, summary: "wrong secret")))
-    private let busy = Alarm(shop, .failing(Trouble(errcode: -1, summary: "busy")))
+    private let noToken = Alarm(.noToken, Trouble("no-token"), app: shop)
+    private let stopped = Alarm(.stopped, Trouble("wechat-refused", errcode: 40125), app: shop)
+    private let busy = Alarm(.failing, Trouble("wechat-refused", errcode: -1), app: shop)
 
-    /// Checks every five seconds, and returns one line per alarm sent.
+    /// Checks every five seconds, and returns one line per group sent.
     private func lines(
         until end: Int = 600, follows: Range<Int> = 0..<0, failsBefore: Int = 0, _ alarms: (Int) -> [Alarm]
     ) -> [String] {
@@ -18,10 +17,10 @@ import Testing
         return stride(from: 0, to: end, by: 5).flatMap { second -> [String] in
             let now = Instant(.seconds(second))
             let (own, unowned) = follows.contains(second) ? ([], alarms(second)) : (alarms(second), [])
-            guard let report = book.report(on: own, unowned: unowned, at: now) else { return [] }
-            if second < failsBefore { book.failed(report, at: now) } else { book.sent(report, at: now) }
-            return [("raised", report.raised), ("lasting", report.lasting), ("cleared", report.cleared)]
-                .flatMap { state, alarms in alarms.map { "\(second) \(state) \($0.kind.rawValue)" } }
+            let groups = book.due(own, unowned: unowned, at: now)
+            guard !groups.isEmpty else { return [] }
+            if second < failsBefore { book.failed(groups, at: now) } else { book.sent(groups, at: now) }
+            return groups.map { "\(second) \($0.state) \($0.alarms[0].kind.rawValue)" }
         }
     }
 
@@ -38,11 +37,8 @@ import Testing
     @Test func oneMatterIsOneAlarmUntilItNeedsAnotherRemedy() {
         #expect(lines { [$0 % 200 < 100 ? stopped : busy] } == ["0 raised stopped"])
         #expect(lines { [$0 < 100 ? busy : stopped] } == ["60 raised failing", "100 raised stopped"])
-        let nodes = ["b", "c"].map {
-            SeenMember(Member(name: NodeName($0), incarnation: 1, address: ""), silence: .seconds(60))
-        }
-        let missing = lines { [Alarm(nil, .nodeMissing($0 < 100 ? [nodes[0]] : nodes))] }
-        #expect(missing == ["60 raised node-missing", "100 raised node-missing"])
+        let nodes = ["b", "c"].map { Alarm(.nodeMissing, Trouble("node-missing", ["node": .text($0)])) }
+        #expect(lines { $0 < 100 ? [nodes[0]] : nodes } == ["60 raised node-missing", "160 raised node-missing"])
     }
 
     @Test func formerLeaderSendsOnlyTheAllClear() {
@@ -52,8 +48,8 @@ import Testing
     }
 
     @Test func doesNotClearWhatItCannotSee() {
-        #expect(lines { [Alarm(nil, $0 < 100 ? .noLeader : .storeUnreachable)] }.count == 2)
-        #expect(lines { [$0 < 100 ? Alarm(shop.ticket(.jsapi), .noToken) : noToken] }.count == 2)
+        #expect(lines { [Alarm($0 < 100 ? .noLeader : .storeUnreachable, busy.trouble)] }.count == 2)
+        #expect(lines { [$0 < 100 ? Alarm(.noToken, noToken.trouble, app: shop.ticket(.jsapi)) : noToken] }.count == 2)
     }
 
     @Test func retriesAndClearsWhatMayHaveArrived() {
@@ -61,13 +57,11 @@ import Testing
         #expect(lines(failsBefore: 10) { $0 == 0 ? [stopped] : [] } == ["0 raised stopped", "60 cleared stopped"])
     }
 
-    @Test func floodSlowsDownAndHidesNoOtherKind() {
-        let flood = (0..<200).map { Alarm(AppID("wx\($0)"), busy.reason) }
-        let sent = lines(until: 1400) { flood + ($0 >= 1000 ? [stopped] : []) }
-        let expected = [60, 70, 90, 130, 210, 370, 690, 1290].flatMap {
-            repeatElement("\($0) raised failing", count: 10)
-        }
+    @Test func floodIsGroupedSlowsDownAndHidesNoOtherKind() {
+        let flood = (0..<80).map { Alarm(.failing, Trouble("busy", ["rid": "\($0)"]), app: AppID("wx\($0)")) }
+        let sent = lines(until: 400) { flood.prefix($0 / 5 + 1) + ($0 >= 300 ? [stopped] : []) }
+        let expected = [60, 70, 90, 130, 210, 370].map { "\($0) raised failing" }
         #expect(sent.filter { $0.hasSuffix("failing") } == expected)
-        #expect(sent.contains("1000 raised stopped"))
+        #expect(sent.contains("300 raised stopped"))
     }
 }

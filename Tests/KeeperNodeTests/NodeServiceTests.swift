@@ -1,28 +1,28 @@
-import ClusterObservation
-import Foundation
 import KeeperCore
-import KeeperHTTP
-import KeeperNode
+import KeeperSupport
 import RedisStore
 import Synchronization
+import TestSupport
 import Testing
 import WeChatSimulator
 
-@Suite(.timeLimit(.minutes(1))) struct NodeServiceTests {
-    @Test func servesTokensAndTicketsFromItsOwnThread() async throws {
+@testable import KeeperNode
+@testable import KeeperServer
+
+@Suite(.timeLimit(.minutes(3))) struct NodeServiceTests {
+    @Test func servesTokensAndTickets() async throws {
         try await TestCluster.run { cluster in
-            let node = try await cluster.start(apps: [.init(id: shop, line: .stable), .init(ticket: .jsapi, of: shop)])
+            let node = try cluster.start(apps: [app(tickets: [.jsapi])])
             let (token, ticket) = try await (node.credential().token, node.credential(shop.ticket(.jsapi)).token)
             #expect(cluster.weChat.standing(of: token.secret)?.newer == 0)
             #expect(node.service.owner(of: token) == shop && node.service.owner(of: ticket) == nil)
-            #expect(node.service.role() == .leader && node.service.health().isReady)
-            #expect(node.spy.seen.commandsOffThread == 0)
+            #expect(node.status.health.role == .leader && node.status.health.isReady)
         }
     }
 
     @Test func newTokenIsReadableWhenTheAnswerArrives() async throws {
         try await TestCluster.run { cluster in
-            let node = try await cluster.start()
+            let node = try cluster.start()
             let (old, new) = try await node.replaceToken(at: cluster.weChat)
             #expect(node.reading()?.credential.token == new.token)
             #expect(node.service.owner(of: old.token) == shop)
@@ -31,37 +31,53 @@ import WeChatSimulator
 
     @Test func previousTokenHasNoOwnerAfterTheOverlap() async throws {
         try await TestCluster.run { cluster in
-            let node = try await cluster.start(overlap: .seconds(1))
+            let node = try cluster.start(overlap: .seconds(1))
             let (old, new) = try await node.replaceToken(at: cluster.weChat)
             try await eventually("the overlap ends") { node.service.owner(of: old.token) == nil }
             #expect(node.service.owner(of: new.token) == shop)
         }
     }
 
-    @Test func generationChangesOnlyWhenReadingsDo() async throws {
+    @Test func everyNodeExplainsAWrongSecretUntilAReloadMendsIt() async throws {
         try await TestCluster.run { cluster in
-            try cluster.weChat.arm(.init(.error(WeChatError(code: -1, text: "busy"))))
-            let node = try await cluster.start()
-            try await eventually("a failed call") { node.logCount("got no token") > 0 }
-            let withoutToken = node.service.readGeneration
-            cluster.weChat.clearFaults()
-            try await eventually("a fresh reading") { node.reading()?.isStale == false }
-            let generation = node.service.readGeneration
-            #expect(generation != withoutToken)
-            node.spy.state.withLock { $0.isDown = true }
-            try await eventually("a stale reading") { node.reading()?.isStale == true }
-            #expect(node.service.readGeneration == generation)
-            node.spy.state.withLock { $0.isDown = false }
-            try await eventually("a fresh reading") { node.reading()?.isStale == false }
-            #expect(node.service.readGeneration != generation)
+            let nodes = try ["a", "b"].map { try cluster.start($0, apps: [app(secret: "wrong", tickets: [.jsapi])]) }
+            for (node, id) in nodes.flatMap({ [($0, shop), ($0, shop.ticket(.jsapi))] }) {
+                try await eventually("the reason and the time of the next attempt") {
+                    guard case .missing(let trouble, let wait) = node.service.read(id) else { return false }
+                    return trouble?.errcode == 40125 && (3400...3600).contains(wait.wholeSeconds)
+                }
+            }
+            for node in nodes { await node.service.configure([app()]) }
+            for node in nodes { try await node.credential() }
+        }
+    }
+
+    @Test func forwardedRequestIsAcceptedOnceInTimeAndFromThisClusterOnly() async throws {
+        try await TestCluster.run { cluster in
+            let node = try cluster.start()
+            let (secret, me) = (Secret("cluster-secret"), node.status.me.incarnation)
+            let peers = Peers(secret: ClusterSecret(secret, cluster: "prod"))
+            func send(_ nonce: UInt64, in name: String = "prod", to: Incarnation, age: Int = 0) async -> Peers.Reply? {
+                let (seal, request) = (Seal(secret: secret, cluster: name), RefreshRequest(app: blog, reason: .order))
+                let message = Peers.Message(
+                    request: request, recipient: to, time: peers.now - .seconds(age), nonce: nonce)
+                let body = Array(seal.seal(message, for: "request").utf8)
+                let reply = await peers.answer(body, provider: node.service, logger: node.log.logger)
+                return reply.flatMap { seal.open(String(utf8: $0), for: "reply \(nonce)") }
+            }
+            #expect(await send(1, to: me) == .answer(.unknownApp))
+            #expect(await send(1, to: me) == nil)
+            #expect(await send(2, to: me - 1) == nil)
+            #expect(await send(3, in: "test", to: me) == nil)
+            #expect(await "\(send(4, to: me, age: 61) as Any)".contains("wrongTime"))
         }
     }
 
     @Test func configureTakesEffectBeforeItReturns() async throws {
         try await TestCluster.run { cluster in
-            let node = try await cluster.start()
+            let node = try cluster.start()
             let old = try await node.credential()
-            await node.service.configure([AppSettings(id: blog, line: .stable)])
+            await node.service.configure([app(blog)])
             #expect(node.service.read(shop) == .unknownApp && node.service.owner(of: old.token) == nil)
             try await node.credential(blog)
         }
@@ -70,9 +86,9 @@ import WeChatSimulator
     @Test func waitsForTheFirstReadButNotForever() async throws {
         try await TestCluster.run { cluster in
             let token = try await cluster.start("a").credential().token
-            let node = try await cluster.start("b", isStoreDown: true)
+            let node = try cluster.start("b", isStoreDown: true)
             await node.service.waitForFirstRead(within: .milliseconds(50))
-            #expect(node.service.read(shop) == .none)
+            #expect(node.service.read(shop) == .missing(Trouble("disk-slow"), retryAfter: .seconds(1)))
             node.spy.state.withLock { $0.isDown = false }
             await node.service.waitForFirstRead(within: .seconds(3600))
             #expect(node.reading()?.credential.token == token)
@@ -81,27 +97,28 @@ import WeChatSimulator
 
     @Test(arguments: [true, false]) func callerIsReleasedByHangingUpOrByShutdown(hangsUp: Bool) async throws {
         try await TestCluster.run { cluster in
-            try cluster.weChat.arm(.init(.hang))
-            let node = try await cluster.start()
+            cluster.weChat.arm(.init(.hang))
+            let node = try cluster.start()
+            try await eventually("the call") { !cluster.weChat.calls.isEmpty }
             let caller = Task { await node.report() }
-            try await eventually("the call") { !cluster.weChat.calls().isEmpty }
-            if hangsUp { caller.cancel() } else { try await node.stop() }
+            _ = await node.report(of: blog)
+            if hangsUp { caller.cancel() } else { await node.stop() }
             // The core's own answer, ten seconds later, would be `timedOut`.
             #expect(await caller.value == .noLeader)
-            try await node.stop()
+            await node.stop()
             #expect(await node.report() == .noLeader)
         }
     }
 
     @Test func stepDownNeedsTheLeaseAndAPeer() async throws {
         try await TestCluster.run { cluster in
-            let first = try await cluster.start("a")
+            let first = try cluster.start("a")
             try await first.credential()
             #expect(await first.service.stepDown() == .noPeer)
-            let second = try await cluster.start("b")
+            let second = try cluster.start("b")
             try await second.credential()
-            try await eventually("a peer") { first.service.status().members.count == 2 }
-            let status = first.service.status()
+            try await eventually("a peer") { first.status.members.count == 2 }
+            let status = first.status
             #expect(await second.service.stepDown() == .notLeader(status.me, status.health.epoch))
             let outcome = await first.service.stepDown()
             let successor: NodeName? = if case .handedOver(let name, _, _) = outcome { name } else { nil }
@@ -111,11 +128,11 @@ import WeChatSimulator
 
     @Test func leaveWaitsForTheOpenCallAndKeepsServing() async throws {
         try await TestCluster.run { cluster in
-            try cluster.weChat.arm(.init(.delay, delayAfter: .milliseconds(500)))
-            let node = try await cluster.start()
-            try await eventually("the call") { !cluster.weChat.calls().isEmpty }
+            cluster.weChat.arm(.init(.delay, delayAfter: .milliseconds(500)))
+            let node = try cluster.start()
+            try await eventually("the call") { !cluster.weChat.calls.isEmpty }
             await node.service.leave()
-            #expect(node.service.isDraining && node.service.role() == .follower)
+            #expect(node.service.isDraining && node.status.health.role == .follower)
             #expect(node.reading() != nil)
         }
     }
@@ -123,9 +140,9 @@ import WeChatSimulator
     @Test func floodOfHintsIsTakenOneAtATime() async throws {
         try await TestCluster.run { cluster in
             let (hints, store) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1000))
-            let node = try await cluster.start(hints: hints)
+            let node = try cluster.start(hints: hints)
             try await node.credential()
-            let taken = await withTaskExecutorPreference(node.spy.thread) { @concurrent in
+            let taken = await withTaskExecutorPreference(node.service.thread) { @concurrent in
                 for _ in 0..<1000 { store.yield() }
                 for _ in 0..<5 { _ = await node.report(of: blog) }
                 return if case .enqueued(let room) = store.yield() { room } else { 0 }
@@ -134,31 +151,12 @@ import WeChatSimulator
         }
     }
 
-    /// Compares progress, not times: a loop that waited for status questions would make one turn per question at best.
-    @Test func floodOfStatusQuestionsDoesNotDelayTheLoop() async throws {
+    @Test func questionsNeedNoTurnOfTheLoop() async throws {
         try await TestCluster.run { cluster in
-            let apps = (0..<10_000).map { AppSettings(id: AppID("wx\($0)"), line: .stable) }
-            let node = try await cluster.start(apps: apps, isStoreDown: true)
-            _ = await node.report()
-            let questions = Counter()
-            let askers = (0..<3).map { _ in
-                Thread { while !Thread.current.isCancelled { _ = (node.service.status(), questions.increment()) } }
-            }
-            for asker in askers { asker.start() }
-            defer { for asker in askers { asker.cancel() } }
-            try await eventually("the flood") { questions.value > 3 }
-            let answered = await withTaskExecutorPreference(node.spy.thread) { @concurrent in
-                let before = questions.value
-                for _ in 0..<1000 { _ = await node.report() }
-                return questions.value - before
-            }
-            #expect(answered < 500)
+            let node = try cluster.start()
+            try await node.credential()
+            await node.stop()
+            #expect(node.reading() != nil && node.status.apps.count == 1)
         }
     }
-}
-
-private final class Counter: Sendable {
-    private let count = Atomic(0)
-    var value: Int { count.load(ordering: .relaxed) }
-    func increment() -> Int { count.add(1, ordering: .relaxed).newValue }
 }

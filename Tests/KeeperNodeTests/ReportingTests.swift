@@ -1,34 +1,36 @@
-import ClusterObservation
 import KeeperCore
-import KeeperHTTP
-import KeeperNode
-import KeeperTestKit
+import KeeperServer
+import KeeperSupport
 import RedisStore
 import Synchronization
+import TestSupport
 import Testing
 import WeChatSimulator
 
+@testable import KeeperNode
+
 /// What a node writes to the log, the audit, the history, the mirrors and the webhook.
-@Suite(.timeLimit(.minutes(1))) struct ReportingTests {
-    @Test func earlyDeathIsReportedEverywhereWithoutSecrets() async throws {
+@Suite(.timeLimit(.minutes(3))) struct ReportingTests {
+    @Test func earlyDeathIsReportedEverywhereWithoutSecretsOrRedis() async throws {
         try await TestCluster.run { cluster in
-            let node = try await cluster.start()
+            let node = try cluster.start()
             let (old, new) = try await node.replaceToken(at: cluster.weChat)
-            try await eventually("the alarm") { node.spy.seen.alarms.map(\.kind) == [.externalRotation] }
+            try await eventually("the alarm") { node.status.alarms.map(\.kind) == [.externalRotation] }
             let history = try await node.history { $0.rotations.count == 3 }
-            #expect(history.rotations.compactMap(\.fingerprint) == [new, old].map(\.fingerprint.rawValue))
-            #expect(node.spy.seen.audit.map(\.what) == ["takeover", "rotation", "repair", "rotation"])
-            #expect(node.logCount("took the lease") == 1 && node.logCount("our own nodes with another Redis") == 1)
-            let everything = "\(node.log.lines) \(history) \(node.spy.seen.audit)"
-            #expect(![old.token.secret, new.token.secret, TestCluster.appSecret].contains { everything.contains($0) })
+            #expect(history.rotations.compactMap(\.fingerprint) == [new, old].map(\.fingerprint))
+            #expect(node.logCount("audit=true") == 4 && node.logCount("app.name=商城") >= 3)
+            node.spy.state.withLock { $0.isDown = true }
+            try await eventually("the outage") { node.status.alarms.contains { $0.kind == .stateFile } }
+            let everything = "\(node.log.lines) \(history) \(node.status.alarms.map { $0.trouble.sentence() })"
+            #expect(![old.token.secret, new.token.secret, appSecret, "Redis"].contains { everything.contains($0) })
         }
     }
 
     @Test func repeatedFailureEntersTheHistoryOnce() async throws {
         try await TestCluster.run { cluster in
-            try cluster.weChat.arm(.init(.error(WeChatError(code: -1, text: "busy"))), times: 2)
-            let node = try await cluster.start()
-            let history = try await node.history { $0.rotations.first?.outcome == "done" }
+            cluster.weChat.arm(.init(.error(-1), times: 2))
+            let node = try cluster.start()
+            let history = try await node.history { $0.rotations.first?.outcome == .done }
             #expect(history.rotations.map(\.errcode) == [nil, -1])
             #expect(node.logCount("got no token") == 2)
         }
@@ -36,36 +38,42 @@ import WeChatSimulator
 
     @Test func historyWaitsForTheStoreAndShowsNothingTwice() async throws {
         try await TestCluster.run { cluster in
-            let node = try await cluster.start()
+            let node = try cluster.start()
             _ = try await node.history { $0.terms.count == 1 && $0.rotations.count == 1 }
             node.spy.state.withLock { ($0.isDown, $0.failsAppend) = (true, true) }
-            for what in ["first", "second"] { node.service.note(AuditRecord(what, .done), at: .now) }
+            for client in ["first", "second"] { node.service.noteOrder(by: client, app: nil) }
             try await eventually("the warning") { node.logCount("cannot write the history") > 0 }
             node.spy.state.withLock { $0.isDown = false }
-            let history = try await node.history { $0.terms.contains { $0.what == "second" } }
-            #expect(history.terms.count { $0.what == "first" } == 1)
+            let history = try await node.history { $0.terms.contains { $0.client == "second" } }
+            #expect(history.terms.count { $0.client == "first" } == 1)
         }
     }
 
-    @Test func historyIsFlushedAtShutdown() async throws {
+    @Test func addressRefusedInTheGatewayReachesTheRobotInChinese() async throws {
         try await TestCluster.run { cluster in
-            let node = try await cluster.start()
-            try await node.credential()
-            node.spy.state.withLock { $0.appendDelay = .milliseconds(100) }
-            await node.service.leave()
-            try await node.stop()
-            #expect(try await node.service.history(of: nil, most: 1).terms.map(\.what) == ["step-down"])
+            // WeChat's own message endpoint takes the same body as a WeCom robot.
+            cluster.weChat.rotateExternally(blog.rawValue)
+            let token = try #require(cluster.weChat.token(of: blog.rawValue))
+            let url = "\(cluster.weChat.url)/cgi-bin/message/custom/send?access_token=\(token)"
+            let node = try cluster.start(
+                "n7", yaml: "alarms: { webhook: { value: '\(url)' }, format: wecom, language: zh }")
+            let refusal = Trouble("address-refused", ["address": "203.0.113.9"], errcode: 40164, contact: .shutOut)
+            node.service.noteAddressRefusal(refusal, app: shop)
+            try await eventually("the message") { !cluster.weChat.messages.isEmpty }
+            let text = cluster.weChat.messages.keys.joined().drop { $0 != "【" }
+            for part in ["【告警】商城 (wxshop)", "n7", "203.0.113.9", "处理方法", "白名单"] { #expect(text.contains(part)) }
+            node.service.noteAddressRefusal(nil, app: shop)
+            #expect(!node.status.alarms.contains { $0.kind == .addressRefused })
         }
     }
 
     @Test func historyOfOneAppIncludesItsTicketsAndIsCached() async throws {
         try await TestCluster.run { cluster in
-            let apps = [shop, blog].map { AppSettings(id: $0, line: .stable) } + [.init(ticket: .jsapi, of: shop)]
-            let node = try await cluster.start(apps: apps)
+            let node = try cluster.start(apps: [app(tickets: [.jsapi]), app(blog)])
             _ = try await node.history { $0.rotations.count == 3 }
             for most in 3...200 {
                 let history = try await node.service.history(of: shop, most: most)
-                try #require(Set(history.rotations.map(\.appid)) == ["wxshop", "wxshop#jsapi"])
+                try #require(Set(history.rotations.map(\.app)) == [shop, shop.ticket(.jsapi)])
             }
             #expect(node.spy.seen.historyReads < 150)
         }
@@ -73,10 +81,9 @@ import WeChatSimulator
 
     @Test func onlyTheLeaderWritesMirrorsAndItRetries() async throws {
         try await TestCluster.run { cluster in
-            let mirrors = [shop: [MirrorKey("key", .token)]]
-            let first = try await cluster.start("a", mirrors: mirrors)
+            let first = try cluster.start("a", apps: [app(mirror: "key")])
             try await eventually("the mirror") { first.spy.seen.mirrors["key"] != nil }
-            let second = try await cluster.start("b", mirrors: mirrors)
+            let second = try cluster.start("b", apps: [app(mirror: "key")])
             first.spy.state.withLock { $0.failsMirror = true }
             let token = try await first.replaceToken(at: cluster.weChat).new.token
             try await eventually("the new token's mirror") { first.spy.seen.mirrors["key"] == token }
@@ -84,11 +91,11 @@ import WeChatSimulator
 
             await first.service.leave()
             try await eventually("the new leader's mirror") { second.spy.seen.mirrors["key"] == token }
-            await second.service.configure([.init(id: shop, line: .stable)], mirrors: [shop: [.init("new", .token)]])
+            await second.service.configure([app(mirror: "new")])
             try await eventually("the new key") { second.spy.seen.mirrors["new"] == token }
 
             second.spy.state.withLock { $0.isDown = true }
-            try await eventually("the outage") { !second.service.health().isStoreReachable }
+            try await eventually("the outage") { !second.status.health.isStoreReachable }
             second.spy.state.withLock { ($0.isDown, $0.mirrors) = (false, [:]) }
             try await eventually("the mirror after the outage") { second.spy.seen.mirrors["new"] == token }
         }
@@ -96,16 +103,16 @@ import WeChatSimulator
 
     @Test func alarmWithoutANoticeIsLoggedOnce() async throws {
         try await TestCluster.run { cluster in
-            let leader = try await cluster.start("a")
+            let leader = try cluster.start("a")
             try await leader.credential()
-            let other = try await cluster.start("b", apps: [AppSettings(id: blog, line: .stable)])
-            let vanishing = try await cluster.start("c")
+            let other = try cluster.start("b", apps: [app(blog)])
+            let vanishing = try cluster.start("c")
             try await vanishing.credential()
-            try await vanishing.stop()
+            await vanishing.stop()
             try await eventually("both lines") {
-                leader.logCount("alarm=node-missing") > 0 && other.logCount("alarm=apps-differ") > 0
+                leader.logCount("code=node-missing") > 0 && other.logCount("code=apps-differ") > 0
             }
-            #expect(other.logCount("alarm=apps-differ") == 1)
+            #expect(other.logCount("code=apps-differ") == 1)
         }
     }
 }

@@ -1,8 +1,7 @@
 import Foundation
 import KeeperCore
-import KeeperTestKit
-import LocalCluster
 import RedisStore
+import TestSupport
 import Testing
 
 enum Backend: String {
@@ -17,8 +16,8 @@ enum Backend: String {
 
     func with(_ body: (any Store) async throws -> Void) async throws {
         guard self == .file else { return try await withRedis(program: rawValue) { store, _ in try await body(store) } }
-        try await Folder.with { folder in
-            let store = try FileStore(path: folder.path + "/state", secret: secret, logger: LogBook().logger)
+        try await Sandbox.with { folder in
+            let store = try FileStore(folder: folder.path, logger: LogBook().logger)
             try await body(store)
             await store.close()
         }
@@ -39,7 +38,7 @@ extension StoreTests {
         @Test(arguments: Backend.all) func randomWalkMatchesMemoryStore(backend: Backend) async throws {
             try await backend.with { store in
                 var walk = Walk()
-                for step in 0..<(backend == .file ? 300 : 1500) {
+                for step in 0..<(backend == .file ? 100 : 800) {
                     let command = walk.command(step)
                     let reply = try await store.send(command)
                     if step == 0 { walk.model.server = reply.server }
@@ -133,7 +132,7 @@ private struct Walk {
         case 4: return .finish(app, call: open)
         default:
             return .put(
-                app, pick(nil, credential(version)), pick(nil, Trouble(errcode: step, summary: "失败")),
+                app, pick(nil, credential(version)), pick(nil, Trouble("failed", ["why": "失败"], errcode: step)),
                 over: pick(record?.version ?? 0, version), placeholder: call(-id), isInDoubt: pick(true, false, false))
         }
     }

@@ -1,8 +1,7 @@
-import ClusterObservation
 import KeeperCore
-import KeeperTestKit
 import NIOCore
 import NIOPosix
+import TestSupport
 import Testing
 
 @testable import RedisStore
@@ -29,12 +28,12 @@ extension StoreTests {
             try await withRedis { store, server in
                 try await store.tick()
                 let connection = try await store.commands.connection()
-                try server.freeze()
+                server.freeze()
                 await #expect(throws: StoreError.timedOut) {
                     try await store.perform(.tick(Tick(member: alice)), before: .now + .seconds(1))
                 }
                 try await eventually("the connection ends") { await !connection.isUsable }
-                try server.wake()
+                server.wake()
                 try await eventually("the store reconnects") { (try? await store.tick(bob)) != nil }
                 #expect(try await store.tick(bob).heartbeat.beat == 2)
             }
@@ -73,7 +72,9 @@ extension StoreTests {
         }
 
         @Test func missingServerIsNamed() async {
-            await #expect(throws: StoreError.unreachable(reason: "no connection to 127.0.0.1:1: connection refused")) {
+            let trouble = Trouble(
+                "at-address", ["address": "127.0.0.1:1", "cause": .trouble(Trouble("connection-refused"))])
+            await #expect(throws: StoreError.unreachable(trouble)) {
                 try await inspect(.address(RedisEndpoint(host: "127.0.0.1", port: 1)))
             }
         }

@@ -1,7 +1,6 @@
 import Foundation
 import KeeperCore
-import KeeperTestKit
-import LocalCluster
+import TestSupport
 import Testing
 
 @testable import RedisStore
@@ -11,11 +10,11 @@ extension StoreTests {
         private let log = LogBook()
 
         private func open(_ path: String) throws -> FileStore {
-            try FileStore(path: path, secret: secret, logger: log.logger)
+            try FileStore(folder: path, logger: log.logger)
         }
 
         private func withFile(_ body: (FileStore, String) async throws -> Void) async throws {
-            try await Folder.with { folder in try await body(open(folder.path + "/state"), folder.path + "/state") }
+            try await Sandbox.with { folder in try await body(open(folder.path + "/node"), folder.path + "/node") }
         }
 
         @Test func recordsAndHistoryAreOnDiskByTheReplyButTheLeaseIsNot() async throws {
@@ -34,16 +33,18 @@ extension StoreTests {
         @Test func fileIsPrivateAndSealed() async throws {
             try await withFile { store, path in
                 try await store.put()
-                let mode = try FileManager.default.attributesOfItem(atPath: path)[.posixPermissions] as? NSNumber
-                #expect(mode?.intValue == 0o600)
-                #expect(try !String(contentsOfFile: path, encoding: .isoLatin1).contains("plain-token"))
+                for file in [path + "/state", path + "/secret"] {
+                    let mode = try FileManager.default.attributesOfItem(atPath: file)[.posixPermissions] as? NSNumber
+                    #expect(mode?.intValue == 0o600)
+                }
+                #expect(try !String(contentsOfFile: path + "/state", encoding: .isoLatin1).contains("plain-token"))
             }
         }
 
         @Test func secondStoreIsLockedOutUntilTheFirstCloses() async throws {
             try await withFile { store, path in
                 try await store.put()
-                #expect(throws: refused("LOCKED")) { try open(path) }
+                #expect(throws: StoreError.rejected(Trouble("state-locked", ["path": .text(path)]))) { try open(path) }
                 await store.close()
                 _ = try open(path)
                 await #expect(throws: StoreError.closed) { try await store.put() }
@@ -54,7 +55,8 @@ extension StoreTests {
             try await withFile { store, path in
                 try await store.put()
                 await store.close()
-                try Data(contentsOf: URL(fileURLWithPath: path)).dropLast().write(to: URL(fileURLWithPath: path))
+                try Data(contentsOf: URL(fileURLWithPath: path + "/state")).dropLast().write(
+                    to: URL(fileURLWithPath: path + "/state"))
                 #expect(try await open(path).put(credential(1))?.version == 1)
                 #expect(log.lines.count == 1)
             }
@@ -62,26 +64,19 @@ extension StoreTests {
 
         @Test func unreadableFileIsAnError() async throws {
             try await withFile { _, path in
-                try FileManager.default.createDirectory(atPath: path + "2", withIntermediateDirectories: false)
-                #expect(throws: refused("STATEFILE")) { try open(path + "2") }
+                try FileManager.default.createDirectory(atPath: path + "2/state", withIntermediateDirectories: true)
+                #expect(throws: StoreError.file(path + "2/state", code: 0)) { try open(path + "2") }
             }
         }
 
         @Test func failedWriteIsRefusedAndChangesNothing() async throws {
             try await withFile { store, path in
-                try FileManager.default.createDirectory(atPath: path + ".new", withIntermediateDirectories: false)
-                await #expect(throws: refused("STATEFILE")) { try await store.put() }
+                try FileManager.default.createDirectory(atPath: path + "/state.new", withIntermediateDirectories: false)
+                await #expect(throws: StoreError.file(path + "/state.new", code: 0)) { try await store.put() }
                 #expect(try await store.tick().records[0] == nil)
-                try FileManager.default.removeItem(atPath: path + ".new")
+                try FileManager.default.removeItem(atPath: path + "/state.new")
                 #expect(try await store.put(credential(1))?.version == 1)
             }
-        }
-
-        @Test(.enabled(if: FileManager.default.fileExists(atPath: "/dev/full"))) func fullDiskIsNamed() {
-            let error = #expect(throws: (any Error).self) {
-                try FileHandle(forWritingAtPath: "/dev/full")?.write(contentsOf: Data([0]))
-            }
-            #expect(error.map(StateFile.refusal) == refused("DISKFULL"))
         }
     }
 }

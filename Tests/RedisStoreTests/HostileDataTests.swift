@@ -1,5 +1,5 @@
 import KeeperCore
-import KeeperTestKit
+import TestSupport
 import Testing
 
 @testable import RedisStore
@@ -89,7 +89,7 @@ extension StoreTests {
                 let values = try await server.send("HVALS", key("tok:wxshop")).elements.map(\.text)
                 #expect(!values.joined().contains("plain-"))
                 #expect(try await server.send("INFO", "keyspace").text.contains("keys=5,expires=0"))
-                try await withStore(.address(server.endpoint), secret: "another") { stranger in
+                try await withStore(.address(server.endpoint), secret: Secret("another")) { stranger in
                     let seen = try await stranger.tick(bob)
                     let record = try #require(seen.records[0])
                     #expect(seen.isHeld && seen.holder == nil && seen.members.isEmpty)

@@ -1,6 +1,5 @@
-import ClusterObservation
 import KeeperCore
-import KeeperTestKit
+import TestSupport
 import Testing
 
 @testable import RedisStore
@@ -32,19 +31,19 @@ extension StoreTests {
                 try await withStore(route(set.sentinels.map(\.endpoint))) { store in
                     #expect(try await Set(Self.beginMany("a", in: store, within: .seconds(20))) == [true])
 
-                    try set.servers[1].freeze()
+                    set.servers[1].freeze()
                     async let blocked = Self.beginMany("b", in: store, within: .seconds(30))
                     try await eventually("WAIT blocks") {
                         try await set.servers[0].send("INFO", "clients").text.contains("\r\nblocked_clients:1")
                     }
                     _ = try await store.perform(.tick(Tick(member: alice)), before: .now + .seconds(5))
-                    try set.servers[1].wake()
+                    set.servers[1].wake()
                     let results = try await blocked
                     #expect(Set(results) == [true])
 
-                    try set.servers[1].freeze()
+                    set.servers[1].freeze()
                     #expect(try await Set(Self.beginMany("c", in: store, within: .seconds(2))) == [false])
-                    try await set.servers[1].stop()
+                    await set.servers[1].stop()
                 }
             }
         }
@@ -57,7 +56,7 @@ extension StoreTests {
                     endpoints.append(
                         .init(host: "127.0.0.1", port: sentinel.port, user: "watcher", password: .init("PASSWORD")))
                 }
-                try await set.sentinels[0].stop()
+                await set.sentinels[0].stop()
                 // The sentinels cannot demote this master or disconnect its clients.
                 try await set.servers[0].send("ACL", "SETUSER", "default", "-slaveof", "-replicaof", "-client")
                 try await withStore(route(endpoints)) { store in

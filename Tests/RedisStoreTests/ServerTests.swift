@@ -1,8 +1,7 @@
-import ClusterObservation
 import Foundation
 import KeeperCore
-import KeeperTestKit
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import RedisStore
@@ -94,7 +93,7 @@ extension StoreTests {
                 try await withRedisServer(arguments) { server -> Void in
                     var endpoint = server.endpoint
                     (endpoint.password, endpoint.database) = (
-                        password.isEmpty ? nil : RedisPassword(password), database
+                        password.isEmpty ? nil : Secret(password), database
                     )
                     await #expect(throws: refused(code)) { try await inspect(.address(endpoint)) }
                 }
@@ -110,12 +109,7 @@ extension StoreTests {
             ("ERR", "URGENT see http://evil.example"),
         ])
         func errorLinesBecomeOurOwnWords(code: String, line: String) {
-            #expect(StoreError.rejected(StoreRefusal(line: line)) == refused(code))
-        }
-
-        @Test(arguments: ["redis.md", "zh/redis.md"]) func everyRefusalIsDocumented(name: String) throws {
-            let text = try page(name)
-            for refusal in StoreRefusal.all + [.noReplica] { #expect(text.contains("`\(refusal.code)`")) }
+            #expect(StoreError.rejected(Trouble(redisError: line)) == refused(code))
         }
 
         @Test func documentedUserWorksUntilItReconnectsAfterAPasswordChange() async throws {
@@ -126,7 +120,7 @@ extension StoreTests {
                 }
                 try await server.send(acl)
                 var endpoint = server.endpoint
-                (endpoint.user, endpoint.password, endpoint.database) = ("keeper", RedisPassword("PASSWORD"), 3)
+                (endpoint.user, endpoint.password, endpoint.database) = ("keeper", Secret("PASSWORD"), 3)
                 #expect(!String(reflecting: endpoint).contains("PASSWORD"))
                 #expect(try await inspect(.address(endpoint)).warnings.isEmpty)
                 try await withStore(.address(endpoint)) { store in
@@ -158,7 +152,7 @@ extension StoreTests {
         @Test func inspectionFindsATokenAndLeavesNothingBehind() async throws {
             try await withRedis { store, server in
                 try await store.put()
-                #expect(try await inspect(.address(server.endpoint)).found?.token == credential(7).token)
+                #expect(try await inspect(.address(server.endpoint)).otherSecret == nil)
                 #expect(try await server.send("DBSIZE") == .integer(2))
             }
         }

@@ -1,11 +1,11 @@
 import Foundation
-import KeeperTestKit
+import TestSupport
 import Testing
 
 @testable import KeeperCore
 @testable import RedisStore
 
-let secret = "cluster-secret-0123456789"
+let secret = Secret("cluster-secret-0123456789")
 let shop = AppID("wxshop")
 let alice = Member(name: NodeName("a"), incarnation: .max, address: "http://a:2130")
 let bob = Member(name: NodeName("b"), incarnation: .max - 1, address: "http://b:2130")
@@ -19,10 +19,7 @@ func credential(_ version: UInt64, token: String = "plain-token") -> Credential 
         life: .seconds(7200), fetchedAt: .seconds(1), expiresAt: .never, line: .classic, cause: .due)
 }
 
-func refused(_ code: String) -> StoreError {
-    #expect(StoreRefusal.named(code).code == code)
-    return .rejected(.named(code))
-}
+func refused(_ code: String) -> StoreError { .rejected(Trouble("redis-\(code.lowercased())")) }
 
 extension ContinuousClock.Instant {
     /// A deadline that only a fault reaches.
@@ -44,7 +41,7 @@ extension Store {
 
     @discardableResult
     func put(_ value: Credential = credential(7), for app: AppID = shop, over: UInt64 = 0) async throws -> Record? {
-        let trouble = Trouble(summary: "plain-trouble")
+        let trouble = Trouble("plain-trouble")
         return try await send(.put(app, value, trouble, over: over, placeholder: call(-1), isInDoubt: false)).records[0]
     }
 
@@ -83,7 +80,7 @@ extension RedisServer {
 
 /// Runs `body` with a running store.
 func withStore(
-    _ route: RedisRoute, secret: String = secret, log: LogBook = LogBook(),
+    _ route: RedisRoute, secret: Secret = secret, log: LogBook = LogBook(),
     lookup: @escaping RedisConnection.Lookup = RedisConnection.dns, _ body: (RedisStore) async throws -> Void
 ) async throws {
     let store = RedisStore(
@@ -108,18 +105,15 @@ func withRedis(
 
 func inspect(_ route: RedisRoute, hasMirrors: Bool = false) async throws -> RedisInspection {
     try await RedisInspection(
-        cluster: "test", route: route, secret: secret, apps: [AppID("none"), shop], hasMirrors: hasMirrors,
+        cluster: "test", route: route, secret: secret, hasMirrors: hasMirrors,
         patience: .seconds(5))
-}
-
-func page(_ name: String) throws -> String {
-    let folder = URL(fileURLWithPath: #filePath).deletingLastPathComponent().path
-    return try String(contentsOfFile: "\(folder)/../../docs/\(name)", encoding: .utf8)
 }
 
 /// The `ACL SETUSER` line of the documentation for this user.
 func documentedACL(of user: String) throws -> [String] {
-    let lines = try page("redis.md").split(separator: "\n").filter { $0.hasPrefix("ACL SETUSER \(user) ") }
+    let lines = try readFile(repositoryPath + "/docs/redis.md").split(separator: "\n").filter {
+        $0.hasPrefix("ACL SETUSER \(user) ")
+    }
     return lines.joined().replacing("{prod}", with: "{test}").components(separatedBy: " ")
 }
 

@@ -1,7 +1,7 @@
 import Foundation
 import KeeperCore
-import KeeperTestKit
-import LocalCluster
+import KeeperSupport
+import TestSupport
 import Testing
 
 @testable import RedisStore
@@ -14,9 +14,9 @@ extension StoreTests {
             for names: String, isOver: Bool = false, wantsOurs: Bool = false,
             _ body: (RedisEndpoint, Certificate) async throws -> Void
         ) async throws {
-            try await Folder.with { folder in
+            try await Sandbox.with { folder in
                 let certificate = try await Certificate.make(for: names, in: folder, isOver: isOver)
-                let port = try await FreePorts.take()
+                let port = try folder.port()
                 let arguments = [
                     "--tls-port", "\(port)", "--tls-cert-file", certificate.path, "--tls-key-file", certificate.keyPath,
                     "--tls-ca-cert-file", certificate.path, "--tls-auth-clients", wantsOurs ? "yes" : "no",
@@ -27,16 +27,13 @@ extension StoreTests {
             }
         }
 
-        private func text(_ path: String) throws -> String { try String(contentsOfFile: path, encoding: .utf8) }
-
         private func complaint(of endpoint: RedisEndpoint) async -> String {
             do throws(StoreError) {
                 let redis = try await RedisConnection(to: endpoint)
                 await redis.close()
                 return "none"
             } catch {
-                guard case .unreachable(let reason) = error else { return error.sentence }
-                return reason
+                return error.trouble.text()
             }
         }
 
@@ -44,17 +41,17 @@ extension StoreTests {
             try await withServer(for: "DNS:localhost,IP:127.0.0.1") { endpoint, certificate in
                 for host in ["localhost", "127.0.0.1"] {
                     var endpoint = endpoint
-                    (endpoint.host, endpoint.tls) = (host, try RedisTLS(authorities: text(certificate.path)))
+                    (endpoint.host, endpoint.tls) = (host, try RedisTLS(authorities: readFile(certificate.path)))
                     try await withStore(.address(endpoint)) { store in
                         try await store.append([1], to: .terms, before: .soon)
                     }
                 }
                 var stranger = endpoint
                 stranger.tls = try RedisTLS()
-                #expect(await complaint(of: stranger).contains("no authority that is known here vouches"))
+                #expect(await complaint(of: stranger).contains("unknown authority"))
                 // A reload replaces the authorities through a copy.
                 let copy = stranger.tls
-                copy?.replace(by: try RedisTLS(authorities: text(certificate.path)))
+                copy?.replace(by: try RedisTLS(authorities: readFile(certificate.path)))
                 #expect(await complaint(of: stranger) == "none")
             }
         }
@@ -66,7 +63,7 @@ extension StoreTests {
         func wrongCertificateIsExplained(names: String, isOver: Bool, words: String) async throws {
             try await withServer(for: names, isOver: isOver) { endpoint, certificate in
                 var endpoint = endpoint
-                endpoint.tls = try RedisTLS(authorities: text(certificate.path))
+                endpoint.tls = try RedisTLS(authorities: readFile(certificate.path))
                 let complaint = await complaint(of: endpoint)
                 #expect(complaint.contains(words) && complaint.contains(endpoint.address), "\(complaint)")
             }
@@ -76,7 +73,7 @@ extension StoreTests {
         @Test func certificateForTheAddressDoesNotProveTheName() async throws {
             try await withServer(for: "DNS:redis.example,IP:127.0.0.1,IP:::1") { endpoint, certificate in
                 var endpoint = endpoint
-                (endpoint.host, endpoint.tls) = ("localhost", try RedisTLS(authorities: text(certificate.path)))
+                (endpoint.host, endpoint.tls) = ("localhost", try RedisTLS(authorities: readFile(certificate.path)))
                 #expect(await complaint(of: endpoint).contains("for another name or address"))
             }
         }
@@ -84,10 +81,10 @@ extension StoreTests {
         @Test func clientCertificateIsPresented() async throws {
             try await withServer(for: "IP:127.0.0.1", wantsOurs: true) { endpoint, certificate in
                 var endpoint = endpoint
-                let authority = try text(certificate.path)
+                let authority = try readFile(certificate.path)
                 endpoint.tls = try RedisTLS(authorities: authority)
-                #expect(await complaint(of: endpoint).contains("it wants to see a certificate of ours"))
-                endpoint.tls = try RedisTLS(authorities: authority, showing: (authority, text(certificate.keyPath)))
+                #expect(await complaint(of: endpoint).contains("client certificate is missing"))
+                endpoint.tls = try RedisTLS(authorities: authority, showing: (authority, readFile(certificate.keyPath)))
                 #expect(await complaint(of: endpoint) == "none")
             }
         }

@@ -1,39 +1,20 @@
-import Foundation
-import LocalCluster
+import TestSupport
 import Testing
+import WeChatSimulator
 
 extension SDKTests {
-    /// What a browser has seen on the status page.
-    private struct Sight: Decodable {
-        let languages: [String]
-        /// The longest time, in milliseconds, from an order's answer until somebody else's page shows what came of it.
-        let longestMs: Int
-        let untranslated, errors: [String]
-    }
-
-    /// `WXKEEPER_SCREENSHOTS` names a folder for pictures of the page.
-    @Test func statusPage_FollowsTheCluster_AndSpeaksBothLanguages() async throws {
-        let plan = ClusterPlan(apps: [app])
-        try await withCluster(plan) { cluster in
-            let leader = try await cluster.awaitLeader()
-            let others = cluster.nodes.filter { $0 !== leader }
-            var environment = [
-                "LEADER_URL": cluster.url(of: leader.port), "WATCHED_URL": cluster.url(of: others[0].port),
-                "KEEPER_KEY": cluster.secrets.operate,
-                "HOME": cluster.folder.path,
-            ]
-            environment["SCREENSHOTS"] = ProcessInfo.processInfo.environment["WXKEEPER_SCREENSHOTS"]
-            let finished = try await Finished(
-                running: "\(sdks ?? "")/bin/python3", [Recipes.programs.appending(path: "browser.py").path],
-                environment: environment)
-            try #require(finished.ending == .exited(0), "\(finished.errors.suffix(5000))")
-            let decoder = JSONDecoder()
-            decoder.keyDecodingStrategy = .convertFromSnakeCase
-            let sight = try decoder.decode(Sight.self, from: Data(finished.output.utf8))
-            #expect(sight.languages == ["en", "zh-CN"])
-            // The page polls every two seconds.
-            #expect(sight.longestMs < 10_000)
-            #expect(sight.errors == [] && sight.untranslated == [])
+    /// The checks are in `browser.py`.
+    @Test func theStatusPageWorksInChromium() async throws {
+        let plan = Cluster.Plan {
+            $0.nodes = 2
+            $0.apps = [.init("wxshop", settings: "name: '<i>商城</i>'")] + (10..<36).map { .init("wx\($0)") }
+        }
+        try await Cluster.with(plan) { cluster in
+            _ = try await Finished(
+                running: "\(sdks ?? "")/bin/python3",
+                ["\(programs)/browser.py", cluster.leader().http.url, cluster.wechat.url],
+                environment: ["KEEPER_KEY": plan.key, "HOME": cluster.sandbox.path], within: .seconds(300)
+            ).checked()
         }
     }
 }

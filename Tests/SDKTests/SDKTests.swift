@@ -1,154 +1,125 @@
-import ClusterObservation
-import Foundation
-import LocalCluster
-import Subprocess
+import FoundationEssentials
+import KeeperCore
+import TestSupport
 import Testing
 import WeChatSimulator
 
-/// What `deploy/sdks.sh` has made; nil if nobody has said where.
+/// The folder that `deploy/sdks.sh` has filled.
 let sdks = ProcessInfo.processInfo.environment["WXKEEPER_SDKS"]
+let programs = repositoryPath + "/Tests/SDKTests/Programs"
 
-private let turns = Turns(capacity: 3)
-
-/// Runs `body` with a healthy cluster, by TLS if `deploy/test.sh --tls` asks for that.
-/// - Parameter alone: Whether the test keeps the processors busy.
-func withCluster(_ plan: ClusterPlan, alone: Bool = false, _ body: (Cluster) async throws -> Void) async throws {
-    var plan = plan
-    if ProcessInfo.processInfo.environment["WXKEEPER_TLS"] != nil { plan.hasTLS = true }
-    try await turns.take(alone: alone) {
-        try await Cluster.with(plan, program: try BuiltProgram.path) { cluster in
-            try await cluster.start()
-            try await body(cluster)
-        }
-    }
-}
-
-/// SDKs as their packages bring them, against three nodes behind the load balancer, while the leader dies.
-///
-/// `deploy/sdks.sh FOLDER` makes what they need; `WXKEEPER_SDKS` names that folder, and `deploy/test.sh` does both.
-@Suite(.enabled(if: sdks != nil, "WXKEEPER_SDKS names no folder: see deploy/sdks.sh"))
+/// Other people's programs, unmodified, against real nodes behind the shipped HAProxy and nginx configurations.
+@Suite(.serialized, .enabled(if: sdks != nil, "run deploy/sdks.sh FOLDER and set WXKEEPER_SDKS=FOLDER"))
 struct SDKTests {
-    /// The app of the guides.
-    let app = ClusterPlan.App("wx0123456789abcdef", .classic)
+    @Test func everyClientGetsTokensWhileTheLeaderIsKilledAndTheTokenDies() async throws {
+        try await Cluster.with(.init { $0.balancers = [.haproxy, .nginx] }) { cluster in
+            let app = cluster.plan.apps[0].id
+            let libraries: [Caller.Language: [String]] = [
+                .python: ["wechatpy", "werobot", "urllib", "curl", "chunked"], .php: ["example", "curl"],
+                .java: ["example", "HttpClient"], .go: ["example"], .node: ["example", "http"],
+            ]
+            let callers = try await cluster.start(.tokens, with: libraries)
+            let old = try await cluster.token(of: app)
+            try await cluster.leader().kill()
+            // The reports of the dead token reach a cluster without a leader.
+            cluster.wechat.revoke(app)
+            let new = try await cluster.token(of: app, after: old)
+            try await cluster.mend()
+            try await callers.advance(by: 2)
+            try await cluster.stop(callers)
 
-    /// What an SDK's program told at its end.
-    private struct Account: Decodable, CustomStringConvertible {
-        let calls: Int
-        let failed: Int
-        let tokens: Int
-        let errors: [String]
-
-        var description: String { "\(calls) calls, \(failed) failed, \(tokens) tokens, \(errors)" }
-    }
-
-    @Test(arguments: ["wechatpy_hook", "werobot_hook"])
-    func hook_LosesNoCall_ThoughTheLeaderDiesAndTheTokenToo(program: String) async throws {
-        try await withMirroredCluster { cluster in
-            let account = try await account(of: program, cluster) {
-                let leader = try await cluster.awaitLeader()
-                try leader.send(.kill)
-                // At once, so that the report of the dead token meets a cluster without a leader.
-                try cluster.wechat.revoke(app.id, line: app.line)
-                _ = try await cluster.takeover(from: leader, since: .now)
-                try await leader.start()
-            }
-            #expect(account.failed == 0 && account.calls > 100, "\(program): \(account)")
-            #expect(account.tokens >= 2, "it has seen the rotation: \(account)")
+            for caller in callers { #expect(Set(caller.rounds) == ["ok \(old)", "ok \(new)"], "\(caller.name)") }
+            #expect(cluster.issued == 2)
         }
     }
 
-    @Test func dropIn_LosesNoCall_ThoughTheLeaderDies() async throws {
-        try await withMirroredCluster { cluster in
-            let account = try await account(of: "wechatpy_drop_in", cluster) {
-                let leader = try await cluster.awaitLeader()
-                try leader.send(.kill)
-                _ = try await cluster.takeover(from: leader, since: .now)
-            }
-            #expect(account.failed == 0 && account.calls > 100, "\(account)")
+    @Test func wechatpyFollowsThePublishedKey() async throws {
+        let plan = Cluster.Plan {
+            ($0.nodes, $0.balancers, $0.apps) = (1, [.nginx], [.init("wxshop", settings: "publish: [wechatpy]")])
+        }
+        try await Cluster.with(plan) { cluster in
+            let caller = try await cluster.start(.tokens, with: [.python: ["wechatpy-redis"]])[0]
+            try await caller.process.waitFor("ok " + cluster.token(of: "wxshop"))
+            try await caller.process.waitFor("ok " + cluster.replaceToken(of: "wxshop"))
         }
     }
 
-    @Test func publishedKey_IsReadByWechatpy_AndFollowsARotation() async throws {
-        try await withMirroredCluster { cluster in
-            let account = try await account(of: "wechatpy_published", cluster) {
-                let old = try await cluster.token(of: app)
-                let answer = try await cluster.operate("refresh", ["appid": app.id], at: cluster.front)
-                #expect(answer.status == 200 && answer.token != old)
-            }
-            #expect(account.failed == 0 && account.calls > 50 && account.tokens == 2, "\(account)")
+    // MARK: Messages through the gateway
+
+    @Test func stoppingTheLeaderCostsNoMessageBehindHAProxy() async throws {
+        let errors = try await sendMessages { cluster, _ in try await cluster.leader().stop() }
+        for (name, errors) in errors {
+            // nginx does not watch /readyz, so a call can reach the node just as it closes its port.
+            let allowed = name.hasSuffix("nginx") ? 2 : 0
+            #expect(errors.count <= allowed && errors.allSatisfy(isBadGateway), "\(name): \(errors)")
         }
     }
 
-    @Test func keysOfThePHPServer_AreReadByItsReader() async throws {
-        try await withMirroredCluster { cluster in
-            let seed = try await cluster.children.start(
-                "/usr/bin/php", [Recipes.programs.appending(path: "seed.php").path], name: "php",
-                environment: ["REDIS_PORT": String(cluster.redis.port), "TOKEN": try await cluster.token(of: app)])
-            #expect(try await seed.ended(within: .seconds(20)) == .exited(0), "\(seed.output)")
-            struct Seen: Decodable {
-                let right: Bool
-                let left: Int
-                let plain: Bool
-            }
-            let seen = try JSONDecoder().decode(Seen.self, from: Data(seed.output.utf8))
-            // The old server wrote the end two minutes early.
-            #expect(seen.right && seen.plain && (1...Self.life - 120).contains(seen.left))
-        }
+    /// Only the dead node knew whether WeChat got the calls in flight, so their senders must get an error.
+    @Test(.enabled(if: isLongRun))
+    func killingTheLeaderCostsOnlyTheMessagesInFlightOnIt() async throws {
+        let errors = try await sendMessages { cluster, _ in try await cluster.leader().kill() }
+        for (name, errors) in errors { #expect(errors.count <= 2 && errors.allSatisfy(isBadGateway), "\(name)") }
     }
 
-    // MARK: What they share
+    /// The worst moment for `kill -9`: any retry, by a balancer or an HTTP library, would deliver the message twice.
+    @Test func aMessageIsNotResentWhenItsNodeIsKilledAfterDelivery() async throws {
+        let errors = try await sendMessages { cluster, callers in
+            let leader = try await cluster.leader()
+            cluster.wechat.arm(SimulatedFault(.lostAnswer, endpoint: .message, node: leader.name))
+            try await eventually("every sender waits for the leader", every: .milliseconds(200)) {
+                cluster.wechat.calls.count { $0.fault != nil && $0.result == .accepted && $0.end == nil }
+                    == callers.count
+            }
+            await leader.kill()
+            cluster.wechat.clearFaults()
+        }
+        for (name, errors) in errors { #expect(!errors.isEmpty && errors.allSatisfy(isBadGateway), "\(name)") }
+    }
 
-    /// In seconds.
+    private func isBadGateway(_ error: String) -> Bool { error.contains("HTTP 502") || error.contains("HTTP 504") }
+
+    /// Keeps every sender busy while `endLeader` runs, the tokens die and Redis is emptied; returns each one's errors.
     ///
-    /// wechatpy wants a minute more than it needs.
-    private static let life = 400
-
-    func withMirroredCluster(
-        behind balancer: ClusterPlan.Balancer = .haproxy, alone: Bool = false, _ body: (Cluster) async throws -> Void
-    ) async throws {
-        var plan = ClusterPlan(lifetime: .seconds(Self.life), overlap: .seconds(20), apps: [app])
-        plan.balancer = balancer
-        plan.apps[0].publish = ["seed", "wechatpy"]
-        try await withCluster(plan, alone: alone) { cluster in
-            try await eventually("the mirror stands") {
-                try await !cluster.redis.run("GET", "WCH_access_token").isEmpty
+    /// Expects that a confirmed message arrived exactly once and any other at most once. In a long run each sender
+    /// sends at least 1000, without a pause.
+    private func sendMessages(
+        in test: String = #function, while endLeader: (Cluster, [Caller]) async throws -> Void
+    ) async throws -> [String: [String]] {
+        let plan = Cluster.Plan {
+            ($0.apps, $0.balancers) = ([.init("wxshop"), .init("desk", .wecom)], [.haproxy, .nginx])
+            $0.latency = .milliseconds(20)
+        }
+        let senders: [Caller.Language: [String]] = [
+            .python: ["onepush", "wechatpy"], .php: ["curl", "stream"], .java: ["HttpURLConnection"],
+            .go: ["net/http"], .node: ["fetch"],
+        ]
+        let third = isLongRun ? 333 : 5
+        return try await Cluster.with(plan) { cluster in
+            let callers = try await cluster.start(.messages, with: senders)
+            try await callers.advance(by: third)
+            try await endLeader(cluster, callers)
+            for app in plan.apps { cluster.wechat.revoke(app.id) }
+            try await callers.advance(by: third)
+            try await cluster.mend()
+            try await cluster.redis.run("FLUSHALL")
+            try await callers.advance(by: third)
+            try await eventually("Redis is filled again", every: .milliseconds(200)) {
+                try await cluster.redis.run("EXISTS", cluster.redisKey("tok:wxshop")) == "1"
             }
-            try await body(cluster)
-            let strangers = cluster.wechat.calls(after: 0).filter { $0.endpoint.bringsToken && $0.caller.node == nil }
-            #expect(strangers.isEmpty, "nobody but the nodes asks WeChat for a token")
-        }
-    }
+            try await cluster.stop(callers)
 
-    /// Runs a program until `work` is done and a hundred calls more.
-    private func account(
-        of program: String, _ cluster: Cluster, while work: () async throws -> Void
-    ) async throws -> Account {
-        let recipes = try Recipes()
-        defer { try? recipes.remove() }
-        let child = try await cluster.children.start(
-            "\(sdks ?? "")/bin/python3", ["\(Recipes.programs.path)/\(program).py"], name: program,
-            environment: [
-                "PYTHONPATH": recipes.folder.path, "PYTHONDONTWRITEBYTECODE": "1", "APPID": app.id,
-                "KEEPER_URL": cluster.url, "KEEPER_KEY": cluster.secrets.shop,
-                "WECHAT_URL": "http://127.0.0.1:\(try await cluster.wechat.port)",
-                "REDIS_PORT": String(cluster.redis.port),
-            ].merging(try await cluster.trust()) { $1 })
-        try await eventually("\(program) has made a call", within: .seconds(30)) {
-            guard child.ending == nil else { throw Ended(output: child.output) }
-            return child.output.contains("call 1 answered")
+            let delivered = cluster.wechat.messages
+            #expect(delivered.filter { $0.value > 1 } == [:])
+            for caller in callers {
+                let confirmed = zip(1..., caller.rounds).filter { $1.hasPrefix("ok") }.map {
+                    "\(caller.name) 消息 \($0.0)"
+                }
+                #expect(confirmed.filter { delivered[$0] == nil } == [])
+            }
+            let (sent, failed) = (callers.flatMap(\.rounds).count, callers.flatMap(\.errors).count)
+            print("\(test): \(callers.count) senders, \(sent) sent, \(delivered.count) delivered, \(failed) errors")
+            return Dictionary(uniqueKeysWithValues: callers.map { ($0.name, $0.errors) })
         }
-        try await work()
-        let made = child.output.count { $0 == "\n" }
-        try await eventually("\(program) goes on", within: .seconds(30)) {
-            child.output.count { $0 == "\n" } >= made + 4
-        }
-        try child.send(.terminate)
-        _ = try await child.ended(within: .seconds(30))
-        let last = child.output.split(separator: "\n").last.map(String.init) ?? ""
-        return try JSONDecoder().decode(Account.self, from: Data(last.utf8))
-    }
-
-    struct Ended: Error {
-        let output: String
     }
 }

@@ -1,13 +1,12 @@
-# An image with nothing in it but the program, the libraries it needs and the certificates of the authorities: no shell,
-# no package manager, and nobody who is root.
+# The program, its libraries and the CA certificates; no shell, and no root user.
 #
 #   docker build --file deploy/docker/Dockerfile --tag wxkeeper:0.1.0 .
+#   docker run --read-only --volume /var/tmp --volume wxkeeper:/var/lib/wxkeeper --publish 127.0.0.1:2130:2130 \
+#     --env WXKEEPER_LISTEN=0.0.0.0:2130 --env WXKEEPER_APPID --env WXKEEPER_APPSECRET --env WXKEEPER_CLIENT_KEY \
+#     wxkeeper:0.1.0
 #
-# Run it with --read-only and a restart policy. Only a node without Redis writes anything: give it a volume at
-# /var/lib/wxkeeper. The configuration is mounted, or given in variables (deploy/compose.yaml).
-#
-# The health check asks http://127.0.0.1:2130 whether the node is stuck: with node.tls, or another
-# node.listen, tell it the address of the node in WXKEEPER_URL.
+# To use a configuration file, mount it and append `serve --config FILE`. With TLS or another port, set WXKEEPER_URL
+# for the health check. Needs Docker 20.10.10 or later.
 
 FROM swift:6.3-bookworm AS build
 WORKDIR /source
@@ -23,4 +22,4 @@ USER 65532:65532
 EXPOSE 2130
 HEALTHCHECK --interval=5s --timeout=4s --start-period=30s CMD ["/usr/bin/wxkeeper", "health", "--live"]
 ENTRYPOINT ["/usr/bin/wxkeeper"]
-CMD ["serve", "--config", "/etc/wxkeeper/wxkeeper.yaml"]
+CMD ["serve"]

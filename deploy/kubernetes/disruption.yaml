@@ -1,4 +1,4 @@
-# Whoever empties machines takes one node at a time.
+# Evict at most one pod at a time.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

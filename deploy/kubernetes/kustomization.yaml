@@ -1,11 +1,10 @@
-# Three nodes behind one Service. Redis is yours: a master with replicas (docs/redis.md). Before the first time:
+# Three nodes behind one Service. Bring your own Redis (docs/redis.md), edit wxkeeper.yaml, then:
 #
 #   kubectl create secret generic wxkeeper --from-literal=cluster-secret="$(openssl rand -hex 32)" \
 #     --from-file=appsecret --from-literal=metrics-key="$(cat metrics-key)"
 #   kubectl apply --kustomize deploy/kubernetes
 #
-# What is different with you belongs into a kustomization of your own that has this folder among its resources: the
-# image, the number of replicas, the namespace, the configuration (configMapGenerator with behavior: replace).
+# To change the image, the namespace or the number of replicas, use this folder as the base of an overlay.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 labels:
@@ -15,9 +14,9 @@ resources:
   - service.yaml
   - disruption.yaml
   - network.yaml
-  # Where the Prometheus operator runs:
+  # With the Prometheus operator:
   # - monitor.yaml
-# Its name has the digest of the file in it: whoever changes the file replaces the nodes, one after the other.
+# The generated name includes a hash, so editing the file triggers a rolling update.
 configMapGenerator:
   - name: wxkeeper
     files: [wxkeeper.yaml]

@@ -1,4 +1,4 @@
-# For the Prometheus operator. Prometheus comes as the client `prometheus` of wxkeeper.yaml.
+# For the Prometheus operator. It authenticates as the client `prometheus` in wxkeeper.yaml.
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:

@@ -1,5 +1,4 @@
-# Callers come from this namespace, and from those that are labelled wxkeeper: callers. A node talks to other nodes,
-# names, Redis and WeChat, and to nobody else.
+# In: this namespace and those labelled `wxkeeper: callers`. Out: other nodes, DNS, Redis and HTTPS.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -22,7 +21,7 @@ spec:
     - ports:
         - { port: 53, protocol: UDP }
         - { port: 53 }
-        # Redis and its sentinels; WeChat, and where alarms go.
+        # Redis, Sentinel, WeChat and the webhook. Add the port of wechat.proxy if you use one.
         - { port: 6379 }
         - { port: 26379 }
         - { port: 443 }

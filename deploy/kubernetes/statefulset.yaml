@@ -5,7 +5,7 @@ metadata:
 spec:
   serviceName: wxkeeper-nodes
   replicas: 3
-  # No node waits for another when it starts; they are replaced one at a time all the same.
+  # Pods start together, but are still updated one at a time.
   podManagementPolicy: Parallel
   selector:
     matchLabels: { app.kubernetes.io/name: wxkeeper }
@@ -23,7 +23,6 @@ spec:
         runAsGroup: 65532
         fsGroup: 65532
         seccompProfile: { type: RuntimeDefault }
-      # One machine that fails takes one node with it, and one zone as few as can be.
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -42,7 +41,7 @@ spec:
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
             - name: POD_IP
               valueFrom: { fieldRef: { fieldPath: status.podIP } }
-            # Where pods have IPv6 addresses: http://[$(POD_IP)]:2130, and in wxkeeper.yaml listen: "[::]:2130"
+            # With IPv6: http://[$(POD_IP)]:2130, and in wxkeeper.yaml listen: "[::]:2130"
             - name: WXKEEPER_ADVERTISE
               value: http://$(POD_IP):2130
           ports:
@@ -51,7 +50,7 @@ spec:
             httpGet: { path: /livez, port: http }
             periodSeconds: 1
             failureThreshold: 60
-          # Never asks Redis or WeChat: what is wrong with them, another start does not cure.
+          # Independent of Redis and WeChat, since a restart would fix neither.
           livenessProbe:
             httpGet: { path: /livez, port: http }
             periodSeconds: 10
@@ -71,7 +70,11 @@ spec:
           volumeMounts:
             - { name: configuration, mountPath: /etc/wxkeeper, readOnly: true }
             - { name: secrets, mountPath: /run/secrets/wxkeeper, readOnly: true }
+            - { name: uploads, mountPath: /var/tmp }
       volumes:
+        # The gateway buffers large uploads here.
+        - name: uploads
+          emptyDir: {}
         - name: configuration
           configMap: { name: wxkeeper }
         - name: secrets

@@ -5,7 +5,7 @@ cluster:
   secret: { file: /run/secrets/wxkeeper/cluster-secret }
 node:
   listen: 0.0.0.0:2130
-  plaintext: true               # within the cluster; an Ingress ends TLS, or tls: { certificate: …, key: … }
+  plaintext: true               # terminate TLS at the Ingress, or set tls: { certificate: …, key: … }
 apps:
   - appid: wx0123456789abcdef
     secret: { file: /run/secrets/wxkeeper/appsecret }

@@ -1,17 +1,14 @@
 #!/usr/bin/env python3
-"""Leaves English and what belongs to no language of the tables that Foundation has of all of them (ICU's data, 34 MB):
+"""Copies ICU's locale data without the languages other than English: languages.py INPUT OUTPUT
 
-    languages.py ALL FEWER
-
-What asks for another language gets an answer in English, as it does for one that nobody has made a table of.
+Some data must remain, or Foundation's formatters crash.
 """
 
 import re
 import struct
 import sys
 
-# Of each folder: English, what all languages begin with, and the list of them. Scripts and old encodings are left out,
-# too.
+# English, the root locale and the indexes.
 LANGUAGE = r"(.*/)?(en|en_US|en_US_POSIX|en_001|root|pool|res_index)\.res"
 KEPT = re.compile(LANGUAGE + r"|[^/]*(?<!unames)\.(icu|nrm)|brkitr/[a-z]*\.brk")
 # Neither a language nor a country: supplementalData, zoneinfo64.
@@ -24,7 +21,7 @@ def is_kept(name):
 
 
 def items(data, start):
-    """Names and contents: behind the header stand their number and, for each, where its name and its contents begin."""
+    """Yields names and contents. The header is followed by a count, then by two offsets for each item."""
     (count,) = struct.unpack_from("<I", data, start)
     places = [struct.unpack_from("<II", data, start + 4 + 8 * index) for index in range(count)]
     ends = [place for _, place in places[1:]] + [len(data) - start]

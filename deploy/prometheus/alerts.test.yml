@@ -1,10 +1,9 @@
-# `promtool test rules deploy/prometheus/alerts.test.yml`: each alert comes when it should, and a cluster that is well
-# has none. What fires is asked of ALERTS, the series that Prometheus keeps of its own alerts.
+# Run with: promtool test rules deploy/prometheus/alerts.test.yml
 rule_files: [alerts.yml]
 evaluation_interval: 15s
 
 tests:
-  - name: three nodes that are well, one of which is replaced as leader
+  - name: a healthy cluster raises no alert when its leader changes
     interval: 15s
     input_series:
       - { series: 'wxkeeper_ready{job="w",instance="a"}', values: '1x60' }
@@ -21,8 +20,8 @@ tests:
       - { expr: 'count(ALERTS)', eval_time: 4m, exp_samples: [] }
       - { expr: 'count(ALERTS{alertstate="firing"})', eval_time: 15m, exp_samples: [] }
 
-  # Each cluster has one fault and is called after it. All begin after a minute.
-  - name: what is wrong is told, by its name, and when it has lasted long enough
+  # Each cluster has one fault and is named after it. All begin after a minute.
+  - name: each fault raises its alert once it has lasted long enough
     interval: 15s
     input_series:
       - { series: 'wxkeeper_ready{job="silent"}', values: '1x4 stale' }
@@ -53,10 +52,11 @@ tests:
       - { series: 'wxkeeper_alarms{job="apps-differ",kind="apps-differ"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="name-contested",kind="name-contested"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_certificate_left_seconds{job="certificate-ending"}', values: '700000x3 604000x60' }
-      - { series: 'wxkeeper_audit_lost_total{job="audit-lost"}', values: '0x3 1x60' }
+      - { series: 'wxkeeper_alarms{job="address-refused",kind="address-refused"}', values: '0x3 1x60' }
+      - { series: 'wxkeeper_alarms{job="state-file",kind="state-file"}', values: '0x3 1x60' }
     promql_expr_test:
       - { expr: 'count(ALERTS)', eval_time: 45s, exp_samples: [] }
-      # What may pass by itself is not told yet.
+      # Faults that may pass by themselves are still pending.
       - expr: 'count by (job) (ALERTS{alertstate="pending"})'
         eval_time: 1m45s
         exp_samples:
@@ -90,27 +90,27 @@ tests:
           - { labels: '{alertname="WxkeeperAppsDiffer",job="apps-differ",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperNameContested",job="name-contested",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperCertificateEnding",job="certificate-ending",severity="warning"}', value: 1 }
-          - { labels: '{alertname="WxkeeperAuditLost",job="audit-lost",severity="warning"}', value: 1 }
+          - { labels: '{alertname="WxkeeperAddressRefused",job="address-refused",severity="critical"}', value: 1 }
+          - { labels: '{alertname="WxkeeperStateFile",job="state-file",severity="critical"}', value: 1 }
     alert_rule_test:
       - alertname: WxkeeperNoToken
         eval_time: 8m
         exp_alerts:
           - exp_labels: { job: no-token, severity: critical }
             exp_annotations:
-              summary: 'Tokens or tickets that are missing: 7'
-              description: 'Their callers get 503. The last error says why: wxkeeper status. The first of them: wx1 '
-              runbook: docs/operating.md#no-token
+              summary: 'Missing tokens or tickets: 7'
+              description: 'Callers get 503. The status page says why. Affected: wx1 '
+              runbook: docs/operating.md#alarms
       - alertname: WxkeeperCredentialsRefused
         eval_time: 8m
         exp_alerts:
           - exp_labels: { job: credentials-refused, severity: critical }
             exp_annotations:
-              summary: 'Apps of which WeChat refuses what is configured: 1'
-              description: "Appid or AppSecret is wrong, or was reset at WeChat. It is asked once an hour until the \
-                configuration changes: put the new secret in, and reload. The apps with WeChat's codes: wx1 (40125) "
-              runbook: docs/operating.md#credentials-refused
+              summary: 'Apps whose appid or AppSecret WeChat rejects: 1'
+              description: "Correct the configuration on every node and reload (SIGHUP). Affected: wx1 (40125) "
+              runbook: docs/operating.md#alarms
 
-  - name: tokens that end while nobody leads are told, unless a node still has them
+  - name: without a leader, a token is missing only if no node has it
     interval: 15s
     input_series:
       - { series: 'wxkeeper_ready{namespace="prod",job="w",instance="a"}', values: '1x60' }
@@ -124,7 +124,7 @@ tests:
       - { series: 'wxkeeper_leader{job="one-has-them",instance="a"}', values: '0x60' }
       - { series: 'wxkeeper_credentials{job="one-has-them",instance="a",condition="missing"}', values: '0x60' }
       - { series: 'wxkeeper_credentials{job="one-has-them",instance="b",condition="missing"}', values: '4x60' }
-      # A leader that has not fetched the first tokens yet has not been asked for them either.
+      # While there is a leader, only its alarms count.
       - { series: 'wxkeeper_leader{job="new",instance="a"}', values: '1x60' }
       - { series: 'wxkeeper_credentials{job="new",instance="a",condition="missing"}', values: '4x60' }
     alert_rule_test:
@@ -133,11 +133,11 @@ tests:
         exp_alerts:
           - exp_labels: { namespace: prod, job: w, severity: critical }
             exp_annotations:
-              summary: 'Tokens or tickets that are missing: 5'
-              description: 'Their callers get 503. The last error says why: wxkeeper status. The first of them: wx1 '
-              runbook: docs/operating.md#no-token
+              summary: 'Missing tokens or tickets: 5'
+              description: 'Callers get 503. The status page says why. Affected: wx1 '
+              runbook: docs/operating.md#alarms
 
-  - name: a leader that Prometheus alone does not reach leads nevertheless
+  - name: a leader that only Prometheus cannot reach still counts
     interval: 15s
     input_series:
       - { series: 'wxkeeper_ready{job="w",instance="b"}', values: '1x60' }
@@ -147,7 +147,7 @@ tests:
     promql_expr_test:
       - { expr: 'count(ALERTS)', eval_time: 8m, exp_samples: [] }
 
-  - name: of several clusters the silent ones are told, for as long as they are
+  - name: each silent cluster has an alert for as long as it is silent
     interval: 1m
     input_series:
       - { series: 'up{job="wxkeeper",instance="a"}', values: '1x480' }
@@ -163,7 +163,7 @@ tests:
           - { labels: '{alertname="WxkeeperSilent",job="wxkeeper-died"}', value: 1 }
           - { labels: '{alertname="WxkeeperSilent",job="wxkeeper-never"}', value: 1 }
 
-  - name: where nothing is scraped that is told
+  - name: scraping nothing at all raises an alert
     interval: 15s
     input_series:
       - { series: 'up{job="another",instance="a"}', values: '1x20' }

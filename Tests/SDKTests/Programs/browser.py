@@ -1,92 +1,75 @@
-"""Looks at the status page as people do, in Chromium, and gives two orders on it.
+"""Uses the status page in Chromium as an operator would: browser.py LEADER_URL SIMULATOR_URL."""
 
-An operator has the page of the leader open in English; somebody else watches that of another node in Chinese. Prints what
-was seen as JSON. With SCREENSHOTS, the name of a folder, it also keeps pictures for people to look at.
-"""
-
-import json
 import os
 import re
-import time
+import sys
 
-from playwright.sync_api import sync_playwright
+import requests
+from playwright.sync_api import expect, sync_playwright
 
-LEADER, WATCHED = os.environ["LEADER_URL"], os.environ["WATCHED_URL"]
-PICTURES = os.environ.get("SCREENSHOTS")
-# What is no sentence, however it looks.
-COMMANDS = ["sudo -u wxkeeper wxkeeper check --live --config /etc/wxkeeper/wxkeeper.yaml"]
-
-errors = []
+LEADER, SIMULATOR = sys.argv[1:]
+expect.set_options(timeout=60_000)
 
 
-def visit(browser, url, locale, **settings):
-    """The page in a browser of its own, which tells of every error."""
-    context = browser.new_context(
-        locale=locale,
-        ignore_https_errors=True,
-        http_credentials={"username": "operator", "password": os.environ["KEEPER_KEY"]},
-        **settings,
-    )
-    page = context.new_page()
-    # A browser that asks for a key has first been refused without one.
-    page.on("console", lambda line: line.type == "error" and "401" not in line.text and errors.append(line.text))
-    page.on("pageerror", lambda error: errors.append(str(error)))
-    page.goto(url)
-    return page
+def order(button):
+    """Confirms an order and waits for its outcome, which on a busy machine may be that it is taking long."""
+    button.click()
+    page.click("#confirm")
+    expect(page.locator("#detail")).to_have_class(re.compile("well|bad"))
+    page.click("#close")
 
 
-def order(page, button):
-    """Presses a button and confirms; returns when the answer has come."""
-    page.locator("main").get_by_role("button", name=button).click()
-    with page.expect_response("**/operate/**") as answer:
-        page.get_by_role("dialog").get_by_role("button", name=button).click()
-    assert answer.value.ok, f"{button}: {answer.value.status}"
-    return time.monotonic()
-
-
-def seen(page, selector, words, since):
-    """How long it takes until the page says so, in milliseconds."""
-    page.locator(selector, has_text=words).first.wait_for(timeout=10_000)
-    return round((time.monotonic() - since) * 1000)
-
-
-def untranslated(page):
-    """Three English words in a row."""
-    text = page.locator("main").inner_text()
-    for command in COMMANDS:
-        text = text.replace(command, "")
-    return re.findall(r"[A-Za-z]+ [a-z]+ [a-z]+", text)
-
-
-def take_pictures(browser):
-    looks = [("en-US", "light", 1280), ("zh-CN", "dark", 1280), ("en-US", "dark", 390), ("zh-CN", "light", 390)]
-    for locale, theme, width in looks:
-        page = visit(browser, WATCHED, locale, color_scheme=theme, viewport={"width": width, "height": 844})
-        page.screenshot(path=f"{PICTURES}/{locale}-{theme}-{width}.png", full_page=True)
-        page.context.close()
+def check_widths():
+    for width in (360, 861, 1920):
+        page.set_viewport_size({"width": width, "height": 700})
+        cut = page.evaluate("""[...document.querySelectorAll("html, section, article, .tile, td")]
+            .filter(box => box.scrollWidth > box.clientWidth + 1).map(box => box.tagName)""")
+        assert not cut, f"cut off at {width} px: {cut}"
+    page.set_viewport_size({"width": 900, "height": 700})
 
 
 with sync_playwright() as playwright:
-    browser = playwright.chromium.launch(executable_path="/usr/bin/chromium")
-    operator = visit(browser, LEADER, "en-US")
-    watcher = visit(browser, WATCHED, "zh-CN")
-    sight = {"languages": [page.locator("html").get_attribute("lang") for page in (operator, watcher)]}
+    browser = playwright.chromium.launch(executable_path="/usr/bin/chromium", args=["--disable-gpu"])
+    page = browser.new_page(locale="en-US", http_credentials={"username": "lab", "password": os.environ["KEEPER_KEY"]})
+    page.set_default_timeout(60_000)
+    errors = []
+    page.on("pageerror", errors.append)
+    page.on("console", lambda line: "Content Security Policy" in line.text and errors.append(line.text))
+    page.on("request", lambda request: request.url.startswith(LEADER) or errors.append(request.url))
+    policy = page.goto(LEADER).headers["content-security-policy"]
+    assert "default-src 'none'" in policy and "unsafe" not in policy, policy
+    banner, rows = page.locator("article").first, page.locator("#apps tbody tr")
+    expect(banner).to_have_class("well")
 
-    answered = order(operator, "Step down")
-    successor = operator.request.get(f"{LEADER}/health").json()["leader"]
-    leader_ms = seen(watcher, ".summary", f"当前 leader：{successor}。", answered)
-    # The history comes out of Redis, and may be a second old.
-    seen(watcher, ".reason", "由 operator 发起", answered)
+    # Paging and search; a name is text, never HTML.
+    page.get_by_role("button", name="Next").click()
+    expect(rows).to_have_count(2)
+    page.fill("#search", "商城")
+    expect(rows.locator("b")).to_have_text(["<i>商城</i>"])
 
-    old = watcher.locator("tbody .code").first.inner_text()
-    answered = order(operator, "Replace")
-    watcher.wait_for_function("old => !document.querySelector('main').innerText.includes(old)", arg=old)
-    sight["longest_ms"] = max(leader_ms, round((time.monotonic() - answered) * 1000))
+    # A trouble comes first, with the app and what to do, in either language.
+    fault = {"fault": "error", "appid": "wxshop", "errcode": 40125, "times": 1000}
+    requests.post(f"{SIMULATOR}/simulator/fault", json=fault).raise_for_status()
+    order(rows.get_by_role("button"))
+    expect(banner).to_contain_text(re.compile("AppSecret.*商城.*What to do"))
+    check_widths()
+    page.click("#language")
+    expect(banner).to_contain_text(re.compile("AppSecret.*商城.*处理方法"))
+    for part in ("h1", "#tiles", "#apps", "#terms"):
+        expect(page.locator(part)).not_to_contain_text(re.compile("[a-z]+ [a-z]+ [a-z]+"))
+    check_widths()
 
-    sight["untranslated"] = untranslated(watcher)
-    # Times are the reader's own, so the page says whose they are.
-    assert re.search(r"UTC[+-]\d\d:\d\d", watcher.locator(".seen").inner_text())
-    if PICTURES:
-        take_pictures(browser)
-    browser.close()
-    print(json.dumps(sight | {"errors": errors}))
+    requests.delete(f"{SIMULATOR}/simulator/fault").raise_for_status()
+    order(banner.get_by_role("button"))
+    expect(banner).to_have_class("well")
+    expect(page.locator("#rotations")).to_contain_text("40125")
+
+    # The page notices by itself that the node is gone, and that it is back.
+    page.context.set_offline(True)
+    expect(banner).to_contain_text("无法连接")
+    page.context.set_offline(False)
+    expect(banner).to_have_class("well")
+
+    order(page.locator("#nodes button"))
+    expect(page.locator("#detail")).to_contain_text("leader")
+    assert not errors, errors

@@ -1,0 +1,89 @@
+// The parts of Linux that Swift cannot reach: variadic functions, macros, and code that runs before main.
+#pragma once
+#include <malloc.h>
+#include <pthread.h>
+#include <sched.h>
+#include <signal.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/socket.h>
+#include <sys/syscall.h>
+#include <sys/un.h>
+#include <unistd.h>
+
+static inline sigset_t clinux_node_signals(void) {
+    sigset_t set;
+    sigemptyset(&set);
+    sigaddset(&set, SIGTERM);
+    sigaddset(&set, SIGINT);
+    sigaddset(&set, SIGHUP);
+    return set;
+}
+
+static inline void clinux_block_signals(int count, char **arguments) {
+    sigset_t set = clinux_node_signals();
+    if (count > 1 && strcmp(arguments[1], "serve") == 0) sigprocmask(SIG_BLOCK, &set, NULL);
+}
+
+/// Waits for SIGTERM, SIGINT or SIGHUP in `wxkeeper serve`.
+///
+/// Linking this function blocks them before any library is initialised. A blocked signal stays pending, even for PID 1.
+static inline int clinux_next_signal(void) {
+    __attribute__((section(".preinit_array"), used)) static void (*first)(int, char **) = clinux_block_signals;
+    sigset_t set = clinux_node_signals();
+    int number = 0;
+    sigwait(&set, &number);
+    return number;
+}
+
+/// Raises the limit on open descriptors to the hard limit, at most a million, and returns it.
+static inline int clinux_raise_descriptor_limit(void) {
+    struct rlimit limit = {1024, 1024};
+    getrlimit(RLIMIT_NOFILE, &limit);
+    struct rlimit raised = {limit.rlim_max > 1000000 ? 1000000 : limit.rlim_max, limit.rlim_max};
+    return (int)(setrlimit(RLIMIT_NOFILE, &raised) == 0 ? raised.rlim_cur : limit.rlim_cur);
+}
+
+/// Forbids core dumps, and tracing by anyone but root; 0 on success. The limit alone does not stop piped dumps (core(5)).
+static inline int clinux_forbid_dumps(void) {
+    struct rlimit none = {0, 0};
+    return setrlimit(RLIMIT_CORE, &none) | prctl(PR_SET_DUMPABLE, 0, 0, 0, 0);
+}
+
+/// Applies to the calling thread and to those it starts later.
+static inline void clinux_forbid_new_privileges(void) { prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0); }
+
+/// sd_notify(3) without libsystemd. Never blocks, and does nothing without NOTIFY_SOCKET.
+static inline void clinux_notify(const char *text) {
+    struct sockaddr_un address = {.sun_family = AF_UNIX};
+    const char *name = getenv("NOTIFY_SOCKET");
+    size_t length = name ? strlen(name) : 0;
+    if (length < 2 || length > sizeof address.sun_path) return;
+    memcpy(address.sun_path, name, length);
+    if (name[0] == '@') address.sun_path[0] = 0;
+    int descriptor = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+    if (descriptor < 0) return;
+    socklen_t size = (socklen_t)(offsetof(struct sockaddr_un, sun_path) + length);
+    sendto(descriptor, text, strlen(text), MSG_NOSIGNAL, (struct sockaddr *)&address, size);
+    close(descriptor);
+}
+
+/// Sets the calling thread's time slice. Since Linux 6.12 a short one is scheduled sooner; older kernels ignore it.
+static inline void clinux_set_time_slice(uint64_t nanoseconds) {
+    struct {
+        uint32_t size, policy;
+        uint64_t flags;
+        int32_t nice;
+        uint32_t priority;
+        uint64_t runtime, deadline, period;
+    } attributes = {0};
+    if (syscall(SYS_sched_getattr, 0, &attributes, sizeof attributes, 0) != 0) return;
+    if (attributes.policy != SCHED_OTHER) return;
+    attributes.runtime = nanoseconds;
+    attributes.flags |= 1;  // SCHED_FLAG_RESET_ON_FORK
+    syscall(SYS_sched_setattr, 0, &attributes, 0);
+}

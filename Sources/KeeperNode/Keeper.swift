@@ -1,0 +1,106 @@
+package import KeeperConfiguration
+import KeeperCore
+import KeeperServer
+import KeeperSupport
+package import Logging
+import RedisStore
+import ServiceLifecycle
+
+/// A whole node, built from its configuration: the store, the loop around the core, and the HTTP server.
+package final class Keeper: Sendable {
+    /// Without Redis the node listens all the same after this long, so that it can say what is wrong.
+    private static let longestFirstRead = Duration.seconds(2)
+    /// A caller who does not read its answer must not keep the process alive.
+    private static let longestShutdown = Duration.seconds(2)
+
+    let node: NodeService
+    private let server: KeeperServer
+    /// The configuration at the start, without its apps and clients.
+    private let settings: Configuration
+    private let drained = AsyncStream<Void>.makeStream()
+    private let logger: Logger
+
+    /// Opens the store; nothing else happens until `run`.
+    /// - Throws: a `Trouble` if a single node cannot use its folder.
+    package init(_ configuration: Configuration, descriptorLimit: Int = 65_536, logger: Logger) throws {
+        if let cluster = configuration.cluster {
+            let store = RedisStore(cluster: cluster.name, route: cluster.redis, secret: cluster.secret, logger: logger)
+            node = try NodeService(configuration, store: store, secret: cluster.secret, logger: logger)
+        } else {
+            let store: FileStore
+            do { store = try FileStore(folder: configuration.node.state, logger: logger) } catch { throw error.trouble }
+            node = try NodeService(configuration, store: store, secret: store.secret, logger: logger)
+        }
+        // Callers must not take the descriptors that Redis, WeChat and the gateway need.
+        var limits = ConnectionLimits()
+        limits.count = min(limits.count, descriptorLimit - min(descriptorLimit / 2, 1200))
+        server = try KeeperServer(configuration, provider: node, limits: limits, logger: logger)
+        var settings = configuration
+        (settings.apps, settings.clients, settings.warnings) = ([], [], [])
+        (self.settings, self.logger) = (settings, logger)
+    }
+
+    /// Whether the node's loop makes progress.
+    package var isAlive: Bool { node.now - node.state.lastEventAt < Schedule.stuckAfter }
+
+    /// Runs until `leave` has finished or the task is cancelled.
+    /// - Throws: if the server cannot listen; the lease is released first.
+    package func run(onListening: @escaping @Sendable (_ port: Int) -> Void = { _ in }) async throws {
+        try await withThrowingDiscardingTaskGroup { group in
+            group.addTask { await self.node.run() }
+            defer { node.stop() }
+            // A load balancer retries a refused connection elsewhere, but would pass "no token" on to the caller.
+            await node.waitForFirstRead(within: Self.longestFirstRead)
+            do {
+                try await serve(onListening)
+            } catch {
+                await node.leave()
+                throw error
+            }
+        }
+    }
+
+    /// Applies the apps, clients and certificates of `next`, and logs which other changes need a restart.
+    /// - Throws: if the certificate is unusable; nothing has changed then.
+    package func reload(_ next: Configuration) async throws {
+        var applied = settings
+        (applied.apps, applied.clients) = (next.apps, next.clients)
+        if settings.node.tls != nil { applied.node.tls = next.node.tls ?? settings.node.tls }
+        try server.reload(applied)
+        if let tls = next.cluster?.redisTLS { settings.cluster?.redisTLS?.replace(by: tls) }
+        await node.configure(next.apps)
+        logger.log(
+            Trouble("reloaded", ["apps": "\(next.apps.count)", "clients": "\(next.clients.count)"]),
+            metadata: ["audit": .stringConvertible(true), "what": "reload"])
+        let sections = settings.sectionsNeedingRestart(for: next).joined(separator: ", ")
+        if !sections.isEmpty { logger.log(Trouble("needs-restart", ["sections": .text(sections)])) }
+    }
+
+    /// Hands the lease over, keeps serving for `node.drain`, and then lets `run` return.
+    package func leave() async {
+        logger.log(Trouble("cause.leaving"), metadata: ["drain": "\(settings.node.drain.text)"])
+        await node.leave()
+        try? await Task.sleep(for: settings.node.drain)
+        drained.continuation.finish()
+    }
+
+    private func serve(_ onListening: @escaping @Sendable (Int) -> Void) async throws {
+        struct Listener: Service {
+            let body: @Sendable () async throws -> Void
+            func run() async throws { try await body() }
+        }
+        let listener = Listener { [server] in try await server.run(onListening: onListening) }
+        var configuration = ServiceGroupConfiguration(services: [listener], logger: logger)
+        configuration.maximumGracefulShutdownDuration = Self.longestShutdown
+        let services = ServiceGroup(configuration: configuration)
+        try await withThrowingDiscardingTaskGroup { group in
+            group.addTask {
+                for await _ in self.drained.stream {}
+                await services.triggerGracefulShutdown()
+            }
+            defer { group.cancelAll() }
+            // Shutting down before the start, or running out of time for it, is no failure.
+            do { try await services.run() } catch _ where node.isDraining {}
+        }
+    }
+}

@@ -1,0 +1,132 @@
+import FoundationEssentials
+import Glibc
+import KeeperConfiguration
+import KeeperCore
+import KeeperSupport
+import NIOCore
+import Synchronization
+
+/// The clients and apps of one configuration, indexed for requests; a reload replaces it as a whole.
+///
+/// Every lookup bounds its input and compares bytes, because callers without a key get this far.
+final class Access: Sendable {
+    /// A client, as found by one of its keys.
+    final class KeyHolder: Sendable {
+        let client: Client
+        private let expiry: Int?
+
+        init(_ client: Client, expiry: Int?) { (self.client, self.expiry) = (client, expiry) }
+
+        var hasExpired: Bool { expiry.map { $0 <= time(nil) } ?? false }
+    }
+
+    private static let maxKeyBytes = 2048
+
+    let configuration: Configuration
+    private let holders: [[UInt8]: KeyHolder]
+    private let clientIndex: [String: Int]
+    private let appIndex: [String: Int]
+    private let corporations: [String?: [Int]]
+
+    init(_ configuration: Configuration) {
+        let (apps, clients) = (configuration.apps, configuration.clients)
+        let keys = clients.flatMap { client in client.keys.map { ($0.digest, KeyHolder(client, expiry: $0.expiry)) } }
+        self.configuration = configuration
+        holders = Dictionary(keys) { first, _ in first }
+        clientIndex = Dictionary(zip(clients.lazy.map(\.id), 0...), uniquingKeysWith: min)
+        appIndex = Dictionary(zip(apps.lazy.map(\.id.rawValue), 0...), uniquingKeysWith: min)
+        corporations = Dictionary(grouping: apps.indices.filter { apps[$0].corporation != nil }) {
+            apps[$0].corporation
+        }
+    }
+
+    func app(_ id: String) -> App? { id.isASCII ? appIndex[id].map { configuration.apps[$0] } : nil }
+
+    func apps(ofCorporation id: String) -> [App] {
+        id.isASCII ? corporations[id, default: []].map { configuration.apps[$0] } : []
+    }
+
+    /// The app that a client means when it names none.
+    func onlyApp(of client: Client) -> AppID? {
+        if let apps = client.apps { return apps.count == 1 ? apps.first : nil }
+        return configuration.apps.count == 1 ? configuration.apps[0].id : nil
+    }
+
+    func client(id: String) -> Client? { id.isASCII ? clientIndex[id].map { configuration.clients[$0] } : nil }
+
+    /// The client with this key, unless the key has expired.
+    func client(key: String) -> Client? { holder(key: ArraySlice(key.utf8))?.client }
+
+    /// The client behind `Bearer KEY`, or behind `Basic` with its id and key.
+    func holder(authorization: String) -> KeyHolder? {
+        guard authorization.utf8.count <= Self.maxKeyBytes else { return nil }
+        let words = Array(authorization.utf8).split(separator: UInt8(ascii: " "), maxSplits: 1)
+        guard words.count == 2 else { return nil }
+        let (scheme, value) = (String(utf8: words[0]), String(utf8: words[1]).trimmed)
+        if scheme.matches("bearer") { return holder(key: ArraySlice(value.utf8)) }
+        guard scheme.matches("basic"), let decoded = Data(base64Encoded: value) else { return nil }
+        let pair = Array(decoded).split(separator: UInt8(ascii: ":"), maxSplits: 1)
+        guard pair.count == 2, let holder = holder(key: pair[1]) else { return nil }
+        return holder.client.id.utf8.elementsEqual(pair[0]) ? holder : nil
+    }
+
+    private func holder(key: ArraySlice<UInt8>) -> KeyHolder? {
+        guard key.count <= Self.maxKeyBytes, let holder = holders[Crypto.sha256(key)] else { return nil }
+        return holder.hasExpired ? nil : holder
+    }
+
+    /// The caller's address: `X-Forwarded-For` is believed from its end, for as long as a trusted proxy wrote it.
+    func address(of channel: any Channel, forwardedFor: String?) -> IPAddress {
+        var address = channel.remoteAddress?.ipAddress.flatMap { IPAddress($0) } ?? .unspecified
+        var hops = ArraySlice((forwardedFor ?? "").utf8)
+        for _ in 0..<16 {
+            guard !hops.isEmpty, configuration.node.trustedProxies.contains(where: { $0.contains(address) }) else {
+                return address
+            }
+            let start = hops.lastIndex(of: UInt8(ascii: ",")).map { $0 + 1 } ?? 0
+            let hop = String(utf8: hops[start...]).trimmed.printable()
+            // Some load balancers add the port.
+            address = IPAddress(hop) ?? HostPort(hop, defaultPort: 1).flatMap { IPAddress($0.host) } ?? .unspecified
+            hops = hops[..<start].dropLast()
+        }
+        return .unspecified
+    }
+}
+
+/// Enforces each client's `limits` at this node (GCRA); the counts survive a reload.
+final class RateLimiter: Sendable {
+    enum Kind: String { case reads, reports, calls }
+
+    private struct Key: Hashable {
+        let client: String
+        let kind: Kind
+    }
+
+    /// When each allowance will be whole again.
+    private let recovery = Mutex<[Key: NIODeadline]>([:])
+
+    /// Counts a request and returns nil, or returns how long the client has to wait and counts nothing.
+    func wait(for client: Client, _ kind: Kind, at now: NIODeadline = .now()) -> Duration? {
+        guard let rate = client.limits[kind] else { return nil }
+        // Reports come in bursts, when a whole farm finds its token dead.
+        let burst = TimeAmount.seconds(kind == .reports ? 20 : 1)
+        func take(from end: inout NIODeadline) -> Duration? {
+            let next = max(end, now) + .nanoseconds(1_000_000_000 / Int64(rate))
+            guard next <= now + burst else { return Duration(next - (now + burst)) }
+            end = next
+            return nil
+        }
+        return recovery.withLock { take(from: &$0[Key(client: client.id, kind: kind), default: now]) }
+    }
+}
+
+extension Limits {
+    /// Requests per second; nil for no limit.
+    subscript(kind: RateLimiter.Kind) -> Int? {
+        switch kind {
+        case .reads: reads
+        case .reports: reports
+        case .calls: calls
+        }
+    }
+}

@@ -1,0 +1,166 @@
+import HTTPTypes
+import Hummingbird
+import KeeperConfiguration
+import KeeperCore
+import KeeperSupport
+
+/// WeChat's own paths, for SDKs that only get another base URL: the same parameters, leniency and errcodes.
+///
+/// `secret` is a client key, or the AppSecret where the app allows it. A client that can `call` gets a pass instead of
+/// the token. Unlike at WeChat, nobody without a key learns which apps exist.
+extension KeeperServer {
+    /// `GET` or `POST /cgi-bin/token`.
+    func dropInToken(_ request: Request, _ context: ServerContext) async throws -> Response {
+        let (app, client) = try logIn(await request.lenientFields(context), context)
+        return try grant(app, to: client)
+    }
+
+    /// `POST /cgi-bin/stable_token`; `force_refresh` reports the current token, and never reaches WeChat.
+    func dropInStableToken(_ request: Request, _ context: ServerContext) async throws -> Response {
+        guard request.method == .post else {
+            throw Failure.weChat(43_002, Trouble("wrong-method", ["allowed": "POST"]))
+        }
+        let body = try await request.boundedBody(limit: Fields.maxKeylessBodyBytes)
+        let flags = ["true": true, "1": true, "false": false, "0": false]
+        guard let fields = Fields(json: body),
+            let isForced = flags[fields["force_refresh"]?.printable().lowercased() ?? "0"]
+        else {
+            let trouble = Trouble("json-required", ["known": "grant_type, appid, secret, force_refresh (true/false)"])
+            throw Failure.weChat(body.isEmpty ? 44_002 : 47_001, trouble)
+        }
+        let (app, client) = try logIn(fields, context)
+        if isForced, !client.can(.call) {
+            try client.require(.refresh)
+            try admit(client, .reports)
+            var context = context
+            context.client = client
+            _ = try await refresh(app.id, .report(reading(app.id).credential.fingerprint), context)
+        }
+        return try grant(app, to: client)
+    }
+
+    /// WeCom's `GET /cgi-bin/gettoken`, where the secret alone says which application is meant.
+    func dropInWeComToken(_ request: Request, _ context: ServerContext) async throws -> Response {
+        let fields = try await request.lenientFields(context)
+        let apps = context.access.apps(ofCorporation: try fields.require("corpid", errcode: 41_002))
+        let (app, client) = try logIn(to: apps, fields.require("corpsecret", errcode: 41_004), errcode: 40_001, context)
+        return try grant(app, to: client, prefix: Self.success)
+    }
+
+    /// The ticket paths, for whoever holds one of our tokens or passes; `type` comes from the request if nil.
+    func dropInTicket(_ type: TicketType?) -> Route.Handler {
+        { [self] request, context in
+            let fields = try await request.lenientFields(context)
+            let app = try owner(of: fields.require("access_token", errcode: 41_001), context)
+            do throws(Failure) {
+                let reading = try serveTicket(type?.rawValue ?? fields["type"], of: app)
+                let json = Self.json(Self.success, "ticket", reading.credential.token.secret, reading.expiresIn)
+                return Response(json.utf8, from: reading)
+            } catch {
+                throw error.status == .serviceUnavailable ? error : Failure.weChat(40_097, error.trouble)
+            }
+        }
+    }
+
+    private func owner(of token: String, _ context: ServerContext) throws -> App {
+        if token.utf8.starts(with: "wxp_".utf8) {
+            let (app, client) = try holder(ofPass: token, context)
+            try admit(client, .reads)
+            return app
+        }
+        // 40001 makes an SDK fetch another token.
+        guard let id = provider.owner(of: Token(token)), let app = context.access.app(id.rawValue) else {
+            throw Failure.weChat(40_001, Trouble("token-unknown"))
+        }
+        return app
+    }
+
+    private func logIn(_ fields: Fields, _ context: ServerContext) throws(Failure) -> (App, Client) {
+        let app = context.access.app(try fields.require("appid", errcode: 41_002))
+        guard fields["grant_type"]?.hasSameBytes(as: "client_credential") == true else {
+            throw .weChat(40_002, Trouble("grant-type"))
+        }
+        return try logIn(
+            to: app.map { [$0] } ?? [], fields.require("secret", errcode: 41_004), errcode: 40_125, context)
+    }
+
+    /// The one of `apps` that the secret opens, and for whom; `errcode` is WeChat's for a wrong secret.
+    private func logIn(
+        to apps: [App], _ secret: String, errcode: Int, _ context: ServerContext
+    ) throws(Failure) -> (App, Client) {
+        guard var client = context.access.client(key: secret) else {
+            guard
+                let app = apps.first(where: {
+                    $0.takesSecretAsKey && Crypto.isEqual($0.secret.reveal().utf8, secret.utf8)
+                })
+            else { throw Failure(.unauthorized, Trouble("secret-unknown"), errcode: errcode) }
+            // All who use the AppSecret count as one client.
+            var client = Client(defaultKey: app.secret)
+            (client.id, client.apps, client.rights) = ("appsecret:\(app.id)", [app.id], [.read, .refresh])
+            return (app, client)
+        }
+        connections.noteKey(on: context.channel)
+        do {
+            try context.checkAddress(of: client)
+            if !client.can(.call) { try client.require(.read) }
+        } catch {
+            throw Failure(.forbidden, error.trouble, errcode: errcode)
+        }
+        try admit(client, .reads)
+        guard !apps.isEmpty else { throw .weChat(40_013, Trouble("app-not-kept")) }
+        let allowed = apps.filter { client.mayUse($0.id) }
+        guard allowed.count == 1 else {
+            var trouble = allowed.isEmpty ? Trouble("app-not-allowed") : Trouble("key-ambiguous")
+            trouble["client"] = .text(client.id)
+            throw Failure(.forbidden, trouble, errcode: errcode)
+        }
+        // A pass ends with the key that fetched it.
+        if client.can(.call) { client.keys.removeAll { $0.digest != Crypto.sha256(secret.utf8) } }
+        return (allowed[0], client)
+    }
+
+    private func grant(_ app: App, to client: Client, prefix: String = "") throws(Failure) -> Response {
+        if client.can(.call) {
+            return Response(Self.json(prefix, "access_token", pass(for: app, client: client), 7200).utf8)
+        }
+        let reading = try serve(app.id)
+        let json = Self.json(prefix, "access_token", reading.credential.token.secret, reading.expiresIn)
+        return Response(json.utf8, from: reading)
+    }
+
+    /// Only some of WeChat's answers have these members, and some SDKs take any `errcode` in the others for a failure.
+    private static let success = #""errcode":0,"errmsg":"ok","#
+
+    private static func json(_ prefix: String, _ name: String, _ value: String, _ seconds: Int64) -> String {
+        #"{\#(prefix)"\#(name)":\#(JSON.quoted(value)),"expires_in":\#(seconds)}"#
+    }
+}
+
+extension Failure {
+    fileprivate static func weChat(_ errcode: Int, _ trouble: Trouble) -> Failure {
+        Failure(.badRequest, trouble, errcode: errcode)
+    }
+}
+
+extension Fields {
+    fileprivate func require(_ name: String, errcode: Int) throws(Failure) -> String {
+        guard let value = self[name] else {
+            throw .weChat(errcode, Trouble("parameter-required", ["name": .text(name)]))
+        }
+        return value
+    }
+}
+
+extension Request {
+    /// WeChat takes the parameters of its GET paths from a POST's body too; the query wins.
+    fileprivate func lenientFields(_ context: ServerContext) async throws(Failure) -> Fields {
+        guard [.get, .head, .post].contains(method) else {
+            throw .weChat(43_001, Trouble("wrong-method", ["allowed": "GET, POST"]))
+        }
+        var fields = context.query
+        if method == .post {
+            fields.pairs += Fields(guessing: try await boundedBody(limit: Fields.maxKeylessBodyBytes)).pairs
+        }
+        return fields
+    }
+}

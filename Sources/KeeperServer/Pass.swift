@@ -1,0 +1,60 @@
+import Glibc
+import HTTPTypes
+import KeeperConfiguration
+import KeeperCore
+import KeeperSupport
+
+/// What a client that can `call` gets instead of a token: `wxp_`, then an HMAC and its claims in hexadecimal.
+///
+/// Every node can check a pass, and nothing is stored. Removing a client key also ends the passes fetched with it.
+struct Pass {
+    /// Five minutes more than the `expires_in` we announce, for clocks that differ between nodes.
+    static let lifetimeInSeconds = 7500
+    private static let macSize = 16
+
+    let app: String
+    let client: String
+    /// In Unix seconds.
+    let expiry: Int
+
+    func signed(for key: Client.Key, with secret: ClusterSecret) -> String {
+        let claims = Array("\(app) \(client) \(expiry)".utf8)
+        return "wxp_"
+            + (Crypto.hmac(key.digest + claims, key: secret.key(for: "pass")).prefix(Self.macSize) + claims).hex
+    }
+}
+
+extension Pass {
+    fileprivate init?(unverified text: String) {
+        guard text.utf8.count <= 1024, let bytes = [UInt8](hex: String(utf8: text.utf8.dropFirst(4))) else {
+            return nil
+        }
+        let claims = bytes.dropFirst(Self.macSize).split(separator: UInt8(ascii: " "), maxSplits: 2).map {
+            String(utf8: $0)
+        }
+        guard claims.count == 3, let expiry = Int(claims[2]) else { return nil }
+        self.init(app: claims[0], client: claims[1], expiry: expiry)
+    }
+}
+
+extension KeeperServer {
+    /// A pass that is tied to the client's first key, which must be the one it logged in with.
+    func pass(for app: App, client: Client) -> String {
+        Pass(app: app.id.rawValue, client: client.id, expiry: time(nil) + Pass.lifetimeInSeconds)
+            .signed(for: client.keys[0], with: provider.secret)
+    }
+
+    /// Checks a pass against the current configuration; 40001 and 42001 make an SDK fetch another.
+    func holder(ofPass text: String, _ context: ServerContext) throws(Failure) -> (App, Client) {
+        guard let pass = Pass(unverified: text), let client = context.access.client(id: pass.client), client.can(.call),
+            let key = client.keys.first(where: {
+                Crypto.isEqual(pass.signed(for: $0, with: provider.secret).utf8, text.utf8)
+            })
+        else { throw Failure(.unauthorized, Trouble("gateway.bad-pass"), errcode: 40_001) }
+        guard time(nil) < min(pass.expiry, key.expiry ?? .max) else {
+            throw Failure(.unauthorized, Trouble("gateway.expired-pass", ["client": .text(client.id)]), errcode: 42_001)
+        }
+        try context.checkAddress(of: client)
+        return (try context.access.app(pass.app, calledBy: client), client)
+    }
+}

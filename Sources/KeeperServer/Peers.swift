@@ -1,0 +1,124 @@
+import FoundationEssentials
+package import KeeperCore
+import KeeperSupport
+package import Logging
+import RedisStore
+import Synchronization
+import WeChatClient
+
+/// The keys that all nodes of a cluster share; nothing made with one is valid for another purpose or cluster.
+package struct ClusterSecret: Sendable, CustomReflectable {
+    fileprivate let seal: Seal
+    private let root: [UInt8]
+    private let fingerprints: [UInt8]
+
+    package init(_ secret: Secret, cluster: String) {
+        seal = Seal(secret: secret, cluster: cluster)
+        root = Crypto.deriveKey(from: secret.reveal().utf8, purpose: "wxkeeper cluster \(cluster)")
+        fingerprints = Crypto.deriveKey(from: root, purpose: "fingerprint")
+    }
+
+    /// 32 bytes for one purpose; nodes of different versions must agree on its name.
+    package func key(for purpose: String) -> [UInt8] { Crypto.deriveKey(from: root, purpose: purpose) }
+
+    /// What may be shown of a token.
+    package func fingerprint(of token: Token) -> Fingerprint {
+        Fingerprint(Crypto.hmac(token.secret.utf8, key: fingerprints).prefix(8).hex)
+    }
+
+    package var customMirror: Mirror { Mirror(self, children: []) }
+}
+
+/// Both ends of `POST /internal/refresh`, by which a follower passes a refresh on to the leader.
+///
+/// Whatever else listens at the leader's address learns nothing and cannot answer: both directions are sealed, a reply
+/// is bound to its request, and a request is accepted once, by one process.
+package final class Peers: Sendable {
+    package static let path = "/internal/refresh"
+    /// In bytes.
+    package static let longestRequest = 2048
+
+    struct Message: Codable {
+        var request: RefreshRequest
+        var recipient: Incarnation
+        /// The sender's estimate of the recipient's clock.
+        var time: Instant
+        var nonce = UInt64.random(in: 0 ... .max)
+    }
+
+    enum Reply: Codable, Equatable {
+        case answer(RefreshAnswer)
+        case wrongTime(now: Instant)
+    }
+
+    /// A message is valid this long before and after its time.
+    private static let window = Duration.seconds(60)
+    /// Beyond this many in a generation, messages are rejected rather than forgotten.
+    private static let mostNonces = 65_536
+
+    private let seal: Seal
+    private let caFile: String?
+    private let start = (wall: Instant.seconds(Date.now.timeIntervalSince1970), boot: ContinuousClock.now)
+    /// Two generations, each at least as long as a message is valid.
+    private let nonces = Mutex((current: Set<UInt64>(), previous: Set<UInt64>(), since: Instant.origin))
+
+    /// Roughly the time since 1970; never set back, which would make forgotten messages valid again.
+    var now: Instant { start.wall + (.now - start.boot) }
+
+    /// - Parameter caFile: the authorities for nodes reached by TLS; nil means the system's.
+    package init(secret: ClusterSecret, caFile: String? = nil) { (seal, self.caFile) = (secret.seal, caFile) }
+
+    // MARK: The follower
+
+    /// Asks the leader, and waits at most `Schedule.longestWait` for each of at most two replies.
+    package func forward(_ request: RefreshRequest, to leader: Member) async throws(Trouble) -> RefreshAnswer {
+        var (time, failure) = (now, "")
+        do {
+            let url = try HTTPURL(leader.address + Self.path)
+            for _ in 1...2 {
+                let message = Message(request: request, recipient: leader.incarnation, time: time)
+                let post = CurlRequest(
+                    url, method: "POST", headers: ["Content-Type": "application/octet-stream"],
+                    body: Array(seal.seal(message, for: "request").utf8), caFile: caFile)
+                let response = try await CurlClient.shared.send(post, timeout: Schedule.longestWait)
+                failure = "HTTP \(response.status)"
+                guard let reply: Reply = seal.open(response.text, for: "reply \(message.nonce)") else { break }
+                switch reply {
+                case .answer(let answer): return answer
+                case .wrongTime(let theirs): time = theirs
+                }
+            }
+        } catch {
+            failure = "\(error)"
+        }
+        throw Trouble(
+            "forward-failed", ["node": "\(leader.name)", "address": .text(leader.address), "error": .text(failure)])
+    }
+
+    // MARK: The leader
+
+    /// The sealed reply; nil unless the body is a fresh request from a node of this cluster to this process.
+    package func answer(_ body: [UInt8], provider: any Provider, logger: Logger) async -> [UInt8]? {
+        guard body.count <= Self.longestRequest, body.allSatisfy(\.isVisible),
+            let message: Message = seal.open(String(utf8: body), for: "request"),
+            message.recipient == provider.state.me.incarnation
+        else { return nil }
+        let (now, request) = (now, message.request)
+        var reply = Reply.wrongTime(now: now)
+        if (now - Self.window...now + Self.window).contains(message.time) {
+            guard isNew(message.nonce, at: now) else { return nil }
+            logger.debug(
+                "forwarded refresh", metadata: ["app.id": "\(request.app)", "request": "\(request.trace ?? "")"])
+            reply = .answer(await provider.refresh(request, isForwarded: true))
+        }
+        return Array(seal.seal(reply, for: "reply \(message.nonce)").utf8)
+    }
+
+    private func isNew(_ nonce: UInt64, at now: Instant) -> Bool {
+        nonces.withLock { nonces in
+            if now - nonces.since > Self.window * 2 { nonces = (current: [], previous: nonces.current, since: now) }
+            guard nonces.current.count < Self.mostNonces, !nonces.previous.contains(nonce) else { return false }
+            return nonces.current.insert(nonce).inserted
+        }
+    }
+}

@@ -1,0 +1,171 @@
+import HTTPTypes
+import Hummingbird
+import KeeperConfiguration
+import KeeperCore
+import KeeperSupport
+import Logging
+
+extension KeeperServer {
+    /// Every path that a node answers; any other goes to the gateway.
+    var routes: [Route] {
+        [
+            Route(.get, "/token", .client(.read), ["appid"], token),
+            Route(.post, "/token/refresh", .client(.refresh), [], reportToken),
+            Route(.get, "/ticket", .client(.read), ["appid", "type"], ticket),
+            Route(.get, "/jssdk/config", .client(.read), ["appid", "url", "type"], signPage),
+            Route(.get, "/card/signature", .client(.read), ["appid", "card_id", "code", "openid"], signCard),
+
+            Route(.get, "/cgi-bin/token", .sdk, [], dropInToken),
+            Route(.post, "/cgi-bin/stable_token", .sdk, [], dropInStableToken),
+            Route(.get, "/cgi-bin/gettoken", .sdk, [], dropInWeComToken),
+            Route(.get, "/cgi-bin/ticket/getticket", .sdk, [], dropInTicket(nil)),
+            Route(.get, "/cgi-bin/ticket/get", .sdk, [], dropInTicket(nil)),
+            Route(.get, "/cgi-bin/get_jsapi_ticket", .sdk, [], dropInTicket(.jsapi)),
+
+            Route(.get, "/livez", .anyone, [], livez),
+            Route(.get, "/readyz", .anyone, [], health),
+            Route(.get, "/health", .anyone, [], health),
+            Route(.get, "/leader", .anyone, [], leader),
+            Route(.get, "/openapi.yaml", .anyone, [], openAPI),
+
+            Route(.get, "/", .client(.observe), [], page),
+            Route(.get, "/status", .client(.observe), ["search", "sort", "page", "limit"], status),
+            Route(.get, "/history", .client(.observe), ["appid", "limit"], history),
+            Route(.get, "/metrics", .client(.observe), ["apps"], metrics),
+            Route(.post, "/operate/step-down", .client(.operate), [], stepDown),
+            Route(.post, "/operate/refresh", .client(.operate), [], orderRefresh),
+
+            Route(.post, Peers.path, .anyone, [], answerPeer),
+        ]
+    }
+
+    func makeResponder() -> RouterResponder<ServerContext> {
+        let router = Router(context: ServerContext.self)
+        router.add(middleware: FailureMiddleware(server: self))
+        for route in routes {
+            for method in Route.methods {
+                router.on(RouterPath(route.path), method: method) { try await self.serve(route, $0, $1) }
+            }
+        }
+        return router.buildResponder()
+    }
+
+    /// Checks what the route's row promises, then runs its handler.
+    private func serve(_ route: Route, _ request: Request, _ context: ServerContext) async throws -> Response {
+        guard route.ignoresExtraSlashes || request.uri.path == route.path else { throw HTTPError(.notFound) }
+        var context = context
+        switch route.audience {
+        case .anyone: break
+        case .sdk: return try await inWeChatStyle(route.handler, request, context)
+        // Wechaty's base URL includes /cgi-bin, so it asks for WeChat's /cgi-bin/token here.
+        case .client
+        where route.path == "/token" && request.headers[.authorization] == nil && context.query["secret"] != nil:
+            return try await inWeChatStyle(dropInToken, request, context)
+        case .client(let right):
+            let client = try context.authenticate(request, isHarmless: right == .observe)
+            context.client = client
+            connections.noteKey(on: context.channel)
+            try client.require(right)
+            try context.query.check(against: route.parameters)
+            // A refresh returns the token too, so it counts as a read.
+            if right == .read || right == .refresh { try admit(client, .reads) }
+        }
+        guard route.allowedMethods.contains(request.method) else {
+            let allowed = route.allowedMethods.map(\.rawValue).joined(separator: ", ")
+            let failure = Failure(.methodNotAllowed, Trouble("wrong-method", ["allowed": .text(allowed)]))
+            var response = failure.response(in: context.language)
+            response.headers[.allow] = allowed
+            return response
+        }
+        return try await route.handler(request, context)
+    }
+
+    private func inWeChatStyle(
+        _ handler: Route.Handler, _ request: Request, _ context: ServerContext
+    ) async throws -> Response {
+        do { return try await handler(request, context) } catch let failure as Failure { throw failure.inWeChatStyle }
+    }
+
+    fileprivate func serveUnlisted(_ request: Request, _ context: ServerContext) async throws -> Response {
+        if let response = try await gateway(request, context) { return response }
+        _ = try context.authenticate(request)
+        let suggestion = Suggestion.closest(to: request.uri.path, among: routes.map(\.path))
+        throw Failure(.notFound, Trouble("unknown-path", ["suggestion": suggestion.map { .text($0) }]))
+    }
+
+    private func answerPeer(_ request: Request, _ context: ServerContext) async throws -> Response {
+        let sealed = try await request.boundedBody(limit: Peers.longestRequest)
+        guard let answer = await peers.answer(sealed, provider: provider, logger: logger) else {
+            throw Failure(.unauthorized, Trouble("not-a-peer"))
+        }
+        return Response(answer, type: "application/octet-stream")
+    }
+}
+
+/// One row of the route table.
+struct Route: Sendable {
+    typealias Handler = @Sendable (Request, ServerContext) async throws -> Response
+
+    enum Audience: Equatable {
+        /// Needs no key, and ignores parameters: health checkers add their own.
+        case anyone
+        /// Needs a key with this right, and refuses unknown parameters.
+        case client(Client.Right)
+        /// One of WeChat's paths: the handler checks method and `secret`, and failures come with HTTP 200.
+        case sdk
+    }
+
+    /// The methods that reach the router; others get 501.
+    static let methods: [HTTPRequest.Method] = [.get, .head, .post, .put, .patch, .delete, .options]
+
+    let method: HTTPRequest.Method
+    let path: String
+    let audience: Audience
+    /// The names that the query may have.
+    let parameters: [String]
+    let handler: Handler
+
+    init(
+        _ method: HTTPRequest.Method, _ path: String, _ audience: Audience, _ parameters: [String],
+        _ handler: @escaping Handler
+    ) {
+        (self.method, self.path, self.audience) = (method, path, audience)
+        (self.parameters, self.handler) = (parameters, handler)
+    }
+
+    /// HAProxy's health check uses OPTIONS by default.
+    var allowedMethods: [HTTPRequest.Method] {
+        method != .get ? [method] : audience == .anyone ? [.get, .head, .options] : [.get, .head]
+    }
+
+    /// Programs join base URLs carelessly, but paths that a proxy may want to block have only one spelling.
+    var ignoresExtraSlashes: Bool {
+        audience != .client(.observe) && audience != .client(.operate) && path != Peers.path
+    }
+}
+
+/// Sends unlisted paths to the gateway, and turns whatever is thrown into a response.
+private struct FailureMiddleware: RouterMiddleware {
+    let server: KeeperServer
+
+    @concurrent
+    func handle(
+        _ request: Request, context: ServerContext, next: @concurrent (Request, ServerContext) async throws -> Response
+    ) async throws -> Response {
+        do {
+            do { return try await next(request, context) } catch let error as HTTPError where error.status == .notFound
+            {
+                return try await server.serveUnlisted(request, context)
+            }
+        } catch let failure as Failure {
+            server.note(failure, from: context.address)
+            return failure.response(in: context.language)
+        } catch {
+            guard context.channel.isActive else { throw error }
+            // Only the type, since a description may quote the request.
+            let trouble = Trouble("internal-error", ["type": "\(type(of: error))"])
+            server.warn(trouble)
+            return Failure(.internalServerError, trouble).response(in: context.language)
+        }
+    }
+}

@@ -1,0 +1,163 @@
+import FoundationEssentials
+import HTTPTypes
+import Hummingbird
+import HummingbirdCore
+package import KeeperConfiguration
+import KeeperCore
+import KeeperSupport
+package import Logging
+import NIOCore
+import NIOHTTPTypes
+import NIOPosix
+import NIOSSL
+import Synchronization
+
+/// A node's HTTP interface: for callers, SDKs, operators and other nodes, all on one port.
+///
+/// A request goes through `Connection`, which lets `FastRead` answer `GET /token`, and then to its row in `routes`.
+package final class KeeperServer: Sendable {
+    let provider: any Provider
+    let logger: Logger
+    let connections: ConnectionTable
+    let limiter = RateLimiter()
+    let peers: Peers
+    let gatewayState: Gateway
+    let healthCache = HealthCache()
+    let renderQueue = RenderQueue()
+    /// Answers that held a token, a ticket or a signature.
+    let reads = Atomic(0)
+    /// Goes up after `access` has been replaced.
+    let accessVersion = Atomic(0)
+
+    private let node: Configuration.Node
+    private let currentAccess: Mutex<Access>
+    private let tls: Mutex<(context: NIOSSLContext, expiry: Int)?>
+    private let headerLines = Mutex((second: 0, text: ""))
+    private let refused = Mutex([401: 0, 403: 0, 429: 0])
+    private let warnings = Mutex<[String: (next: NIODeadline, suppressed: Int)]>([:])
+
+    /// Prepares a server; throws if the certificate and its key cannot be used.
+    package init(
+        _ configuration: Configuration, provider: any Provider, limits: ConnectionLimits = ConnectionLimits(),
+        logger: Logger
+    ) throws {
+        (self.provider, self.logger, node) = (provider, logger, configuration.node)
+        connections = ConnectionTable(limits)
+        peers = Peers(secret: provider.secret)
+        gatewayState = try Gateway(configuration)
+        currentAccess = Mutex(Access(configuration))
+        tls = Mutex(try Self.loadTLS(configuration))
+    }
+
+    /// Takes clients and apps from the next request on, and the certificate from the next connection on.
+    ///
+    /// Nothing changes if it throws. Turning TLS on or off needs a restart.
+    package func reload(_ configuration: Configuration) throws {
+        if node.tls != nil, let next = try Self.loadTLS(configuration) { tls.withLock { $0 = next } }
+        let access = Access(configuration)
+        currentAccess.withLock { $0 = access }
+        accessVersion.add(1, ordering: .releasing)
+    }
+
+    /// Serves until cancelled or shut down gracefully, which finishes the requests in progress.
+    /// - Throws: NIO's `IOError` if the address cannot be bound; otherwise `onListening` gets the port.
+    package func run(onListening: @escaping @Sendable (Int) async -> Void) async throws {
+        let router = makeResponder()
+        let channels = ChannelSetup(server: self) { (request, writer: consuming ResponseWriter, channel) in
+            let source = ServerContext.Source(
+                request: request, channel: channel, access: self.access, logger: self.logger)
+            let response = try await router.respond(to: request, context: ServerContext(source: source))
+            try await writer.write(response: response.head, body: response.body)
+        }
+        // The table makes room for new connections; this only stops accepting while it catches up.
+        let brake = MaximumAvailableConnections(connections.limits.count + 8, logger: logger)
+        let configuration = ServerConfiguration(
+            address: .hostname(node.listen.host, port: node.listen.port), backlog: 4096,
+            availableConnectionsDelegate: brake)
+        var quiet = logger
+        quiet.logLevel = .error
+        try await Server(
+            childChannelSetup: channels, configuration: configuration,
+            onServerRunning: { await onListening($0.localAddress?.port ?? 0) },
+            eventLoopGroup: MultiThreadedEventLoopGroup.singleton, logger: quiet
+        ).run()
+    }
+
+    var access: Access { currentAccess.withLock { $0 } }
+    var readCount: Int { reads.load(ordering: .relaxed) }
+    var connectionCount: Int { connections.count }
+    /// Requests refused for their key, rights or rate, by HTTP status.
+    var refusals: [Int: Int] { refused.withLock { $0 } }
+    /// In Unix seconds; nil without TLS.
+    var certificateExpiry: Int? { tls.withLock { $0?.expiry } }
+
+    /// Counts a request against the client's `limits`; throws 429 if it is one too many.
+    func admit(_ client: Client, _ kind: RateLimiter.Kind) throws(Failure) {
+        guard let wait = limiter.wait(for: client, kind) else { return }
+        let limit = "limits.\(kind.rawValue): \(client.limits[kind] ?? 0)/s"
+        let trouble = Trouble("rate-limited", ["client": .text(client.id), "limit": .text(limit)])
+        throw Failure(.tooManyRequests, trouble, retryAfter: wait)
+    }
+
+    /// Counts and logs a failure if it is a refusal.
+    func note(_ failure: Failure, from address: IPAddress, everyTime: Bool = false) {
+        let isRefusal = refused.withLock { ($0[failure.status.code]? += 1) != nil }
+        // Every browser asks without a key first.
+        guard isRefusal, failure.trouble.code != "key-missing" else { return }
+        let audit: Logger.Metadata = [
+            "audit": .stringConvertible(true), "address": "\(address)", "status": "\(failure.status.code)",
+        ]
+        if everyTime { logger.log(failure.trouble, metadata: audit) } else { warn(failure.trouble, audit) }
+    }
+
+    /// Logs what callers can cause, at most once a minute for each code and client.
+    func warn(_ trouble: Trouble, _ metadata: @autoclosure () -> Logger.Metadata = [:]) {
+        let (key, now) = (trouble.code + (trouble["client"]?.text(in: .english) ?? ""), NIODeadline.now())
+        let suppressed: Int? = warnings.withLock { warnings in
+            let (next, suppressed) = warnings[key] ?? (now, 0)
+            warnings[key] = now < next ? (next, suppressed + 1) : (now + .minutes(1), 0)
+            return now < next ? nil : suppressed
+        }
+        guard let suppressed else { return }
+        var metadata = metadata()
+        metadata["suppressed"] = suppressed > 0 ? "\(suppressed)" : nil
+        logger.log(trouble, metadata: metadata)
+    }
+
+    /// The header lines of every response in this Unix second.
+    func commonHeaders(at second: Int) -> String {
+        headerLines.withLock { cached in
+            guard cached.second != second else { return cached.text }
+            let date = Date(timeIntervalSince1970: Double(second)).httpDate
+            let fixed = "Cache-Control: no-store\r\nX-Content-Type-Options: nosniff\r\n"
+            cached = (second, "Date: \(date)\r\nX-Wxkeeper-Node: \(node.id)\r\n\(fixed)")
+            return cached.text
+        }
+    }
+
+    private static func loadTLS(_ configuration: Configuration) throws -> (context: NIOSSLContext, expiry: Int)? {
+        try configuration.node.tls.map { (try NIOSSLContext(configuration: $0.serverConfiguration), $0.expiry) }
+    }
+
+    /// Hummingbird's request loop on our pipeline; its own TLS channel cannot change the certificate.
+    private struct ChannelSetup: HTTPChannelHandler {
+        typealias Value = NIOAsyncChannel<HTTPRequestPart, HTTPResponsePart>
+
+        let server: KeeperServer
+        let responder: Responder
+
+        func setup(channel: any Channel, logger: Logger) -> EventLoopFuture<Value> {
+            channel.eventLoop.makeCompletedFuture {
+                try Connection.install(on: channel, server: server, tls: server.tls.withLock { $0?.context })
+                let buffering = Value.Configuration(backPressureStrategy: .init(lowWatermark: 2, highWatermark: 4))
+                let value = try Value(wrappingChannelSynchronously: channel, configuration: buffering)
+                // A connection accepted during shutdown is never handled, and NIO traps if it is released while open.
+                channel.closeFuture.whenComplete { _ in withExtendedLifetime(value) {} }
+                return value
+            }
+        }
+
+        @concurrent
+        func handle(value: Value, logger: Logger) async { await handleHTTP(asyncChannel: value, logger: logger) }
+    }
+}

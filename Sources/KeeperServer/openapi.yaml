@@ -1,0 +1,477 @@
+openapi: 3.1.0
+info:
+  title: wxkeeper
+  version: "1"
+  description: |
+    Keeps WeChat access tokens and tickets. Any node answers any request, and names itself in `X-Wxkeeper-Node`.
+    Send `Accept-Language: zh` for messages in Chinese. On paths that need a key, an unknown parameter is an error.
+
+    Clients with the right `call` can also use WeChat's other API paths here; WeChat's documentation describes those.
+servers: [{ url: / }]
+security: [{ bearer: [] }, { basic: [] }]
+tags:
+  - { name: credentials, description: "For business servers; needs the right `read`, or `refresh` to report a token." }
+  - name: drop-in
+    description: |
+      WeChat's own paths, for unmodified SDKs; the secret is a client key. As at WeChat, errors come with HTTP 200, and
+      the GET paths also take their parameters by POST. A client that can `call` gets a pass instead of the token.
+  - { name: health, description: For load balancers and supervisors; needs no key and names no app. }
+  - { name: observation, description: Needs the right `observe`. }
+  - { name: operation, description: Needs the right `operate`. }
+
+paths:
+  /token:
+    get:
+      operationId: getToken
+      summary: Get an app's current access token
+      tags: [credentials]
+      parameters: [$ref: "#/components/parameters/appid"]
+      responses:
+        "200": { $ref: "#/components/responses/Token" }
+        default: { $ref: "#/components/responses/Failure" }
+  /token/refresh:
+    post:
+      operationId: refreshToken
+      summary: Report a token that WeChat refused, and get one that works
+      description: However many callers report a token, WeChat is asked once. The answer can take 10 seconds.
+      tags: [credentials]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [access_token]
+              additionalProperties: false
+              properties:
+                appid: { $ref: "#/components/schemas/AppID" }
+                access_token: { type: string, minLength: 1, maxLength: 8192, description: The refused token. }
+      responses:
+        "200": { $ref: "#/components/responses/Token" }
+        default: { $ref: "#/components/responses/Failure" }
+  /ticket:
+    get:
+      operationId: getTicket
+      summary: Get one of the tickets listed in the app's configuration
+      tags: [credentials]
+      parameters: [$ref: "#/components/parameters/appid", $ref: "#/components/parameters/type"]
+      responses:
+        "200":
+          description: The current ticket.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [appid, ticket, expires_in]
+                properties:
+                  appid: { type: string }
+                  ticket: { type: string }
+                  expires_in: { type: integer }
+                  stale: { type: boolean }
+        default: { $ref: "#/components/responses/Failure" }
+  /jssdk/config:
+    get:
+      operationId: signPage
+      summary: Sign a page for wx.config or wx.agentConfig
+      tags: [credentials]
+      parameters:
+        - $ref: "#/components/parameters/appid"
+        - name: url
+          in: query
+          required: true
+          description: The page's http or https URL, percent-encoded. The fragment is not signed.
+          schema: { type: string, maxLength: 2048, examples: ["https://shop.example.com/item?id=1"] }
+        - { name: type, in: query, schema: { type: string, enum: [jsapi, agent_config], default: jsapi } }
+      responses:
+        "200":
+          description: The arguments for the JS-SDK.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [appId, timestamp, nonceStr, signature]
+                properties:
+                  appId: { type: string, description: The corpid for WeCom. }
+                  timestamp: { type: integer }
+                  nonceStr: { type: string }
+                  signature: { type: string }
+        default: { $ref: "#/components/responses/Failure" }
+  /card/signature:
+    get:
+      operationId: signCard
+      summary: Sign a card for wx.addCard
+      tags: [credentials]
+      parameters:
+        - $ref: "#/components/parameters/appid"
+        - { name: card_id, in: query, schema: { type: string } }
+        - { name: code, in: query, schema: { type: string } }
+        - { name: openid, in: query, schema: { type: string } }
+      responses:
+        "200":
+          description: The members of cardExt.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [timestamp, nonce_str, signature]
+                properties: { timestamp: { type: integer }, nonce_str: { type: string }, signature: { type: string } }
+        default: { $ref: "#/components/responses/Failure" }
+
+  /cgi-bin/token:
+    get:
+      operationId: dropInToken
+      summary: Get the current token, without replacing it
+      tags: [drop-in]
+      security: []
+      parameters:
+        - { name: grant_type, in: query, required: true, schema: { type: string, enum: [client_credential] } }
+        - { name: appid, in: query, required: true, schema: { $ref: "#/components/schemas/AppID" } }
+        - { name: secret, in: query, required: true, schema: { type: string } }
+      responses: { "200": { $ref: "#/components/responses/WeChat" } }
+  /cgi-bin/stable_token:
+    post:
+      operationId: dropInStableToken
+      summary: Get the current token
+      tags: [drop-in]
+      security: []
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [grant_type, appid, secret]
+              properties:
+                grant_type: { type: string, enum: [client_credential] }
+                appid: { $ref: "#/components/schemas/AppID" }
+                secret: { type: string }
+                force_refresh: { type: boolean, description: Reports the current token as refused. }
+      responses: { "200": { $ref: "#/components/responses/WeChat" } }
+  /cgi-bin/gettoken:
+    get:
+      operationId: dropInWeComToken
+      summary: Get the token of the one WeCom application that the key may use
+      tags: [drop-in]
+      security: []
+      parameters:
+        - { name: corpid, in: query, required: true, schema: { type: string } }
+        - { name: corpsecret, in: query, required: true, schema: { type: string } }
+      responses: { "200": { $ref: "#/components/responses/WeChat" } }
+  /cgi-bin/ticket/getticket:
+    get:
+      operationId: dropInTicket
+      summary: Get a ticket of an Official Account
+      tags: [drop-in]
+      security: []
+      parameters: [$ref: "#/components/parameters/access_token", $ref: "#/components/parameters/type"]
+      responses: { "200": { $ref: "#/components/responses/WeChat" } }
+  /cgi-bin/ticket/get:
+    get:
+      operationId: dropInAgentTicket
+      summary: Get a ticket of a WeCom application
+      tags: [drop-in]
+      security: []
+      parameters: [$ref: "#/components/parameters/access_token", $ref: "#/components/parameters/type"]
+      responses: { "200": { $ref: "#/components/responses/WeChat" } }
+  /cgi-bin/get_jsapi_ticket:
+    get:
+      operationId: dropInCorporationTicket
+      summary: Get the jsapi ticket of a WeCom corporation
+      tags: [drop-in]
+      security: []
+      parameters: [$ref: "#/components/parameters/access_token"]
+      responses: { "200": { $ref: "#/components/responses/WeChat" } }
+
+  /livez:
+    get:
+      operationId: isAlive
+      summary: Whether the node's loop has run in the last 10 seconds
+      tags: [health]
+      security: []
+      responses: { "200": { description: It has. }, "503": { description: The node is stuck; restart it. } }
+  /readyz:
+    get:
+      operationId: isReady
+      summary: Whether callers should be sent to this node
+      tags: [health]
+      security: []
+      responses: { "200": { $ref: "#/components/responses/Health" }, "503": { $ref: "#/components/responses/Health" } }
+  /health:
+    get:
+      operationId: getHealth
+      summary: The same as /readyz
+      tags: [health]
+      security: []
+      responses: { "200": { $ref: "#/components/responses/Health" }, "503": { $ref: "#/components/responses/Health" } }
+  /leader:
+    get:
+      operationId: isLeader
+      summary: Whether this node leads
+      tags: [health]
+      security: []
+      responses: { "200": { description: It does. }, "503": { description: It does not. } }
+  /openapi.yaml:
+    get:
+      operationId: getOpenAPI
+      summary: This document
+      security: []
+      responses: { "200": { description: OpenAPI 3.1., content: { application/yaml: {} } } }
+
+  /:
+    get:
+      operationId: getPage
+      summary: The status page
+      tags: [observation]
+      responses:
+        "200": { description: In Chinese and English., content: { text/html: {} } }
+        default: { $ref: "#/components/responses/Failure" }
+  /status:
+    get:
+      operationId: getStatus
+      summary: The cluster as this node sees it
+      tags: [observation]
+      parameters:
+        - { name: search, in: query, description: "Part of a name or appid, or an errcode.", schema: { type: string } }
+        - { name: sort, in: query, schema: { type: string, enum: [state, appid, left, rotations], default: state } }
+        - { name: page, in: query, schema: { type: integer, minimum: 1, maximum: 1000000, default: 1 } }
+        - { name: limit, in: query, schema: { type: integer, minimum: 1, maximum: 1000, default: 1000 } }
+      responses:
+        "200":
+          description: Contains no token or secret.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Status" } } }
+        default: { $ref: "#/components/responses/Failure" }
+  /history:
+    get:
+      operationId: getHistory
+      summary: Who led and what became of tokens
+      tags: [observation]
+      parameters:
+        - { name: appid, in: query, description: Only this app's rotations., schema: { type: string } }
+        - { name: limit, in: query, schema: { type: integer, minimum: 1, maximum: 2000, default: 50 } }
+      responses:
+        "200":
+          description: Newest first, and the same on every node.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [terms, rotations]
+                properties:
+                  terms: { type: array, items: { $ref: "#/components/schemas/Event" } }
+                  rotations: { type: array, items: { $ref: "#/components/schemas/Event" } }
+        default: { $ref: "#/components/responses/Failure" }
+  /metrics:
+    get:
+      operationId: getMetrics
+      summary: Metrics for Prometheus, with series for up to 100 troubled apps or for all apps
+      tags: [observation]
+      parameters: [{ name: apps, in: query, schema: { type: string, enum: [ill, all], default: ill } }]
+      responses:
+        "200": { description: Prometheus's text format., content: { text/plain: {} } }
+        default: { $ref: "#/components/responses/Failure" }
+
+  /operate/step-down:
+    post:
+      operationId: stepDown
+      summary: Make this node hand over the lead
+      description: "409: no other node could take over. 421: ask `leader` at `address`. 504: no node has taken over yet."
+      tags: [operation]
+      responses:
+        "200":
+          description: Another node leads.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [leader, epoch, gap_ms, took_ms]
+                properties:
+                  leader: { type: string }
+                  epoch: { type: integer, format: int64 }
+                  gap_ms: { type: integer, description: How long nobody led. }
+                  took_ms: { type: integer }
+        default: { $ref: "#/components/responses/Failure" }
+  /operate/refresh:
+    post:
+      operationId: orderRefresh
+      summary: Fetch another token now, even if the current one works
+      tags: [operation]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties: { appid: { $ref: "#/components/schemas/AppID" } }
+      responses:
+        "200":
+          description: WeChat issued a token.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [appid, fingerprint, expires_in, refreshed]
+                properties:
+                  appid: { type: string }
+                  name: { type: string }
+                  access_token: { type: string, description: Only for a client that can also `read`. }
+                  fingerprint: { type: string }
+                  expires_in: { type: integer }
+                  refreshed: { type: boolean }
+        default: { $ref: "#/components/responses/Failure" }
+
+components:
+  securitySchemes:
+    bearer: { type: http, scheme: bearer, description: A client key. }
+    basic: { type: http, scheme: basic, description: A client's id and key. }
+  parameters:
+    appid:
+      { name: appid, in: query, description: Optional if the key has one app., schema: { $ref: "#/components/schemas/AppID" } }
+    type: { name: type, in: query, required: true, schema: { type: string, enum: [jsapi, wx_card, agent_config] } }
+    access_token: { name: access_token, in: query, required: true, description: A token or pass., schema: { type: string } }
+  responses:
+    Token:
+      description: The token to use.
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [appid, access_token, expires_in]
+            properties:
+              appid: { type: string }
+              access_token: { type: string }
+              expires_in: { type: integer, description: The seconds that are really left. }
+              stale: { type: boolean, description: The node cannot confirm that it is up to date. }
+              refreshed: { type: boolean, description: Whether the reported token was replaced just now. }
+              still_valid: { type: boolean, description: WeChat still accepts the reported token. }
+    Failure:
+      description: |
+        400: a mistake in the request. 401: missing or unknown key. 403: not allowed for this key. 404: no such app or
+        ticket. 429: too often. 502: WeChat refused. 503: no valid token, no leader or no Redis.
+      headers: { Retry-After: { description: Seconds until a retry makes sense., schema: { type: integer } } }
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [errcode, errmsg]
+            properties:
+              errcode: { type: integer, description: "WeChat's code if it gave one, otherwise the HTTP status." }
+              errmsg: { type: string, description: What happened and what to do. }
+    WeChat:
+      description: A token, a ticket, or an errcode other than 0.
+      content:
+        application/json:
+          schema:
+            type: object
+            properties:
+              access_token: { type: string }
+              ticket: { type: string }
+              expires_in: { type: integer }
+              errcode: { type: integer }
+              errmsg: { type: string }
+    Health:
+      description: 200 if the node is ready, otherwise 503.
+      content:
+        application/json:
+          schema:
+            allOf: [$ref: "#/components/schemas/Readiness"]
+            required: [node, role, apps]
+            properties:
+              node: { type: string }
+              role: { type: string, enum: [leader, follower] }
+              apps:
+                type: object
+                properties: { total: { type: integer }, well: { type: integer }, ill: { type: integer } }
+  schemas:
+    AppID: { type: string, examples: [wx0123456789abcdef] }
+    Level: { type: string, enum: [well, attention, bad] }
+    Readiness:
+      type: object
+      required: [ready, reasons, epoch, redis, stale]
+      properties:
+        ready: { type: boolean }
+        reasons:
+          type: array
+          items: { type: string, enum: [draining, stuck, starting, appsNotAskedYet, noValidToken, outOfStep] }
+        leader: { type: string }
+        epoch: { type: integer, format: int64 }
+        lease_left_ms: { type: integer }
+        redis: { type: string, enum: [reachable, unreachable, refusing, none] }
+        sync_age_ms: { type: integer, format: int64 }
+        stale: { type: boolean }
+    Status:
+      allOf: [$ref: "#/components/schemas/Readiness"]
+      required: [level, summary, concerns, node, nodes, nodes_missing, apps, listing, counters, can_operate]
+      properties:
+        level: { $ref: "#/components/schemas/Level" }
+        summary: { type: string }
+        concerns: { type: array, maxItems: 20, description: Gravest first., items: { $ref: "#/components/schemas/Concern" } }
+        cluster: { type: string }
+        node:
+          type: object
+          properties:
+            { name: { type: string }, address: { type: string }, role: { type: string }, uptime_seconds: { type: integer } }
+        nodes: { type: array, items: { $ref: "#/components/schemas/Peer" } }
+        nodes_missing: { type: array, items: { $ref: "#/components/schemas/Peer" } }
+        apps: { type: array, items: { $ref: "#/components/schemas/Credential" } }
+        listing: { type: object, required: [total, found, page, pages, limit], additionalProperties: { type: integer } }
+        counters:
+          type: object
+          required: [apps, apps_ill, seconds_left, reads, refreshes_done, refreshes_failed]
+          additionalProperties: { type: integer, format: int64 }
+        can_operate: { type: boolean }
+    Concern:
+      type: object
+      required: [code, level, summary, apps, app_count]
+      properties:
+        code: { type: string }
+        level: { $ref: "#/components/schemas/Level" }
+        errcode: { type: integer }
+        summary: { type: string }
+        advice: { type: string }
+        apps: { type: array, maxItems: 5, items: { $ref: "#/components/schemas/Credential" } }
+        app_count: { type: integer }
+    Peer:
+      type: object
+      required: [name, address, leader, last_seen_ms, wechat, apps_differ]
+      properties:
+        name: { type: string }
+        address: { type: string }
+        leader: { type: boolean }
+        last_seen_ms: { type: integer }
+        wechat: { type: string, enum: [fit, unfit] }
+        apps_differ: { type: boolean }
+    Credential:
+      type: object
+      required: [appid, line, well, state, version, rotations_today]
+      properties:
+        appid: { type: string, description: "`APPID#TYPE` for a ticket." }
+        name: { type: string }
+        line: { type: string, enum: [stable, classic, wecom, ticket] }
+        well: { type: boolean }
+        state: { type: string, enum: [missing, failing, uncertain, well] }
+        version: { type: integer, format: int64 }
+        fingerprint: { type: string }
+        seconds_left: { type: integer }
+        life_seconds: { type: integer }
+        age_seconds: { type: integer }
+        trouble: { type: object, properties: { errcode: { type: integer }, summary: { type: string } } }
+        next_attempt_seconds: { type: integer }
+        rotations_today: { type: integer }
+    Event:
+      type: object
+      required: [at_ms, node, what, outcome, summary]
+      properties:
+        at_ms: { type: integer, format: int64 }
+        node: { type: string }
+        what: { type: string, enum: [takeover, step-down, rotation, repair, order] }
+        outcome: { type: string, enum: [begun, done, failed] }
+        summary: { type: string }
+        reason: { type: string }
+        client: { type: string }
+        epoch: { type: integer, format: int64 }
+        appid: { type: string }
+        name: { type: string }
+        fingerprint: { type: string }
+        errcode: { type: integer }
+        took_ms: { type: integer }

@@ -1,0 +1,563 @@
+/// The words for every `Trouble`: in `errmsg`, on the status page, in alarms, in the history and in the log.
+///
+/// A row has three lines: the code with its severity (`info` if left out), then English, then Chinese. Each language says
+/// `what happened | what to do`. `{name}` is an argument, and `<…>` is dropped if an argument inside it is missing.
+let messageTable = """
+    # Apps and nodes
+    no-token critical
+      no valid {token}<: {cause}> | the first one takes a few seconds; if this lasts, check the leader's log
+      没有可用的 {token}<：{cause}> | 首次获取需要几秒钟；如果一直没有，请查看 leader 的日志
+    failing warning
+      cannot renew the {token}: {cause}
+      {token} 更新失败：{cause}
+    external-rotation warning
+      the token ended early, probably because another program fetches tokens for this app | make that program use wxkeeper, and check that all nodes have the same cluster.redis, database number included
+      token 提前失效，可能有其他程序也在获取这个应用的 token | 请让该程序改从 wxkeeper 获取，并确认各节点的 cluster.redis（含库编号）一致
+    external-rotation.single warning
+      the token ended early, probably because another program fetches tokens for this app | make that program use this wxkeeper
+      token 提前失效，可能有其他程序也在获取这个应用的 token | 请让该程序改从这个 wxkeeper 获取
+    no-leader critical
+      there is no leader, so tokens are not being renewed | if this lasts more than ten seconds, check each node's log
+      当前没有 leader，token 暂时无法更新 | 如果超过 10 秒仍未恢复，请查看各节点的日志
+    node-missing warning
+      node {node} has been missing for {time} | start it; if it is running, check its network and its cluster.redis
+      节点 {node} 已失联 {time} | 如果进程已退出，请重新启动；如果还在运行，请检查它的网络和 cluster.redis
+    name-contested warning
+      another node, at {address}, has the same name as this one | give each node its own node.id
+      {address} 上的节点与本节点重名 | 请为每个节点设置不同的 node.id
+    apps-differ warning
+      nodes {node} and {other} have different apps, and only the leader's are renewed | give all nodes the same apps and reload them (SIGHUP)
+      节点 {node} 和 {other} 的应用列表不一致，只有 leader 上的应用会更新 | 请统一各节点的 apps，然后重新加载配置（SIGHUP）
+    not-ready.draining warning
+      this node is shutting down
+      本节点正在停止
+    not-ready.stuck critical
+      this node's main loop is stuck | save its log and restart it
+      本节点的主循环已卡住 | 请保存日志后重启
+    not-ready.starting warning
+      this node has not loaded the stored tokens yet | if this lasts, run wxkeeper check --live
+      本节点还没有加载已保存的 token | 如果一直如此，请运行 wxkeeper check --live
+    not-ready.appsNotAskedYet warning
+      the first tokens are still being fetched | wait a few seconds
+      正在首次获取 token | 请稍等几秒
+    not-ready.noValidToken critical
+      no app has a valid token | the status page shows the reason for each app
+      所有应用都没有可用的 token | 具体原因见状态页
+    not-ready.outOfStep critical
+      this node is cut off from the cluster and cannot confirm that its tokens work | restore its connection to Redis
+      本节点已脱离集群，无法确认 token 是否有效 | 请恢复它与 Redis 的连接
+    app-removed
+      the app is no longer configured
+      该应用已从配置中移除
+    forward-failed warning
+      cannot forward a refresh to the leader {node} at {address}: {error} | check the leader's node.advertise and the firewall
+      无法把刷新请求转发给 leader {node}（{address}）：{error} | 请检查 leader 的 node.advertise 和防火墙
+    webhook-failed warning
+      cannot send alarms: {error} | check alarms.webhook, alarms.format, alarms.secret and the robot's security settings
+      告警发送失败：{error} | 请检查 alarms.webhook、alarms.format、alarms.secret 和机器人的安全设置
+
+    # Alarm messages
+    alarm.title
+      wxkeeper: <cluster {cluster}, >node {node}
+      wxkeeper：<集群 {cluster}，>节点 {node}
+    alarm.raised
+      [ALARM] <{apps}: >{cause}
+      【告警】<{apps}：>{cause}
+    alarm.lasting
+      [ONGOING] <{apps}: >{cause}
+      【仍未恢复】<{apps}：>{cause}
+    alarm.cleared
+      [RESOLVED] <{apps}: >no longer the case: {cause}
+      【已恢复】<{apps}，>原告警：{cause}
+    alarm.advice
+      What to do:
+      处理方法：
+    alarm.apps
+      {apps} ({count} in all)
+      {apps} 等 {count} 个
+    alarm.more
+      {count} more on the status page
+      另有 {count} 条，详见状态页
+
+    # Events
+    reloaded
+      reloaded the configuration; apps: {apps}, clients: {clients}
+      已重新加载配置：{apps} 个应用，{clients} 个客户端
+    needs-restart warning
+      the changes in {sections} are not applied yet | restart the node
+      {sections} 的修改尚未生效 | 请重启节点
+    took-lease
+      took the lease
+      成为 leader
+    lease-expired
+      the previous leader< ({node})> did not renew the lease
+      原 leader< {node}> 没有按时续约
+    lease-released
+      the previous leader< ({node})> released the lease
+      原 leader< {node}> 主动释放了租约
+    resigned
+      released the lease
+      释放了租约
+    cause.leaving
+      the node is shutting down
+      节点正常停止
+    cause.cannotReachWeChat
+      the node cannot reach WeChat, or its address is refused
+      该节点连不上微信，或出口 IP 被拒绝
+    lost-lease warning
+      lost the lease
+      失去了租约
+    follows
+      follows {node} at {address}
+      当前 leader 是 {node}（{address}）
+    fetched
+      fetched a new {token}, valid for {life}
+      获取了新的 {token}，有效期 {life}
+    fetch-failed warning
+      got no {token}, next attempt in {wait}: {cause}
+      获取 {token} 失败，{wait}后重试：{cause}
+    stored-late warning
+      a token arrived too late to be stored, so another will be fetched
+      token 返回太晚，未能保存，将重新获取
+    restored
+      wrote back a {token} that storage had lost
+      已补写存储中丢失的 {token}
+    ordered-refresh
+      {client} ordered a refresh
+      {client} 发起了手动刷新
+    ordered-step-down
+      {client} ordered a step-down
+      {client} 发起了 leader 切换
+    cause.missing
+      there was none
+      首次获取或已过期
+    cause.due
+      renewal was due
+      定时更新
+    cause.doubt
+      the previous one was in doubt
+      无法确认原 token 是否有效
+    cause.dead
+      the previous one ended early
+      原 token 提前失效
+    cause.reported
+      the previous one was reported as invalid
+      原 token 被上报为失效
+    cause.ordered
+      an operator asked
+      手动操作
+    cause.watch
+      routine check
+      例行检查
+
+    # Storage
+    late-announcement warning
+      storage did not record the call in time, so WeChat was not asked | run wxkeeper check --live
+      写入存储超时，本次没有请求微信 | 请运行 wxkeeper check --live
+    store-recovered
+      storage works again
+      存储已恢复
+    history-unwritten warning
+      cannot write the history yet: {cause}
+      历史记录暂时无法写入：{cause}
+    mirror-unwritten warning
+      cannot write every key under apps[].publish: {cause}
+      apps[].publish 中有 key 写入失败：{cause}
+    disk-slow critical
+      the state file cannot be accessed in time | check the machine's load and the disk of node.state
+      读写状态文件超时 | 请检查机器负载和 node.state 所在的磁盘
+    disk-full critical
+      cannot write {path}: the disk is full | free some space
+      磁盘已满，无法写入 {path} | 请清理磁盘
+    state-unusable critical
+      cannot read or write {path} | check its permissions, or set node.state (WXKEEPER_STATE) to another folder
+      无法读写 {path} | 请检查权限，或把 node.state（WXKEEPER_STATE）改为其他目录
+    state-locked critical
+      another process is using {path} | stop it, or give this node its own node.state (WXKEEPER_STATE)
+      {path} 已被其他进程占用 | 请停止该进程，或为本节点另设 node.state（WXKEEPER_STATE）
+    state-damaged warning
+      the state file in {path} is damaged or sealed with another secret; starting without tokens
+      {path} 中的状态文件已损坏或密钥不匹配，将重新获取 token
+    redis-connected
+      connected to Redis at {address}
+      已连接 Redis {address}
+    redis-unreachable critical
+      Redis is unreachable< ({cause})>, so tokens are served from memory and not renewed | check that Redis is running and reachable; do not restart the nodes
+      连不上 Redis<（{cause}）>，现有 token 仍可读取，但无法更新 | 请检查 Redis 进程和网络；恢复之前不要重启节点
+    redis-replaced warning
+      Redis was restarted, emptied or replaced; lost tokens will be restored
+      Redis 发生了重启、清空或切换，丢失的 token 会自动补写
+    redis-foreign warning
+      Redis holds data that no node of this cluster wrote | check that all nodes with this cluster.name have the same cluster.secret; if so, change the Redis password
+      Redis 中有不是本集群写入的数据 | 请确认 cluster.name 相同的节点都使用同一个 cluster.secret；如果确认无误，请更换 Redis 密码
+    redis-evicts warning
+      Redis may evict our keys under maxmemory-policy {policy} | set maxmemory-policy noeviction
+      Redis 的淘汰策略是 {policy}，token 可能被淘汰 | 请把 maxmemory-policy 设为 noeviction
+    redis-no-info warning
+      Redis does not identify itself, so reconnecting delays rotations and a failover behind a proxy can go unnoticed | allow INFO
+      无法识别 Redis 实例，重连后会暂停更新几秒，也可能发现不了代理后面的主从切换 | 请开放 INFO 命令
+    redis-no-subscribe warning
+      Redis does not allow SUBSCRIBE, so new tokens take up to 0.4 s to reach this node | allow PUBLISH and SUBSCRIBE
+      Redis 禁用了 SUBSCRIBE，新 token 同步到本节点最多延迟 0.4 秒 | 请开放 PUBLISH 和 SUBSCRIBE 命令
+    redis-oom critical
+      Redis has reached its maxmemory (OOM) | raise maxmemory, or remove other data
+      Redis 内存已满（OOM） | 请调大 maxmemory，或清理其他数据
+    redis-misconf critical
+      Redis cannot save to disk and refuses writes (MISCONF) | check its disk and its log
+      Redis 持久化失败，拒绝写入（MISCONF） | 请检查 Redis 的磁盘和日志
+    redis-readonly critical
+      this Redis is a replica (READONLY) | point cluster.redis at the master, or use Sentinel
+      连接的是 Redis 从库（READONLY） | 请把 cluster.redis 改为主库地址，或使用哨兵
+    redis-noreplicas critical
+      Redis has fewer replicas than min-replicas-to-write (NOREPLICAS) | bring its replicas back
+      Redis 从库数量少于 min-replicas-to-write（NOREPLICAS） | 请恢复从库
+    redis-noacks critical
+      no Redis replica confirms writes, so classic tokens cannot be renewed | bring a replica back, or reconnect this node to the current master
+      没有 Redis 从库确认写入，classic token 无法更新 | 请恢复从库，或让本节点连接当前的主库
+    redis-noauth critical
+      Redis requires a password (NOAUTH) | add it to cluster.redis and restart the node
+      Redis 需要密码（NOAUTH） | 请在 cluster.redis 中填写密码，然后重启节点
+    redis-wrongpass critical
+      Redis rejects the user or password (WRONGPASS) | correct cluster.redis and restart the node
+      Redis 用户名或密码错误（WRONGPASS） | 请修改 cluster.redis，然后重启节点
+    redis-nopass critical
+      cluster.redis has a password, but Redis has none | set it in Redis, or remove it here
+      cluster.redis 填了密码，但 Redis 没有设置密码 | 请给 Redis 设置密码，或从配置中去掉
+    redis-noperm critical
+      the Redis user lacks a permission (NOPERM) | run the ACL SETUSER line in docs/redis.md
+      Redis 用户权限不足（NOPERM） | 请执行 docs/zh/redis.md 中的 ACL SETUSER 命令
+    redis-loading warning
+      Redis is still loading its data (LOADING) | wait until it has finished
+      Redis 正在加载数据（LOADING） | 请等待加载完成
+    redis-busy critical
+      another program's script is blocking Redis (BUSY) | stop it with SCRIPT KILL
+      Redis 被其他程序的脚本阻塞（BUSY） | 请用 SCRIPT KILL 终止该脚本
+    redis-maxclients critical
+      Redis has too many clients | raise maxclients
+      Redis 连接数已满 | 请调大 maxclients
+    redis-denied critical
+      Redis is in protected mode (DENIED) | give it a password
+      Redis 处于保护模式（DENIED） | 请给 Redis 设置密码
+    redis-dbindex critical
+      Redis has no database with this number | correct the number at the end of cluster.redis
+      Redis 库编号不存在 | 请修改 cluster.redis 末尾的库编号
+    redis-cluster critical
+      Redis Cluster is not supported | use a single server or Sentinel
+      不支持 Redis Cluster | 请使用单机、主从或哨兵模式
+    redis-version critical
+      this Redis is too old | use Redis 5.0 or later, or Valkey
+      Redis 版本过低 | 请使用 Redis 5.0 及以上版本，或 Valkey
+    redis-command critical
+      Redis or its proxy lacks a command | enable the commands listed in docs/redis.md
+      Redis 或其代理不支持所需的命令 | 请开放 docs/zh/redis.md 中列出的命令
+    redis-err critical
+      Redis gave an unexpected answer | check its log, and that cluster.redis points at Redis
+      Redis 的响应无法识别 | 请查看 Redis 日志，并核对 cluster.redis 的地址和端口
+    redis-tls-version
+      this port does not offer TLS 1.2 or later | use the TLS port, or redis://
+      该端口不支持 TLS 1.2 及以上版本 | 请改用 TLS 端口，或改用 redis://
+    redis-tls-client
+      our client certificate is missing, expired or not trusted | check cluster.redis-tls.certificate
+      客户端证书缺失、过期或不受信任 | 请检查 cluster.redis-tls.certificate
+    redis-tls-name
+      its certificate is for another name or address | use the certificate's name in cluster.redis
+      证书与域名或 IP 不匹配 | 请在 cluster.redis 中使用证书上的域名
+    redis-tls-date
+      its certificate has expired or is not valid yet | renew it, or correct this machine's clock
+      证书已过期或尚未生效 | 请更换证书，或校准本机时间
+    redis-tls-authority
+      its certificate is signed by an unknown authority | set cluster.redis-tls.ca
+      证书的签发机构不受信任 | 请设置 cluster.redis-tls.ca
+    no-sentinel
+      no sentinel names the master: {cause}
+      无法从哨兵获取主库地址：{cause}
+    sentinel-refuses
+      the sentinels refuse our requests | check the addresses in cluster.redis and the login in cluster.sentinel
+      哨兵拒绝了请求 | 请检查 cluster.redis 中的地址，以及 cluster.sentinel 的用户名和密码
+    unknown-master
+      there is no master called {name} | correct the name in cluster.redis
+      没有名为 {name} 的主库 | 请修改 cluster.redis 中的主库名称
+    at-address
+      {address}: {cause}
+      {address} {cause}
+    host-unknown
+      the host name cannot be resolved
+      域名解析失败
+    connection-refused
+      connection refused
+      连接被拒绝
+    connection-closed
+      the connection was closed
+      连接已断开
+    no-answer
+      no answer in time
+      响应超时
+    system-error
+      {error}
+      系统错误：{error}
+
+    # WeChat
+    wechat-unreachable warning
+      cannot reach WeChat: {detail} | check this node's DNS and firewall, and wechat.proxy if it is set
+      连不上微信：{detail} | 请检查本节点的 DNS 和防火墙；如果配置了 wechat.proxy，也请检查代理
+    wechat-tls warning
+      the TLS handshake with WeChat failed: {detail} | check the clock and the ca-certificates package; if a proxy inspects TLS, set wechat.ca
+      与微信的 TLS 握手失败：{detail} | 请检查系统时间和 ca-certificates；如果出口代理会解密 TLS，请配置 wechat.ca
+    wechat-silent warning
+      WeChat did not answer: {detail} | if this keeps happening, check the network or raise wechat.timeout
+      请求已发出，但微信没有响应：{detail} | 如果反复出现，请检查网络或调大 wechat.timeout
+    wechat-unexpected warning
+      unexpected response from WeChat (HTTP {status}, {bytes} bytes) | check wechat.base-url, and whether a proxy is answering instead
+      无法识别微信的响应（HTTP {status}，{bytes} 字节） | 请检查 wechat.base-url，并确认请求没有被代理拦截
+    wechat-busy warning
+      WeChat is busy | no action needed: wxkeeper will retry
+      微信系统繁忙 | 无需处理，会自动重试
+    wechat-rate warning
+      WeChat's rate limit was reached | wxkeeper will retry in a minute; if this repeats, look for other programs that fetch tokens
+      触发了微信的频率限制 | 一分钟后会自动重试；如果反复出现，请排查是否有其他程序在获取 token
+    wechat-quota critical
+      today's quota at WeChat is used up | stop the program that used it, then wait until tomorrow or reset it with clear_quota/v2 and run wxkeeper refresh {appid}
+      今天的接口调用额度已用完 | 请先停掉消耗额度的程序，然后等次日恢复，或调用 clear_quota/v2 清零后运行 wxkeeper refresh {appid}
+    address-refused critical
+      the IP address< {address}>< of node {node}> is not on WeChat's allow-list | add the address to "IP 白名单" (Official Account: developers.weixin.qq.com/platform → 我的业务 → 基础信息; Mini Program: mp.weixin.qq.com → 开发管理 → 开发设置); if the app has no token, then run wxkeeper refresh {appid}
+      <节点 {node} 的>出口 IP< {address}> 不在微信的白名单中 | 请把该 IP 加入白名单（公众号：developers.weixin.qq.com/platform → 我的业务 → 基础信息；小程序：mp.weixin.qq.com → 开发管理 → 开发设置）；如果应用还没有 token，再运行 wxkeeper refresh {appid}
+    address-refused.wecom critical
+      WeCom does not trust the IP address< {address}>< of node {node}> | add it at work.weixin.qq.com → 应用管理 → your application → 企业可信IP; the change takes about a minute
+      <节点 {node} 的>出口 IP< {address}> 不是企业可信 IP | 请在企业微信管理后台 → 应用管理 → 对应应用 → 企业可信IP 中添加，约一分钟后生效
+    admin-pending critical
+      WeChat is waiting for the account's administrator to approve this call | ask the administrator to approve it in WeChat
+      本次调用需要账号管理员确认 | 请联系管理员在微信中确认
+    admin-refused critical
+      the account's administrator rejected this IP address | talk to the administrator; the block lasts an hour (89507) or a day (89506)
+      账号管理员拒绝了这个 IP 的调用 | 请先与管理员沟通；限制会持续 1 小时（89507）或 24 小时（89506）
+    secret-frozen critical
+      the AppSecret is frozen | unfreeze it (解冻) in WeChat's console; that takes ten minutes
+      AppSecret 已被冻结 | 请在微信后台解冻，10 分钟后生效
+    account-restricted critical
+      the account is restricted, disabled or closed | read the notices in WeChat's console; once it is restored, run wxkeeper refresh {appid}
+      账号已受限、停用或注销 | 请登录微信后台查看通知，恢复后运行 wxkeeper refresh {appid}
+    wrong-secret critical
+      the AppSecret is wrong or has been reset | put the current AppSecret in the configuration of every node, then run systemctl reload wxkeeper (or send SIGHUP)
+      AppSecret 不正确，或已被重置 | 请把正确的 AppSecret 写入每个节点的配置，然后执行 systemctl reload wxkeeper（或发送 SIGHUP）
+    wrong-appid critical
+      WeChat does not know this appid or corpid | copy it again from WeChat's console and reload (SIGHUP)
+      appid 或 corpid 不存在 | 请从微信后台重新复制，然后重新加载配置（SIGHUP）
+    api-forbidden critical
+      the account may not use this API | check its permissions in WeChat's console, and remove any tickets that it cannot have
+      账号没有这个接口的权限 | 请在微信后台查看接口权限，并从 tickets 中去掉不支持的类型
+    third-party-platform critical
+      this appid belongs to a third-party platform, which wxkeeper does not support | use the account's own appid and AppSecret
+      这是第三方平台的 appid，wxkeeper 暂不支持 | 请改用公众号或小程序自己的 appid 和 AppSecret
+    wechat-malformed critical
+      WeChat could not read our request | check that no proxy changes it; otherwise report a bug
+      微信无法解析请求 | 请确认请求没有被代理改写；如果没有，请向我们反馈
+    token-refused warning
+      WeChat no longer accepts the token that this call used | no action needed: wxkeeper will retry
+      本次调用所用的 token 已失效 | 无需处理，会自动重试
+    wechat-refused warning
+      WeChat refused the request<: {detail}> | look up the errcode in WeChat's documentation
+      微信拒绝了请求<：{detail}> | 请在微信文档中查询这个错误码
+
+    # Requests
+    key-missing
+      missing credentials | send the header Authorization: Bearer KEY
+      请求没有带密钥 | 请加上请求头 Authorization: Bearer KEY
+    key-unknown warning
+      unknown or expired client key | use a key listed under clients; with Basic, the user name is the client's id
+      客户端密钥不存在或已过期 | 请使用 clients 中配置的密钥；用 Basic 认证时，用户名填客户端的 id
+    secret-unknown warning
+      invalid appsecret | send a wxkeeper client key as the secret, or set drop-in: appsecret for this app
+      secret 不正确 | 请在 secret 中填 wxkeeper 的客户端密钥，或给该应用配置 drop-in: appsecret
+    key-ambiguous warning
+      client {client} may use several applications of this corporation | give each WeCom application a client of its own
+      客户端 {client} 可以访问该企业的多个应用，无法确定是哪一个 | 请为每个企业微信应用单独配置一个客户端
+    token-unknown
+      invalid credential, access_token is invalid or not latest | get a new one from wxkeeper
+      access_token 无效或不是最新的 | 请从 wxkeeper 重新获取
+    not-a-peer warning
+      the request is not from a node of this cluster | give all nodes the same cluster.name and cluster.secret
+      请求不是本集群的节点发出的 | 请确认各节点的 cluster.name 和 cluster.secret 一致
+    right-missing warning
+      client {client} lacks the {right} permission | add it to the client's "can" list
+      客户端 {client} 没有 {right} 权限 | 请把它加入该客户端的 can
+    address-not-allowed warning
+      client {client} may not connect from {address} | add the address to the client's "from" list, or to node.trusted-proxies if it is your load balancer
+      客户端 {client} 不允许从 {address} 访问 | 请把该地址加入客户端的 from；如果它是负载均衡，请加入 node.trusted-proxies
+    app-not-allowed warning
+      client {client} may not use this app | check the appid, or add it to the client's "apps" list
+      客户端 {client} 无权访问该应用 | 请检查 appid，或把它加入该客户端的 apps
+    app-not-kept
+      no such app is configured | check the appid or corpid, or add the app under apps
+      没有配置该应用 | 请检查 appid 或 corpid，或在 apps 中添加该应用
+    appid-required
+      appid is missing | it can only be left out if the key is for exactly one app
+      缺少 appid | 只有密钥仅对应一个应用时才能省略
+    cross-site warning
+      refused a request that may come from another site's page | use Authorization: Bearer KEY, or send application/json from the same origin
+      请求可能来自其他网站的页面，已拒绝 | 请改用 Authorization: Bearer KEY，或从同源页面以 application/json 提交
+    rate-limited warning
+      client {client} is over its rate limit ({limit}) | slow down, or raise the limit
+      客户端 {client} 请求过于频繁（{limit}） | 请降低频率，或调高限额
+    unknown-path
+      no such path< (did you mean {suggestion}?)> | /openapi.yaml lists all paths
+      路径不存在<（是不是 {suggestion}？）> | 全部接口见 /openapi.yaml
+    wrong-method
+      method not allowed | use {allowed}
+      请求方法不对 | 请使用 {allowed}
+    unknown-parameter
+      unknown parameter "{name}"< (did you mean "{suggestion}"?)><; allowed: {known}> | if it is part of another value, URL-encode that value
+      未知参数“{name}”<（是不是“{suggestion}”？）><，可用参数：{known}> | 如果它是某个参数值的一部分，请先对该值做 URL 编码
+    parameter-required
+      {name} is missing< or longer than {limit} bytes>
+      缺少 {name}<，或其长度超过 {limit} 字节>
+    not-once
+      {name} must appear exactly once
+      {name} 必须且只能出现一次
+    grant-type
+      invalid grant_type | use client_credential
+      grant_type 不正确 | 请填 client_credential
+    json-required
+      the body must be a JSON object with these members: {known}
+      请求体必须是 JSON 对象，字段为：{known}
+    body-too-large
+      the body is incomplete or larger than {limit} bytes
+      请求体不完整，或超过 {limit} 字节
+    head-too-large
+      the request is too large | stay within 4 KB for the URL, and 8 KB and 100 lines for the headers
+      请求过大 | URL 不能超过 4 KB，请求头不能超过 8 KB、100 行
+    malformed-request
+      the request is not valid HTTP/1.1
+      请求不符合 HTTP/1.1 规范
+    unsupported-http
+      this use of {name} is not supported
+      不支持 {name} 的这种用法
+    ticket-type
+      type must be one of {known}
+      type 必须是以下之一：{known}
+    ticket-not-kept
+      no {type} ticket is kept for {app} | add {type} to the app's "tickets" list
+      没有为 {app} 维护 {type} ticket | 请把 {type} 加入该应用的 tickets
+    url-invalid
+      url is not an http or https URL with a plain host name | send the page's location.href, URL-encoded once
+      url 不是有效的 http 或 https 页面地址 | 请传入页面的 location.href，并只做一次 URL 编码
+    url-not-encoded
+      url is not encoded, so its parameters cannot be told from ours | URL-encode it
+      url 没有编码，无法区分页面参数和接口参数 | 请先做 URL 编码
+    url-smuggled warning
+      the page's URL contains &url=, so the signature could be used for another page | rename that parameter
+      页面地址中含有 &url=，签名可能被其他页面冒用 | 请给该参数换个名字
+    domain-not-allowed warning
+      {host} is not in the js-domains of {app} | add it if the site is yours
+      {host} 不在 {app} 的 js-domains 中 | 如果是自己的域名，请添加进去
+    token-unavailable
+      could not get the {token} of {app} yet (next try in {wait})<: {cause}>
+      暂时拿不到 {app} 的 {token}（{wait}后重试）<：{cause}>
+    refreshed-for-client
+      a client asked for a new token and got one
+      已应客户端的请求更换 access_token
+    refresh-too-soon
+      the token was replaced too recently or too often | use the one from GET /token, or try again in {wait}
+      access_token 刚刚更换过，或更换次数过多 | 请使用 GET /token 返回的值，或 {wait}后重试
+    refresh-no-leader
+      no leader was found in time | try again, and check Redis if it keeps happening
+      暂时没有 leader | 请重试；如果持续出现，请检查 Redis
+    refresh-timed-out
+      the leader did not answer in time, but may still replace the token | try again
+      leader 没有及时响应，access_token 仍可能被更换 | 请重试
+    refresh-queue-full
+      too many callers are waiting for a refresh | try again
+      等待刷新的请求过多 | 请稍后重试
+    refresh-app-unknown
+      the leader does not have this app | give all nodes the same list of apps
+      leader 没有配置该应用 | 请保持各节点的 apps 一致
+    internal-error critical
+      internal error ({type}) | please report this as a bug
+      内部错误（{type}） | 请向项目反馈
+    proxy-protocol warning
+      {address} sends the PROXY protocol, which is not supported | turn off send-proxy or proxy_protocol, and use X-Forwarded-For with node.trusted-proxies
+      {address} 使用了 PROXY 协议，本节点不支持 | 请关闭 send-proxy 或 proxy_protocol，改用 X-Forwarded-For 和 node.trusted-proxies
+    https-on-http warning
+      {address} speaks TLS (https) to this plain HTTP port | use http://, or configure node.tls
+      {address} 用 https 访问了 HTTP 端口 | 请改用 http://，或配置 node.tls
+    http-on-https warning
+      {address} speaks plain HTTP to this TLS port | use https://
+      {address} 用 http 访问了 TLS 端口 | 请改用 https://
+    connections-closed warning
+      closed {count} connections to stay within the limits for connections and their memory | look for a caller that leaks connections, or add a load balancer
+      连接数或连接占用的内存达到上限，已关闭 {count} 个连接 | 请检查是否有客户端泄漏连接，或在前面加一层负载均衡
+
+    # The gateway
+    gateway.bad-pass
+      access_token is neither a pass from this wxkeeper nor a client key, and WeChat's own tokens do not work here | fetch a pass from /cgi-bin/token or /cgi-bin/gettoken with a client that can call
+      access_token 不是本服务签发的通行证，也不是客户端密钥；微信的真实 token 在这里不能使用 | 请用有 call 权限的客户端从 /cgi-bin/token 或 /cgi-bin/gettoken 获取通行证
+    gateway.expired-pass
+      the pass has expired | fetch a new access_token
+      通行证已过期 | 请重新获取 access_token
+    gateway.no-right
+      client {client} may not call WeChat through wxkeeper | add call to its can list
+      客户端 {client} 无权通过 wxkeeper 调用微信接口 | 请在它的 can 中加上 call
+    gateway.which-app
+      client {client} has several apps | add from_appid=APPID to the query
+      客户端 {client} 可以使用多个应用 | 请在 URL 中加上 from_appid=APPID
+    gateway.other-app
+      the pass of client {client} is for {app} only | remove from_appid, or fetch a pass for that app
+      客户端 {client} 的这张通行证只能用于 {app} | 请去掉 from_appid，或为目标应用另行获取通行证
+    gateway.path
+      client {client} may not call {path} | add the path to its calls list
+      客户端 {client} 无权调用 {path} | 请把这个路径加入它的 calls
+    gateway.never
+      {path} is never passed on, for client {client} or any other | call WeChat directly for this path
+      {path} 一律不转发，客户端 {client} 也不例外 | 这个接口请直接请求微信
+    gateway.malformed
+      the request of client {client} was not passed on | use GET or POST, spell the path as WeChat does (only letters, digits, _, - and /), and send access_token and from_appid at most once
+      客户端 {client} 的请求格式不符，未转发 | 请使用 GET 或 POST，路径按微信文档书写（只能包含字母、数字、_、- 和 /），access_token 和 from_appid 不要重复
+    gateway.busy warning
+      too many calls to WeChat are in flight, so this one was not sent | try again shortly, or add nodes
+      正在转发的请求过多，本次请求未发出 | 请稍后重试，或增加节点
+    gateway.no-answer warning
+      the call was sent but WeChat did not answer, so it may have been done: {detail} | check the result before you repeat it
+      请求已发出，但微信没有响应，可能已经执行：{detail} | 请先确认结果，再决定是否重发
+    gateway.no-spool warning
+      cannot write to {folder}, so a large upload cannot be repeated if its token has died | free some space, or point TMPDIR at a writable folder
+      无法写入 {folder}，大文件上传遇到 token 失效时不能自动重试 | 请清理磁盘，或把 TMPDIR 设为可写目录
+
+    # Status and operation
+    all-well
+      everything is working
+      一切正常
+    in-doubt warning
+      the token may no longer work, and is about to be replaced | wait a minute; if this lasts, check the leader's log
+      token 可能已失效，即将重新获取 | 通常一分钟内自动恢复；如果没有恢复，请查看 leader 的日志
+    node-unfit warning
+      node {node} recently could not reach WeChat, or its IP address was refused | run wxkeeper check --live on that node
+      节点 {node} 刚才连不上微信，或出口 IP 被拒绝 | 请在该节点上运行 wxkeeper check --live
+    certificate-expiring warning
+      this node's TLS certificate expires in {time} | replace the files under node.tls and reload (SIGHUP)
+      本节点的 TLS 证书将在 {time}后过期 | 请替换 node.tls 的证书和私钥，然后重新加载配置（SIGHUP）
+    certificate-expired critical
+      this node's TLS certificate has expired | replace the files under node.tls and reload (SIGHUP)
+      本节点的 TLS 证书已过期 | 请替换 node.tls 的证书和私钥，然后重新加载配置（SIGHUP）
+    bad-choice
+      {name} is "{found}" | use one of: {allowed}
+      参数 {name} 不能是“{found}” | 可选值：{allowed}
+    bad-number
+      {name} is "{found}" | use a whole number from 1 to {most}
+      参数 {name} 不能是“{found}” | 请填写 1 到 {most} 之间的整数
+    too-many-queries
+      this client has too many status requests in progress | wait for their answers
+      该客户端同时发起的状态查询过多 | 请等待之前的请求返回
+    history-unreadable
+      cannot read the history: {cause} | check the status page
+      无法读取历史记录：{cause} | 请查看状态页
+    step-down.not-leader
+      this node is not the leader | ask the leader<, {node} at {address}>
+      本节点不是 leader | 请到 leader 上操作<：{node}（{address}）>
+    step-down.no-peer
+      no other node could take over | start another node first
+      没有其他节点可以接管 | 请先启动另一个节点
+    step-down.timed-out
+      this node stepped down, but no other has taken over yet | check the other nodes' logs
+      本节点已让出 leader，但还没有节点接管 | 请查看其他节点的日志
+
+    # Commands
+    """

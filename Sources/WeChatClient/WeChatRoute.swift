@@ -1,0 +1,72 @@
+package import KeeperCore
+package import KeeperSupport
+import Synchronization
+
+/// The way to WeChat and WeCom: their domains, the proxy, and which domain answered last.
+package final class WeChatRoute: Sendable {
+    private let domains: [HTTPURL]
+    private let wecom: HTTPURL
+    private let proxy: Secret?
+    private let caFile: String?
+    private let node: NodeName?
+    private let preferred = Mutex(0)
+
+    /// Describes the way; `wecom` defaults to `base`, and `node` is told only to a simulator on loopback.
+    package init(
+        base: HTTPURL, wecom: HTTPURL? = nil, fallbacks: [HTTPURL] = [], proxy: Secret? = nil, caFile: String? = nil,
+        node: NodeName? = nil
+    ) {
+        (domains, self.wecom) = ([base] + fallbacks, wecom ?? base)
+        (self.proxy, self.caFile, self.node) = (proxy, caFile, node)
+    }
+
+    /// Sends one request, which `make` builds from a base URL, and lets `finish` read the response.
+    ///
+    /// The next domain is tried only if no connection was made. After no answer or an error page, the next call starts
+    /// with another domain.
+    package func call(
+        for app: App, with client: CurlClient, before deadline: ContinuousClock.Instant,
+        make: (HTTPURL) -> CurlRequest, finish: (CurlStream) async throws(CurlError) -> CurlResponse
+    ) async throws(CurlError) -> (response: CurlResponse, stream: CurlStream) {
+        let first = preferred.withLock { $0 }
+        var untried = app.line == .wecom ? [wecom] : domains[first...] + domains[..<first]
+        while true {
+            let domain = untried.removeFirst()
+            var request = make(domain)
+            (request.proxy, request.caFile) = (proxy, caFile)
+            // Leave time for the response and for other domains, but allow for one lost packet.
+            request.connectTimeout = min(request.connectTimeout, max(.seconds(1), (deadline - .now) / 3))
+            if domain.address.isLoopback { request.headers["X-Wxkeeper-Node"] = node?.rawValue }
+            do {
+                let stream = try await client.open(request, before: deadline)
+                let response = try await finish(stream)
+                if response.status != 200 { avoid(domain) }
+                return (response, stream)
+            } catch {
+                guard error.contact == .failed else { throw error }
+                avoid(domain)
+                if error.wasSent || untried.isEmpty || .now >= deadline { throw error }
+            }
+        }
+    }
+
+    private func avoid(_ domain: HTTPURL) {
+        preferred.withLock { if domains[$0] == domain { $0 = ($0 + 1) % domains.count } }
+    }
+}
+
+extension CurlError {
+    fileprivate var contact: Contact {
+        switch cause {
+        case .name, .connection, .tls, .deadline, .response: .failed
+        case .tooLarge: .met
+        case .cancelled, .busy, .request: .untried
+        }
+    }
+
+    /// The failure of a call to WeChat.
+    package var trouble: Trouble {
+        let code = wasSent ? "wechat-silent" : cause == .tls ? "wechat-tls" : "wechat-unreachable"
+        return Trouble(code, ["detail": .text(description)], contact: contact)
+    }
+}

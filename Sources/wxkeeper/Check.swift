@@ -1,0 +1,153 @@
+import ArgumentParser
+import KeeperConfiguration
+import KeeperCore
+import KeeperServer
+import KeeperSupport
+import RedisStore
+import WeChatClient
+
+struct Check: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        abstract: localized("Report every mistake in a configuration.", "检查配置，一次列出所有错误。"),
+        discussion: localized(
+            "Exits with 78 for a mistake, 69 if Redis or WeChat is unreachable, and 1 if one of them refuses.",
+            "退出码：78 配置有误，69 连不上 Redis 或微信，1 被 Redis 或微信拒绝。"))
+
+    @OptionGroup var config: ConfigOption
+    @Flag(
+        help: .text(
+            "Also try the port, Redis and the AppSecrets. Tokens in use stay valid.",
+            "同时实测端口、Redis 和 AppSecret，不影响正在使用的 token。"))
+    var live = false
+
+    func run() async throws {
+        let configuration = try config.load()
+        for warning in configuration.warnings { Console.warn(warning.text(in: language)) }
+        try Console.print(localized("The configuration is valid.\n", "配置格式正确。\n") + summary(of: configuration))
+        guard live else { return }
+        try Console.print("")
+        var check = LiveCheck(configuration: configuration)
+        try await check.run()
+        if let gravest = check.failures.map(\.rawValue).max() { throw ExitCode(gravest) }
+    }
+
+    private func summary(of configuration: Configuration) -> String {
+        func list(_ names: [String]) -> String {
+            names.isEmpty
+                ? "-" : names.prefix(10).joined(separator: ", ") + (names.count > 10 ? ", +\(names.count - 10)" : "")
+        }
+        let node = configuration.node
+        let single = localized("none; tokens are kept in \(node.state)", "无，token 保存在 \(node.state)")
+        return Console.table([
+            [localized("cluster", "集群"), configuration.cluster.map { "\($0.name), \($0.redis)" } ?? single],
+            [localized("node", "节点"), "\(node.id), \(node.advertise)"],
+            [localized("apps", "应用"), list(configuration.apps.map(\.label))],
+            [localized("clients", "客户端"), list(configuration.clients.map(\.id))],
+            [localized("alarms", "告警"), configuration.alarms?.format.rawValue ?? localized("off", "未配置")],
+        ])
+    }
+}
+
+/// Tries what a node would do at its start, without disturbing one that is running.
+private struct LiveCheck {
+    private static let mostApps = 100
+
+    let configuration: Configuration
+    var failures: [CommandError.Status] = []
+
+    mutating func run() async throws {
+        await step("node.listen", checkPort)
+        if let cluster = configuration.cluster {
+            checkAdvertisedAddress()
+            await step("Redis") { [self] in try await checkRedis(cluster) }
+        }
+        let wechat = WeChatAPI(try WeChatRoute(configuration))
+        var unchecked = configuration.apps.count
+        for app in configuration.apps.prefix(Self.mostApps) {
+            unchecked -= 1
+            if await step(app.label, { [self] in try await checkSecret(of: app, at: wechat) }) == .unreachable { break }
+        }
+        if unchecked > 0 { Console.warn(localized("apps not checked: \(unchecked)", "还有 \(unchecked) 个应用未检查")) }
+    }
+
+    /// Prints the result of one check, and returns how it failed.
+    @discardableResult
+    private mutating func step(_ subject: String, _ check: () async throws -> String) async -> CommandError.Status? {
+        do {
+            try Console.print("✓ \(subject): \(await check())")
+            return nil
+        } catch {
+            let failure = CommandError(error) ?? CommandError(.failed, "\(error)")
+            Console.error("✗ \(subject): \(failure.message)")
+            failures.append(failure.status)
+            return failure.status
+        }
+    }
+
+    private func checkPort() async throws -> String {
+        let (node, address) = (configuration.node, configuration.node.listen)
+        guard let failure = address.bindFailure() else { return localized("\(address) is free", "\(address) 可用") }
+        guard let request = try? CurlRequest(HTTPURL(node.localURL + "/livez"), caFile: node.peersCA),
+            let response = try? await CurlClient.shared.send(request, timeout: .seconds(5)),
+            response.header("X-Wxkeeper-Node") == node.id.rawValue
+        else { throw failure }
+        return localized("this node is running on \(address)", "本节点正在 \(address) 上运行")
+    }
+
+    private func checkAdvertisedAddress() {
+        guard let host = try? HTTPURL(configuration.node.advertise).address.host,
+            host != configuration.node.listen.host,
+            HostPort(host: host, port: 0).bindFailure() != nil
+        else { return }
+        Console.warn(
+            localized(
+                "node.advertise: \(host) is not an address of this machine; correct it unless it is forwarded here",
+                "node.advertise：\(host) 不是本机地址；如果没有做端口映射，请更正"))
+    }
+
+    private func checkRedis(_ cluster: Configuration.Cluster) async throws -> String {
+        let redis = try await RedisInspection(cluster, hasMirrors: configuration.apps.contains { !$0.mirrors.isEmpty })
+        for warning in redis.warnings { Console.warn(warning.sentence(in: language)) }
+        let conflict =
+            cluster.otherSecretMessage
+            + localized(
+                " Copy cluster.secret from one of its nodes, or change cluster.name.",
+                "请从该集群的节点复制 cluster.secret，或修改 cluster.name。")
+        if redis.otherSecret == .running { throw CommandError(.configuration, conflict) }
+        // Stopping all nodes is how the secret is changed.
+        if redis.otherSecret == .stopped { Console.warn(conflict) }
+        let server = redis.address + (redis.version.map { " (\($0))" } ?? "")
+        return localized("\(server) accepts writes and runs the scripts", "\(server) 可以写入，脚本运行正常")
+    }
+
+    /// WeChat names the address it sees only when it refuses it.
+    private func checkSecret(of app: App, at wechat: WeChatAPI) async throws -> String {
+        // Never /cgi-bin/token, even for a classic app: these two return the current token, and leave classic ones alone.
+        switch await wechat.fetch(app, app.line == .wecom ? .wecom : .stable, before: .now + .seconds(10)) {
+        case .refused(let refusal): throw refusal.trouble
+        case .notSent(let trouble), .unknown(let trouble, _): throw trouble
+        case .issued(let token, _):
+            // WeCom checks the address only when a token is used.
+            if app.line == .wecom,
+                case .inconclusive(let trouble) = await wechat.probe(app, token, before: .now + .seconds(10))
+            {
+                throw trouble
+            }
+            return localized("WeChat accepts the secret from this machine", "AppSecret 正确，本机可以获取 token")
+        }
+    }
+}
+
+extension RedisInspection {
+    init(_ cluster: Configuration.Cluster, hasMirrors: Bool) async throws(StoreError) {
+        try await self.init(
+            cluster: cluster.name, route: cluster.redis, secret: cluster.secret, hasMirrors: hasMirrors,
+            patience: .seconds(5))
+    }
+}
+
+extension Configuration.Cluster {
+    var otherSecretMessage: String {
+        localized("Redis already has a cluster `\(name)` with another secret.", "Redis 里已有名为 `\(name)` 的集群，但集群密钥不同。")
+    }
+}

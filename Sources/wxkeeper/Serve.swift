@@ -1,0 +1,194 @@
+public import ArgumentParser
+import CLinux
+import Glibc
+import KeeperConfiguration
+import KeeperCore
+import KeeperNode
+import KeeperSupport
+public import Logging
+import NIOCore
+import RedisStore
+import Synchronization
+
+struct Serve: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        abstract: localized("Run one node in the foreground.", "在前台运行一个节点。"),
+        discussion: localized(
+            "SIGHUP reloads apps, clients and certificates. SIGTERM hands over and exits; a second one exits at once.",
+            "SIGHUP：重新加载应用、客户端和证书。SIGTERM：交接后退出；再发一次则立即退出。"))
+
+    @OptionGroup var config: ConfigOption
+    @Option(help: .text("Threads that serve requests, 1 to 64.", "处理请求的线程数，1 到 64。"))
+    var eventLoops = min(max(1, System.coreCount - 1), 4)
+    @Option(help: .text("The format of the log on standard error.", "日志格式，日志写到标准错误。"))
+    var logFormat = Log.Format.text
+    @Option(help: .text("The lowest level that is logged.", "最低日志级别。"))
+    var logLevel = Logger.Level.notice
+    @Flag(help: .text("Allow debuggers and core dumps, which expose secrets.", "允许调试器和 core dump（会暴露密钥）。"))
+    var inspectable = false
+
+    func validate() throws {
+        guard (1...64).contains(eventLoops) else {
+            throw ValidationError(localized("--event-loops must be between 1 and 64", "--event-loops 的取值范围是 1 到 64"))
+        }
+    }
+
+    func run() async throws {
+        // Log rotation scripts often send SIGUSR1 or SIGUSR2.
+        for number in [SIGPIPE, SIGUSR1, SIGUSR2] { signal(number, SIG_IGN) }
+        NIOSingletons.groupLoopCountSuggestion = eventLoops
+        let isProtected = inspectable || Memory.protect()
+        let configuration = try config.load()
+        let log = Log(format: logFormat, node: configuration.node.id.rawValue)
+        let logger = log.logger(level: logLevel)
+        defer { log.flush() }
+        if !isProtected { logger.warning("cannot disable core dumps; a crash may write secrets to disk") }
+        do {
+            try await serve(configuration, logger)
+        } catch {
+            logger.critical("\(CommandError(error)?.message ?? "\(error)")")
+            // Not 78, because systemd should try again: the address may only be late at boot.
+            throw ExitCode.failure
+        }
+    }
+
+    private func serve(_ configuration: Configuration, _ logger: Logger) async throws {
+        // A node that cannot serve must not take the lease or replace a token first.
+        if let failure = configuration.node.listen.bindFailure() { throw failure }
+        // A single node that becomes the first of a cluster keeps its key.
+        let key = DefaultKey(state: configuration.node.state)
+        let hasClients = !configuration.clients.isEmpty
+        let usesKey = !hasClients && (configuration.cluster == nil || key.exists)
+        let defaultClient = usesKey ? Client(defaultKey: try key.load()) : nil
+        let greeting = usesKey ? greeting(for: configuration, key: key) : nil
+        let descriptors = Int(clinux_raise_descriptor_limit())
+        if descriptors < 1024 { logger.warning("only \(descriptors) files may be open; raise ulimit -n to 65536") }
+        let keeper = try Keeper(
+            prepare(configuration, defaultClient, logger), descriptorLimit: descriptors, logger: logger)
+
+        // The handover waits for a call to WeChat that is under way.
+        let stopTimeout = configuration.node.drain + configuration.schedule.callTimeout + .seconds(20)
+        Signals.onStop.withLock {
+            $0 = {
+                Systemd.notify("STOPPING=1\nEXTEND_TIMEOUT_USEC=\(stopTimeout.milliseconds * 1000)")
+                Task { await keeper.leave() }
+                Task {
+                    try await Task.sleep(for: stopTimeout)
+                    logger.critical("the shutdown is stuck; exiting in one second")
+                    try await Task.sleep(for: .seconds(1))
+                    _exit(1)
+                }
+            }
+        }
+        // These tasks end with the process, so a reload that hangs on a file cannot delay the exit.
+        Task { try await Systemd.feedWatchdog { keeper.isAlive } }
+        Task { try await Memory.trimPeriodically(includingCode: !inspectable) }
+        try await keeper.run { [address = configuration.node.listen] _ in
+            logger.notice("listening on \(address)", metadata: ["version": "\(Wxkeeper.configuration.version)"])
+            Systemd.notify("READY=1")
+            if let greeting { _ = startThread { try? Console.print(greeting) } }
+            Task {
+                for await _ in Signals.reloads.stream {
+                    await reload(keeper, defaultClient, needsClients: hasClients, logger)
+                }
+            }
+        }
+    }
+
+    private func reload(_ keeper: Keeper, _ defaultClient: Client?, needsClients: Bool, _ logger: Logger) async {
+        Systemd.notify("RELOADING=1")
+        defer { Systemd.notify("READY=1") }
+        do {
+            let next: Configuration = try await withCheckedThrowingContinuation { continuation in
+                let load: @Sendable () -> Void = { continuation.resume(with: Result { try config.load() }) }
+                if !startThread(load) { load() }
+            }
+            // A file that is only half written must not lock everybody out.
+            if needsClients, next.clients.isEmpty { throw CommandError(.configuration, "the new one has no clients") }
+            try await keeper.reload(prepare(next, defaultClient, logger))
+        } catch {
+            for reason in (CommandError(error)?.message ?? "\(error)").split(separator: "\n") {
+                logger.error("reload failed, keeping the previous configuration: \(reason)")
+            }
+        }
+    }
+
+    /// Logs the warnings, and adds the default client if there is no other.
+    private func prepare(_ configuration: Configuration, _ defaultClient: Client?, _ logger: Logger) -> Configuration {
+        var configuration = configuration
+        for warning in configuration.warnings { logger.warning("\(warning)") }
+        if let defaultClient, configuration.clients.isEmpty { configuration.clients = [defaultClient] }
+        let key = DefaultKey(state: configuration.node.state)
+        if key.exists, let hash = try? key.load().sha256,
+            !configuration.clients.flatMap(\.keys).contains(where: { $0.digest.hex == hash })
+        {
+            logger.warning("the key in \(key.path) no longer works; list it under clients, or delete the file")
+        }
+        return configuration
+    }
+
+    /// Names the key's file rather than the key, because standard output often ends up in a log.
+    private func greeting(for configuration: Configuration, key: DefaultKey) -> String {
+        let url = configuration.node.localURL
+        let query = configuration.apps.first.map { "?appid=\($0.id.rawValue.percentEncoded())" } ?? ""
+        return """
+
+            \(localized("wxkeeper is running. To get a token:", "wxkeeper 已启动。获取 token："))
+
+              curl -H "Authorization: Bearer $(cat \(key.path.shellQuoted))" '\(url)/token\(query)'
+
+            \(localized("Status page (user: default, password: that key):", "状态页（用户名 default，密码是上面文件里的密钥）：")) \(url)/
+
+            """
+    }
+}
+
+extension Logger.Level: @retroactive ExpressibleByArgument {}
+
+extension Configuration.Node {
+    /// Where a program on this machine reaches the node.
+    var localURL: String {
+        if tls != nil { return advertise }
+        return "http://\(listen.isConcrete ? listen : HostPort(host: "127.0.0.1", port: listen.port))"
+    }
+}
+
+extension HostPort {
+    /// Why a server could not listen here; it only binds, so no caller can connect meanwhile.
+    func bindFailure() -> CommandError? {
+        var code = EADDRNOTAVAIL
+        if let address = try? SocketAddress.makeAddressResolvingHost(host, port: port) {
+            let socket = socket(address.protocol.rawValue, Int32(SOCK_STREAM.rawValue), 0)
+            defer { close(socket) }
+            unsafe setsockopt(socket, SOL_SOCKET, SO_REUSEADDR, [Int32(1)], 4)
+            code = unsafe address.withSockAddr { unsafe bind(socket, $0, socklen_t($1)) == 0 ? 0 : errno }
+        }
+        guard code != 0 else { return nil }
+        let (english, chinese) =
+            switch code {
+            case EADDRINUSE: ("address already in use; see `ss -ltnp`, or change the port", "端口已被占用，请换一个端口")
+            case EACCES: ("permission denied; choose a port above 1023", "权限不足，请改用大于 1023 的端口")
+            default: ("not an address of this machine; see `ip address`", "不是本机地址（云服务器请填内网 IP）")
+            }
+        return CommandError(.configuration, "cannot listen on \(self): \(english)", "无法监听 \(self)：\(chinese)")
+    }
+}
+
+struct Release: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        abstract: localized("Give up the lease of a node that has died.", "释放已退出节点的租约，让其他节点立即接管。"))
+
+    @OptionGroup var config: ConfigOption
+
+    func run() async throws {
+        guard let (node, cluster) = try Configuration.membership(file: config.file, environment: environment) else {
+            return
+        }
+        let store = RedisStore(cluster: cluster.name, route: cluster.redis, secret: cluster.secret, logger: .silent)
+        _ = try await store.perform(.release(node), before: .now + .seconds(3))
+    }
+}
+
+extension Logger {
+    static let silent = Logger(label: "wxkeeper") { _ in SwiftLogNoOpLogHandler() }
+}

@@ -1,0 +1,93 @@
+import KeeperCore
+import TestSupport
+import Testing
+import WeChatClient
+import WeChatSimulator
+
+/// The configurations in `deploy/haproxy` and `deploy/nginx`.
+@Suite(.serialized) struct BalancerTests {
+    @Test func statusPageAndReasonStayReachableWithoutAnyToken() async throws {
+        try await withCluster {
+            ($0.balancers, $0.startsNodes) = (Balancer.allCases, false)
+        } do: { cluster in
+            cluster.wechat.put(SimulatedApp(id: stable, secret: "changed"))
+            for node in cluster.nodes { try await node.start() }
+            for front in cluster.fronts {
+                try await eventually(front, shows: "40125", at: "/token?appid=\(stable)")
+                for path in ["/", "/status", "/history", "/metrics"] {
+                    #expect(try await front.get("/token?appid=\(stable)").status == 503)
+                    #expect(try await front.get(path).status == 200)
+                }
+                #expect(try await front.order(stable).status == 404)
+            }
+        }
+    }
+
+    @Test func readsPassAFrozenNodeAndUnsentCallsADeadOne() async throws {
+        try await withCluster {
+            $0.balancers = Balancer.allCases
+        } do: { cluster in
+            try await cluster.follower().kill()
+            try await cluster.fronts.concurrentMap { front throws in
+                for _ in 1...3 { #expect(try await front.get(cluster.call("echo"))["method"] == "GET") }
+            }
+            try await cluster.mend()
+            try await cluster.leader().send(.suspend)
+            await cluster.fronts.concurrentMap { front in
+                for _ in 1...3 { #expect(await front.token(of: stable) != nil) }
+            }
+        }
+    }
+
+    /// curl itself resends a request if a connection that it has used before closes without an answer.
+    @Test(arguments: Balancer.allCases, ["GET", "POST"])
+    func callIsNotRepeatedWhenItsNodeDies(balancer: Balancer, method: String) async throws {
+        try await withCluster {
+            $0.balancers = [balancer]
+        } do: { cluster in
+            cluster.wechat.arm(SimulatedFault(.lostAnswer, endpoint: .echo, times: 1))
+            let urls = ["/livez", cluster.call("echo")].map { cluster.front.url + $0 }
+            async let curl = Finished(
+                running: "curl", ["-s", "-X", method, "-w", "%{http_code} %{num_connects}"] + urls)
+            var calls: [SimulatedCall] { cluster.wechat.calls.filter { $0.endpoint == .echo } }
+            try await eventually("the call arrives") { !calls.isEmpty }
+            try await #require(cluster.nodes.first { $0.name == calls[0].node }).kill()
+
+            let output = try await curl.output
+            #expect(output.hasSuffix("502 0"))
+            #expect(calls.count == 1)
+            try await eventually("it is logged without its query") {
+                cluster.sandbox.output.contains("/cgi-bin/echo 502")
+            }
+        }
+    }
+
+    @Test func largeBodiesStream() async throws {
+        try await withCluster {
+            ($0.balancers, $0.nodes) = (Balancer.allCases, 1)
+        } do: { cluster in
+            let (size, file) = (24_000_000, cluster.sandbox.path + "/media")
+            for front in cluster.fronts {
+                try await Finished(
+                    running: "curl", ["-sSo", file, front.url + cluster.call("media/get") + "&media_id=\(size)"]
+                ).checked()
+                let upload = try await Finished(
+                    running: "curl", ["--data-binary", "@\(file)", front.url + cluster.call("media/upload")])
+                #expect(upload.output.contains("\"bytes\":\(size)"))
+
+                // A balancer that buffers would wait for the rest, and the node could not refuse the key.
+                let stub = [
+                    "-m30", "-d", "start", "-H", "Content-Length: \(size)",
+                    front.url + "/cgi-bin/media/upload?access_token=x",
+                ]
+                #expect(try await Finished(running: "curl", stub).output.contains("40001"))
+            }
+        }
+    }
+}
+
+extension Cluster {
+    fileprivate func call(_ path: String) -> String {
+        "/cgi-bin/\(path)?from_appid=\(stable)&access_token=\(plan.callerKey)"
+    }
+}

@@ -1,0 +1,105 @@
+import KeeperCore
+import TestSupport
+import Testing
+import WeChatClient
+import WeChatSimulator
+
+@Suite(.serialized) struct OperationTests {
+    @Test func reloadAddsAnAppAndSurvivesABadFile() async throws {
+        try await withCluster { cluster in
+            await cluster.expectUnnoticed(rotations: 1) {
+                let app = Cluster.App("wxnew")
+                cluster.wechat.put(app.simulated)
+                try cluster.reload(replacing: "clients:", with: "  - \(app.yaml)\nclients:")
+                try await cluster.token(of: app.id)
+                try cluster.reload(replacing: "clients:", with: "cleints:")
+                for node in cluster.nodes { try await node.process?.waitFor("cleints") }
+            }
+        }
+    }
+
+    @Test func reloadPresentsANewCertificate() async throws {
+        try await withCluster {
+            ($0.hasTLS, $0.nodes) = (true, 1)
+        } do: { cluster in
+            let (old, new) = (
+                try #require(cluster.certificate), try await Certificate.make(in: cluster.sandbox, as: "new")
+            )
+            var caller = cluster.front
+            caller.caFile = new.path
+            #expect(await caller.token(of: stable) == nil)
+            try cluster.reload(replacing: "\(old.path), key: \(old.keyPath)", with: "\(new.path), key: \(new.keyPath)")
+            try await eventually("it is presented") { await caller.token(of: stable) != nil }
+        }
+    }
+
+    @Test func clusterThatIsKilledAltogetherReturnsWithTheSameToken() async throws {
+        try await withCluster { cluster in
+            for node in cluster.nodes { await node.kill() }
+            try await cluster.mend()
+            #expect(cluster.wechat.calls.count(where: \.isForced) == 0 && cluster.issued == 1)
+        }
+    }
+
+    @Test func nodeWithAnotherClusterSecretStaysOutAndSaysWhy() async throws {
+        try await withCluster { cluster in
+            let stranger = try await cluster.follower()
+            try await stranger.stop()
+            try stranger.configure(
+                replacing: cluster.plan.clusterSecret, with: String(cluster.plan.clusterSecret.reversed()))
+            try await stranger.start()
+            try await eventually(stranger.http, shows: "cluster.secret")
+            #expect(try await stranger.http.get("/readyz").status == 503)
+        }
+    }
+
+    @Test func wrongAppSecretIsMendedByAReload() async throws {
+        try await withCluster {
+            $0.startsNodes = false
+        } do: { cluster in
+            let (right, wrong) = (cluster.plan.apps[0].secret, String(repeating: "ab", count: 16))
+            try cluster.reload(replacing: right, with: wrong)
+            for node in cluster.nodes { try await node.start() }
+            for node in cluster.nodes { try await eventually(node.http, shows: "40125", at: "/token?appid=\(stable)") }
+            try await expectMended("wrong AppSecret", in: cluster) { try cluster.reload(replacing: wrong, with: right) }
+        }
+    }
+
+    @Test func allowListIsMendedByAnOrder() async throws {
+        try await withCluster {
+            ($0.apps[0].simulated.allowList, $0.startsNodes) = (["192.0.2.1"], false)
+        } do: { cluster in
+            for node in cluster.nodes { try await node.start() }
+            try await eventually(cluster.front, shows: "40164", at: "/token?appid=\(stable)")
+            try await Task.sleep(for: .seconds(4))  // Each node tries from its own address.
+            cluster.wechat.put(SimulatedApp(id: stable, secret: cluster.plan.apps[0].secret))
+            try await expectMended("allow-list", in: cluster) { try await cluster.front.order(stable) }
+        }
+    }
+
+    /// A classic token, or a forced one, takes 5.8 s longer: no rotating call follows a change of Redis any sooner.
+    @Test func lostRedisCostsNoReadAndIsMendedByStartingIt() async throws {
+        try await withCluster { cluster in
+            await cluster.expectUnnoticed {
+                await cluster.redis.stop()
+                try await eventually(cluster.front, shows: #""stale":true"#, at: "/token?appid=\(stable)")
+                #expect(try await cluster.front.get("/readyz").status == 200)
+            }
+            cluster.wechat.revoke(stable)
+            try await expectMended("lost Redis", in: cluster) {
+                try await cluster.redis.start()
+                try await cluster.front.report(cluster.wechat.token(of: stable), of: stable)
+            }
+        }
+    }
+
+    /// Left alone, a node would pause for minutes after a refusal: longer than `token(of:)` waits.
+    private func expectMended(_ trouble: String, in cluster: Cluster, by order: () async throws -> Void) async throws {
+        let start = ContinuousClock.now
+        try await order()
+        try await cluster.token(of: stable)
+        guard isLongRun else { return }
+        print("\(trouble): every node serves a token \((.now - start).milliseconds) ms after the order")
+        #expect(.now - start < .seconds(5))
+    }
+}

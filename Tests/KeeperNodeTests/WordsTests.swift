@@ -1,0 +1,77 @@
+import FoundationEssentials
+import KeeperConfiguration
+import KeeperCore
+import TestSupport
+import Testing
+
+@testable import KeeperNode
+@testable import KeeperSupport
+@testable import RedisStore
+
+/// The message table, and alarms as robots get them.
+@Suite struct WordsTests {
+    private func webhook(_ settings: String) throws -> Webhook {
+        let alarms = try configuration("alarms: { webhook: { value: 'https://robot.example/x?key=1' }, \(settings) }")
+            .alarms
+        return Webhook(settings: try #require(alarms), cluster: "prod", node: NodeName("a")) { app($0) }
+    }
+
+    private func group(_ state: AlarmGroup.State = .raised, apps: Int = 1) -> AlarmGroup {
+        let trouble = Trouble("external-rotation")
+        return AlarmGroup(
+            state: state, alarms: (1...apps).map { Alarm(.externalRotation, trouble, app: AppID("wx\($0)")) })
+    }
+
+    @Test func everyTroubleHasARow() async throws {
+        let search = ["-rhoPz", "--include=*.swift", #"\bTrouble\(\s*"\K[\w.-]+(?=")"#, repositoryPath + "/Sources"]
+        var codes = try await Finished(running: "grep", search).checked().split(separator: "\0").map(String.init)
+        codes += Cause.allCases.map { "cause.\($0)" } + NodeHealth.ReasonNotReady.allCases.map(\.trouble.code)
+        codes += (Trouble.redisCodes + Trouble.redisPhrases.map(\.1)).map { "redis-\($0.lowercased())" }
+        #expect(codes.filter { Message.all[$0] == nil } == [])
+    }
+
+    @Test func everyRowSaysTheSameInBothLanguages() {
+        let heads = messageTable.split(separator: "\n").filter { $0.first?.isLetter == true }
+        #expect(heads.map { String($0.prefix { $0 != " " }) }.sorted() == Message.all.keys.sorted())
+        for (code, row) in Message.all {
+            let placeholders = row.wordings.map { text, advice in
+                Set(" \(text) \(advice ?? "")".split(separator: "{").dropFirst().map { $0.prefix { $0 != "}" } })
+            }
+            #expect(placeholders[0] == placeholders[1], "\(code)")
+            #expect((row[.english].advice == nil) == (row[.chinese].advice == nil), "\(code)")
+        }
+    }
+
+    @Test func argumentsAreBoundedData() {
+        let hostile = Trouble(
+            "follows", ["node": "{address}\n<商城>", "address": .text(String(repeating: "x", count: 999))])
+        #expect(hostile.text() == "follows {address}?<商城> at " + String(repeating: "x", count: 300))
+        #expect(Trouble("no-token", ["token": "token"]).text() == "no valid token")
+    }
+
+    @Test func messageFitsARobotAndSaysWhenItIsOver() throws {
+        let webhook = try webhook("language: zh")
+        let groups = webhook.fitting([group(.cleared)] + Array(repeating: group(apps: 50), count: 20))
+        let text = webhook.text(of: groups, more: 7)
+        #expect(text.utf8.count <= 2048 && text.ranges(of: "处理方法").count == 1)
+        for part in ["【已恢复】商城 (wx1)", "等 50 个", "另有 7 条"] { #expect(text.contains(part)) }
+    }
+
+    /// The expected signatures come from Python's `hmac`.
+    @Test func dingTalkAndFeishuMessagesAreSigned() throws {
+        let date = Date(timeIntervalSince1970: 1_700_000_000)
+        let dingTalk = try webhook("format: dingtalk, secret: { value: SEC1 }").message([group()], more: 0, at: date)
+        #expect(
+            dingTalk.url.query == "key=1&timestamp=1700000000000&sign=ukR4%2BWoOOBTGaOauYqugxVrMSFyr92q4hPxJxuOkiio%3D")
+        let feishu = try webhook("format: feishu, secret: { value: SEC1 }").message([group()], more: 0, at: date)
+        let proof = #"{"timestamp":"1700000000","sign":"s3Va4ru9IQUY6HTJcYx7OEVyXl0V0S/y32v4ZbfOHCI=","#
+        #expect(String(utf8: feishu.body).hasPrefix(proof))
+    }
+
+    @Test(arguments: [("feishu", "code"), ("json", "code"), ("dingtalk", "errcode")])
+    func errorUnderStatus200IsAFailure(format: String, field: String) throws {
+        let webhook = try webhook("format: \(format)")
+        #expect(webhook.failure(status: 200, body: Array(#"{"\#(field)":19021}"#.utf8)) == "errcode 19021")
+        #expect(webhook.failure(status: 200, body: Array(#"{"\#(field)":0}"#.utf8)) == nil)
+    }
+}

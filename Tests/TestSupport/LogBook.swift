@@ -1,0 +1,31 @@
+package import Logging
+import Synchronization
+
+/// Collects log lines of every level as `warning the message key=value`.
+package final class LogBook: Sendable {
+    private let written = Mutex<[String]>([])
+
+    package init() {}
+
+    /// Every line so far.
+    package var lines: [String] { written.withLock(\.self) }
+
+    /// A logger that writes here.
+    package var logger: Logger { Logger(label: "test") { _ in Handler(book: self) } }
+
+    private struct Handler: LogHandler {
+        let book: LogBook
+        var metadata: Logger.Metadata = [:]
+        var logLevel = Logger.Level.trace
+
+        subscript(metadataKey key: String) -> Logger.Metadata.Value? {
+            get { metadata[key] }
+            set { metadata[key] = newValue }
+        }
+
+        func log(event: LogEvent) {
+            let fields = metadata.merging(event.metadata ?? [:]) { $1 }.map { " \($0)=\($1)" }.sorted().joined()
+            book.written.withLock { $0.append("\(event.level) \(event.message)\(fields)") }
+        }
+    }
+}

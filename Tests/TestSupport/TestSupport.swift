@@ -1,0 +1,22 @@
+@_exported public import ClusterLab
+import FoundationEssentials
+
+/// Whether `WXKEEPER_LONG` asks for the tests that take minutes or measure speed.
+package let isLongRun = ProcessInfo.processInfo.environment["WXKEEPER_LONG"] != nil
+
+/// The root folder of the repository.
+package let repositoryPath = "/" + #filePath.split(separator: "/").dropLast(3).joined(separator: "/")
+
+/// Runs `body` with a server of its own, started with the given command-line arguments.
+package func withRedisServer<Value>(
+    _ arguments: [String] = [], program: String = "redis-server", _ body: (RedisServer) async throws -> Value
+) async throws -> Value {
+    try await Sandbox.with { try await body(RedisServer(arguments, program: program, in: $0)) }
+}
+
+extension SentinelSet {
+    /// Runs `body` with a master, one replica and three sentinels.
+    package static func with<Value>(_ body: (SentinelSet) async throws -> Value) async throws -> Value {
+        try await Sandbox.with { try await body(SentinelSet(in: $0)) }
+    }
+}

@@ -1,0 +1,56 @@
+<?php
+
+/** Gets the access_token of one app from wxkeeper. Needs PHP 7.4, and neither Composer nor ext-curl. */
+final class Keeper
+{
+    private string $url;
+    private string $key;
+    private string $appid;
+    private string $token = '';
+    private int $askAgain = 0;
+    private int $expires = 0;
+
+    public function __construct(string $url, string $key, string $appid)
+    {
+        [$this->url, $this->key, $this->appid] = [$url, $key, $appid];
+    }
+
+    /** The current token, cached in this object for a minute, or until it expires if wxkeeper is unreachable. */
+    public function token(): string
+    {
+        if (time() < $this->askAgain) {
+            return $this->token;
+        }
+        try {
+            return $this->ask('/token?appid=' . rawurlencode($this->appid), ['timeout' => 5]);
+        } catch (RuntimeException $error) {
+            if (time() >= $this->expires) {
+                throw $error;
+            }
+            $this->askAgain = time() + 5;
+            return $this->token;
+        }
+    }
+
+    /** Reports a token that WeChat refused and returns the one to use instead. */
+    public function refresh(string $refused): string
+    {
+        $body = json_encode(['appid' => $this->appid, 'access_token' => $refused]);
+        return $this->ask('/token/refresh', ['method' => 'POST', 'content' => $body, 'timeout' => 20]);
+    }
+
+    private function ask(string $path, array $options): string
+    {
+        $asked = time();
+        $options['header'] = ["Authorization: Bearer $this->key", 'Content-Type: application/json'];
+        $options['ignore_errors'] = true;
+        $text = @file_get_contents($this->url . $path, false, stream_context_create(['http' => $options]));
+        $answer = json_decode((string) $text, true);
+        if (!isset($answer['access_token'])) {
+            throw new RuntimeException('wxkeeper: ' . ($text ?: error_get_last()['message'] ?? 'no response'));
+        }
+        $this->askAgain = $asked + min(60, $answer['expires_in']);
+        $this->expires = $asked + $answer['expires_in'];
+        return $this->token = $answer['access_token'];
+    }
+}
