@@ -47,7 +47,6 @@ extension Target.Dependency {
     static let nioPosix: Self = .product(name: "NIOPosix", package: "swift-nio")
     static let nioSSL: Self = .product(name: "NIOSSL", package: "swift-nio-ssl")
     static let subprocess: Self = .product(name: "Subprocess", package: "swift-subprocess")
-    static let yams: Self = .product(name: "Yams", package: "Yams")
 }
 
 let package = Package(
@@ -63,7 +62,6 @@ let package = Package(
         .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
         .package(url: "https://github.com/apple/swift-nio-ssl", from: "2.37.6"),
         .package(url: "https://github.com/hummingbird-project/hummingbird", from: "2.28.1", traits: []),
-        .package(url: "https://github.com/jpsim/Yams", from: "6.2.2"),
         .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.13.0"),
         .package(url: "https://github.com/swiftlang/swift-subprocess", from: "1.0.2", traits: []),
     ],
@@ -71,6 +69,7 @@ let package = Package(
         .systemLibrary(name: "CCrypto", providers: [.apt(["libssl-dev"])]),
         .systemLibrary(name: "CCurl", providers: [.apt(["libcurl4-openssl-dev"])]),
         .systemLibrary(name: "CHiredis", providers: [.apt(["libhiredis-dev"])]),
+        .systemLibrary(name: "CLibYAML", providers: [.apt(["libyaml-dev"])]),
         .systemLibrary(name: "CLinux"),
 
         // The product. A module may use those above it, never one below.
@@ -80,7 +79,7 @@ let package = Package(
             "RedisStore", ["KeeperSupport", "CHiredis", "CLinux", .nioCore, .nioPosix, .nioSSL],
             embedding: ["scripts.lua"]),
         library("WeChatClient", ["KeeperSupport", "CCurl"]),
-        library("KeeperConfiguration", ["RedisStore", .yams]),
+        library("KeeperConfiguration", ["RedisStore", "CLibYAML"]),
         library(
             "KeeperServer", ["KeeperConfiguration", "WeChatClient", .hummingbird, .hummingbirdTLS, .nioHTTP1],
             embedding: ["openapi.yaml", "Page/page.html", "Page/page.css", "Page/page.js"]),

@@ -6,8 +6,7 @@ cd "$(dirname "$0")/.."
 
 deploy/install.sh
 echo "Building the demo. The first build takes a few minutes." >&2
-# The quickest build that runs: no optimisation, debug information, index or tests.
 for product in wxkeeper wxkeeper-lab; do
-    swift build --product "$product" -debug-info-format none --disable-index-store
+    deploy/build.sh --product "$product" --disable-index-store
 done
 exec .build/debug/wxkeeper-lab demo "$@"

@@ -8,7 +8,7 @@ command -v swift >/dev/null || {
 }
 
 missing=()
-for package in libhiredis-dev libcurl4-openssl-dev libssl-dev redis-server haproxy curl openssl "$@"; do
+for package in libhiredis-dev libcurl4-openssl-dev libssl-dev libyaml-dev redis-server haproxy curl openssl "$@"; do
     dpkg-query -W -f '${Status}' "$package" 2>/dev/null | grep -q '^install ok installed' || missing+=("$package")
 done
 [ ${#missing[@]} -eq 0 ] && exit 0

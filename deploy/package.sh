@@ -9,41 +9,24 @@ set -euo pipefail
 given=${1:+$(realpath "$1")}
 cd "$(dirname "$0")/.."
 
-deploy/install.sh dpkg-dev binutils python3
+deploy/install.sh dpkg-dev binutils
 packages=$PWD/.build/packages
 work=$packages/work
 program=$work/wxkeeper
 rm -rf "$packages"
 mkdir -p "$work"
 
-# Foundation brings 34 MB of locale data. An object file with the same symbol takes precedence over the library's.
-shrink_locale_data() {
-    local resources symbol
-    resources=$(swiftc -print-target-info | sed -n 's|.*"runtimeResourcePath": "\(.*\)".*|\1|p')
-    ar p "${resources}_static/linux/lib_FoundationICU.a" icu_packaged_data.cpp.o >"$work/all.o"
-    symbol=$(nm --defined-only --format=just-symbols "$work/all.o")
-    objcopy --output-target=binary --only-section=.rodata "$work/all.o" "$work/all"
-    deploy/package/languages.py "$work/all" "$work/english"
-    gcc -x assembler -c -o "$work/locales.o" - <<ASSEMBLER
-.section .rodata
-.balign 16
-.globl $symbol
-$symbol: .incbin "$work/english"
-.section .note.GNU-stack,"",@progbits
-ASSEMBLER
-}
-
 compile() {
-    shrink_locale_data
-    # The name of hiredis's shared library differs between distributions, so the linker must find the static one first.
-    ln -s "$(gcc -print-file-name=libhiredis.a)" "$work/"
-    local build=(swift build -c release --product wxkeeper --static-swift-stdlib --disable-local-rpath) flag built
+    # Linked statically: not every distribution has these two libraries under the same name.
+    ln -s "$(gcc -print-file-name=libhiredis.a)" "$(gcc -print-file-name=libyaml.a)" "$work/"
+    local build=(swift build -c release --product wxkeeper --static-swift-stdlib --disable-local-rpath -debug-info-format none)
+    local flag built
     for flag in --no-export-dynamic --icf=all -z pack-relative-relocs -z now --strip-all; do
         build+=(-Xlinker "$flag")
     done
     built=$("${build[@]}" --show-bin-path)/wxkeeper
     rm -f "$built"
-    WXKEEPER_LINKING="$work/locales.o -L$work -use-ld=lld" "${build[@]}"
+    WXKEEPER_LINKING="-L$work -use-ld=lld" "${build[@]}"
     install "$built" "$program"
 }
 
@@ -60,7 +43,7 @@ copy_documents() {
     mkdir -p "$1"
     cp -r --parents README.md LICENSE docs deploy/{compose.yaml,grafana,haproxy,kubernetes,nginx,prometheus,systemd} "$1"
     local file
-    for file in .build/checkouts/*/{LICENSE,NOTICE}* /usr/share/doc/libhiredis-dev/copyright; do
+    for file in .build/checkouts/*/{LICENSE,NOTICE}* /usr/share/doc/lib{hiredis,yaml}-dev/copyright; do
         [[ ! -f $file ]] || printf '\n==== %s ====\n\n%s\n' "${file#.build/checkouts/}" "$(cat "$file")"
     done >"$1/THIRD-PARTY-LICENSES"
 }

@@ -1,8 +1,7 @@
 #!/usr/bin/env bash
-# Looks at the subject of every commit of this branch: at most 72 characters, a capital first, no full stop at the end.
+# Checks this branch's commit subjects: at most 72 characters, starting with a capital, with no final full stop.
 #
-# Says which are not so and ends with 1. Older commits than the rule are as they are; a shallow clone is looked at as far
-# as it reaches, and where there is no repository there is nothing to look at.
+# Prints each violation and exits with 1. Skips commits that predate the rule, and does nothing outside a Git repository.
 set -euo pipefail
 cd "${1:-"$(dirname "$0")/.."}"
 [[ -e .git ]] && command -v git >/dev/null || exit 0

@@ -20,7 +20,7 @@ deploy/subjects.sh
     deploy/recipes.sh
     deploy/sdks.sh "$WXKEEPER_SDKS"
 } &
-swift build --build-tests -debug-info-format none
+deploy/build.sh --build-tests
 wait $!
 
 # Line by line, so that the output of a group that hangs shows where; SIGKILL, because Swift may block SIGTERM.

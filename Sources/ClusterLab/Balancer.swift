@@ -29,6 +29,11 @@ package enum Balancer: String, CaseIterable, Sendable {
             text.replace("http://", with: "https://")
         case (_, nil): break
         }
+        if cluster.plan.isPatient {
+            text.replace(/(timeout (?:connect|check|queue|server|http-request)|_timeout) (?:500ms|\ds)/) {
+                "\($0.1) 20s"
+            }
+        }
         // An ordinary user may have neither that many descriptors nor access to nginx's default paths.
         text = text.replacing("maxconn 8000", with: "maxconn 1600").replacing("maxconn 4000", with: "maxconn 800")
         let paths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map {

@@ -202,6 +202,11 @@ extension Cluster {
     }
 }
 
+extension SimulatorServer {
+    /// Whether a fault has struck a call.
+    package var hasStruck: Bool { calls.contains { $0.fault != nil } }
+}
+
 extension Sequence where Element: Sendable {
     /// Transforms up to `limit` elements at once, and keeps their order.
     @discardableResult

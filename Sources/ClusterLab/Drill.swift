@@ -18,6 +18,8 @@ package struct Drill: Sendable {
         package var hasTLS = false
         package var balancer = Balancer.haproxy
         package var readsPerSecond = 200
+        /// See `Cluster.Plan.isPatient`.
+        package var isPatient = false
         /// Another version of `wxkeeper` for the followers to run.
         package var followerProgram: String?
 
@@ -32,7 +34,7 @@ package struct Drill: Sendable {
         var plan = Cluster.Plan()
         plan.apps = [.init(victim, .classic), .init(witness, .classic), .init("wxstable")]
         (plan.hasTLS, plan.balancers, plan.latency) = (options.hasTLS, [options.balancer], .milliseconds(50))
-        (plan.hasRelays, plan.hasSentinel) = (hasRelays, hasSentinel)
+        (plan.hasRelays, plan.hasSentinel, plan.isPatient) = (hasRelays, hasSentinel, options.isPatient)
         return try await Cluster.with(plan) { cluster in
             if let program = options.followerProgram {
                 let leader = try await cluster.leader()
@@ -86,8 +88,8 @@ extension Drill {
         ) { cluster, recorder in
             let (leader, before) = (try await cluster.leader(), cluster.issued)
             cluster.wechat.arm(SimulatedFault(.delay, endpoint: .token, times: 1, delayBefore: .seconds(4)))
-            async let _ = leader.http.order(victim)
-            try await eventually("the call arrives") { cluster.wechat.calls.contains { $0.fault != nil } }
+            async let _ = leader.http.order(victim) { cluster.wechat.hasStruck }
+            try await eventually("the call arrives") { cluster.wechat.hasStruck }
             try await recorder.unseat("SIGKILL in a call, then release") {
                 await $0.kill()
                 try await $0.release()

@@ -42,6 +42,17 @@ package struct Endpoint: Sendable {
         try await post("/operate/refresh", ["appid": app])
     }
 
+    /// Repeats an order, which a cluster may refuse while it settles, until it has had its effect; returns the last answer.
+    @discardableResult
+    package func order(_ app: String, until isDone: @Sendable () -> Bool) async throws -> CurlResponse? {
+        var answer: CurlResponse?
+        try await eventually("the order is carried out", every: .milliseconds(500)) {
+            if !isDone() { answer = try await order(app) }
+            return isDone()
+        }
+        return answer
+    }
+
     private func send(_ method: String, _ target: String, body: [UInt8], timeout: Duration) async throws -> CurlResponse
     {
         var headers = ["Authorization": "Bearer \(key)"]

@@ -3,7 +3,7 @@ import KeeperSupport
 package import WeChatSimulator
 
 extension Cluster {
-    /// What a cluster consists of; timings default to those of production.
+    /// What a cluster consists of; the nodes' timings default to those of production.
     package struct Plan: Sendable {
         /// From 1 to 9; they are called a, b, c and so on.
         package var nodes = 3
@@ -14,6 +14,8 @@ extension Cluster {
         /// More top-level YAML, such as `alarms: { … }`.
         package var settings = ""
         package var balancers: [Balancer] = []
+        /// Stretches the balancers' and readers' timeouts for a busy machine; a frozen node then holds reads up.
+        package var isPatient = true
         package var hasSentinel = false
         /// TLS to the balancers, the nodes, WeChat and, without Sentinel, Redis.
         package var hasTLS = false

@@ -25,7 +25,7 @@ package struct Recording: Sendable {
     /// Why the run was cut short.
     package var error: String?
 
-    /// Reads that returned no token within ten seconds.
+    /// Reads that returned no token within ten seconds, or thirty if the plan is patient.
     package var failedReads: Int { reads.count { $0.token == nil } }
 
     /// Tokens that WeChat issued.
@@ -40,12 +40,12 @@ package struct Recording: Sendable {
     }
 
     /// The promises that hold under every fault and were broken here, given how many rotations had a reason.
-    package func violations(rotations needed: Int = 0) -> [String] {
+    package func violations(rotations needed: Int = 0, allowedDeadTime: Double = 5) -> [String] {
         [
             error,
             reads.isEmpty ? "nothing was read" : nil,
             failedReads > 0 ? "\(failedReads) of \(reads.count) reads failed" : nil,
-            deadTime > 5 ? "a dead token was served for \(deadTime.asMilliseconds)" : nil,
+            deadTime > allowedDeadTime ? "a dead token was served for \(deadTime.asMilliseconds)" : nil,
             overlaps > 0 ? "overlapping calls: \(overlaps)" : nil,
             rotations > needed ? "needless rotations: \(rotations - needed)" : nil,
         ].compactMap(\.self)
@@ -125,7 +125,8 @@ package final class Recorder: Sendable {
         let (round, index) = count.quotientAndRemainder(dividingBy: cluster.plan.apps.count)
         let endpoint = cluster.fronts.first ?? cluster.nodes[round % cluster.nodes.count].http
         let start = now
-        let token = try? await endpoint.get("/token?appid=\(cluster.plan.apps[index].id)", timeout: .seconds(10))[
+        let timeout = Duration.seconds(cluster.plan.isPatient ? 30 : 10)
+        let token = try? await endpoint.get("/token?appid=\(cluster.plan.apps[index].id)", timeout: timeout)[
             "access_token"]
         let isDead = token.map(cluster.wechat.isAlive) == false
         recording.withLock { $0.reads.append(.init(start: start, end: now, token: token, isDead: isDead)) }

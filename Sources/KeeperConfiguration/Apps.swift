@@ -36,7 +36,7 @@ extension App {
         }
         let offered: [TicketType] = line == .wecom ? [.jsapi, .agent] : [.jsapi, .card]
         tickets = offered.filter(section["tickets"].list().compactMap { $0.choice(of: offered) }.contains)
-        jsDomains = section["js-domains"].list().compactMap { item in
+        jsDomains = section["js-domains"].list(mayBeEmpty: false).compactMap { item in
             item.read(
                 (
                     "a host without https:// or a path, such as shop.example.com",

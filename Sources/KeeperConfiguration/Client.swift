@@ -53,15 +53,15 @@ package struct Client: Sendable, Equatable {
         section["id"].requireUnique(id, among: "clients")
         keys = Self.keys(in: section, replacedBy: id == "default" && defaultKey.isGiven ? defaultKey : nil)
         apps = Self.apps(section["apps"], known: known)
-        let can = section["can"]
-        rights = can.isGiven ? Set(can.list().compactMap { $0.choice(of: Right.allCases) }) : [.read, .refresh]
+        let can = section["can"].list(mayBeEmpty: false)
+        rights = can.isEmpty ? [.read, .refresh] : Set(can.compactMap { $0.choice(of: Right.allCases) })
         calls = section["calls"].list(mayBeEmpty: false).compactMap { item in
             item.read(("a path prefix without *, such as /cgi-bin/message/", "不带 * 的路径前缀，例如 /cgi-bin/message/")) {
                 $0.hasPrefix("/") && $0.isName(punctuation: "/._-", limit: 256) ? $0 : nil
             }
         }
         if !rights.contains(.call) { section["calls"].forbid(without: "can: [call]") }
-        networks = section["from"].networks()
+        networks = section["from"].networks(mayBeEmpty: false)
         limits = Limits(section["limits"])
     }
 
@@ -82,7 +82,7 @@ package struct Client: Sendable, Equatable {
         }
         let values = variable.map { [$0] } ?? (several.isGiven ? several.list(limit: 2, mayBeEmpty: false) : [one])
         return values.compactMap { value in
-            let expiry = value.isMapping ? value["until"].endOfDay() : nil
+            let expiry = value.isMapping ? value["until"].notBlank.endOfDay() : nil
             guard let digest = value.required.keyDigest() else { return nil }
             value.requireUnique(digest.hex, among: "keys")
             return Key(digest: digest, expiry: expiry)
@@ -123,7 +123,7 @@ extension Limits {
 
 extension Value {
     fileprivate func rate() -> Int? {
-        read(("1/s to 1000000/s", "1/s 到 1000000/s")) { text in
+        notBlank.read(("1/s to 1000000/s", "1/s 到 1000000/s")) { text in
             guard text.hasSuffix("/s"), let count = Int(text.dropLast(2)) else { return nil }
             return (1...1_000_000).contains(count) ? count : nil
         }

@@ -21,7 +21,7 @@ extension Configuration {
 
         /// A certificate that one of `privateAuthorities` has issued needs no chain.
         init?(_ section: Value, privateAuthorities: [NIOSSLCertificate]) {
-            guard section.isGiven else { return nil }
+            guard section.yaml != nil else { return nil }
             let certificate = section["certificate"]
             let (chain, key) = (certificate.required.certificates(), section["key"].required.privateKey())
             guard let chain, let key else { return nil }

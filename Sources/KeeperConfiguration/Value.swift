@@ -31,6 +31,9 @@ struct Value {
         return copy
     }
 
+    /// The same value, which may be left out but not left blank: that would silently lift a restriction.
+    var notBlank: Value { yaml == nil ? self : required }
+
     // MARK: Sections and lists
 
     /// The value of a key; only keys that are asked for count as known.
@@ -119,8 +122,8 @@ struct Value {
         }
     }
 
-    func networks() -> [Network] {
-        list().compactMap {
+    func networks(mayBeEmpty: Bool = true) -> [Network] {
+        list(mayBeEmpty: mayBeEmpty).compactMap {
             $0.read(("an IP address or a network, such as 10.1.0.0/16", "IP 地址或网段，例如 10.1.0.0/16")) { Network($0) }
         }
     }

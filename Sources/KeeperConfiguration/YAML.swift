@@ -1,4 +1,4 @@
-internal import CYaml
+internal import CLibYAML
 
 /// A part of a YAML document, with its line.
 struct YAML {
@@ -14,10 +14,10 @@ struct YAML {
     var line: Int?
 }
 
-/// Builds a `YAML` tree from the events of libyaml, which comes with Yams.
+/// Builds a `YAML` tree from the events of libyaml.
 ///
-/// Yams's own tree has no bounds: it takes exponential time to compare keys that are mappings, and aliases let a small
-/// file grow without limit. Its errors also quote the line, which may contain a secret.
+/// Yams would do this too, but its tree has no bounds, its errors quote lines that may contain a secret, and it links
+/// 34 MB of locale data.
 @safe final class YAMLParser {
     struct Failure: Error {
         var line: Int?
@@ -30,7 +30,7 @@ struct YAML {
         case list, mapping, end
     }
 
-    private static let depthLimit = 12
+    private static let depthLimit = 16
     private static let eventLimit = 2_000_000
     /// libyaml keeps a pointer to its parser, so the parser must not move.
     private let parser = UnsafeMutablePointer<yaml_parser_t>.allocate(capacity: 1)

@@ -10,8 +10,6 @@ import ServiceLifecycle
 package final class Keeper: Sendable {
     /// Without Redis the node listens all the same after this long, so that it can say what is wrong.
     private static let longestFirstRead = Duration.seconds(2)
-    /// A caller who does not read its answer must not keep the process alive.
-    private static let longestShutdown = Duration.seconds(2)
 
     let node: NodeService
     private let server: KeeperServer
@@ -90,17 +88,17 @@ package final class Keeper: Sendable {
             func run() async throws { try await body() }
         }
         let listener = Listener { [server] in try await server.run(onListening: onListening) }
-        var configuration = ServiceGroupConfiguration(services: [listener], logger: logger)
-        configuration.maximumGracefulShutdownDuration = Self.longestShutdown
-        let services = ServiceGroup(configuration: configuration)
-        try await withThrowingDiscardingTaskGroup { group in
+        let services = ServiceGroup(services: [listener], logger: logger)
+        try await withThrowingTaskGroup(of: Void.self) { group in
+            group.addTask { try await services.run() }
             group.addTask {
                 for await _ in self.drained.stream {}
                 await services.triggerGracefulShutdown()
+                try await self.server.waitForCalls()
             }
             defer { group.cancelAll() }
             // Shutting down before the start, or running out of time for it, is no failure.
-            do { try await services.run() } catch _ where node.isDraining {}
+            do { try await group.next() } catch _ where node.isDraining || Task.isCancelled {}
         }
     }
 }

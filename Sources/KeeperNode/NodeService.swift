@@ -52,7 +52,9 @@ final class NodeService: Sendable {
         reporter = Reporter(table: table, history: history, logger: logger)
         mirrors = MirrorWriter(table: table, store: store, clock: clock, logger: logger)
         let webhook = configuration.alarms.map { [table] in
-            Webhook(settings: $0, cluster: configuration.cluster?.name, node: me.name, app: table.app)
+            Webhook(
+                settings: $0, proxy: configuration.wechat.proxy, cluster: configuration.cluster?.name, node: me.name,
+                app: table.app)
         }
         alarms = AlarmMonitor(table: table, clock: clock, webhook: webhook, logger: logger)
         unstarted = Mutex(node)

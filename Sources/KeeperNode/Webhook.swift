@@ -13,6 +13,8 @@ struct Webhook {
     private static let timeout = Duration.seconds(5)
 
     let settings: Configuration.Alarms
+    /// `wechat.proxy`; only WeCom's robots are on a host of WeChat's.
+    let proxy: Secret?
     /// Nil for a single node.
     let cluster: String?
     let node: NodeName
@@ -34,7 +36,8 @@ struct Webhook {
         do {
             let (url, body) = try message(groups, more: more, at: .now)
             let headers = ["Content-Type": "application/json; charset=utf-8"]
-            let request = CurlRequest(url, method: "POST", headers: headers, body: body)
+            var request = CurlRequest(url, method: "POST", headers: headers, body: body)
+            if settings.format == .wecom { request.proxy = proxy }
             let response = try await CurlClient.shared.send(request, timeout: Self.timeout)
             failure = self.failure(status: response.status, body: response.body)
         } catch {

@@ -4,7 +4,6 @@ import KeeperConfiguration
 import KeeperCore
 import KeeperSupport
 import NIOCore
-import Synchronization
 
 /// The clients and apps of one configuration, indexed for requests; a reload replaces it as a whole.
 ///
@@ -54,8 +53,8 @@ final class Access: Sendable {
 
     func client(id: String) -> Client? { id.isASCII ? clientIndex[id].map { configuration.clients[$0] } : nil }
 
-    /// The client with this key, unless the key has expired.
-    func client(key: String) -> Client? { holder(key: ArraySlice(key.utf8))?.client }
+    /// The client with this key, unless it has expired; a key read from a file may end in a newline.
+    func client(key: String) -> Client? { holder(key: ArraySlice(key.trimmed.utf8))?.client }
 
     /// The client behind `Bearer KEY`, or behind `Basic` with its id and key.
     func holder(authorization: String) -> KeyHolder? {
@@ -90,43 +89,5 @@ final class Access: Sendable {
             hops = hops[..<start].dropLast()
         }
         return .unspecified
-    }
-}
-
-/// Enforces each client's `limits` at this node (GCRA); the counts survive a reload.
-final class RateLimiter: Sendable {
-    enum Kind: String { case reads, reports, calls }
-
-    private struct Key: Hashable {
-        let client: String
-        let kind: Kind
-    }
-
-    /// When each allowance will be whole again.
-    private let recovery = Mutex<[Key: NIODeadline]>([:])
-
-    /// Counts a request and returns nil, or returns how long the client has to wait and counts nothing.
-    func wait(for client: Client, _ kind: Kind, at now: NIODeadline = .now()) -> Duration? {
-        guard let rate = client.limits[kind] else { return nil }
-        // Reports come in bursts, when a whole farm finds its token dead.
-        let burst = TimeAmount.seconds(kind == .reports ? 20 : 1)
-        func take(from end: inout NIODeadline) -> Duration? {
-            let next = max(end, now) + .nanoseconds(1_000_000_000 / Int64(rate))
-            guard next <= now + burst else { return Duration(next - (now + burst)) }
-            end = next
-            return nil
-        }
-        return recovery.withLock { take(from: &$0[Key(client: client.id, kind: kind), default: now]) }
-    }
-}
-
-extension Limits {
-    /// Requests per second; nil for no limit.
-    subscript(kind: RateLimiter.Kind) -> Int? {
-        switch kind {
-        case .reads: reads
-        case .reports: reports
-        case .calls: calls
-        }
     }
 }

@@ -39,7 +39,8 @@ final class Connection: ChannelDuplexHandler {
         var isStreaming = false
         var hasResponded = false
         var isChunked = false
-        var heldBytes = 0
+        var bodyBytes = 0
+        var chunksLeft = Int.max
     }
 
     private let server: KeeperServer
@@ -53,6 +54,9 @@ final class Connection: ChannelDuplexHandler {
     private var since = NIODeadline.now()
     private var timer: (deadline: NIODeadline, task: Scheduled<Void>)?
     private var fixedBytes: Int
+    /// Hummingbird's loop keeps the first head and the latest for as long as the connection lives.
+    private var headBytes = (first: 0, largestLater: 0)
+    private var hasLargeBuffers = false
     private var reportedUsage: ConnectionTable.Usage?
     private var body: ByteBuffer?
     private var output = ByteBuffer()
@@ -101,6 +105,7 @@ final class Connection: ChannelDuplexHandler {
         defer { isAdvancing = false }
         while decoder.hasInput, phase == .head || phase == .body || (phase == .idle && socket.unsent == 0) {
             if phase == .idle {
+                if decoder.skipStrayLineEnd() { break }
                 (phase, current, since) = (.head, Exchange(), .now())
                 if decoder.skipPlainRead(if: { answerRead($0, $1, context) }) { continue }
             }
@@ -135,7 +140,14 @@ final class Connection: ChannelDuplexHandler {
             do { try begin(head, context) } catch { refuse(error, context) }
         case .body(let bytes):
             guard phase == .body else { return }
-            if current.isStreaming { since = .now() } else { current.heldBytes += bytes.readableBytes }
+            current.bodyBytes += bytes.readableBytes
+            current.chunksLeft -= 1
+            guard current.chunksLeft >= 0 else { return refuse(.unsupported("chunk count", .badRequest), context) }
+            if current.isStreaming { since = .now() }
+            if current.isStreaming, current.bodyBytes > 64 << 10, !exchange(&hasLargeBuffers, with: true) {
+                socket.setBufferSize(64 << 10)
+                fixedBytes += isTLS ? 230 << 10 : 64 << 10
+            }
             // Joined, so that tiny chunks do not each wake the router.
             body.setOrWriteImmutableBuffer(bytes)
         case .end:
@@ -156,7 +168,12 @@ final class Connection: ChannelDuplexHandler {
         if case .GET = raw.method, !head.hasBody, answerRead(raw.uri, head, context) { return }
         let request = try HTTPRequest(sanitizing: raw)
         (phase, hasUnreadBody) = (.body, true)
-        current.heldBytes = head.headerBytes + 3 * raw.uri.utf8.count + 100 * raw.headers.count
+        // Measured: a head exists in several forms, and the router's first run leaves 10 KB with the task.
+        let size = 3 * (head.headerBytes + raw.uri.utf8.count) + 160 * raw.headers.count
+        if headBytes.first == 0 { fixedBytes += 10 << 10 }
+        headBytes = headBytes.first == 0 ? (size, 0) : (headBytes.first, max(headBytes.largestLater, size))
+        // Our own paths take small bodies, some without a key, and every chunk costs time.
+        if head.isChunked, server.lists(request.path ?? "") { current.chunksLeft = 256 }
         current.owesContinue = head.expectsContinue && head.hasBody
         if head.contentLength <= Fields.maxBodyBytes { sendContinue(context) }
         deliver(.head(request), context)
@@ -182,11 +199,8 @@ final class Connection: ChannelDuplexHandler {
     func triggerUserOutboundEvent(context: ChannelHandlerContext, event: Any, promise: EventLoopPromise<Void>?) {
         guard event is AcceptBody else { return context.triggerUserOutboundEvent(event, promise: promise) }
         current.isStreaming = true
-        if phase == .body {
-            socket.setBufferSize(64 << 10)
-            fixedBytes = isTLS ? 320 << 10 : 80 << 10
-            sendContinue(context)
-        }
+        if phase == .body { sendContinue(context) }
+        reportUsage(context)
         promise?.succeed()
     }
 
@@ -259,7 +273,7 @@ final class Connection: ChannelDuplexHandler {
     }
 
     private func endResponse(_ context: ChannelHandlerContext) {
-        (phase, current.heldBytes) = (current.keepsAlive ? .idle : .closing, 0)
+        (phase, current.bodyBytes) = (current.keepsAlive ? .idle : .closing, 0)
         sendOutput(context)
     }
 
@@ -302,9 +316,10 @@ final class Connection: ChannelDuplexHandler {
     }
 
     private func reportUsage(_ context: ChannelHandlerContext) {
-        let inFlight = current.isStreaming ? 1 : current.heldBytes + socket.unsent
-        let usage = ConnectionTable.Usage(
-            fixed: fixedBytes, held: inFlight + decoder.bufferedBytes + decoder.framingBytes)
+        let inFlight = current.isStreaming ? 0 : current.bodyBytes + socket.unsent
+        let held = inFlight + headBytes.first + headBytes.largestLater + decoder.bufferedBytes + decoder.framingBytes
+        var usage = ConnectionTable.Usage(fixed: fixedBytes, held: held)
+        if phase != .idle || socket.unsent > 0 { usage.activity = current.isStreaming ? .gatewayCall : .request }
         guard usage != reportedUsage else { return }
         reportedUsage = usage
         let closed = server.connections.update(context.channel, to: usage)

@@ -20,12 +20,15 @@ package struct ConnectionLimits: Sendable {
 
 /// Keeps all connections together within `ConnectionLimits` by closing those that will be missed least.
 final class ConnectionTable: Sendable {
+    enum Activity: Int { case idle, request, gatewayCall }
+
     /// What one connection takes.
     struct Usage: Equatable {
         /// Bytes of handlers and buffers that it has even when idle.
         var fixed: Int
-        /// Bytes of requests and responses in progress.
+        /// Bytes of requests and responses in progress, and of earlier heads that are still in memory.
         var held = 0
+        var activity = Activity.idle
     }
 
     private struct Entry {
@@ -35,8 +38,10 @@ final class ConnectionTable: Sendable {
         var changedAt = NIODeadline.now()
 
         var bytes: Int { usage.fixed + usage.held }
-        /// Lowest goes first: who holds most, then strangers, then the idle, then the longest unchanged.
-        var rank: (Int, Int, NIODeadline) { (-(usage.held / 4096), hasShownKey ? min(usage.held, 1) : -1, changedAt) }
+        /// Lowest goes first: strangers, then by activity; among equals who holds most, then the longest unchanged.
+        var rank: (Int, Int, NIODeadline) {
+            (hasShownKey ? usage.activity.rawValue : -1, -(usage.held / 4096), changedAt)
+        }
     }
 
     let limits: ConnectionLimits
@@ -68,7 +73,7 @@ final class ConnectionTable: Sendable {
             state.entries[id] = entry
             guard state.bytes > limits.memory || state.entries.count > limits.count else { return [] }
             // Freeing a sixteenth at a time keeps the sort rare. The caller goes last, or newcomers could never get in.
-            let others = state.entries.map { (id: $0, rank: $1.rank) }.filter { $0.id != id || $0.rank.0 < 0 }
+            let others = state.entries.map { (id: $0, rank: $1.rank) }.filter { $0.id != id || $0.rank.1 < 0 }
             return others.sorted { $0.rank < $1.rank }.compactMap { other in
                 guard state.bytes > limits.memory / 16 * 15 || state.entries.count > limits.count * 15 / 16,
                     let entry = state.entries.removeValue(forKey: other.id)

@@ -51,7 +51,7 @@ extension KeeperServer {
     func dropInTicket(_ type: TicketType?) -> Route.Handler {
         { [self] request, context in
             let fields = try await request.lenientFields(context)
-            let app = try owner(of: fields.require("access_token", errcode: 41_001), context)
+            let app = try owner(of: fields.require("access_token", errcode: 41_001), request, context)
             do throws(Failure) {
                 let reading = try serveTicket(type?.rawValue ?? fields["type"], of: app)
                 let json = Self.json(Self.success, "ticket", reading.credential.token.secret, reading.expiresIn)
@@ -62,10 +62,14 @@ extension KeeperServer {
         }
     }
 
-    private func owner(of token: String, _ context: ServerContext) throws -> App {
+    private func owner(of token: String, _ request: Request, _ context: ServerContext) throws -> App {
         if token.utf8.starts(with: "wxp_".utf8) {
             let (app, client) = try holder(ofPass: token, context)
             try admit(client, .reads)
+            let path = "/" + request.uri.path.split(separator: "/").joined(separator: "/")
+            guard client.can(.read) || client.mayCall(path: path) else {
+                throw Failure(.forbidden, Trouble("gateway.path", ["client": .text(client.id), "path": .text(path)]))
+            }
             return app
         }
         // 40001 makes an SDK fetch another token.
@@ -115,7 +119,7 @@ extension KeeperServer {
             throw Failure(.forbidden, trouble, errcode: errcode)
         }
         // A pass ends with the key that fetched it.
-        if client.can(.call) { client.keys.removeAll { $0.digest != Crypto.sha256(secret.utf8) } }
+        if client.can(.call) { client.keys.removeAll { $0.digest != Crypto.sha256(secret.trimmed.utf8) } }
         return (allowed[0], client)
     }
 

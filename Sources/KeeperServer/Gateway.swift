@@ -1,12 +1,12 @@
 import HTTPTypes
 import Hummingbird
-package import KeeperConfiguration
+import KeeperConfiguration
 import KeeperCore
 import KeeperSupport
 import Logging
 import NIOCore
 import Synchronization
-package import WeChatClient
+import WeChatClient
 
 /// WeChat's API through this node: the caller shows a pass or its key, and we put the token in its place.
 ///
@@ -20,27 +20,36 @@ extension KeeperServer {
             guard let (client, passApp) = try caller(of: request, context) else { return nil }
             context.client = client
             connections.noteKey(on: context.channel)
-            let call = try Call(request, client, passApp: passApp, context)
             try admit(client, .calls)
+            let call = try Call(request, client, passApp: passApp, context)
             let slot = try Gateway.Slot(gatewayState, client: client.id)
             context.acceptBody()
             let (response, rest) = try await forward(call, Upload(request.body, length: call.length), context)
             return Response(relaying: response, rest, holding: slot, on: context.channel.eventLoop)
         } catch {
-            // Strangers and clients over their limit must not be able to fill the log.
-            note(error, from: context.address, everyTime: error.status == .forbidden)
+            // Each refused call of a client gets a line, until they are so many that they would fill the log.
+            let client = error.trouble["client"].flatMap { context.access.client(id: $0.text(in: .english)) }
+            let isLogged =
+                error.status == .forbidden && client.map { limiter.wait(for: $0, .loggedRefusals) == nil } == true
+            note(error, from: context.address, everyTime: isLogged)
             return (error.status == .gatewayTimeout ? error : error.inWeChatStyle).response(in: context.language)
         }
     }
 
     /// The client, and the app if it came with a pass.
     private func caller(of request: Request, _ context: ServerContext) throws(Failure) -> (Client, App?)? {
+        let path = request.uri.path.utf8.drop { $0 == UInt8(ascii: "/") }
+        guard !Route.ownPrefixes.contains(where: { path.starts(with: $0.utf8.dropFirst()) }) else { return nil }
         guard let credential = context.query["access_token"] else {
-            guard let client = try? context.authenticate(request) else { return nil }
+            guard let client = try? context.authenticate(request) else {
+                // SDKs send these with a secret instead of a token, and a key would not help.
+                guard let prefix = Call.neverPassedOn.first(where: { path.starts(with: $0.utf8.dropFirst()) }) else {
+                    return nil
+                }
+                throw Failure(.forbidden, Trouble("gateway.never", ["path": .text(prefix)]))
+            }
             // All of WeChat's paths have two parts or more; `/tokn` deserves our own 404.
-            let path = request.uri.path.utf8
-            let isCall =
-                client.can(.call) ? path.dropFirst().contains(UInt8(ascii: "/")) : path.starts(with: "/cgi-bin/".utf8)
+            let isCall = client.can(.call) ? path.contains(UInt8(ascii: "/")) : path.starts(with: "cgi-bin/".utf8)
             return isCall ? (client, nil) : nil
         }
         if let client = context.access.client(key: credential) {
@@ -101,7 +110,7 @@ extension KeeperServer {
         do throws(CurlError) {
             let start = try await nextChunk(wasSent: false)
             let (response, rest) = try await gateway.route.call(
-                for: call.app, with: gateway.curl, before: .now + .seconds(600)
+                for: call.app, with: gateway.curl, before: .now + .seconds(600), isRelayed: true
             ) {
                 call.request(to: $0, token: token, body: start, remainder: upload.remainder)
             } finish: { stream throws(CurlError) in
@@ -122,7 +131,10 @@ extension KeeperServer {
             gateway.count(call, as: error.wasSent ? "no-answer" : "not-sent")
             let trouble = error.wasSent ? Trouble("gateway.no-answer", ["detail": "\(error)"]) : error.trouble
             if error.cause != .cancelled {
-                warn(trouble, ["client": "\(call.client.id)", "app.id": "\(call.app.id)", "path": "\(call.path)"])
+                let (client, app) = (call.client.id, call.app)
+                warn(
+                    trouble,
+                    ["client": "\(client)", "app.id": "\(app.id)", "app.name": "\(app.name)", "path": "\(call.path)"])
             }
             throw Failure(error.wasSent ? .gatewayTimeout : .serviceUnavailable, trouble)
         }
@@ -132,7 +144,7 @@ extension KeeperServer {
 /// A request that may go to WeChat; its path is rebuilt from plain words, so WeChat reads what we have checked.
 private struct Call {
     /// Prefixes, in lower case, of paths that take a secret or reset quotas, or that issue or reveal a credential.
-    private static let neverPassedOn = [
+    static let neverPassedOn = [
         "/sns/", "/cgi-bin/component/", "/cgi-bin/service/", "/cgi-bin/clear_quota", "/cgi-bin/openapi/quota/clear",
         "/cgi-bin/token", "/cgi-bin/stable_token", "/cgi-bin/gettoken", "/cgi-bin/corpgroup/corp/gettoken",
         "/cgi-bin/ticket/", "/cgi-bin/get_jsapi_ticket",
@@ -204,7 +216,7 @@ private struct Call {
 /// The gateway's connections and counters; it shares no thread, connection or limit with the fetching of tokens.
 final class Gateway: Sendable {
     /// A call takes up to two descriptors and about 1 MB.
-    private static let limits = (inFlight: 320, inFlightPerClient: 256, series: 1000)
+    private static let limits = (inFlight: 320, inFlightPerClient: 256, series: 1000, pathsPerClient: 100)
 
     /// One call in flight, for as long as this object lives.
     fileprivate final class Slot: Sendable {
@@ -230,15 +242,20 @@ final class Gateway: Sendable {
     fileprivate let curl = CurlClient(limit: limits.inFlight, keepsConnections: true)
     private let inFlight = Mutex<[String: Int]>([:])
     private let calls = Mutex<[Series: Int]>([:])
+    private let paths = Mutex<[String: Set<String>]>([:])
 
     init(_ configuration: Configuration) throws { route = try WeChatRoute(configuration) }
 
     var counts: [Series: Int] { calls.withLock { $0 } }
     var callsInFlight: Int { inFlight.withLock { $0.values.reduce(0, +) } }
 
-    /// Callers choose the paths, so new series beyond the limit keep only their errcode.
+    /// Callers choose the paths, so each has a share, and new series beyond the limit keep only their errcode.
     fileprivate func count(_ call: Call, as errcode: String) {
-        let series = Series(app: call.app.id.rawValue, path: call.path, errcode: errcode)
+        let path = paths.withLock { [client = call.client.id] paths in
+            if paths[client]?.count ?? 0 < Self.limits.pathsPerClient { paths[client, default: []].insert(call.path) }
+            return paths[client]?.contains(call.path) == true ? call.path : "other"
+        }
+        let series = Series(app: call.app.id.rawValue, path: path, errcode: errcode)
         calls.withLock { calls in
             let other = Series(app: "other", path: "other", errcode: errcode)
             let options = [(series, Self.limits.series), (other, Self.limits.series + 200)]
@@ -309,16 +326,5 @@ extension Response {
         }
         let body = first.isComplete ? ResponseBody(byteBuffer: ByteBuffer(bytes: first.body)) : stream
         self.init(status: .init(code: first.status), headers: headers, body: body)
-    }
-}
-
-extension WeChatRoute {
-    /// The route that the `wechat` section describes.
-    package convenience init(_ configuration: Configuration) throws {
-        let wechat = configuration.wechat
-        try self.init(
-            base: HTTPURL(wechat.baseURL), wecom: HTTPURL(wechat.wecomURL),
-            fallbacks: wechat.fallbackURLs.map { try HTTPURL($0) },
-            proxy: wechat.proxy, caFile: wechat.ca, node: configuration.node.id)
     }
 }

@@ -18,6 +18,11 @@ extension KeeperServer {
             {
                 (["app": $0.key.app, "path": $0.key.path, "errcode": $0.key.errcode], $0.value)
             }
+            let ids = gatewayState.counts.keys.map(\.app) + (namesAll ? status.apps.map(\.app.rawValue) : [])
+            let apps = Set(ids).sorted().compactMap(context.access.app)
+            metrics.add("app_info", "Always 1; names the apps of gateway calls.", for: apps) {
+                (["app": $0.id.rawValue, "name": $0.name], 1)
+            }
             metrics.add("gateway_calls_in_flight", "Calls being passed on right now.", gatewayState.callsInFlight)
             metrics.add("connections", "Open connections.", connectionCount)
             metrics.add("certificate_left_seconds", "Time until node.tls expires.", certificateLeft?.wholeSeconds)

@@ -130,7 +130,7 @@ extension RequestHead {
 extension HTTPRequest {
     /// The request for the router, in ASCII only, so that comparing its strings is comparing bytes.
     ///
-    /// Other bytes are percent-encoded in the target; a header value that has any becomes `?`.
+    /// `RequestDecoder` has percent-encoded other bytes in the target; a header value that has any becomes `?`.
     init(sanitizing head: HTTPRequestHead) throws(Failure) {
         guard let method = Method(head.method.rawValue), Route.methods.contains(method) else {
             throw .unsupported(head.method.rawValue, .notImplemented)
@@ -140,15 +140,7 @@ extension HTTPRequest {
             target = target.dropFirst(scheme.utf8.count).drop { $0 != UInt8(ascii: "/") && $0 != UInt8(ascii: "?") }
         }
         guard target.first == UInt8(ascii: "/") else { throw Failure(.badRequest, Trouble("malformed-request")) }
-        let digits = Array("0123456789ABCDEF".utf8)
-        var path: [UInt8] = []
-        for byte in target {
-            path.append(byte < 0x80 ? byte : UInt8(ascii: "%"))
-            guard byte >= 0x80 else { continue }
-            path.append(digits[Int(byte >> 4)])
-            path.append(digits[Int(byte & 15)])
-        }
-        self.init(method: method, scheme: nil, authority: nil, path: String(decoding: path, as: UTF8.self))
+        self.init(method: method, scheme: nil, authority: nil, path: String(decoding: target, as: UTF8.self))
         for (name, value) in head.headers where !name.matches("connection") {
             let value = value.isASCII ? value : "?"
             if name.matches("host") {

@@ -39,6 +39,12 @@ extension KeeperServer {
         ]
     }
 
+    /// Whether a request's target is in `routes`, with its slashes ignored.
+    func lists(_ target: String) -> Bool {
+        let letters = target.utf8.prefix { !"?#".utf8.contains($0) }.filter { $0 != UInt8(ascii: "/") }
+        return routes.contains { $0.path.utf8.lazy.filter { $0 != UInt8(ascii: "/") }.elementsEqual(letters) }
+    }
+
     func makeResponder() -> RouterResponder<ServerContext> {
         let router = Router(context: ServerContext.self)
         router.add(middleware: FailureMiddleware(server: self))
@@ -68,6 +74,7 @@ extension KeeperServer {
             try client.require(right)
             try context.query.check(against: route.parameters)
             // A refresh returns the token too, so it counts as a read.
+            if right == .refresh { try client.require(.read) }
             if right == .read || right == .refresh { try admit(client, .reads) }
         }
         guard route.allowedMethods.contains(request.method) else {
@@ -117,6 +124,10 @@ struct Route: Sendable {
 
     /// The methods that reach the router; others get 501.
     static let methods: [HTTPRequest.Method] = [.get, .head, .post, .put, .patch, .delete, .options]
+    /// WeChat has nothing below these, so an unlisted path there is a misspelling of ours.
+    static let ownPrefixes = [
+        "/token/", "/ticket/", "/jssdk/", "/status/", "/history/", "/metrics/", "/operate/", "/internal/",
+    ]
 
     let method: HTTPRequest.Method
     let path: String

@@ -83,6 +83,18 @@ package final class KeeperServer: Sendable {
         ).run()
     }
 
+    /// Returns when a shutdown has waited enough: 2 s after the last gateway call, or else after 30 s.
+    ///
+    /// The gateway gives up on a silent WeChat within 26 s. Other slow callers must not keep the process alive.
+    package func waitForCalls() async throws {
+        let start = ContinuousClock.now
+        var lastCall = start
+        while .now < min(lastCall + .seconds(2), start + .seconds(30)) {
+            try await Task.sleep(for: .milliseconds(100))
+            if gatewayState.callsInFlight > 0 { lastCall = .now }
+        }
+    }
+
     var access: Access { currentAccess.withLock { $0 } }
     var readCount: Int { reads.load(ordering: .relaxed) }
     var connectionCount: Int { connections.count }

@@ -35,8 +35,10 @@ extension KeeperServer {
 
     /// `GET /jssdk/config`: the arguments of `wx.config`, signed as in appendix 1 of WeChat's JS-SDK guide.
     func signPage(_ request: Request, _ context: ServerContext) throws -> Response {
-        // In `url=https://s/p?id=1&type=jsapi` nobody can tell whose parameter `type` is.
-        guard !(request.uri.query ?? "").drop(while: { $0 != "?" }).contains("&") else {
+        // In `url=https://s/p?id=1&type=jsapi` nobody can tell whose parameter `type` is, nor whose escape a `%2F`.
+        let query = request.uri.query ?? ""
+        let isHalfEncoded = query.split(separator: "&").contains { $0.contains("://") && $0.contains("%") }
+        guard !isHalfEncoded, !query.drop(while: { $0 != "?" }).contains("&") else {
             throw Failure(.badRequest, Trouble("url-not-encoded"))
         }
         let app = try context.app(named: context.query["appid"])
@@ -87,7 +89,8 @@ extension KeeperServer {
             throw Failure(.badRequest, Trouble("ticket-type", ["known": .text(known)]))
         }
         guard app.tickets.contains(type) else {
-            throw Failure(.notFound, Trouble("ticket-not-kept", ["app": "\(app.id)", "type": .text(type.rawValue)]))
+            throw Failure(
+                .notFound, Trouble("ticket-not-kept", ["app": .text(app.label), "type": .text(type.rawValue)]))
         }
         return try serve(app.id.ticket(type))
     }

@@ -118,6 +118,7 @@ final class RequestDecoder: ChannelInboundHandler {
     private var bodyLeft = 0
     private var isUpgrade = false
     private var isSpent = false
+    private var isInRequestLine = true
 
     var bufferedBytes: Int { input?.capacity ?? 0 }
     var hasInput: Bool { input?.readableBytes ?? 0 > seen }
@@ -147,7 +148,7 @@ final class RequestDecoder: ChannelInboundHandler {
     func beginBody(of head: RequestHead) { (bodyLeft, isUpgrade) = (head.contentLength, head.offersUpgrade) }
 
     /// NIO's decoder stops after an `Upgrade` that nobody accepted, and Java's HttpClient sends one with every request.
-    func endRequest() { isSpent = isUpgrade }
+    func endRequest() { (isSpent, isInRequestLine) = (isUpgrade, true) }
 
     /// Between requests: offers the next one to `answer` if it is a plain read, and drops it if that returns true.
     func skipPlainRead(if answer: (String, RequestHead) -> Bool) -> Bool {
@@ -160,11 +161,21 @@ final class RequestDecoder: ChannelInboundHandler {
         return true
     }
 
+    /// Between requests: drops the line end that some programs send after a body, which starts no request.
+    func skipStrayLineEnd() -> Bool {
+        guard input?.readableBytes ?? 0 <= 4, input?.readableBytesView.allSatisfy("\r\n".utf8.contains) == true else {
+            return false
+        }
+        discardInput()
+        return true
+    }
+
     func discardInput() { (input, seen) = (nil, 0) }
 
     /// Passes the next head, or the next part of a body, to the next handler.
     func decodeNext() throws {
         guard let context, var buffer = input.take() else { return }
+        if isInRequestLine { encodeRequestLine(in: &buffer) }
         let count = bodyLeft > 0 ? min(bodyLeft, buffer.readableBytes) : endOfEmptyLine(in: buffer)
         guard var piece = buffer.getSlice(at: buffer.readerIndex, length: count) else { return }
         bodyLeft = max(0, bodyLeft - count)
@@ -180,6 +191,23 @@ final class RequestDecoder: ChannelInboundHandler {
             (decoder, isSpent) = (Self.makeDecoder(), false)
             decoder.decoderAdded(context: context)
         }
+    }
+
+    /// PHP's curl sends Chinese in a query as it is, which NIO's decoder would refuse.
+    private func encodeRequestLine(in buffer: inout ByteBuffer) {
+        let bytes = buffer.readableBytesView
+        let line = bytes.dropFirst(seen).prefix { $0 != UInt8(ascii: "\n") }
+        isInRequestLine = line.endIndex == bytes.endIndex
+        guard line.contains(where: { $0 >= 0x80 }) else { return }
+        let digits = Array("0123456789ABCDEF".utf8)
+        var encoded = Array(bytes.prefix(seen))
+        for byte in line {
+            encoded.append(byte < 0x80 ? byte : UInt8(ascii: "%"))
+            guard byte >= 0x80 else { continue }
+            encoded.append(digits[Int(byte >> 4)])
+            encoded.append(digits[Int(byte & 15)])
+        }
+        buffer = ByteBuffer(bytes: encoded + bytes[line.endIndex...])
     }
 
     /// Heads and chunked bodies both end with an empty line; without one, this is the end of the buffer.

@@ -10,8 +10,6 @@ package struct IPAddress: Hashable, Sendable, CustomStringConvertible {
     package var isIPv4: Bool { bits >> 32 == 0xFFFF }
     package var isLoopback: Bool { bits == 1 || bits >> 24 == 0xFF_FF7F }
     package var isUnspecified: Bool { bits == 0 || bits == 0xFFFF << 32 }
-    /// The key for rate limits: the address itself, or its /64 for IPv6.
-    package var subscriber: IPAddress { isIPv4 ? self : IPAddress(bits: (bits >> 64) << 64) }
 
     package var description: String {
         var (raw, text) = ((isIPv4 ? bits << 96 : bits).bigEndian, [UInt8](repeating: 0, count: 46))

@@ -6,8 +6,16 @@ package enum Language: String, Codable, Sendable, CaseIterable {
     case english = "en"
     case chinese = "zh"
 
+    fileprivate var separator: String { self == .chinese ? "。" : "; " }
+
     /// The language of a locale or an `Accept-Language` header, such as `zh_CN.UTF-8` or `zh-CN,zh;q=0.9`.
     package init(tag: String?) { self = tag?.utf8.starts(with: "zh".utf8) == true ? .chinese : .english }
+
+    /// The language of `WXKEEPER_LANG` or else of the locale; an empty variable counts as unset.
+    package init(environment: [String: String]) {
+        let tags = ["WXKEEPER_LANG", "LC_ALL", "LC_MESSAGES", "LANG"].compactMap { environment[$0] }
+        self.init(tag: tags.first { !$0.isEmpty })
+    }
 }
 
 /// How urgently a trouble needs a person.
@@ -29,15 +37,21 @@ extension Trouble {
         return language == .chinese ? "\(text)（\(reference)）" : "\(text) (\(reference))"
     }
 
-    /// What to do; the advice of the `cause` takes precedence, since it is more specific.
+    /// What to do and, if the trouble halts renewal, what that means for callers.
     package func advice(in language: Language = .english) -> String? {
-        cause?.advice(in: language) ?? Message.all[code]?[language].advice.map { fill($0, language) }
+        guard let remedy = remedy(in: language) else { return nil }
+        guard Message.all[code]?.haltsRenewal == true else { return remedy }
+        return remedy + language.separator + Trouble("renewal-halted").text(in: language)
+    }
+
+    /// That of the `cause` takes precedence, since it is more specific.
+    private func remedy(in language: Language) -> String? {
+        cause?.remedy(in: language) ?? Message.all[code]?[language].advice.map { fill($0, language) }
     }
 
     /// What happened and what to do, on one line, for `errmsg` and the log.
     package func sentence(in language: Language = .english) -> String {
-        [text(in: language), advice(in: language)].compactMap(\.self).joined(
-            separator: language == .chinese ? "。" : "; ")
+        [text(in: language), advice(in: language)].compactMap(\.self).joined(separator: language.separator)
     }
 
     /// Fills a template in one pass, so that an argument is never taken for a placeholder.
@@ -65,11 +79,7 @@ extension Trouble.Argument {
     /// The argument as it appears in a sentence; durations are rounded to one unit.
     package func text(in language: Language) -> String {
         switch self {
-        case .text(let text):
-            // Control and direction characters could forge a line in a log or a chat.
-            let hidden: [ClosedRange<UInt32>] = [0...0x1F, 0x7F...0x9F, 0x2028...0x202E, 0x2066...0x2069]
-            let scalars = text.unicodeScalars.map { scalar in hidden.contains { $0 ~= scalar.value } ? "?" : scalar }
-            return String(String.UnicodeScalarView(scalars))
+        case .text(let text): return text.withoutControls()
         case .trouble(let trouble): return trouble.text(in: language)
         case .duration(let duration):
             let seconds = (duration.milliseconds + 999) / 1000
@@ -98,12 +108,15 @@ struct Message {
                 let parts = (line ?? "").split(separator: "|").map { String($0).trimmed }
                 return (text: parts.first ?? "", advice: parts.dropFirst().first)
             }
-            all[head.first ?? ""] = Message(severity: head.last.flatMap(Severity.init) ?? .info, wordings: wordings)
+            all[head.first ?? ""] = Message(
+                severity: head.last.flatMap(Severity.init) ?? .info, haltsRenewal: head.contains("halts"),
+                wordings: wordings)
         }
         return all
     }()
 
     let severity: Severity
+    let haltsRenewal: Bool
     let wordings: [(text: String, advice: String?)]
 
     subscript(language: Language) -> (text: String, advice: String?) { wordings[language == .english ? 0 : 1] }

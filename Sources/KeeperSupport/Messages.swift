@@ -2,6 +2,7 @@
 ///
 /// A row has three lines: the code with its severity (`info` if left out), then English, then Chinese. Each language says
 /// `what happened | what to do`. `{name}` is an argument, and `<…>` is dropped if an argument inside it is missing.
+/// `halts` before the severity adds the row `renewal-halted` to the advice.
 let messageTable = """
     # Apps and nodes
     no-token critical
@@ -9,16 +10,16 @@ let messageTable = """
       没有可用的 {token}<：{cause}> | 首次获取需要几秒钟；如果一直没有，请查看 leader 的日志
     failing warning
       cannot renew the {token}: {cause}
-      {token} 更新失败：{cause}
+      {token} 刷新失败：{cause}
     external-rotation warning
       the token ended early, probably because another program fetches tokens for this app | make that program use wxkeeper, and check that all nodes have the same cluster.redis, database number included
       token 提前失效，可能有其他程序也在获取这个应用的 token | 请让该程序改从 wxkeeper 获取，并确认各节点的 cluster.redis（含库编号）一致
     external-rotation.single warning
       the token ended early, probably because another program fetches tokens for this app | make that program use this wxkeeper
-      token 提前失效，可能有其他程序也在获取这个应用的 token | 请让该程序改从这个 wxkeeper 获取
+      token 提前失效，可能有其他程序也在获取这个应用的 token | 请让该程序改从 wxkeeper 获取
     no-leader critical
       there is no leader, so tokens are not being renewed | if this lasts more than ten seconds, check each node's log
-      当前没有 leader，token 暂时无法更新 | 如果超过 10 秒仍未恢复，请查看各节点的日志
+      当前没有 leader，token 暂时无法刷新 | 如果超过 10 秒仍未恢复，请查看各节点的日志
     node-missing warning
       node {node} has been missing for {time} | start it; if it is running, check its network and its cluster.redis
       节点 {node} 已失联 {time} | 如果进程已退出，请重新启动；如果还在运行，请检查它的网络和 cluster.redis
@@ -27,7 +28,7 @@ let messageTable = """
       {address} 上的节点与本节点重名 | 请为每个节点设置不同的 node.id
     apps-differ warning
       nodes {node} and {other} have different apps, and only the leader's are renewed | give all nodes the same apps and reload them (SIGHUP)
-      节点 {node} 和 {other} 的应用列表不一致，只有 leader 上的应用会更新 | 请统一各节点的 apps，然后重新加载配置（SIGHUP）
+      节点 {node} 和 {other} 的应用列表不一致，只有 leader 上的应用会刷新 | 请统一各节点的 apps，然后重新加载配置（SIGHUP）
     not-ready.draining warning
       this node is shutting down
       本节点正在停止
@@ -36,7 +37,7 @@ let messageTable = """
       本节点的主循环已卡住 | 请保存日志后重启
     not-ready.starting warning
       this node has not loaded the stored tokens yet | if this lasts, run wxkeeper check --live
-      本节点还没有加载已保存的 token | 如果一直如此，请运行 wxkeeper check --live
+      本节点还没有加载已保存的 token | 如果长时间未恢复，请运行 wxkeeper check --live
     not-ready.appsNotAskedYet warning
       the first tokens are still being fetched | wait a few seconds
       正在首次获取 token | 请稍等几秒
@@ -106,7 +107,7 @@ let messageTable = """
       该节点连不上微信，或出口 IP 被拒绝
     lost-lease warning
       lost the lease
-      失去了租约
+      租约已失效，不再是 leader
     follows
       follows {node} at {address}
       当前 leader 是 {node}（{address}）
@@ -118,7 +119,7 @@ let messageTable = """
       获取 {token} 失败，{wait}后重试：{cause}
     stored-late warning
       a token arrived too late to be stored, so another will be fetched
-      token 返回太晚，未能保存，将重新获取
+      微信响应过慢，token 未能保存，将重新获取
     restored
       wrote back a {token} that storage had lost
       已补写存储中丢失的 {token}
@@ -133,7 +134,7 @@ let messageTable = """
       首次获取或已过期
     cause.due
       renewal was due
-      定时更新
+      定时刷新
     cause.doubt
       the previous one was in doubt
       无法确认原 token 是否有效
@@ -178,79 +179,82 @@ let messageTable = """
     state-damaged warning
       the state file in {path} is damaged or sealed with another secret; starting without tokens
       {path} 中的状态文件已损坏或密钥不匹配，将重新获取 token
+    renewal-halted
+      until this is fixed tokens are not renewed, but callers are not affected while the current ones last
+      在此期间 token 暂停刷新，现有 token 失效前业务不受影响
     redis-connected
       connected to Redis at {address}
       已连接 Redis {address}
-    redis-unreachable critical
-      Redis is unreachable< ({cause})>, so tokens are served from memory and not renewed | check that Redis is running and reachable; do not restart the nodes
-      连不上 Redis<（{cause}）>，现有 token 仍可读取，但无法更新 | 请检查 Redis 进程和网络；恢复之前不要重启节点
+    redis-unreachable halts critical
+      Redis is unreachable< ({cause})> | check that Redis is running and reachable; do not restart the nodes
+      连不上 Redis<（{cause}）> | 请检查 Redis 进程和网络；恢复之前不要重启节点
     redis-replaced warning
       Redis was restarted, emptied or replaced; lost tokens will be restored
       Redis 发生了重启、清空或切换，丢失的 token 会自动补写
     redis-foreign warning
       Redis holds data that no node of this cluster wrote | check that all nodes with this cluster.name have the same cluster.secret; if so, change the Redis password
-      Redis 中有不是本集群写入的数据 | 请确认 cluster.name 相同的节点都使用同一个 cluster.secret；如果确认无误，请更换 Redis 密码
+      Redis 中存在非本集群写入的数据 | 请确认 cluster.name 相同的节点都使用同一个 cluster.secret；如果确认无误，请更换 Redis 密码
     redis-evicts warning
       Redis may evict our keys under maxmemory-policy {policy} | set maxmemory-policy noeviction
       Redis 的淘汰策略是 {policy}，token 可能被淘汰 | 请把 maxmemory-policy 设为 noeviction
     redis-no-info warning
       Redis does not identify itself, so reconnecting delays rotations and a failover behind a proxy can go unnoticed | allow INFO
-      无法识别 Redis 实例，重连后会暂停更新几秒，也可能发现不了代理后面的主从切换 | 请开放 INFO 命令
+      无法识别 Redis 实例，重连后会暂停刷新几秒，也可能发现不了代理后面的主从切换 | 请开放 INFO 命令
     redis-no-subscribe warning
       Redis does not allow SUBSCRIBE, so new tokens take up to 0.4 s to reach this node | allow PUBLISH and SUBSCRIBE
       Redis 禁用了 SUBSCRIBE，新 token 同步到本节点最多延迟 0.4 秒 | 请开放 PUBLISH 和 SUBSCRIBE 命令
-    redis-oom critical
+    redis-oom halts critical
       Redis has reached its maxmemory (OOM) | raise maxmemory, or remove other data
       Redis 内存已满（OOM） | 请调大 maxmemory，或清理其他数据
-    redis-misconf critical
+    redis-misconf halts critical
       Redis cannot save to disk and refuses writes (MISCONF) | check its disk and its log
       Redis 持久化失败，拒绝写入（MISCONF） | 请检查 Redis 的磁盘和日志
-    redis-readonly critical
+    redis-readonly halts critical
       this Redis is a replica (READONLY) | point cluster.redis at the master, or use Sentinel
       连接的是 Redis 从库（READONLY） | 请把 cluster.redis 改为主库地址，或使用哨兵
-    redis-noreplicas critical
+    redis-noreplicas halts critical
       Redis has fewer replicas than min-replicas-to-write (NOREPLICAS) | bring its replicas back
       Redis 从库数量少于 min-replicas-to-write（NOREPLICAS） | 请恢复从库
     redis-noacks critical
-      no Redis replica confirms writes, so classic tokens cannot be renewed | bring a replica back, or reconnect this node to the current master
-      没有 Redis 从库确认写入，classic token 无法更新 | 请恢复从库，或让本节点连接当前的主库
-    redis-noauth critical
+      no Redis replica confirms writes, so classic tokens cannot be renewed | bring a replica back, or reconnect this node to the current master; callers are not affected while the current tokens last
+      没有 Redis 从库确认写入，普通版 token 无法刷新 | 请恢复从库，或让本节点连接当前的主库；现有 token 失效前业务不受影响
+    redis-noauth halts critical
       Redis requires a password (NOAUTH) | add it to cluster.redis and restart the node
       Redis 需要密码（NOAUTH） | 请在 cluster.redis 中填写密码，然后重启节点
-    redis-wrongpass critical
+    redis-wrongpass halts critical
       Redis rejects the user or password (WRONGPASS) | correct cluster.redis and restart the node
       Redis 用户名或密码错误（WRONGPASS） | 请修改 cluster.redis，然后重启节点
-    redis-nopass critical
+    redis-nopass halts critical
       cluster.redis has a password, but Redis has none | set it in Redis, or remove it here
       cluster.redis 填了密码，但 Redis 没有设置密码 | 请给 Redis 设置密码，或从配置中去掉
-    redis-noperm critical
+    redis-noperm halts critical
       the Redis user lacks a permission (NOPERM) | run the ACL SETUSER line in docs/redis.md
       Redis 用户权限不足（NOPERM） | 请执行 docs/zh/redis.md 中的 ACL SETUSER 命令
-    redis-loading warning
+    redis-loading halts warning
       Redis is still loading its data (LOADING) | wait until it has finished
       Redis 正在加载数据（LOADING） | 请等待加载完成
-    redis-busy critical
+    redis-busy halts critical
       another program's script is blocking Redis (BUSY) | stop it with SCRIPT KILL
       Redis 被其他程序的脚本阻塞（BUSY） | 请用 SCRIPT KILL 终止该脚本
-    redis-maxclients critical
+    redis-maxclients halts critical
       Redis has too many clients | raise maxclients
       Redis 连接数已满 | 请调大 maxclients
-    redis-denied critical
+    redis-denied halts critical
       Redis is in protected mode (DENIED) | give it a password
       Redis 处于保护模式（DENIED） | 请给 Redis 设置密码
-    redis-dbindex critical
+    redis-dbindex halts critical
       Redis has no database with this number | correct the number at the end of cluster.redis
       Redis 库编号不存在 | 请修改 cluster.redis 末尾的库编号
-    redis-cluster critical
+    redis-cluster halts critical
       Redis Cluster is not supported | use a single server or Sentinel
       不支持 Redis Cluster | 请使用单机、主从或哨兵模式
-    redis-version critical
+    redis-version halts critical
       this Redis is too old | use Redis 5.0 or later, or Valkey
       Redis 版本过低 | 请使用 Redis 5.0 及以上版本，或 Valkey
-    redis-command critical
+    redis-command halts critical
       Redis or its proxy lacks a command | enable the commands listed in docs/redis.md
       Redis 或其代理不支持所需的命令 | 请开放 docs/zh/redis.md 中列出的命令
-    redis-err critical
+    redis-err halts critical
       Redis gave an unexpected answer | check its log, and that cluster.redis points at Redis
       Redis 的响应无法识别 | 请查看 Redis 日志，并核对 cluster.redis 的地址和端口
     redis-tls-version
@@ -316,14 +320,14 @@ let messageTable = """
       WeChat's rate limit was reached | wxkeeper will retry in a minute; if this repeats, look for other programs that fetch tokens
       触发了微信的频率限制 | 一分钟后会自动重试；如果反复出现，请排查是否有其他程序在获取 token
     wechat-quota critical
-      today's quota at WeChat is used up | stop the program that used it, then wait until tomorrow or reset it with clear_quota/v2 and run wxkeeper refresh {appid}
-      今天的接口调用额度已用完 | 请先停掉消耗额度的程序，然后等次日恢复，或调用 clear_quota/v2 清零后运行 wxkeeper refresh {appid}
+      today's quota at WeChat is used up | stop the program that used it; the quota returns tomorrow, but if the token will not last that long, reset the quota with clear_quota/v2, then run wxkeeper refresh {appid}
+      今天的接口调用额度已用完 | 请先停掉消耗额度的程序。额度次日恢复；如果 token 撑不到那时，请调用 clear_quota/v2 清零，再运行 wxkeeper refresh {appid}
     address-refused critical
       the IP address< {address}>< of node {node}> is not on WeChat's allow-list | add the address to "IP 白名单" (Official Account: developers.weixin.qq.com/platform → 我的业务 → 基础信息; Mini Program: mp.weixin.qq.com → 开发管理 → 开发设置); if the app has no token, then run wxkeeper refresh {appid}
       <节点 {node} 的>出口 IP< {address}> 不在微信的白名单中 | 请把该 IP 加入白名单（公众号：developers.weixin.qq.com/platform → 我的业务 → 基础信息；小程序：mp.weixin.qq.com → 开发管理 → 开发设置）；如果应用还没有 token，再运行 wxkeeper refresh {appid}
     address-refused.wecom critical
       WeCom does not trust the IP address< {address}>< of node {node}> | add it at work.weixin.qq.com → 应用管理 → your application → 企业可信IP; the change takes about a minute
-      <节点 {node} 的>出口 IP< {address}> 不是企业可信 IP | 请在企业微信管理后台 → 应用管理 → 对应应用 → 企业可信IP 中添加，约一分钟后生效
+      <节点 {node} 的>出口 IP< {address}> 不是企业可信 IP | 请在企业微信管理后台 → 应用管理 → 所用应用 → 企业可信IP 中添加该 IP，约一分钟后生效
     admin-pending critical
       WeChat is waiting for the account's administrator to approve this call | ask the administrator to approve it in WeChat
       本次调用需要账号管理员确认 | 请联系管理员在微信中确认
@@ -337,11 +341,11 @@ let messageTable = """
       the account is restricted, disabled or closed | read the notices in WeChat's console; once it is restored, run wxkeeper refresh {appid}
       账号已受限、停用或注销 | 请登录微信后台查看通知，恢复后运行 wxkeeper refresh {appid}
     wrong-secret critical
-      the AppSecret is wrong or has been reset | put the current AppSecret in the configuration of every node, then run systemctl reload wxkeeper (or send SIGHUP)
-      AppSecret 不正确，或已被重置 | 请把正确的 AppSecret 写入每个节点的配置，然后执行 systemctl reload wxkeeper（或发送 SIGHUP）
+      the AppSecret is wrong or has been reset | put the current AppSecret in the configuration of every node, then run systemctl reload wxkeeper (or send SIGHUP); or restart, if it comes from the environment
+      AppSecret 不正确，或已被重置 | 请把正确的 AppSecret 写入每个节点的配置，然后执行 systemctl reload wxkeeper（或发送 SIGHUP）；如果是通过环境变量设置的，需要重启
     wrong-appid critical
-      WeChat does not know this appid or corpid | copy it again from WeChat's console and reload (SIGHUP)
-      appid 或 corpid 不存在 | 请从微信后台重新复制，然后重新加载配置（SIGHUP）
+      WeChat does not know this appid or corpid | copy it again from WeChat's console and reload (SIGHUP); or restart, if it comes from the environment
+      appid 或 corpid 不存在 | 请从微信后台重新复制，然后重新加载配置（SIGHUP）；如果是通过环境变量设置的，需要重启
     api-forbidden critical
       the account may not use this API | check its permissions in WeChat's console, and remove any tickets that it cannot have
       账号没有这个接口的权限 | 请在微信后台查看接口权限，并从 tickets 中去掉不支持的类型
@@ -350,7 +354,7 @@ let messageTable = """
       这是第三方平台的 appid，wxkeeper 暂不支持 | 请改用公众号或小程序自己的 appid 和 AppSecret
     wechat-malformed critical
       WeChat could not read our request | check that no proxy changes it; otherwise report a bug
-      微信无法解析请求 | 请确认请求没有被代理改写；如果没有，请向我们反馈
+      微信无法解析请求 | 请检查代理是否改写了请求；排除后仍报错，请提交 issue
     token-refused warning
       WeChat no longer accepts the token that this call used | no action needed: wxkeeper will retry
       本次调用所用的 token 已失效 | 无需处理，会自动重试
@@ -436,7 +440,7 @@ let messageTable = """
       type 必须是以下之一：{known}
     ticket-not-kept
       no {type} ticket is kept for {app} | add {type} to the app's "tickets" list
-      没有为 {app} 维护 {type} ticket | 请把 {type} 加入该应用的 tickets
+      {app} 未启用 {type} ticket | 请把 {type} 加入该应用的 tickets
     url-invalid
       url is not an http or https URL with a plain host name | send the page's location.href, URL-encoded once
       url 不是有效的 http 或 https 页面地址 | 请传入页面的 location.href，并只做一次 URL 编码
@@ -454,7 +458,7 @@ let messageTable = """
       暂时拿不到 {app} 的 {token}（{wait}后重试）<：{cause}>
     refreshed-for-client
       a client asked for a new token and got one
-      已应客户端的请求更换 access_token
+      已按客户端请求刷新 access_token
     refresh-too-soon
       the token was replaced too recently or too often | use the one from GET /token, or try again in {wait}
       access_token 刚刚更换过，或更换次数过多 | 请使用 GET /token 返回的值，或 {wait}后重试
@@ -472,7 +476,7 @@ let messageTable = """
       leader 没有配置该应用 | 请保持各节点的 apps 一致
     internal-error critical
       internal error ({type}) | please report this as a bug
-      内部错误（{type}） | 请向项目反馈
+      内部错误（{type}） | 请提交 issue
     proxy-protocol warning
       {address} sends the PROXY protocol, which is not supported | turn off send-proxy or proxy_protocol, and use X-Forwarded-For with node.trusted-proxies
       {address} 使用了 PROXY 协议，本节点不支持 | 请关闭 send-proxy 或 proxy_protocol，改用 X-Forwarded-For 和 node.trusted-proxies
@@ -506,8 +510,8 @@ let messageTable = """
       client {client} may not call {path} | add the path to its calls list
       客户端 {client} 无权调用 {path} | 请把这个路径加入它的 calls
     gateway.never
-      {path} is never passed on, for client {client} or any other | call WeChat directly for this path
-      {path} 一律不转发，客户端 {client} 也不例外 | 这个接口请直接请求微信
+      {path} is never passed on<, for client {client} or any other> | call WeChat directly for this path
+      网关不转发 {path}<（客户端 {client}）> | 这个接口请直接请求微信
     gateway.malformed
       the request of client {client} was not passed on | use GET or POST, spell the path as WeChat does (only letters, digits, _, - and /), and send access_token and from_appid at most once
       客户端 {client} 的请求格式不符，未转发 | 请使用 GET 或 POST，路径按微信文档书写（只能包含字母、数字、_、- 和 /），access_token 和 from_appid 不要重复
@@ -559,5 +563,26 @@ let messageTable = """
       this node stepped down, but no other has taken over yet | check the other nodes' logs
       本节点已让出 leader，但还没有节点接管 | 请查看其他节点的日志
 
-    # Commands
+    # The process
+    listening
+      listening on {address}
+      正在监听 {address}
+    dumps-allowed warning
+      cannot disable core dumps, so a crash may write secrets to disk
+      无法禁用 core dump，进程崩溃时密钥可能被写入磁盘
+    few-descriptors warning
+      only {count} files may be open | raise ulimit -n to 65536
+      最多只能打开 {count} 个文件 | 请把 ulimit -n 调到 65536
+    shutdown-stuck critical
+      the shutdown is stuck; exiting in one second
+      停止过程卡住，1 秒后强制退出
+    reload-failed critical
+      reload failed, keeping the previous configuration: {cause}
+      重新加载失败，继续使用原配置：{cause}
+    no-clients
+      the new one has no clients | restart the node if that is intended
+      新配置中没有客户端 | 如果确实要删除全部客户端，请重启节点
+    default-key-unused warning
+      the key in {path} no longer works | list it under clients, or delete the file
+      {path} 中的密钥已不再生效 | 请把它加入 clients，或删除该文件
     """

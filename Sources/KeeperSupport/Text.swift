@@ -163,3 +163,16 @@ package enum Suggestion {
         return last[to.count]
     }
 }
+
+extension String {
+    /// Puts spaces for control and direction characters, which could forge a line in a log, a terminal or a chat.
+    package func withoutControls(except kept: Unicode.Scalar? = nil) -> String {
+        let scalars = unicodeScalars.map { scalar -> Unicode.Scalar in
+            switch scalar.value {
+            case 0...0x1F, 0x7F...0x9F, 0x2028...0x202E, 0x2066...0x2069: scalar == kept ? scalar : " "
+            default: scalar
+            }
+        }
+        return String(UnicodeScalarView(scalars))
+    }
+}

@@ -114,9 +114,3 @@ extension StringProtocol {
             && allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || ".-_:".contains($0)) }
     }
 }
-
-/// The hiredis that this program was built with.
-public enum HiredisLibrary {
-    /// Its version, such as `0.14.1`.
-    public static var version: String { "\(HIREDIS_MAJOR).\(HIREDIS_MINOR).\(HIREDIS_PATCH)" }
-}

@@ -11,12 +11,6 @@ package actor CurlClient {
     /// For requests that need neither kept connections nor a thread to themselves.
     package static let shared = CurlClient()
 
-    /// The libraries in use, such as `7.88.1` and `OpenSSL/3.0.15`.
-    package static var versions: (curl: String, tls: String) {
-        let info = unsafe ccurl_info().pointee
-        return unsafe (String(cString: info.version), info.ssl_version.map { unsafe String(cString: $0) } ?? "no TLS")
-    }
-
     private let thread: CurlThread
     private let limit: Int
     private let keepsConnections: Bool

@@ -36,6 +36,7 @@ import Synchronization
 
     var id: Int { unsafe Int(bitPattern: handle) }
     var isFull: Bool { response.body.count >= capacity }
+    private var isSending: Bool { expectsMoreBody || !unsent.isEmpty }
 
     init(_ request: CurlRequest, deadline: ContinuousClock.Instant, on thread: CurlThread) throws(CurlError) {
         guard let handle = unsafe curl_easy_init() else { throw CurlError(.request, "out of memory") }
@@ -212,7 +213,12 @@ import Synchronization
             if response.header("transfer-encoding") != nil {
                 response.headers.removeAll { $0.name.lowercased() == "content-length" }
             }
-            bytesToCome = response.header("content-length").flatMap { Int($0) }
+            let lengths = Set(response.headers.filter { $0.name.lowercased() == "content-length" }.map(\.value))
+            guard lengths.count <= 1 else {
+                error = CurlError(.response, "the response has conflicting lengths")
+                return 0
+            }
+            bytesToCome = lengths.first.flatMap { Int($0) }
         }
         return line.count
     }
@@ -224,6 +230,10 @@ import Synchronization
         }
         unsafe response.body.append(contentsOf: bytes.assumingMemoryBound(to: UInt8.self))
         bytesToCome? &-= bytes.count
+        // While it is sending, libcurl does not report the last chunk; but a refusal is one small JSON object.
+        if bytesToCome == nil, isSending, response.body.count < 1024, JSON.fields(response.body) != nil {
+            bytesToCome = 0
+        }
         return bytes.count
     }
 
@@ -263,7 +273,7 @@ import Synchronization
         // A token request is small, so it has left once libcurl has taken its body and returned.
         if wasSent, unsent.isEmpty, now < deadline { hasLeftInTime = true }
         // A server that refuses an upload may answer early and stop reading.
-        if bytesToCome == 0, expectsMoreBody || !unsent.isEmpty { finish(CURLE_OK) }
+        if let bytesToCome, bytesToCome <= 0, isSending { finish(CURLE_OK) }
         if hasEnded || waiter?.condition(self) == true { waiter.take()?.continuation.resume() }
     }
 

@@ -23,9 +23,9 @@ package final class WeChatRoute: Sendable {
     /// Sends one request, which `make` builds from a base URL, and lets `finish` read the response.
     ///
     /// The next domain is tried only if no connection was made. After no answer or an error page, the next call starts
-    /// with another domain.
+    /// with another domain. If the request `isRelayed`, a status below 500 is its caller's doing and no error page.
     package func call(
-        for app: App, with client: CurlClient, before deadline: ContinuousClock.Instant,
+        for app: App, with client: CurlClient, before deadline: ContinuousClock.Instant, isRelayed: Bool = false,
         make: (HTTPURL) -> CurlRequest, finish: (CurlStream) async throws(CurlError) -> CurlResponse
     ) async throws(CurlError) -> (response: CurlResponse, stream: CurlStream) {
         let first = preferred.withLock { $0 }
@@ -40,7 +40,7 @@ package final class WeChatRoute: Sendable {
             do {
                 let stream = try await client.open(request, before: deadline)
                 let response = try await finish(stream)
-                if response.status != 200 { avoid(domain) }
+                if isRelayed ? response.status >= 500 : response.status != 200 { avoid(domain) }
                 return (response, stream)
             } catch {
                 guard error.contact == .failed else { throw error }

@@ -125,11 +125,6 @@ package final class SimulatorServer: Sendable {
     /// Fetches a classic token as another program would; the call is not logged.
     package func rotateExternally(_ id: String) { _ = withApp(id) { $0.issue(for: $1, on: .classic, at: now) } }
 
-    /// Replaces a ticket before its time.
-    package func replaceTicket(of id: String, type: TicketType = .jsapi) {
-        _ = withApp(id) { $0.issue(for: $1, on: .ticket(type), at: now) }
-    }
-
     /// Arms a fault; of several that match a call, the oldest strikes.
     package func arm(_ fault: SimulatedFault) { _ = machine.withLock { $0.faults.arm(fault) } }
 

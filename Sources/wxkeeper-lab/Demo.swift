@@ -23,6 +23,7 @@ struct Demo: AsyncParsableCommand {
         }
         try requirePrograms(["haproxy"])
         let plan = Cluster.Plan {
+            $0.isPatient = false
             $0.apps = [
                 .init(
                     "wxdemoclassic00001", .classic, settings: "name: \(words("Newsletter", "公众号")), tickets: [jsapi]"),
@@ -106,7 +107,6 @@ struct Demo: AsyncParsableCommand {
     }
 
     private func words(_ english: String, _ chinese: String) -> String {
-        let tags = ["WXKEEPER_LANG", "LC_ALL", "LANG"].compactMap { ProcessInfo.processInfo.environment[$0] }
-        return Language(tag: tags.first { !$0.isEmpty }) == .chinese ? chinese : english
+        Language(environment: ProcessInfo.processInfo.environment) == .chinese ? chinese : english
     }
 }

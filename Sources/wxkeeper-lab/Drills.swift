@@ -18,6 +18,7 @@ struct Drills: AsyncParsableCommand {
     @Option(help: .init("Run the followers on another version of wxkeeper.", valueName: "program")) var with: String?
     @Option(help: .init("Write a report with a timeline for each run.", valueName: "file.html")) var report: String?
     @Flag(help: "Print one JSON object per drill instead of a table.") var json = false
+    @Flag(help: "Stretch the timeouts for a busy machine. Not for drills that freeze a node.") var patient = false
 
     func validate() throws {
         try require("--repeat", runs, in: 1...1000)
@@ -47,6 +48,7 @@ struct Drills: AsyncParsableCommand {
         (options.hasTLS, options.balancer, options.readsPerSecond, options.followerProgram) = (
             tls, balancer, rate, with
         )
+        options.isPatient = patient
         return options
     }
 

@@ -10,7 +10,7 @@ let environment = ProcessInfo.processInfo.environment
 func variable(_ name: String) -> String? { environment[name].flatMap { $0.isEmpty ? nil : $0 } }
 
 /// The language of the commands' output.
-let language = Language(tag: ["WXKEEPER_LANG", "LC_ALL", "LC_MESSAGES", "LANG"].compactMap(variable).first)
+let language = Language(environment: environment)
 
 func localized(_ english: String, _ chinese: String) -> String { language == .chinese ? chinese : english }
 
@@ -55,17 +55,6 @@ enum Console {
 }
 
 extension String {
-    /// Replaces control characters and line separators, with which a stranger's text could forge output.
-    func withoutControls(except kept: Unicode.Scalar? = nil) -> String {
-        let scalars = unicodeScalars.map { scalar -> Unicode.Scalar in
-            switch scalar.value {
-            case 0..<0x20, 0x7F...0x9F, 0x2028...0x202E: scalar == kept ? scalar : " "
-            default: scalar
-            }
-        }
-        return String(UnicodeScalarView(scalars))
-    }
-
     /// The text as one word of a shell command.
     var shellQuoted: String {
         isName(punctuation: "._-/:", limit: .max) ? self : "'\(replacing("'", with: #"'\''"#))'"

@@ -83,17 +83,30 @@ struct Init: AsyncParsableCommand {
 
     private func filesOfFirstNode() throws -> [String: String] {
         let example = localized("expected something like wx0123456789abcdef", "格式应类似 wx0123456789abcdef")
-        let appid = try Question("AppID", option: "--appid", rule: example).answer(appid) { $0.isName() }
-        let name = try Question(localized("App name (optional)", "应用名称（可不填）"), option: "--name", default: "").answer(
-            name)
+        let appid = try Question("AppID", option: "--appid", rule: example).answer(appid) {
+            $0.isName(punctuation: "_-")
+        }
         let secret = try Question(
-            localized("AppSecret (hidden)", "AppSecret（输入时不显示）"), option: "--secret-file", isHidden: true
-        )
-        .answer(secretFile.map { try Secret(file: $0, source: "--secret-file").reveal() }) { !$0.isEmpty }
+            localized("AppSecret (hidden)", "AppSecret（输入时不显示）"), option: "--secret-file",
+            rule: localized(
+                "expected 16 to 512 ASCII characters, without spaces or quotes", "应为 16 到 512 个 ASCII 字符，不带空格和引号"),
+            isHidden: true
+        ).answer(secretFile.map { try Secret(file: $0, source: "--secret-file").reveal() }) {
+            accepts("apps[0].secret", in: "apps: [{ secret: { env: ANSWER } }]", variables: ["ANSWER": $0])
+        }
+        let name = try Question(
+            localized("App name (optional)", "应用名称（可不填）"), option: "--name", default: "",
+            rule: localized("use up to 64 printable characters", "最多 64 个可见字符")
+        ).answer(name) { $0.isEmpty || accepts("apps[0].name", in: "apps: [{ name: \(JSON.quoted($0)) }]") }
         let redis = try Question(
             localized("Redis URL (empty for a single node)", "Redis URL（单节点直接回车）"), option: "--redis", default: "",
-            rule: localized("use redis://[user:password@]host[:port][/db]", "格式为 redis://[用户:密码@]主机[:端口][/库]")
-        ).answer(redis) { $0.isEmpty || $0.contains("://") }
+            rule: localized(
+                "use redis://[user:password@]host[:port][/db]; percent-encode the password, and set any ${NAME} first",
+                "格式为 redis://[用户:密码@]主机[:端口][/库]；密码要做 URL 编码，${NAME} 要先设置")
+        ).answer(redis) {
+            // A mistake in the option is explained in more detail when the file is read.
+            self.redis != nil || $0.isEmpty || accepts("cluster.redis", in: "cluster: { redis: \(JSON.quoted($0)) }")
+        }
 
         let (appKey, adminKey) = (Secret.random(), Secret.random())
         var files = ["appsecret": secret, "app.key": appKey.reveal(), "admin.key": adminKey.reveal()]
@@ -113,6 +126,14 @@ struct Init: AsyncParsableCommand {
         lines += [adminKey.clientEntry(id: "admin", rights: "read, refresh, observe, operate")]
         files[Self.fileName] = lines.joined(separator: "\n")
         return files
+    }
+
+    /// Whether the configuration's own rules allow what a fragment has at this key path.
+    private func accepts(_ keyPath: String, in yaml: String, variables: [String: String] = environment) -> Bool {
+        do { _ = try Configuration(yaml: yaml, environment: variables, folder: folder) } catch {
+            return !error.problems.contains { $0.keyPath.hasPrefix(keyPath) }
+        }
+        return true
     }
 
     /// Copies the other node's files, changing only its name and address.
@@ -221,7 +242,7 @@ private struct Question {
         self.rule = rule ?? localized("an answer is required", "此项必填")
     }
 
-    func answer(_ given: String?, isValid: (String) -> Bool = { _ in true }) throws -> String {
+    func answer(_ given: String?, isValid: (String) -> Bool) throws -> String {
         while given == nil, isatty(STDIN_FILENO) == 1 {
             let line = prompt + (fallback.map { $0.isEmpty ? "" : " [\($0)]" } ?? "") + ": "
             if !isHidden { Console.write(line, to: STDERR_FILENO) }

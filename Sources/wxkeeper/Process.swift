@@ -1,6 +1,5 @@
 import CLinux
 import Glibc
-import KeeperConfiguration
 import KeeperSupport
 import Synchronization
 
@@ -46,24 +45,11 @@ enum Memory {
     }
 
     /// Returns memory to the kernel soon after the start, then twice a minute; by itself, glibc keeps holes in its heap.
-    static func trimPeriodically(includingCode: Bool) async throws {
+    static func trimPeriodically() async throws {
         try await Task.sleep(for: .seconds(5))
         while true {
             malloc_trim(0)
-            if includingCode { unmapCodePages() }
             try await Task.sleep(for: .seconds(30))
-        }
-    }
-
-    /// About half of the code runs only at the start; the rest comes back from the page cache.
-    private static func unmapCodePages() {
-        guard let maps = try? SmallFile(path: "/proc/self/maps", limit: 1 << 20) else { return }
-        for line in maps.text.split(separator: "\n") {
-            let fields = line.split(separator: " ")
-            guard fields.count >= 6, fields[1] == "r-xp", fields[5].hasPrefix("/") else { continue }
-            let bounds = fields[0].split(separator: "-").compactMap { Int($0, radix: 16) }
-            // SAFETY: these pages are read-only copies of a file, so nothing is lost.
-            unsafe madvise(UnsafeMutableRawPointer(bitPattern: bounds[0]), bounds[1] - bounds[0], MADV_DONTNEED)
         }
     }
 }

@@ -7,7 +7,6 @@ import KeeperNode
 import KeeperSupport
 public import Logging
 import NIOCore
-import RedisStore
 import Synchronization
 
 struct Serve: AsyncParsableCommand {
@@ -42,7 +41,7 @@ struct Serve: AsyncParsableCommand {
         let log = Log(format: logFormat, node: configuration.node.id.rawValue)
         let logger = log.logger(level: logLevel)
         defer { log.flush() }
-        if !isProtected { logger.warning("cannot disable core dumps; a crash may write secrets to disk") }
+        if !isProtected { logger.log(Trouble("dumps-allowed")) }
         do {
             try await serve(configuration, logger)
         } catch {
@@ -62,19 +61,19 @@ struct Serve: AsyncParsableCommand {
         let defaultClient = usesKey ? Client(defaultKey: try key.load()) : nil
         let greeting = usesKey ? greeting(for: configuration, key: key) : nil
         let descriptors = Int(clinux_raise_descriptor_limit())
-        if descriptors < 1024 { logger.warning("only \(descriptors) files may be open; raise ulimit -n to 65536") }
+        if descriptors < 1024 { logger.log(Trouble("few-descriptors", ["count": "\(descriptors)"])) }
         let keeper = try Keeper(
             prepare(configuration, defaultClient, logger), descriptorLimit: descriptors, logger: logger)
 
-        // The handover waits for a call to WeChat that is under way.
-        let stopTimeout = configuration.node.drain + configuration.schedule.callTimeout + .seconds(20)
+        // The handover waits for a call to WeChat that is under way, and the server up to 30 s for gateway calls.
+        let stopTimeout = configuration.node.drain + configuration.schedule.callTimeout + .seconds(45)
         Signals.onStop.withLock {
             $0 = {
                 Systemd.notify("STOPPING=1\nEXTEND_TIMEOUT_USEC=\(stopTimeout.milliseconds * 1000)")
                 Task { await keeper.leave() }
                 Task {
                     try await Task.sleep(for: stopTimeout)
-                    logger.critical("the shutdown is stuck; exiting in one second")
+                    logger.log(Trouble("shutdown-stuck"))
                     try await Task.sleep(for: .seconds(1))
                     _exit(1)
                 }
@@ -82,20 +81,23 @@ struct Serve: AsyncParsableCommand {
         }
         // These tasks end with the process, so a reload that hangs on a file cannot delay the exit.
         Task { try await Systemd.feedWatchdog { keeper.isAlive } }
-        Task { try await Memory.trimPeriodically(includingCode: !inspectable) }
+        Task { try await Memory.trimPeriodically() }
         try await keeper.run { [address = configuration.node.listen] _ in
-            logger.notice("listening on \(address)", metadata: ["version": "\(Wxkeeper.configuration.version)"])
+            logger.log(
+                Trouble("listening", ["address": "\(address)"]),
+                metadata: ["version": "\(Wxkeeper.configuration.version)"])
             Systemd.notify("READY=1")
             if let greeting { _ = startThread { try? Console.print(greeting) } }
             Task {
+                var needsClients = hasClients
                 for await _ in Signals.reloads.stream {
-                    await reload(keeper, defaultClient, needsClients: hasClients, logger)
+                    await reload(keeper, defaultClient, needsClients: &needsClients, logger)
                 }
             }
         }
     }
 
-    private func reload(_ keeper: Keeper, _ defaultClient: Client?, needsClients: Bool, _ logger: Logger) async {
+    private func reload(_ keeper: Keeper, _ defaultClient: Client?, needsClients: inout Bool, _ logger: Logger) async {
         Systemd.notify("RELOADING=1")
         defer { Systemd.notify("READY=1") }
         do {
@@ -103,12 +105,15 @@ struct Serve: AsyncParsableCommand {
                 let load: @Sendable () -> Void = { continuation.resume(with: Result { try config.load() }) }
                 if !startThread(load) { load() }
             }
-            // A file that is only half written must not lock everybody out.
-            if needsClients, next.clients.isEmpty { throw CommandError(.configuration, "the new one has no clients") }
+            // A file that is only half written must not lock everybody out, or bring the default key back.
+            if needsClients, next.clients.isEmpty {
+                return logger.log(Trouble("reload-failed", ["cause": .trouble(Trouble("no-clients"))]))
+            }
             try await keeper.reload(prepare(next, defaultClient, logger))
+            needsClients = !next.clients.isEmpty
         } catch {
             for reason in (CommandError(error)?.message ?? "\(error)").split(separator: "\n") {
-                logger.error("reload failed, keeping the previous configuration: \(reason)")
+                logger.log(Trouble("reload-failed", ["cause": "\(reason)"]))
             }
         }
     }
@@ -122,7 +127,7 @@ struct Serve: AsyncParsableCommand {
         if key.exists, let hash = try? key.load().sha256,
             !configuration.clients.flatMap(\.keys).contains(where: { $0.digest.hex == hash })
         {
-            logger.warning("the key in \(key.path) no longer works; list it under clients, or delete the file")
+            logger.log(Trouble("default-key-unused", ["path": .text(key.path)]))
         }
         return configuration
     }
@@ -171,21 +176,6 @@ extension HostPort {
             default: ("not an address of this machine; see `ip address`", "不是本机地址（云服务器请填内网 IP）")
             }
         return CommandError(.configuration, "cannot listen on \(self): \(english)", "无法监听 \(self)：\(chinese)")
-    }
-}
-
-struct Release: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(
-        abstract: localized("Give up the lease of a node that has died.", "释放已退出节点的租约，让其他节点立即接管。"))
-
-    @OptionGroup var config: ConfigOption
-
-    func run() async throws {
-        guard let (node, cluster) = try Configuration.membership(file: config.file, environment: environment) else {
-            return
-        }
-        let store = RedisStore(cluster: cluster.name, route: cluster.redis, secret: cluster.secret, logger: .silent)
-        _ = try await store.perform(.release(node), before: .now + .seconds(3))
     }
 }
 

@@ -25,7 +25,7 @@ import WeChatSimulator
 
     @Test func readsPassAFrozenNodeAndUnsentCallsADeadOne() async throws {
         try await withCluster {
-            $0.balancers = Balancer.allCases
+            ($0.balancers, $0.isPatient) = (Balancer.allCases, false)
         } do: { cluster in
             try await cluster.follower().kill()
             try await cluster.fronts.concurrentMap { front throws in

@@ -8,8 +8,9 @@ import WeChatSimulator
 private func rehearse(_ name: String, hasTLS: Bool = false) async throws {
     let drill = try #require(Drill.all.first { $0.name == name })
     var options = Drill.Options()
-    (options.readsPerSecond, options.hasTLS) = (20, hasTLS)
-    let violations = try await drill.run(options).violations(rotations: drill.neededRotations)
+    (options.readsPerSecond, options.hasTLS, options.isPatient) = (20, hasTLS, true)
+    let violations = try await drill.run(options).violations(
+        rotations: drill.neededRotations, allowedDeadTime: allowedDeadTime)
     #expect(violations == [])
 }
 
@@ -31,10 +32,10 @@ private func rehearse(_ name: String, hasTLS: Bool = false) async throws {
         } do: { cluster in
             let leader = try await cluster.leader()
             cluster.wechat.arm(SimulatedFault(.delay, endpoint: .token, times: 1, delayAfter: .seconds(1)))
-            async let answer = leader.http.order(classic)
+            async let answer = leader.http.order(classic) { cluster.wechat.hasStruck }
             try await eventually("the call is open") { cluster.issued == 2 }
             try await leader.stop()
-            #expect(try await answer.status == 200)
+            #expect(try await answer?.status == 200)
             try await cluster.token(of: classic)
             #expect(cluster.issued == 2)
         }
@@ -56,7 +57,7 @@ private func rehearse(_ name: String, hasTLS: Bool = false) async throws {
             let old = cluster.wechat.token(of: classic)
 
             try cluster.sandbox.write("", to: "trigger")
-            async let _ = leader.http.order(classic)
+            async let _ = leader.http.order(classic) { (try? readFile(trigger)) == nil }
             try await eventually("the successor has a new token", every: .milliseconds(100)) {
                 await follower.http.token(of: classic) ?? old != old
             }
@@ -82,8 +83,8 @@ private func rehearse(_ name: String, hasTLS: Bool = false) async throws {
             try await cluster.mend()
 
             cluster.wechat.arm(SimulatedFault(.delay, endpoint: .token, times: 1, delayBefore: .seconds(7.5)))
-            async let _ = slow.http.order(classic)
-            try await eventually("the call is open") { cluster.wechat.calls.contains { $0.fault != nil } }
+            async let _ = slow.http.order(classic) { cluster.wechat.hasStruck }
+            try await eventually("the call is open") { cluster.wechat.hasStruck }
             slow.relays[.redis]?.cut()
             try await eventually("the next leader has called too") { cluster.issued >= 3 }
         }

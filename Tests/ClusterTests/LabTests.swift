@@ -7,14 +7,14 @@ import WeChatSimulator
 /// The laboratory itself.
 @Suite(.serialized) struct LabTests {
     @Test func judgeFindsEveryKindOfViolation() async throws {
-        try await Cluster.with(.init { $0.nodes = 1 }) { cluster in
+        try await Cluster.with(.init { ($0.nodes, $0.watch) = (1, .zero) }) { cluster in
             var wechat = cluster.front
             wechat.port = cluster.wechat.port
             let fetch =
                 "/cgi-bin/token?grant_type=client_credential&appid=\(stable)&secret=\(cluster.plan.apps[0].secret)"
             let recording = await Recorder.record(cluster, readsPerSecond: 20) { [wechat] _ in
                 cluster.wechat.revoke(stable)
-                cluster.wechat.arm(SimulatedFault(.delay, endpoint: .token, delayAfter: .seconds(8)))
+                cluster.wechat.arm(SimulatedFault(.delay, endpoint: .token, delayAfter: .seconds(10)))
                 try await (1...2).concurrentMap { _ in try await wechat.get(fetch) }
                 await cluster.nodes[0].kill()
                 try await Task.sleep(for: .seconds(1))
@@ -54,7 +54,8 @@ import WeChatSimulator
         try await Sandbox.with { sandbox in
             let report = sandbox.path + "/report.html"
             let drill = try await Finished(
-                running: "wxkeeper-lab", ["drill", "rolling-restart", "--rate", "20", "--json", "--report", report])
+                running: "wxkeeper-lab",
+                ["drill", "rolling-restart", "--rate", "20", "--patient", "--json", "--report", report])
             #expect(try drill.checked().contains(#""failed_reads":0"#))
             #expect(try readFile(report).contains("<svg"))
         }

@@ -71,9 +71,10 @@ import WeChatSimulator
         } do: { cluster in
             for node in cluster.nodes { try await node.start() }
             try await eventually(cluster.front, shows: "40164", at: "/token?appid=\(stable)")
-            try await Task.sleep(for: .seconds(4))  // Each node tries from its own address.
             cluster.wechat.put(SimulatedApp(id: stable, secret: cluster.plan.apps[0].secret))
-            try await expectMended("allow-list", in: cluster) { try await cluster.front.order(stable) }
+            try await expectMended("allow-list", in: cluster) {
+                try await cluster.front.order(stable) { cluster.issued > 0 }
+            }
         }
     }
 
@@ -85,10 +86,14 @@ import WeChatSimulator
                 try await eventually(cluster.front, shows: #""stale":true"#, at: "/token?appid=\(stable)")
                 #expect(try await cluster.front.get("/readyz").status == 200)
             }
+            let dead = cluster.wechat.token(of: stable)
             cluster.wechat.revoke(stable)
             try await expectMended("lost Redis", in: cluster) {
                 try await cluster.redis.start()
-                try await cluster.front.report(cluster.wechat.token(of: stable), of: stable)
+                try await eventually("a report is heard", every: .milliseconds(200)) {
+                    try await cluster.front.report(dead, of: stable)
+                    return cluster.wechat.token(of: stable) != dead
+                }
             }
         }
     }

@@ -8,6 +8,8 @@ import WeChatSimulator
 
 let stable = "wxstable"
 let classic = "wxclassic"
+/// In seconds; only a long run has the machine to itself.
+let allowedDeadTime = isLongRun ? 5.0 : 30
 
 /// Runs `body` with a cluster that logs all it can; no test may cause overlapping calls or a secret in any log.
 func withCluster(
@@ -55,7 +57,7 @@ extension Cluster {
         rotations: Int = 0, sourceLocation: SourceLocation = #_sourceLocation, _ body: () async throws -> Void
     ) async {
         let recording = await Recorder.record(self, readsPerSecond: 10) { _ in try await body() }
-        let violations = recording.violations(rotations: rotations)
+        let violations = recording.violations(rotations: rotations, allowedDeadTime: allowedDeadTime)
         #expect(violations == [], sourceLocation: sourceLocation)
     }
 

@@ -21,7 +21,9 @@ import WeChatSimulator
             }
             try await machine.run("echo an-older-token | wxkeeper refresh \(appid) --stale -").checked()
             #expect(machine.wechat.token(of: appid) == token)
-            #expect(try await machine.run("wxkeeper refresh \(appid)").checked().contains("new token"))
+            try await eventually("the order is carried out", every: .milliseconds(500)) {
+                try await machine.run("wxkeeper refresh \(appid)").output.contains(/new(er)? token/)
+            }
             #expect(machine.wechat.token(of: appid) != token)
         }
     }

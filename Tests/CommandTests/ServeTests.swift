@@ -88,7 +88,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func aReloadRejectsAMistakeAndAppliesTheCorrection() async throws {
+    @Test func aReloadRejectsAMistakeAndNeverRevivesTheDefaultKey() async throws {
         try await Machine.with { machine in
             try machine.configure()
             let node = try await machine.serve()
@@ -103,6 +103,11 @@ import WeChatSimulator
             try await machine.run("WXKEEPER_KEY=\(clientKey) wxkeeper token").checked()
             #expect(try await machine.run("wxkeeper token").errors.contains("401"))
             #expect(node.output.contains("client.key no longer works"))
+
+            try machine.configure()
+            node.send(.hangUp)
+            try await node.waitFor("has no clients")
+            #expect(try await machine.run("wxkeeper token").errors.contains("401"))
         }
     }
 

@@ -85,6 +85,25 @@ import WeChatSimulator
         }
     }
 
+    @Test func aBadAnswerIsAskedForAgainAtOnce() async throws {
+        try await Machine.with { machine in
+            let script = """
+                import os, pty
+                child, terminal = pty.fork()
+                if child == 0: os.execlp("wxkeeper", "wxkeeper", "init", "--id", "a", "--listen", "\(machine.address)")
+                for prompt, *answers in [("AppID", "wx.1", "wx1"), ("AppSecret", "short", "\(appSecret)"),
+                                         ("App name", "x" * 65, "shop"), ("Redis URL", "http://a", "")]:
+                    for answer in answers:
+                        shown = b""
+                        while not shown.endswith(b": "): shown += os.read(terminal, 1)
+                        assert prompt.encode() in shown, shown
+                        os.write(terminal, answer.encode() + b"\\n")
+                assert os.wait()[1] == 0
+                """
+            try await machine.run("python3 -c '\(script)'").checked()
+        }
+    }
+
     @Test func aSecondNodeIsToldToJoinAndCanThenTakeOver() async throws {
         try await Machine.with { machine in
             let (redis, port) = (try await RedisServer(in: machine.sandbox), try machine.sandbox.port())

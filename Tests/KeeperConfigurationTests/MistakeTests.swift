@@ -33,6 +33,10 @@ import Testing
         #expect(mistakes("cluster:").map(\.keyPath) == ["cluster.redis", "cluster.secret"])
     }
 
+    @Test func anEmptyTLSSectionIsNotPlainHTTP() {
+        #expect(mistakes("node: { tls: }").map(\.keyPath).contains("node.tls.certificate"))
+    }
+
     static let wrong: [(String, String)] = [
         (cluster("unix:///run/redis.sock"), "unix socket"), (cluster("/run/redis.sock"), "unix socket"),
         (cluster("redis://a,b"), "Redis Cluster"), (cluster("redis+cluster://a"), "Redis Cluster"),
@@ -55,6 +59,9 @@ import Testing
         (client("calls: [/a]"), "only with can: [call]"), (client("can: [call], calls: []"), "1 to 100"),
         (client("can: [call], calls: ['/a/*']"), "without *"), (client("from: 10.0.0.1"), "a list"),
         (client("can: [call], calls: ~"), "1 to 100"),
+        (client("from: []"), "1 to 100"), (client("from: "), "1 to 100"), (client("can: "), "1 to 100"),
+        (app("js-domains: []"), "1 to 100"), (app("js-domains: "), "1 to 100"), (client("limits: { calls: }"), "1/s"),
+        ("clients: [{ id: a, key: { env: S, until: }, apps: all }]", "a date"),
         (client("from: [~]"), "found nothing"), (client("limits: { reads: 0/s }"), "1/s"),
         (client("}, { id: b, apps: all, key: { env: S }"), "same as in clients[0].key"),
         ("clients: [{ id: a, key: { env: S } }]", "appids, or all"),

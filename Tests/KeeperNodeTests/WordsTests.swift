@@ -10,10 +10,12 @@ import Testing
 
 /// The message table, and alarms as robots get them.
 @Suite struct WordsTests {
-    private func webhook(_ settings: String) throws -> Webhook {
-        let alarms = try configuration("alarms: { webhook: { value: 'https://robot.example/x?key=1' }, \(settings) }")
+    private func webhook(
+        _ settings: String, url: String = "https://robot.example/x?key=1", proxy: Secret? = nil
+    ) throws -> Webhook {
+        let alarms = try configuration("alarms: { webhook: { value: '\(url)' }, \(settings) }")
             .alarms
-        return Webhook(settings: try #require(alarms), cluster: "prod", node: NodeName("a")) { app($0) }
+        return Webhook(settings: try #require(alarms), proxy: proxy, cluster: "prod", node: NodeName("a")) { app($0) }
     }
 
     private func group(_ state: AlarmGroup.State = .raised, apps: Int = 1) -> AlarmGroup {
@@ -45,7 +47,7 @@ import Testing
     @Test func argumentsAreBoundedData() {
         let hostile = Trouble(
             "follows", ["node": "{address}\n<商城>", "address": .text(String(repeating: "x", count: 999))])
-        #expect(hostile.text() == "follows {address}?<商城> at " + String(repeating: "x", count: 300))
+        #expect(hostile.text() == "follows {address} <商城> at " + String(repeating: "x", count: 300))
         #expect(Trouble("no-token", ["token": "token"]).text() == "no valid token")
     }
 
@@ -55,6 +57,29 @@ import Testing
         let text = webhook.text(of: groups, more: 7)
         #expect(text.utf8.count <= 2048 && text.ranges(of: "处理方法").count == 1)
         for part in ["【已恢复】商城 (wx1)", "等 50 个", "另有 7 条"] { #expect(text.contains(part)) }
+    }
+
+    @Test func redisAdviceSaysWhenRenewalHasStopped() {
+        let refusal = Trouble("redis-noperm")
+        #expect(refusal.sentence().contains("not renewed"))
+        #expect(!Trouble("mirror-unwritten", ["cause": .trouble(refusal)]).sentence().contains("not renewed"))
+    }
+
+    @Test func onlyWeComRobotsAreReachedThroughTheProxy() async throws {
+        try await Sandbox.with { sandbox in
+            let (port, closed) = try (sandbox.port(), sandbox.port())
+            let server = try await sandbox.start(
+                "python3", ["-um", "http.server", "-b", "127.0.0.1", "-d", sandbox.path, "\(port)"])
+            try await server.waitFor("Serving")
+            for format in ["json", "dingtalk", "feishu", "wecom"] {
+                try? await webhook(
+                    "format: \(format)", url: "http://127.0.0.1:\(closed)/\(format)",
+                    proxy: Secret("http://127.0.0.1:\(port)")
+                ).post([group()], more: 0)
+            }
+            try await server.waitFor("/wecom")
+            #expect(server.output.ranges(of: "POST http").count == 1)
+        }
     }
 
     /// The expected signatures come from Python's `hmac`.

@@ -38,6 +38,8 @@ import Testing
             (http(post, chunked, body: "0\r\n\r\n"), 400, false),
             (http(post, chunked) + "zz\r\n", 400, false), (http(post, chunked) + "0\n\n", 400, false),
             (http(post, ["Transfer-Encoding: gzip, chunked"]), 501, false), (http("CONNECT n:443"), 501, false),
+            (http("GET /livez?name=商城"), 200, true),
+            (http(post, chunked) + String(repeating: "1\r\na\r\n", count: 300), 400, false),
             (with("Expect: magic"), 417, false), (read.replacing("1.1", with: "2.0"), 505, false),
             (http("GET /\(long)"), 414, false), (with("A: \(long)", "B: \(long)"), 431, false),
             (with("A:" + String(repeating: " ", count: 20_000)), 431, false),
@@ -120,6 +122,19 @@ import Testing
         }
     }
 
+    @Test func anAnsweredHeadStillCountsAsMemory() async throws {
+        var limits = ConnectionLimits()
+        limits.memory = 320 << 10
+        try await TestServer.with(limits: limits) { s in
+            var crowd: [Wire] = []
+            for _ in 0..<10 {
+                crowd.append(try await s.connect())
+                _ = try await crowd.last?.ask(http("GET /livez", ["X: " + String(repeating: "x", count: 8000)]))
+            }
+            try await eventually("evictions") { crowd.count { $0.channel.isActive } <= 6 }
+        }
+    }
+
     @Test func aNewConnectionGetsInAtTheLimit() async throws {
         try await TestServer.with(limits: ConnectionLimits(count: 4)) { s in
             var wires: [Wire] = []
@@ -137,6 +152,7 @@ import Testing
         (limits.head, limits.transfer) = (.milliseconds(100), .milliseconds(100))
         try await TestServer.with(limits: limits) { s in
             let idle = try await s.connect()
+            #expect(try await idle.ask(Self.read + "\r\n").status == 200)
             for start in [Self.read + "GET /", http(Self.post, ["Content-Length: 4000"])] {
                 let wire = try await s.connect()
                 wire.write(start)

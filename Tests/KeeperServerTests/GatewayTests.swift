@@ -1,6 +1,8 @@
 import KeeperConfiguration
 import KeeperCore
 import KeeperSupport
+import NIOCore
+import NIOPosix
 import TestSupport
 import Testing
 import WeChatClient
@@ -25,6 +27,7 @@ private let hello = #"{"touser":"u","msgtype":"text","text":{"content":"hello"}}
             #expect(wechat.connections == connections)
             let metrics = try await node.get("/metrics", key: "admin-key").body
             #expect(metrics.contains(#"gateway_calls_total{app="wx1",path="/cgi-bin/echo",errcode="0"} 2"#))
+            #expect(metrics.contains(#"app_info{app="wx1",name="商城"} 1"#))
         }
     }
 
@@ -51,6 +54,68 @@ private let hello = #"{"touser":"u","msgtype":"text","text":{"content":"hello"}}
             #expect(!node.log.lines.contains { $0.contains("private") || $0.contains("bot-key") })
             #expect(try await node.get("/token", key: "bot-key").status == 403)
             #expect(wechat.calls.count == 1)
+        }
+    }
+
+    @Test func `the right to call opens no side doors`() async throws {
+        try await withSimulator { node, wechat in
+            #expect(try await node.post("/token/refresh", #"{"access_token":"x"}"#, key: "bot-key").status == 403)
+            let ticket = "/cgi-bin/ticket/getticket?type=jsapi&access_token="
+            #expect(try await node.get(ticket + node.pass("bot")).errcode == 48001)
+            #expect(try await node.get(ticket + node.pass("wide")).errcode == 0)
+            #expect(try await node.get("/sns/jscode2session").errcode == 48001)
+            #expect(try await node.get("/token/refesh", key: "slow-key").status == 404)
+            try await eventually("the limit") { try await node.get("/sns/a", key: "slow-key").errcode == 45011 }
+            #expect(wechat.calls.count == 1)
+        }
+    }
+
+    @Test func `one client fills neither the log nor the metrics`() async throws {
+        try await withSimulator { node, _ in
+            let wire = try await node.connect()
+            wire.write((0..<110).map { http("GET /cgi-bin/media/\($0)", key: "bot-key") }.joined())
+            wire.write(String(repeating: http("GET /a/b?access_token=far-key"), count: 200))
+            for _ in 0..<310 { _ = try await wire.reply() }
+            #expect(node.server.gatewayState.counts.count == 101 && node.log.lines.count < 200)
+        }
+    }
+
+    @Test func `a small call in flight books little, outlasts strangers and delays a shutdown`() async throws {
+        var limits = ConnectionLimits()
+        limits.memory = 80 << 10
+        try await withRawWeChat("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}", limits: limits) { node in
+            let wire = try await node.connect()
+            wire.write(http("POST \(message)", ["Content-Length: 2", "X: " + String(repeating: "x", count: 4000)]))
+            try await eventually("the call") { node.server.gatewayState.callsInFlight == 1 }
+            var crowd: [Wire] = []
+            for _ in 0..<10 { crowd.append(try await node.connect()) }
+            try await eventually("evictions") { crowd.count { $0.channel.isActive } < 4 }
+            let shutdown = Task {
+                try await node.server.waitForCalls()
+                return node.server.gatewayState.callsInFlight
+            }
+            try await Task.sleep(for: .seconds(2.5))
+            #expect(try await wire.ask("{}").body == "{}")
+            #expect(try await shutdown.value == 0)
+        }
+    }
+
+    @Test func `an early refusal in chunks ends an upload, and two lengths are no answer`() async throws {
+        try await withRawWeChat("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\n{}\r\n0\r\n\r\n") {
+            node throws in
+            #expect(try await node.upload(Array(repeating: 0, count: 20 << 20), isChunked: false) == "{}")
+        }
+        try await withRawWeChat("HTTP/1.1 200 OK\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\n{}") { node throws in
+            #expect(try await node.post(message, hello).status == 504)
+        }
+    }
+
+    @Test func `a caller's 404 does not move the gateway to another domain`() async throws {
+        try await SimulatorServer.run(apps: []) { spare in
+            let missing = "HTTP/1.1 404 Not Found\r\nConnection: close\r\nContent-Length: 0\r\n\r\n"
+            try await withRawWeChat(missing, fallback: spare.url) { node throws in
+                for _ in 1...2 { #expect(try await node.post(message, hello).status == 404) }
+            }
         }
     }
 
@@ -242,7 +307,7 @@ private let hello = #"{"touser":"u","msgtype":"text","text":{"content":"hello"}}
             "bot": "apps: [wx1], calls: [/cgi-bin/message/, /cgi-bin/media/, /cgi-bin/echo]", "wide": "apps: all",
             "far": "apps: [wx1], from: [10.0.0.0/8]", "slow": "apps: [wx1], limits: { calls: 1/s }",
         ]
-        return TestServer.yaml + clients.map { TestServer.client($0, "can: [call], \($1)") }.joined()
+        return TestServer.yaml + clients.map { TestServer.client($0, "can: [call, refresh], \($1)") }.joined()
             + "wechat: { \(wechat) }"
     }
 
@@ -256,6 +321,24 @@ private let hello = #"{"touser":"u","msgtype":"text","text":{"content":"hello"}}
                 try await body(node, wechat)
             }
         }
+    }
+
+    /// WeChat as a server that sends `response` on every connection, and never reads.
+    private func withRawWeChat(
+        _ response: String, fallback: String = "http://127.0.0.1:1", limits: ConnectionLimits = ConnectionLimits(),
+        _ body: (TestServer) async throws -> Void
+    ) async throws {
+        let listener = try await ServerBootstrap(group: .singletonMultiThreadedEventLoopGroup)
+            .childChannelOption(.autoRead, value: false)
+            .childChannelInitializer { channel in
+                channel.writeAndFlush(ByteBuffer(string: response), promise: nil)
+                channel.parent?.closeFuture.whenComplete { _ in channel.close(promise: nil) }
+                return channel.eventLoop.makeSucceededVoidFuture()
+            }
+            .bind(host: "127.0.0.1", port: 0).get()
+        defer { listener.close(promise: nil) }
+        let urls = "base-url: 'http://127.0.0.1:\(listener.localAddress?.port ?? 0)', fallback-urls: ['\(fallback)']"
+        try await TestServer.with(yaml(urls), limits: limits, body)
     }
 
     /// WeChat as a real web server with TLS, which answers with the normalised path and the query.
@@ -280,9 +363,10 @@ private let hello = #"{"touser":"u","msgtype":"text","text":{"content":"hello"}}
 }
 
 extension TestServer {
+    /// The key ends in a newline, as it does when read from a file.
     fileprivate func pass(_ client: String = "bot") async throws -> String {
         try #require(
-            await get("/cgi-bin/token?grant_type=client_credential&appid=wx1&secret=\(client)-key")["access_token"])
+            await get("/cgi-bin/token?grant_type=client_credential&appid=wx1&secret=\(client)-key%0A")["access_token"])
     }
 
     fileprivate func request(_ target: String) throws -> CurlRequest {

@@ -130,9 +130,6 @@ final class Wire: Sendable {
 
     deinit { channel.close(promise: nil) }
 
-    /// What has arrived and was not taken by `reply()`.
-    var unread: String { inbox.bytes.withLock { String(utf8: $0) } }
-
     func write(_ text: String) { channel.writeAndFlush(ByteBuffer(string: text), promise: nil) }
 
     func ask(_ request: String) async throws -> Reply {

@@ -1,12 +1,11 @@
 import Dispatch
 import HTTPTypes
 import Hummingbird
-import KeeperConfiguration
 import KeeperSupport
 import TestSupport
 import Testing
-import Yams
 
+@testable import KeeperConfiguration
 @testable import KeeperCore
 @testable import KeeperServer
 
@@ -166,19 +165,26 @@ struct ObservationTests {
 
     @Test func openAPIMatchesTheRouteTable() async throws {
         try await TestServer.with { server in
-            let paths = try await Yams.compose(yaml: server.get("/openapi.yaml").body)?["paths"]?.mapping
+            let paths = try await YAMLParser(Array(server.get("/openapi.yaml").body.utf8)).document()["paths"]
             let routes = server.server.routes.filter { $0.path != Peers.path }
-            #expect(paths?.keys.compactMap(\.string).sorted() == routes.map(\.path).sorted())
+            #expect(paths?.members.map(\.key).sorted() == routes.map(\.path).sorted())
             for route in routes {
                 let operation = try #require(paths?[route.path]?[route.method.rawValue.lowercased()], "\(route.path)")
                 let needsKey = route.audience != .anyone && route.audience != .sdk
                 #expect(needsKey == (operation["security"] == nil), "\(route.path)")
-                let names = (operation["parameters"]?.array() ?? []).compactMap { ($0["name"] ?? $0["$ref"])?.string }
+                let names = (operation["parameters"]?.items ?? []).compactMap { ($0["name"] ?? $0["$ref"])?.text }
                 let parameters = names.map { String($0.trimmingPrefix("#/components/parameters/")) }
                 #expect(!needsKey || parameters == route.parameters, "\(route.path)")
             }
         }
     }
+}
+
+extension YAML {
+    fileprivate var members: [(key: String, value: YAML)] { if case .mapping(let all) = content { all } else { [] } }
+    fileprivate var items: [YAML] { if case .list(let all) = content { all } else { [] } }
+    fileprivate var text: String? { if case .text(let text) = content { text } else { nil } }
+    fileprivate subscript(key: String) -> YAML? { members.first { $0.key == key }?.value }
 }
 
 extension TestServer {

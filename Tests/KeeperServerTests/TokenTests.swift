@@ -89,6 +89,7 @@ import Testing
             ("GET /token/refresh", nil, 405, "use POST"),
             ("GET /ticket?type=js", nil, 400, "jsapi, wx_card"),
             ("GET /ticket?type=agent_config", nil, 404, "tickets"),
+            ("GET /jssdk/config?url=https://shop.example/p?next=a%2Fb", nil, 400, "URL-encode"),
             ("GET /jssdk/config?url=https://shop.example/p?id=1&from=timeline", nil, 400, "URL-encode"),
             ("GET /jssdk/config?url=https://shop.example/p?id=1&type=jsapi", nil, 400, "URL-encode"),
             ("POST /token/refresh", #"{"accessToken":"x"}"#, 400, #"did you mean "access_token""#),

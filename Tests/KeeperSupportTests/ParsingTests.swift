@@ -23,7 +23,7 @@ struct ParsingTests {
         let network = try #require(Network("10.1.0.0/16"))
         let addresses = ["10.1.255.255", "::ffff:10.1.0.0", "10.2.0.0", "::10.1.0.1"].compactMap { IPAddress($0) }
         #expect(addresses.map(network.contains) == [true, true, false, false])
-        #expect(IPAddress("2001:db8::1")?.subscriber.description == "2001:db8::")
+        #expect(IPAddress("2001:db8::1")?.description == "2001:db8::1")
         for text in ["", "10.1.2.3/16", "10.0.0.0/33", "10.0.0", "1.1.1.1\0", "::/-1"] { #expect(Network(text) == nil) }
     }
 

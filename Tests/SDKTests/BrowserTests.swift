@@ -6,7 +6,7 @@ extension SDKTests {
     /// The checks are in `browser.py`.
     @Test func theStatusPageWorksInChromium() async throws {
         let plan = Cluster.Plan {
-            $0.nodes = 2
+            ($0.nodes, $0.watch) = (2, .zero)
             $0.apps = [.init("wxshop", settings: "name: '<i>商城</i>'")] + (10..<36).map { .init("wx\($0)") }
         }
         try await Cluster.with(plan) { cluster in

@@ -106,10 +106,10 @@ function drawTiles() {
     tile(t("Nodes online", "在线节点"), status.stale ? "–" : `${nodes.length} / ${nodes.length + missing.length}`,
       status.leader ? t("Leader: ", "leader：") + status.leader : t("No known leader", "leader 未知"),
       missing.length && "attention"),
-    tile(t("Failures today", "今日失败"), failures ?? "–", today?.length === HISTORY_LIMIT
+    tile(t("Failures today", "今日获取失败次数"), failures ?? "–", today?.length === HISTORY_LIMIT
       ? t(`In the last ${HISTORY_LIMIT} events`, `仅统计最近 ${HISTORY_LIMIT} 条记录`)
-      : t("Failed fetches, without retries", "向微信获取失败，不含重试"), failures && "attention"),
-    tile(t("Reads per second", "每秒读取"), rate.toLocaleString("en", { maximumFractionDigits: rate < 10 ? 1 : 0 }),
+      : t("Failed fetches, without retries", "不含重试"), failures && "attention"),
+    tile(t("Reads per second", "每秒读取次数"), rate.toLocaleString("en", { maximumFractionDigits: rate < 10 ? 1 : 0 }),
       t(`On node ${names}`, `节点 ${names}`)));
 }
 
@@ -118,7 +118,7 @@ function drawApps() {
     well: ["well", t("Healthy", "正常")], uncertain: ["attention", t("In doubt", "待确认")],
     failing: ["attention", t("Renewal failing", "刷新失败")], missing: ["bad", t("Unavailable", "不可用")],
   };
-  const lines = { stable: t("Stable", "稳定版"), classic: t("Classic", "普通"), wecom: t("WeCom", "企业微信") };
+  const lines = { stable: t("Stable", "稳定版"), classic: t("Classic", "普通版"), wecom: t("WeCom", "企业微信") };
   fillTable("#apps", t(["App", "Status", "Time left", "Type", "Renewals today", ""],
     ["应用", "状态", "剩余时间", "类型", "今日刷新次数", ""]), status.apps.map(app => [
     [element("b", app.name ?? app.appid), app.name && element("small", element("code", app.appid))],
@@ -126,7 +126,7 @@ function drawApps() {
     app.state === "missing" ? "–" : [app.line === "ticket" && "≥ ", duration(app.seconds_left),
       element(`progress.bar.${states[app.state][0]}`, { value: app.seconds_left, max: app.life_seconds })],
     [lines[app.line] ?? t("Ticket", "ticket"),
-      element("small", { title: t("Fingerprint", "指纹") }, element("code", app.fingerprint))],
+      element("small", { title: t("Fingerprint", "token 指纹") }, element("code", app.fingerprint))],
     app.rotations_today, refreshButton(app),
   ]));
   const { found, page, pages } = status.listing;

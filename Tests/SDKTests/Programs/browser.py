@@ -50,7 +50,11 @@ with sync_playwright() as playwright:
     # A trouble comes first, with the app and what to do, in either language.
     fault = {"fault": "error", "appid": "wxshop", "errcode": 40125, "times": 1000}
     requests.post(f"{SIMULATOR}/simulator/fault", json=fault).raise_for_status()
-    order(rows.get_by_role("button"))
+    for _ in range(20):  # A cluster that has just started may refuse an order.
+        order(rows.get_by_role("button"))
+        if "40125" in page.text_content("#detail"):
+            break
+        page.wait_for_timeout(1000)
     expect(banner).to_contain_text(re.compile("AppSecret.*商城.*What to do"))
     check_widths()
     page.click("#language")

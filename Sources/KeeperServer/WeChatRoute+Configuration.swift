@@ -1,0 +1,14 @@
+package import KeeperConfiguration
+import KeeperSupport
+package import WeChatClient
+
+extension WeChatRoute {
+    /// The route that the `wechat` section describes.
+    package convenience init(_ configuration: Configuration) throws {
+        let wechat = configuration.wechat
+        try self.init(
+            base: HTTPURL(wechat.baseURL), wecom: HTTPURL(wechat.wecomURL),
+            fallbacks: wechat.fallbackURLs.map { try HTTPURL($0) },
+            proxy: wechat.proxy, caFile: wechat.ca, node: configuration.node.id)
+    }
+}

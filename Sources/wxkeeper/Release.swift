@@ -1,0 +1,20 @@
+import ArgumentParser
+import KeeperConfiguration
+import KeeperCore
+import Logging
+import RedisStore
+
+struct Release: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        abstract: localized("Give up the lease of a node that has died.", "释放已退出节点的租约，让其他节点立即接管。"))
+
+    @OptionGroup var config: ConfigOption
+
+    func run() async throws {
+        guard let (node, cluster) = try Configuration.membership(file: config.file, environment: environment) else {
+            return
+        }
+        let store = RedisStore(cluster: cluster.name, route: cluster.redis, secret: cluster.secret, logger: .silent)
+        _ = try await store.perform(.release(node), before: .now + .seconds(3))
+    }
+}
