@@ -116,3 +116,12 @@ let package = Package(
         tests("TidyTests", []),
     ]
 )
+
+// SwiftPM recompiles a module only when a direct dependency changes, and would link stale code against the others.
+var reached: [String: Set<String>] = [:]
+for target in package.targets {
+    let direct = target.dependencies.compactMap { if case .byNameItem(let name, _) = $0 { name } else { nil } }
+    let indirect = Set(direct.flatMap { reached[$0] ?? [] }).subtracting(direct)
+    target.dependencies += indirect.sorted().map { .target(name: $0) }
+    reached[target.name] = indirect.union(direct)
+}
