@@ -32,8 +32,10 @@ public struct App: Equatable, Sendable {
     public var label: String { name == id.rawValue ? name : "\(name) (\(id))" }
 
     /// Its token, then its tickets.
-    public var credentials: [CredentialKey] {
-        [CredentialKey(id: id, line: line)] + tickets.map { CredentialKey(ticket: $0, of: id) }
+    func credentials(fingerprint: (Token) -> Fingerprint) -> [CredentialKey] {
+        var token = CredentialKey(id: id, line: line)
+        if line == .wecom { token.account = fingerprint(Token("\(corporation ?? "") \(secret.reveal())")) }
+        return [token] + tickets.map { CredentialKey(ticket: $0, of: id) }
     }
 }
 

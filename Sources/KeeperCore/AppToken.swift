@@ -16,7 +16,7 @@ struct AppToken {
     private struct Call {
         var cause: Cause
         var kind: CallKind
-        var line: CredentialLine
+        var key: CredentialKey
         var epoch: Epoch
         var startedAt: Instant
         var version: UInt64
@@ -124,8 +124,6 @@ struct AppToken {
         if context.situation.isLeader {
             if demand.hasReport { consider(.probe, at: now) }
             consider(.probe, at: nextCheck)
-            // Fetching shows a replacement before our token dies, but WeCom throttles it, so there it is the fallback.
-            let watchesByFetching = app.line == .stable || app.line == .wecom && failedChecks.count > 0
             let canFetch = watchesByFetching && backoff?.until ?? .origin <= nextWatch
             consider(canFetch ? .fetch(.watch) : .probe, at: nextWatch)
         } else if context.situation.isIsolated, app.line == .classic {
@@ -170,7 +168,7 @@ struct AppToken {
     }
 
     private func renewalTime(_ schedule: Schedule) -> Instant {
-        guard let credential, credential.line == app.line else { return .origin }
+        guard let credential, credential.comes(from: app) else { return .origin }
         let due = schedule.dueTime(of: credential, jitter: jitter)
         guard trouble == nil else { return due }
         let calledAt = max(calledAt ?? credential.fetchedAt, credential.fetchedAt)
@@ -209,7 +207,7 @@ struct AppToken {
     private mutating func fetch(because cause: Cause, _ context: inout Context) {
         guard let kind = kind(for: cause), let epoch = context.situation.term else { return }
         var call = Call(
-            cause: cause, kind: kind, line: app.line, epoch: epoch, startedAt: context.now,
+            cause: cause, kind: kind, key: app, epoch: epoch, startedAt: context.now,
             version: nextVersion(context))
         guard needsAnnouncement(cause) else { return make(call, &context) }
         let open = OpenCall(id: context.newCallID(), window: context.schedule.callWindow)
@@ -263,7 +261,7 @@ struct AppToken {
         if let old, old.token == token {
             if death != nil { (death, verdict) = (nil, (now + Schedule.verdictLife, nil)) }
             let isNews = (new.expiresAt - old.expiresAt).isAbove(Schedule.expiryTolerance) || old.expiresAt <= now
-            guard isNews || old.line != new.line || app.line.isTicket || call.id != nil else { return }
+            guard isNews || !old.comes(from: call.key) || app.line.isTicket || call.id != nil else { return }
         } else {
             if new.cause == .dead, death == nil { context.note(.diedEarly(app.id, errcode: nil)) }
             context.note(.fetched(app.id, new, took: now - call.startedAt))
@@ -277,8 +275,8 @@ struct AppToken {
     private func makeCredential(for token: Token, life: Duration, from call: Call, _ context: Context) -> Credential {
         var new = Credential(
             version: call.version, epoch: call.epoch, token: token, fingerprint: context.fingerprint(token),
-            earlier: [],
-            life: life, fetchedAt: call.startedAt, expiresAt: call.startedAt + life, line: call.line, cause: call.cause)
+            earlier: [], life: life, fetchedAt: call.startedAt, expiresAt: call.startedAt + life, line: call.key.line,
+            account: call.key.account, cause: call.cause)
         // WeChat says 7200 s of a ticket of any age, so only seeing it replace another tells how old it is.
         if app.line.isTicket { new.expiresAt = call.startedAt + context.schedule.trust(in: new) }
         guard let old = credential else { return new }
@@ -303,6 +301,7 @@ struct AppToken {
         // A second call without an answer may have ended the token that we serve.
         if mayHaveRotated, unstoredCallAt != nil { nextCheck = context.now + Schedule.lateness }
         (self.trouble, backoff) = (trouble, (context.now + pause, trouble, reaction))
+        self.trouble?.leavesDeadToken = death != nil
         context.note(
             .fetchFailed(
                 app.id, call.cause, trouble, mayHaveRotated: mayHaveRotated, failures: failures, retryAfter: pause))
@@ -447,7 +446,8 @@ struct AppToken {
     // MARK: Is the token dead?
 
     private var needsRotation: Bool { app.line == .classic && death != nil }
-    /// The other lines can be watched by fetching.
+    /// Fetching shows a replacement before our token dies, but WeCom throttles it, so there it is the fallback.
+    private var watchesByFetching: Bool { app.line == .stable || app.line == .wecom && failedChecks.count > 0 }
     private var isUnwatched: Bool { app.line == .classic && failedChecks.count > 1 }
 
     /// Asks for a check out of turn, because the token may come from an old backup or may have been replaced unseen.
@@ -474,6 +474,8 @@ struct AppToken {
             if !isExplained {
                 earlyDeaths = (earlyDeaths.count + 1, now)
                 context.note(.diedEarly(app.id, errcode: errcode))
+            } else if doubtSince != nil {
+                context.note(.foundDead(app.id))
             }
         case .refused(let refusal):
             // Take the caller's word, unless a rotation would end the previous token while callers still use it.
@@ -487,6 +489,7 @@ struct AppToken {
         }
         failedChecks.count = obstacle == nil ? 0 : failedChecks.count + 1
         if isUnwatched, context.situation.isLeader { trouble = trouble ?? obstacle }
+        if context.situation.isLeader { trouble?.leavesDeadToken = death != nil }
         if isReported { verdict = (now + Schedule.verdictLife, obstacle) }
     }
 
@@ -545,13 +548,19 @@ struct AppToken {
         if backoff?.reaction == .stop { backoff = nil }
     }
 
+    /// The next fetch or, after trouble that the watch can clear, the next check.
+    private func nextAttempt(_ context: Context) -> Instant? {
+        let isWatched = trouble != nil && usableCredential(at: context.now) != nil && (watchesByFetching || isUnwatched)
+        return nextFetch(context).map { min($0.at, isWatched ? max(nextWatch, backoff?.until ?? .origin) : .never) }
+    }
+
     func state(_ context: Context) -> AppState {
-        let schedule = context.schedule
+        let (schedule, isDead) = (context.schedule, death != nil || trouble?.leavesDeadToken == true)
         return AppState(
             app: app, credential: credential,
-            promisedUntil: death != nil ? .origin : doubtSince.map { $0 + schedule.usableOverlap },
-            doubtShowsAt: death != nil ? .origin : doubtSince.map { $0 + schedule.callTimeout } ?? .never,
-            trouble: trouble, nextAttempt: nextFetch(context)?.at, rotationsToday: limiter.rotations,
+            promisedUntil: isDead ? .origin : doubtSince.map { $0 + schedule.usableOverlap },
+            doubtShowsAt: isDead ? .origin : doubtSince.map { $0 + schedule.callTimeout } ?? .never,
+            trouble: trouble, nextAttempt: nextAttempt(context), rotationsToday: limiter.rotations,
             earlyDeaths: earlyDeaths.count, lastEarlyDeath: earlyDeaths.last, isStopped: backoff?.reaction == .stop,
             isAwaited: isAwaited,
             isOutOfStep: context.situation.isIsolated
@@ -561,4 +570,10 @@ struct AppToken {
 
 extension Trouble {
     fileprivate static let lateAnnouncement = Trouble("late-announcement")
+
+    /// Travels with the trouble in the record, so that followers stop vouching for the token too.
+    fileprivate var leavesDeadToken: Bool {
+        get { self["dead"] != nil }
+        set { self["dead"] = newValue ? "yes" : nil }
+    }
 }

@@ -12,7 +12,8 @@
 /// 5. **Store only under the open call**, so that a late result cannot close somebody else's. The store enforces this.
 ///
 /// They assume that W is long enough, that nobody edits an open call out of a record, and that two Redis masters never
-/// both confirm announcements. With Sentinel, a replica's acknowledgement sees to the last.
+/// both confirm announcements: with Sentinel, an old master confirms nothing once it has no replica left. Rules 3 and 4
+/// wait for the longest W that this node has seen, which may miss a node that died before Redis lost its data.
 struct CallGuard {
     /// The record as we last saw it, and as `begin` expects to find it; nil if it was missing.
     private(set) var revision: Record.Revision?

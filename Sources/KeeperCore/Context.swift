@@ -5,6 +5,7 @@ struct Context {
         /// This node's term; nil unless it leads.
         var term: Epoch?
         var termStart = Instant.origin
+        /// Read only by `==`: waiting callers are forwarded to each new holder.
         var holder: Incarnation?
         /// When this node first heard from the current store.
         var storeChangedAt = Instant.never

@@ -6,6 +6,8 @@ public struct CredentialKey: Hashable, Sendable {
     public var line: CredentialLine
     /// The app whose token fetches the ticket; nil for a token.
     public var owner: AppID?
+    /// A fingerprint of a WeCom token's corpid and secret, which alone say whose token it is; nil for all others.
+    var account: Fingerprint?
 
     /// Describes a token.
     public init(id: AppID, line: CredentialLine) { (self.id, self.line) = (id, line) }
@@ -70,8 +72,13 @@ public struct Credential: Hashable, Codable, Sendable {
     public var expiresAt: Instant
     /// Where it came from.
     public var line: CredentialLine
+    /// See `CredentialKey.account`.
+    var account: Fingerprint?
     /// Why it was fetched.
     public var cause: Cause
+
+    /// Whether the configuration still asks for the credential that this is.
+    func comes(from key: CredentialKey) -> Bool { line == key.line && account == key.account }
 
     /// The same credential on a clock that is `offset` ahead.
     func shifted(by offset: Duration) -> Credential {

@@ -116,6 +116,8 @@ public enum Notice: Hashable, Sendable {
     case fetchFailed(AppID, Cause, Trouble, mayHaveRotated: Bool, failures: Int, retryAfter: Duration)
     /// A token ended although no node of this cluster replaced it.
     case diedEarly(AppID, errcode: Int?)
+    /// A token that was in doubt turned out to be dead.
+    case foundDead(AppID)
     /// Our call was no longer the open one when its token arrived (rule 5).
     case storedLate(AppID)
     /// The store had lost a credential, and this node wrote it back.

@@ -56,7 +56,10 @@ struct Lease {
             context.note(.follows(other, reply.heartbeat.epoch))
         }
 
-        if reply.heartbeat != heartbeat { (heartbeat, expiresAt) = (reply.heartbeat, now + context.schedule.ttl) }
+        // Anyone who can write to Redis can count the beat up, but only the holder can seal the time.
+        let isReplay = reply.time - (reply.holder?.tickedAt ?? .never) > Schedule.stampPeriod * 3
+        if reply.heartbeat != heartbeat, !isReplay || expiresAt == .never { expiresAt = now + context.schedule.ttl }
+        heartbeat = reply.heartbeat
         guard heartbeat != .missing || isMine else { return }
         (isMine, epoch, holder) = (leads, heartbeat.epoch, needsRelease ? nil : reply.holder)
         end = leads ? sentAt + context.schedule.ttl : expiresAt

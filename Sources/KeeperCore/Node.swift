@@ -164,7 +164,7 @@ public struct Node: Sendable {
         let (oldTokens, isStart) = (tokens, server == nil)
         var oldWaiters = waiters
         (tokens, waiters, state.me.appsDigest) = ([], [], 0)
-        let keys = apps.flatMap(\.credentials).sorted { $0.id < $1.id }
+        let keys = apps.flatMap { $0.credentials(fingerprint: context.fingerprint) }.sorted { $0.id < $1.id }
         tokens.reserveCapacity(keys.count)
         for app in keys {
             let old = indices.removeValue(forKey: app.id)
@@ -235,6 +235,9 @@ public struct Node: Sendable {
             return context.send(.release(state.me.name))
         }
         state.me.reachesWeChat = lease.reachesWeChat(at: now)
+        if let time = storeTime(at: now), (time - state.me.tickedAt).isAbove(Schedule.stampPeriod) {
+            state.me.tickedAt = time
+        }
         var tick = Tick(member: state.me)
         (tick.isLeaving, tick.cursor) = (state.isDraining, cursor)
         lease.bid(with: &tick, peers: state.peers, at: now)

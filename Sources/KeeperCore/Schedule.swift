@@ -53,6 +53,8 @@ public struct Schedule: Equatable, Sendable {
 
     /// The same for every `ttl`, so that a node with a long lease does not look dead to one with a short lease.
     static let tickPeriod = Duration.milliseconds(350)
+    /// `Member.tickedAt` advances in these steps, and a heartbeat whose holder is three steps behind is a replay.
+    static let stampPeriod = Duration.seconds(5)
     /// No valid configuration has a longer call window, whatever a record claims.
     static let callWindowLimit = Schedule(ttl: allowedTTL.upperBound, callTimeout: allowedCallTimeout.upperBound)
         .callWindow

@@ -66,7 +66,7 @@ public struct Snapshot: Sendable {
             Alarm(.nodeMissing, Trouble("node-missing", ["node": "\($0.member.name)", "time": .duration($0.silence)]))
         }
         // A ticket cannot be fetched without its app's token, and one alarm is enough for both.
-        let tokenless = Set(apps.lazy.filter { !$0.isValid(at: now) }.map(\.app.id))
+        let tokenless = Set(apps.lazy.filter { !$0.works(at: now) }.map(\.app.id))
         let reported = apps.lazy.filter { $0.app.owner.map(tokenless.contains) != true }
         return missing + reported.flatMap { $0.alarms(isSingleNode: isSingleNode, at: now) }
     }
@@ -127,7 +127,7 @@ public struct AppState: Equatable, Sendable {
     public var app: CredentialKey
     /// The newest one known; it may have expired.
     public var credential: Credential?
-    /// While the token is in doubt, the moment until which it certainly works.
+    /// While the token is in doubt, the moment until which it certainly works; `.origin` if it is known to be dead.
     public var promisedUntil: Instant?
 
     /// When the doubt stops being an ordinary call in progress.
@@ -162,6 +162,8 @@ public struct AppState: Equatable, Sendable {
     }
 
     func isValid(at now: Instant) -> Bool { now < servedUntil }
+    /// A dead token is still served, in case the verdict was wrong, but operators are told that there is none.
+    func works(at now: Instant) -> Bool { isValid(at: now) && promisedUntil != .origin }
     func isWell(at now: Instant) -> Bool { isValid(at: now) && !isInDoubt(at: now) && trouble == nil }
     private func isInDoubt(at now: Instant) -> Bool { now >= doubtShowsAt }
 
@@ -170,7 +172,8 @@ public struct AppState: Equatable, Sendable {
         let deaths = lastEarlyDeath.map { ExternalRotations(count: earlyDeaths, age: now - $0) }
         return AppStatus(
             app: app.id, line: app.line, version: credential?.version ?? 0, epoch: credential?.epoch ?? 0,
-            fingerprint: credential?.fingerprint, left: credential.map { ($0.expiresAt - now).atLeastZero },
+            fingerprint: credential?.fingerprint,
+            left: credential.map { works(at: now) ? ($0.expiresAt - now).atLeastZero : .zero },
             life: credential?.life, age: credential.map { now - $0.fetchedAt }, isInDoubt: isInDoubt(at: now),
             trouble: trouble, nextAttempt: nextAttempt.map { ($0 - now).atLeastZero }, rotationsToday: rotationsToday,
             externalRotations: deaths.flatMap { $0.age < Schedule.day ? $0 : nil })
@@ -178,7 +181,7 @@ public struct AppState: Equatable, Sendable {
 
     func alarms(isSingleNode: Bool, at now: Instant) -> [Alarm] {
         var alarms: [Alarm] = []
-        if !isValid(at: now) {
+        if !works(at: now) {
             let trouble = Trouble("no-token", ["token": .text(app.id.noun), "cause": trouble.map { .trouble($0) }])
             alarms.append(Alarm(.noToken, trouble, app: app.id))
         }

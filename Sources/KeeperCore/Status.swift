@@ -82,7 +82,7 @@ public struct AppStatus: Equatable, Sendable {
     public var epoch: Epoch
     /// Its fingerprint.
     public var fingerprint: Fingerprint?
-    /// What is left of its life.
+    /// What is left of its life; zero if it is known to be dead.
     public var left: Duration?
     /// The life that WeChat gave it.
     public var life: Duration?
@@ -111,9 +111,9 @@ public struct ExternalRotations: Hashable, Sendable {
 }
 
 /// Something that a person should look at.
-public struct Alarm: Hashable, Sendable {
+public struct Alarm: Hashable, Codable, Sendable {
     /// The names that monitoring sees, the gravest first.
-    public enum Kind: String, Sendable, CaseIterable {
+    public enum Kind: String, Codable, Sendable, CaseIterable {
         case notReady = "not-ready"
         case storeUnreachable = "redis-unreachable"
         case storeRefuses = "redis-refusing"

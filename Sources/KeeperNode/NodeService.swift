@@ -100,7 +100,8 @@ final class NodeService: Sendable {
         switch action {
         case .send(let command):
             do {
-                let reply = try await store.perform(command, before: clock[start + schedule.commandTimeout])
+                let deadline = clock[start + schedule.commandTimeout]
+                let reply = try await store.perform(addingGatewayAlarm(to: command), before: deadline)
                 return .replied(to: command, .success(reply))
             } catch {
                 return .replied(to: command, .failure(error))
@@ -134,6 +135,12 @@ final class NodeService: Sendable {
             }
         case .answer, .publish, .publishAll, .note: preconditionFailure("this action needs no I/O")
         }
+    }
+
+    private func addingGatewayAlarm(to command: StoreCommand) -> StoreCommand {
+        guard case .tick(var tick) = command else { return command }
+        tick.member.gatewayAlarm = table.gatewayAlarms.first
+        return .tick(tick)
     }
 
     /// Other nodes show the trouble too, so it has to say whose address was refused.

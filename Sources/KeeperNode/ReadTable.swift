@@ -32,9 +32,13 @@ final class ReadTable: Sendable {
     /// A cheap copy to work on outside the lock; drop it soon, because a write meanwhile copies all apps.
     var snapshot: Snapshot {
         var snapshot = content.withLock { $0.snapshot }
-        let refused = refusals.withLock { $0 }.filter { clock.now < $0.value.until && app($0.key) != nil }
-        snapshot.gatewayAlarms = refused.sorted { $0.key < $1.key }.map { Alarm(.addressRefused, $1.trouble, app: $0) }
+        snapshot.gatewayAlarms = gatewayAlarms
         return snapshot
+    }
+
+    var gatewayAlarms: [Alarm] {
+        let refused = refusals.withLock { $0 }.filter { clock.now < $0.value.until && app($0.key) != nil }
+        return refused.sorted { $0.key < $1.key }.map { Alarm(.addressRefused, $1.trouble, app: $0) }
     }
 
     func read(_ app: AppID) -> TokenReading {

@@ -33,6 +33,7 @@ final class Reporter: Sendable {
             return logger.log(Trouble("redis-unreachable", ["cause": .trouble(error.trouble)]))
         case .storeRecovered: return logger.log(Trouble("store-recovered"))
         case .storeReplaced: return logger.log(Trouble("redis-replaced"))
+        case .foundDead(let app): return logger.log(Trouble("found-dead"), metadata: table.metadata(of: app))
         case .restored(let app):
             return logger.log(Trouble("restored", ["token": .text(app.noun)]), metadata: table.metadata(of: app))
 

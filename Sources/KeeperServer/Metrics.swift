@@ -62,7 +62,7 @@ package struct Measurements: Sendable {
         case .diedEarly: earlyDeaths += 1
         case .storedLate: storedLate += 1
         case .restored: restorations += 1
-        case .resigned, .follows, .storeFailed, .storeRecovered: break
+        case .resigned, .follows, .foundDead, .storeFailed, .storeRecovered: break
         }
     }
 

@@ -58,7 +58,8 @@ struct StatusBuilder {
 
     /// Everything wrong in the cluster, whichever node answers, without what merely follows from something else.
     private func troubles(in status: NodeStatus) -> [(trouble: Trouble, app: AppID?)] {
-        let alarms = status.alarms + (status.health.role == .leader ? [] : snapshot.clusterAlarms(at: now))
+        var alarms = status.alarms + snapshot.node.peers.compactMap(\.gatewayAlarm)
+        if status.health.role != .leader { alarms += snapshot.clusterAlarms(at: now) }
         let tokenless = Set(alarms.lazy.filter { $0.kind == .noToken }.map(\.app))
         var troubles: [(trouble: Trouble, app: AppID?)] = alarms.compactMap { alarm in
             let isRepeated = (alarm.kind == .failing || alarm.kind == .stopped) && tokenless.contains(alarm.app)
@@ -160,7 +161,7 @@ extension Trouble {
     }
 
     fileprivate func isLike(_ other: Trouble) -> Bool {
-        code == other.code && self["token"] == other["token"] && cause?.code == other.cause?.code
-            && cause?.errcode == other.cause?.errcode
+        code == other.code && self["token"] == other["token"] && self["node"] == other["node"]
+            && cause?.code == other.cause?.code && cause?.errcode == other.cause?.errcode
     }
 }

@@ -120,6 +120,9 @@ let messageTable = """
     stored-late warning
       a token arrived too late to be stored, so another will be fetched
       微信响应过慢，token 未能保存，将重新获取
+    found-dead warning
+      WeChat no longer accepts a token that was in doubt | if it is not replaced within a minute, check that Redis evicts no keys and that nobody else writes to ours
+      微信已不再接受待确认的 token | 如果一分钟内没有换新，请检查 Redis 是否在淘汰键，以及是否有其他程序改写了 wxkeeper 的键
     restored
       wrote back a {token} that storage had lost
       已补写存储中丢失的 {token}
@@ -189,8 +192,8 @@ let messageTable = """
       Redis is unreachable< ({cause})> | check that Redis is running and reachable; do not restart the nodes
       连不上 Redis<（{cause}）> | 请检查 Redis 进程和网络；恢复之前不要重启节点
     redis-replaced warning
-      Redis was restarted, emptied or replaced; lost tokens will be restored
-      Redis 发生了重启、清空或切换，丢失的 token 会自动补写
+      Redis was restarted, emptied or replaced; lost tokens will be restored | if this keeps happening, set maxmemory-policy noeviction
+      Redis 发生了重启、清空或切换，丢失的 token 会自动补写 | 如果反复出现，请把 maxmemory-policy 设为 noeviction
     redis-foreign warning
       Redis holds data that no node of this cluster wrote | check that all nodes with this cluster.name have the same cluster.secret; if so, change the Redis password
       Redis 中存在非本集群写入的数据 | 请确认 cluster.name 相同的节点都使用同一个 cluster.secret；如果确认无误，请更换 Redis 密码
@@ -303,7 +306,7 @@ let messageTable = """
     # WeChat
     wechat-unreachable warning
       cannot reach WeChat: {detail} | check this node's DNS and firewall, and wechat.proxy if it is set
-      连不上微信：{detail} | 请检查本节点的 DNS 和防火墙；如果配置了 wechat.proxy，也请检查代理
+      连不上微信（{detail}） | 请检查本节点的 DNS 和防火墙；如果配置了 wechat.proxy，也请检查代理
     wechat-tls warning
       the TLS handshake with WeChat failed: {detail} | check the clock and the ca-certificates package; if a proxy inspects TLS, set wechat.ca
       与微信的 TLS 握手失败：{detail} | 请检查系统时间和 ca-certificates；如果出口代理会解密 TLS，请配置 wechat.ca
@@ -323,11 +326,11 @@ let messageTable = """
       today's quota at WeChat is used up | stop the program that used it; the quota returns tomorrow, but if the token will not last that long, reset the quota with clear_quota/v2, then run wxkeeper refresh {appid}
       今天的接口调用额度已用完 | 请先停掉消耗额度的程序。额度次日恢复；如果 token 撑不到那时，请调用 clear_quota/v2 清零，再运行 wxkeeper refresh {appid}
     address-refused critical
-      the IP address< {address}>< of node {node}> is not on WeChat's allow-list | add the address to "IP 白名单" (Official Account: developers.weixin.qq.com/platform → 我的业务 → 基础信息; Mini Program: mp.weixin.qq.com → 开发管理 → 开发设置); if the app has no token, then run wxkeeper refresh {appid}
-      <节点 {node} 的>出口 IP< {address}> 不在微信的白名单中 | 请把该 IP 加入白名单（公众号：developers.weixin.qq.com/platform → 我的业务 → 基础信息；小程序：mp.weixin.qq.com → 开发管理 → 开发设置）；如果应用还没有 token，再运行 wxkeeper refresh {appid}
+      the IP address< {address}>< of node {node}> is not on WeChat's allow-list | add each node's address to "IP 白名单" (Official Account: developers.weixin.qq.com/platform → 我的业务 → 基础信息; Mini Program: mp.weixin.qq.com → 开发管理 → 开发设置); if the app has no token, run wxkeeper refresh {appid}
+      <节点 {node} 的>出口 IP< {address}> 不在微信的白名单中 | 请把每个节点的出口 IP 都加入白名单（公众号：developers.weixin.qq.com/platform → 我的业务 → 基础信息；小程序：mp.weixin.qq.com → 开发管理 → 开发设置）；如果应用还没有 token，再运行 wxkeeper refresh {appid}
     address-refused.wecom critical
-      WeCom does not trust the IP address< {address}>< of node {node}> | add it at work.weixin.qq.com → 应用管理 → your application → 企业可信IP; the change takes about a minute
-      <节点 {node} 的>出口 IP< {address}> 不是企业可信 IP | 请在企业微信管理后台 → 应用管理 → 所用应用 → 企业可信IP 中添加该 IP，约一分钟后生效
+      WeCom does not trust the IP address< {address}>< of node {node}> | add each node's address at work.weixin.qq.com → 应用管理 → your application → 企业可信IP; the change takes about a minute
+      <节点 {node} 的>出口 IP< {address}> 不是企业可信 IP | 请在企业微信管理后台 → 应用管理 → 所用应用 → 企业可信IP 中添加每个节点的出口 IP，约一分钟后生效
     admin-pending critical
       WeChat is waiting for the account's administrator to approve this call | ask the administrator to approve it in WeChat
       本次调用需要账号管理员确认 | 请联系管理员在微信中确认

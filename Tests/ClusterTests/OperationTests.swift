@@ -78,6 +78,18 @@ import WeChatSimulator
         }
     }
 
+    @Test func everyNodesPageNamesTheAddressRefusedAtAnothersGateway() async throws {
+        try await withCluster { cluster in
+            var app = cluster.plan.apps[0].simulated
+            app.allowList = ["192.0.2.1"]
+            cluster.wechat.put(app)
+            let refused = try await cluster.follower()
+            let call = "/cgi-bin/menu/get?access_token=\(cluster.plan.callerKey)"
+            #expect(try await refused.http.get(call)["errcode"] == "40164")
+            for node in cluster.nodes { try await eventually(node.http, shows: "127.0.0.1 of node \(refused.name)") }
+        }
+    }
+
     /// A classic token, or a forced one, takes 5.8 s longer: no rotating call follows a change of Redis any sooner.
     @Test func lostRedisCostsNoReadAndIsMendedByStartingIt() async throws {
         try await withCluster { cluster in

@@ -60,6 +60,13 @@ struct LeaseTests {
         #expect(cluster.terms == 0 && cluster.calls.isEmpty)
     }
 
+    @Test func aStrangerCannotKeepADeadNodesLeaseAlive() {
+        let cluster = Cluster()
+        cluster.leader.kill()
+        cluster.run(for: 30, every: 1) { cluster.world.redis.master.lease.heartbeat.beat += 1 }
+        #expect(cluster.terms == 1)
+    }
+
     @Test func nodesWithDifferentLeasesLeaveEachOtherAlone() {
         let cluster = Cluster(schedules: [300, 2].map { Schedule(ttl: .seconds($0)) })
         cluster.world.nodes[1].deliver(.stepDown)

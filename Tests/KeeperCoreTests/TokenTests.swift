@@ -99,6 +99,7 @@ struct TokenTests {
         cluster.world.run(for: 6000)
         cluster.world.weChat.refusal = Refusal(errcode: 45009, .pause(for: .seconds(3600)))
         #expect(cluster.ask(.order, .stable) == "refused 45009")
+        #expect(cluster.leader.health.ill.first?.nextAttempt ?? .seconds(61) <= .seconds(60))
         cluster.world.weChat.refusal = nil
         cluster.world.run(for: 1300)
         #expect(cluster.serves(.stable))
@@ -131,6 +132,39 @@ struct TokenTests {
         cluster.world.run(for: 1)
         #expect(cluster.follower.read(CredentialKey.classic.id)?.expiresIn ?? .max <= 270)
         #expect((55...61).contains(cluster.time { cluster.serves() }))
+    }
+
+    @Test(arguments: lines) func whileARepairFailsNoNodeVouchesForTheToken(app: CredentialKey) {
+        let cluster = Cluster([app])
+        cluster.world.weChat.revoke(app.id)
+        cluster.world.weChat.refusal = Refusal(errcode: -1, .backOff)
+        #expect(cluster.ask(.report(cluster.token(app)), app) == "refused -1")
+        cluster.world.run(for: 1)
+        #expect(cluster.running.map { $0.read(app.id)?.expiresIn } == [1, 1, 1])
+        #expect(cluster.alarms.contains(.noToken) && cluster.follower.health.ill.map(\.left) == [.zero])
+        cluster.world.weChat.refusal = nil
+        #expect(cluster.time { cluster.follower.read(app.id)?.expiresIn ?? 0 > 7000 } < 5)
+    }
+
+    @Test func forgedCallsCanBlockARepairButNotHideTheDeadToken() {
+        let cluster = Cluster()
+        cluster.world.weChat.revoke(CredentialKey.classic.id)
+        cluster.run(for: 100, every: 1) {
+            cluster.record?.call = OpenCall(id: Int64(cluster.world.now), window: .seconds(60))
+        }
+        #expect(cluster.alarms == [.noToken] && cluster.notices.contains(.foundDead(CredentialKey.classic.id)))
+    }
+
+    @Test func aWeComSecretForAnotherApplicationBringsItsToken() {
+        let cluster = Cluster([.wecom])
+        var apps = [CredentialKey.wecom].grouped
+        apps[0].secret = Secret("another application's")
+        for node in cluster.running { node.deliver(.configured(apps)) }
+        cluster.world.run(for: 1)
+        #expect(cluster.calls.count == 1)
+        cluster.leader.deliver(.stepDown)
+        cluster.world.run(for: 30)
+        #expect(cluster.calls.count == 1)
     }
 
     @Test func aWrongSecretIsTriedAgainOnlyAfterAReload() {

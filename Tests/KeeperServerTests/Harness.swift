@@ -200,7 +200,7 @@ final class FakeProvider: Provider {
         var node = NodeState(me: me)
         (node.holder, node.epoch, node.leaseEnd, node.isStoreReachable) = (me, 7, .seconds(103), true)
         (node.confirmedAt, node.lastEventAt) = (.seconds(100), .seconds(100))
-        let keys = apps.flatMap(\.credentials)
+        let keys = apps.flatMap { $0.credentials { Fingerprint($0.secret) } }
         content = Mutex(State(snapshot: Snapshot(node: node, apps: keys.map { AppState(app: $0) })))
         for key in keys { setToken("token-\(key.id)", of: key.id.rawValue) }
     }

@@ -60,10 +60,11 @@ function refreshButton(app) {
     app.trouble ? t("Retry now", "立即重试") : t("Refresh token", "刷新 token"));
 }
 
-function affected(app) {
+function affected(app, code) {
   const left = duration(app.seconds_left), next = duration(app.next_attempt_seconds);
   const noun = app.line === "ticket" ? "ticket" : "token";
   return element("p.affected", element("b", label(app)),
+    code.startsWith("address-refused") && t("cannot use the gateway on that node. ", "经该节点转发的请求被微信拒绝。"),
     app.state === "missing" && t(`has no ${noun}, so its callers are failing.`, `没有可用的 ${noun}，业务已受影响。`),
     app.state === "failing" && t(`still has a ${noun} for ${left}.`, `当前 ${noun} 还剩 ${left}。`),
     app.trouble && app.next_attempt_seconds > 0 && t(` Next attempt in ${next}.`, `${next}后自动重试。`),
@@ -83,9 +84,9 @@ function drawConcerns() {
     : status.ready && status.counters.seconds_left > 0 && (status.level === "well"
       ? t("Every app has a valid token.", "所有应用的 token 均有效。")
       : t("Callers are still getting tokens.", "业务目前仍能正常获取 token。"));
-  fill("#concerns", concerns.map(({ level, summary, advice, apps = [], app_count: count }, index) =>
+  fill("#concerns", concerns.map(({ code, level, summary, advice, apps = [], app_count: count }, index) =>
     element(`article.${level}`, element(index ? "h2" : "h1", { "aria-live": "polite" }, prose(summary)),
-      index === 0 && !count && note && element("p", note), apps.map(affected),
+      index === 0 && !count && note && element("p", note), apps.map(app => affected(app, code)),
       count > apps.length && element("p", t(`…and ${count - apps.length} more.`, `另有 ${count - apps.length} 个应用。`)),
       advice && element("p.advice", element("b", t("What to do", "处理方法")), prose(advice)))));
   document.title = `${{ well: "🟢", attention: "🟡", bad: "🔴" }[concerns[0].level]} wxkeeper ${status?.cluster ?? ""}`;
