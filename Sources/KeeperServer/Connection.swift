@@ -133,7 +133,7 @@ final class Connection: ChannelDuplexHandler {
     // MARK: Requests
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        decoder.framingBytes = 0
+        let framingBytes = exchange(&decoder.framingBytes, with: 0)
         switch Self.unwrapInboundIn(data) {
         case .head(let head):
             guard phase == .head else { return close(context) }
@@ -143,7 +143,8 @@ final class Connection: ChannelDuplexHandler {
             current.bodyBytes += bytes.readableBytes
             current.chunksLeft -= 1
             guard current.chunksLeft >= 0 else { return refuse(.unsupported("chunk count", .badRequest), context) }
-            if current.isStreaming { since = .now() }
+            // Only a known caller gets a new allowance of time and framing with each chunk.
+            if current.isStreaming { since = .now() } else { decoder.framingBytes = framingBytes - bytes.readableBytes }
             if current.isStreaming, current.bodyBytes > 64 << 10, !exchange(&hasLargeBuffers, with: true) {
                 socket.setBufferSize(64 << 10)
                 fixedBytes += isTLS ? 230 << 10 : 64 << 10

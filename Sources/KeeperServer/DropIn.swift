@@ -63,8 +63,7 @@ extension KeeperServer {
     }
 
     private func owner(of token: String, _ request: Request, _ context: ServerContext) throws -> App {
-        if token.utf8.starts(with: "wxp_".utf8) {
-            let (app, client) = try holder(ofPass: token, context)
+        if let (app, client) = try gatewayCaller(token, context) {
             try admit(client, .reads)
             let path = "/" + request.uri.path.split(separator: "/").joined(separator: "/")
             guard client.can(.read) || client.mayCall(path: path) else {
@@ -77,6 +76,17 @@ extension KeeperServer {
             throw Failure.weChat(40_001, Trouble("token-unknown"))
         }
         return app
+    }
+
+    /// Whose pass this is, or whose key: a client that can `call` may use either as its token.
+    private func gatewayCaller(_ token: String, _ context: ServerContext) throws -> (App, Client)? {
+        if token.utf8.starts(with: "wxp_".utf8) { return try holder(ofPass: token, context) }
+        guard let client = context.access.client(key: token), client.can(.call) else { return nil }
+        try context.checkAddress(of: client)
+        guard let appid = context.query["from_appid"] ?? context.access.onlyApp(of: client)?.rawValue else {
+            throw Failure(.forbidden, Trouble("gateway.which-app", ["client": .text(client.id)]))
+        }
+        return (try context.access.app(appid, calledBy: client), client)
     }
 
     private func logIn(_ fields: Fields, _ context: ServerContext) throws(Failure) -> (App, Client) {

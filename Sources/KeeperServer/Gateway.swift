@@ -41,7 +41,9 @@ extension KeeperServer {
         let path = request.uri.path.utf8.drop { $0 == UInt8(ascii: "/") }
         guard !Route.ownPrefixes.contains(where: { path.starts(with: $0.utf8.dropFirst()) }) else { return nil }
         guard let credential = context.query["access_token"] else {
-            guard let client = try? context.authenticate(request) else {
+            let client: Client
+            do { client = try context.authenticate(request) } catch {
+                if error.trouble.code == "address-not-allowed", path.contains(UInt8(ascii: "/")) { throw error }
                 // SDKs send these with a secret instead of a token, and a key would not help.
                 guard let prefix = Call.neverPassedOn.first(where: { path.starts(with: $0.utf8.dropFirst()) }) else {
                     return nil
@@ -275,14 +277,15 @@ extension Access {
 }
 
 extension CurlResponse {
-    /// Hides the token where an error page or a redirect quotes our URL; the body keeps its length.
+    /// Hides the token where an error page or a redirect quotes our URL, or its start; the body keeps its length.
     fileprivate func masking(_ token: Token) -> CurlResponse {
         let secret = Array(token.secret.utf8)
         func mask(_ bytes: [UInt8]) -> [UInt8] {
             var (bytes, start) = (bytes, 0)
             while let index = bytes[start...].firstIndex(of: secret[0]) {
-                if bytes[index...].starts(with: secret) {
-                    bytes[index..<index + secret.count] = secret.map { _ in UInt8(ascii: "*") }[...]
+                let count = zip(bytes[index...], secret).prefix(while: ==).count
+                if count >= min(secret.count, 16) {
+                    bytes.replaceSubrange(index..<index + count, with: repeatElement(UInt8(ascii: "*"), count: count))
                 }
                 start = index + 1
             }

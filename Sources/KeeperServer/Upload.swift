@@ -48,8 +48,10 @@ final class Upload {
     private func receive() async throws -> [UInt8] {
         var chunk: [UInt8] = []
         chunk.reserveCapacity(min(length ?? 0, CurlStream.chunkSize * 2))
-        while chunk.count < CurlStream.chunkSize || received + chunk.count == length, var iterator = source.take(),
-            let buffer = try await iterator.next(isolation: #isolation)
+        // A slow caller's bytes go on after a second, or the call would look stalled.
+        let end = ContinuousClock.now + .seconds(1)
+        while chunk.count < (.now < end ? CurlStream.chunkSize : 1) || received + chunk.count == length,
+            var iterator = source.take(), let buffer = try await iterator.next(isolation: #isolation)
         {
             chunk += buffer.readableBytesView
             source = iterator

@@ -40,6 +40,7 @@ import Testing
             (http(post, ["Transfer-Encoding: gzip, chunked"]), 501, false), (http("CONNECT n:443"), 501, false),
             (http("GET /livez?name=商城"), 200, true),
             (http(post, chunked) + String(repeating: "1\r\na\r\n", count: 300), 400, false),
+            (http(post, chunked) + String(repeating: "1;\(long)\r\na\r\n", count: 4) + "0\r\n\r\n", 431, false),
             (with("Expect: magic"), 417, false), (read.replacing("1.1", with: "2.0"), 505, false),
             (http("GET /\(long)"), 414, false), (with("A: \(long)", "B: \(long)"), 431, false),
             (with("A:" + String(repeating: " ", count: 20_000)), 431, false),

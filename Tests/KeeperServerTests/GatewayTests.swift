@@ -63,6 +63,9 @@ private let hello = #"{"touser":"u","msgtype":"text","text":{"content":"hello"}}
             let ticket = "/cgi-bin/ticket/getticket?type=jsapi&access_token="
             #expect(try await node.get(ticket + node.pass("bot")).errcode == 48001)
             #expect(try await node.get(ticket + node.pass("wide")).errcode == 0)
+            #expect(try await node.get(ticket + "bot-key").errcode == 48001)
+            #expect(try await node.get(ticket + "wide-key&from_appid=wx1").errcode == 0)
+            #expect(try await node.get("/cgi-bin/echo", key: "far-key").errcode == 48001)
             #expect(try await node.get("/sns/jscode2session").errcode == 48001)
             #expect(try await node.get("/token/refesh", key: "slow-key").status == 404)
             try await eventually("the limit") { try await node.get("/sns/a", key: "slow-key").errcode == 45011 }
@@ -107,6 +110,14 @@ private let hello = #"{"touser":"u","msgtype":"text","text":{"content":"hello"}}
         }
         try await withRawWeChat("HTTP/1.1 200 OK\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\n{}") { node throws in
             #expect(try await node.post(message, hello).status == 504)
+        }
+    }
+
+    @Test func `an error page that quotes the start of the token does not show it`() async throws {
+        try await withRawWeChat("HTTP/1.1 404 Not Found\r\nContent-Length: 18\r\n\r\n=0123456789abcdef.") {
+            node throws in
+            node.provider.setToken("0123456789abcdefghij", of: "wx1")
+            #expect(try await node.post(message, hello).body == "=****************.")
         }
     }
 
