@@ -33,9 +33,10 @@ public struct App: Equatable, Sendable {
 
     /// Its token, then its tickets.
     func credentials(fingerprint: (Token) -> Fingerprint) -> [CredentialKey] {
-        var token = CredentialKey(id: id, line: line)
-        if line == .wecom { token.account = fingerprint(Token("\(corporation ?? "") \(secret.reveal())")) }
-        return [token] + tickets.map { CredentialKey(ticket: $0, of: id) }
+        let account = line == .wecom ? fingerprint(Token("\(corporation ?? "") \(secret.reveal())")) : nil
+        var keys = [CredentialKey(id: id, line: line)] + tickets.map { CredentialKey(ticket: $0, of: id) }
+        for index in keys.indices { keys[index].account = account }
+        return keys
     }
 }
 

@@ -137,7 +137,7 @@ struct AppToken {
         if let closing { return (.close(closing), nextWrite) }
         if unstoredCallAt != nil, !stored.isMarked { return (.put, nextWrite) }
         if context.situation.isLeader {
-            return !holdsOurCredential || stored.trouble != trouble ? (.put, nextWrite) : nil
+            return !holdsOurCredential || stored.trouble != sharedTrouble ? (.put, nextWrite) : nil
         }
         // The leader may be a node that started after the store lost the token.
         guard let behindSince, !stored.isForeign else { return nil }
@@ -282,7 +282,9 @@ struct AppToken {
         guard let old = credential else { return new }
         let isSame = old.token == token
         new.earlier = isSame ? old.earlier : [old.fingerprint] + old.earlier.prefix(Schedule.earlierTokens - 1)
-        if app.line.isTicket { new.expiresAt = max(new.expiresAt, isSame ? old.expiresAt : old.fetchedAt + life) }
+        if app.line.isTicket, old.comes(from: call.key) {
+            new.expiresAt = max(new.expiresAt, isSame ? old.expiresAt : old.fetchedAt + life)
+        }
         if call.cause == .watch, !isSame {
             let isEarly = old.expiresAt - context.now > context.schedule.overlap + Schedule.clockTolerance
             new.cause = isEarly && doubtSince == nil && old.version < new.version ? .dead : .due
@@ -301,7 +303,6 @@ struct AppToken {
         // A second call without an answer may have ended the token that we serve.
         if mayHaveRotated, unstoredCallAt != nil { nextCheck = context.now + Schedule.lateness }
         (self.trouble, backoff) = (trouble, (context.now + pause, trouble, reaction))
-        self.trouble?.leavesDeadToken = death != nil
         context.note(
             .fetchFailed(
                 app.id, call.cause, trouble, mayHaveRotated: mayHaveRotated, failures: failures, retryAfter: pause))
@@ -327,6 +328,13 @@ struct AppToken {
         stored?.revision?.version ?? 0 == credential?.version ?? 0 && stored?.isForeign == false
     }
 
+    /// The trouble as the record should have it: with the verdict, so that no node vouches for a dead token.
+    private var sharedTrouble: Trouble? {
+        var shared = trouble
+        shared?.leavesDeadToken = death != nil
+        return shared
+    }
+
     private func nextVersion(_ context: Context) -> UInt64 {
         max(
             UInt64(clamping: (context.now + context.storeOffset).sinceOrigin.milliseconds),
@@ -335,7 +343,7 @@ struct AppToken {
 
     private func put(_ context: inout Context) -> StoreCommand {
         .put(
-            app.id, credential?.shifted(by: context.storeOffset), trouble, over: stored?.revision?.version ?? 0,
+            app.id, credential?.shifted(by: context.storeOffset), sharedTrouble, over: stored?.revision?.version ?? 0,
             placeholder: .placeholder(context.newCallID(), window: context.situation.longestCallWindow),
             isInDoubt: (doubtSince != nil || needsRotation) && stored?.isMarked == false)
     }
@@ -417,8 +425,10 @@ struct AppToken {
         }
         if let record, holdsOurCredential, old == nil || !context.situation.isLeader { trouble = record.trouble }
         if trouble != nil { isAwaited = false }
-        // Whether the token works is now for the leader to find out.
-        if !context.situation.isLeader, !context.situation.isIsolated { death = nil }
+        // Whether the token works is for the leader to say.
+        if old == nil || !context.situation.isLeader && !context.situation.isIsolated {
+            death = holdsOurCredential && record?.trouble?.leavesDeadToken == true ? .reported : nil
+        }
         return isAdopted || stored != old || (behindSince, doubtSince, trouble, death) != before
     }
 
@@ -489,7 +499,6 @@ struct AppToken {
         }
         failedChecks.count = obstacle == nil ? 0 : failedChecks.count + 1
         if isUnwatched, context.situation.isLeader { trouble = trouble ?? obstacle }
-        if context.situation.isLeader { trouble?.leavesDeadToken = death != nil }
         if isReported { verdict = (now + Schedule.verdictLife, obstacle) }
     }
 
@@ -536,6 +545,9 @@ struct AppToken {
         return reaction == nil ? .unreachable(trouble, retryAfter: wait) : .refused(trouble, retryAfter: wait)
     }
 
+    /// The token that fetches this app's tickets; nil while it is one that the configuration no longer asks for.
+    var tokenForTickets: Token? { credential?.comes(from: app) == true ? credential?.token : nil }
+
     /// Tells a ticket its app's token, and returns whether that has changed.
     mutating func setOwnersToken(_ token: Token?) -> Bool {
         defer { ownersToken = token }
@@ -555,11 +567,11 @@ struct AppToken {
     }
 
     func state(_ context: Context) -> AppState {
-        let (schedule, isDead) = (context.schedule, death != nil || trouble?.leavesDeadToken == true)
+        let schedule = context.schedule
         return AppState(
             app: app, credential: credential,
-            promisedUntil: isDead ? .origin : doubtSince.map { $0 + schedule.usableOverlap },
-            doubtShowsAt: isDead ? .origin : doubtSince.map { $0 + schedule.callTimeout } ?? .never,
+            promisedUntil: death != nil ? .origin : doubtSince.map { $0 + schedule.usableOverlap },
+            doubtShowsAt: death != nil ? .origin : doubtSince.map { $0 + schedule.callTimeout } ?? .never,
             trouble: trouble, nextAttempt: nextAttempt(context), rotationsToday: limiter.rotations,
             earlyDeaths: earlyDeaths.count, lastEarlyDeath: earlyDeaths.last, isStopped: backoff?.reaction == .stop,
             isAwaited: isAwaited,
@@ -571,7 +583,6 @@ struct AppToken {
 extension Trouble {
     fileprivate static let lateAnnouncement = Trouble("late-announcement")
 
-    /// Travels with the trouble in the record, so that followers stop vouching for the token too.
     fileprivate var leavesDeadToken: Bool {
         get { self["dead"] != nil }
         set { self["dead"] = newValue ? "yes" : nil }

@@ -6,7 +6,7 @@ public struct CredentialKey: Hashable, Sendable {
     public var line: CredentialLine
     /// The app whose token fetches the ticket; nil for a token.
     public var owner: AppID?
-    /// A fingerprint of a WeCom token's corpid and secret, which alone say whose token it is; nil for all others.
+    /// For WeCom, a fingerprint of the corpid and secret, which identify the application; nil for all others.
     var account: Fingerprint?
 
     /// Describes a token.
@@ -77,7 +77,7 @@ public struct Credential: Hashable, Codable, Sendable {
     /// Why it was fetched.
     public var cause: Cause
 
-    /// Whether the configuration still asks for the credential that this is.
+    /// Whether this credential still matches the configuration.
     func comes(from key: CredentialKey) -> Bool { line == key.line && account == key.account }
 
     /// The same credential on a clock that is `offset` ahead.

@@ -56,7 +56,7 @@ struct Lease {
             context.note(.follows(other, reply.heartbeat.epoch))
         }
 
-        // Anyone who can write to Redis can count the beat up, but only the holder can seal the time.
+        // Anyone who can write to Redis can increment the beat, but only the holder can seal the time.
         let isReplay = reply.time - (reply.holder?.tickedAt ?? .never) > Schedule.stampPeriod * 3
         if reply.heartbeat != heartbeat, !isReplay || expiresAt == .never { expiresAt = now + context.schedule.ttl }
         heartbeat = reply.heartbeat

@@ -150,7 +150,7 @@ public struct Node: Sendable {
         // Tickets sort right behind their app.
         var ticket = index + 1
         while ticket < appCount, tokens[ticket].app.owner == tokens[index].app.id {
-            if tokens[ticket].setOwnersToken(tokens[index].credential?.token) { settle(ticket) }
+            if tokens[ticket].setOwnersToken(tokens[index].tokenForTickets) { settle(ticket) }
             ticket += 1
         }
     }

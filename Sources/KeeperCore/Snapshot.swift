@@ -127,7 +127,7 @@ public struct AppState: Equatable, Sendable {
     public var app: CredentialKey
     /// The newest one known; it may have expired.
     public var credential: Credential?
-    /// While the token is in doubt, the moment until which it certainly works; `.origin` if it is known to be dead.
+    /// While the token is in doubt, the moment until which it certainly works; `.origin` if it counts as dead.
     public var promisedUntil: Instant?
 
     /// When the doubt stops being an ordinary call in progress.

@@ -82,7 +82,7 @@ public struct AppStatus: Equatable, Sendable {
     public var epoch: Epoch
     /// Its fingerprint.
     public var fingerprint: Fingerprint?
-    /// What is left of its life; zero if it is known to be dead.
+    /// What is left of its life; zero if it counts as dead.
     public var left: Duration?
     /// The life that WeChat gave it.
     public var life: Duration?

@@ -47,7 +47,7 @@ extension KeeperServer {
         return try grant(app, to: client, prefix: Self.success)
     }
 
-    /// The ticket paths, for whoever holds one of our tokens or passes; `type` comes from the request if nil.
+    /// The ticket paths, for whoever holds one of our tokens, a pass, or a key that can `call`; `type` comes from the request if nil.
     func dropInTicket(_ type: TicketType?) -> Route.Handler {
         { [self] request, context in
             let fields = try await request.lenientFields(context)
@@ -63,30 +63,20 @@ extension KeeperServer {
     }
 
     private func owner(of token: String, _ request: Request, _ context: ServerContext) throws -> App {
-        if let (app, client) = try gatewayCaller(token, context) {
+        if token.utf8.starts(with: "wxp_".utf8) || context.access.client(key: token)?.can(.call) == true {
+            let (client, passApp) = try caller(showing: token, context)
             try admit(client, .reads)
             let path = "/" + request.uri.path.split(separator: "/").joined(separator: "/")
             guard client.can(.read) || client.mayCall(path: path) else {
                 throw Failure(.forbidden, Trouble("gateway.path", ["client": .text(client.id), "path": .text(path)]))
             }
-            return app
+            return try passApp ?? context.access.app(context.query["from_appid"], calledBy: client)
         }
         // 40001 makes an SDK fetch another token.
         guard let id = provider.owner(of: Token(token)), let app = context.access.app(id.rawValue) else {
             throw Failure.weChat(40_001, Trouble("token-unknown"))
         }
         return app
-    }
-
-    /// Whose pass this is, or whose key: a client that can `call` may use either as its token.
-    private func gatewayCaller(_ token: String, _ context: ServerContext) throws -> (App, Client)? {
-        if token.utf8.starts(with: "wxp_".utf8) { return try holder(ofPass: token, context) }
-        guard let client = context.access.client(key: token), client.can(.call) else { return nil }
-        try context.checkAddress(of: client)
-        guard let appid = context.query["from_appid"] ?? context.access.onlyApp(of: client)?.rawValue else {
-            throw Failure(.forbidden, Trouble("gateway.which-app", ["client": .text(client.id)]))
-        }
-        return (try context.access.app(appid, calledBy: client), client)
     }
 
     private func logIn(_ fields: Fields, _ context: ServerContext) throws(Failure) -> (App, Client) {

@@ -54,6 +54,11 @@ extension KeeperServer {
             let isCall = client.can(.call) ? path.contains(UInt8(ascii: "/")) : path.starts(with: "cgi-bin/".utf8)
             return isCall ? (client, nil) : nil
         }
+        return try caller(showing: credential, context)
+    }
+
+    /// The client whose key or pass stands in place of a token, and the app of the pass.
+    func caller(showing credential: String, _ context: ServerContext) throws(Failure) -> (Client, App?) {
         if let client = context.access.client(key: credential) {
             try context.checkAddress(of: client)
             return (client, nil)
@@ -192,9 +197,7 @@ private struct Call {
                 query.append(String(utf8: field).percentEncoded(keeping: "%=+,/:?@!$'()*[]|"))
             }
         }
-        let appid = ours["from_appid"] ?? (passApp?.id ?? context.access.onlyApp(of: client))?.rawValue
-        try require(appid != nil, else: "gateway.which-app")
-        app = try context.access.app(appid ?? "", calledBy: client)
+        app = try context.access.app(ours["from_appid"] ?? passApp?.id.rawValue, calledBy: client)
         try require(passApp == nil || passApp?.id == app.id, else: "gateway.other-app")
 
         for field in request.headers {
@@ -269,8 +272,11 @@ final class Gateway: Sendable {
 }
 
 extension Access {
-    /// Throws 403 unless the app exists and the client may use it.
-    func app(_ id: String, calledBy client: Client) throws(Failure) -> App {
+    /// The app with this id, or the client's only one; throws 403 unless it exists and the client may use it.
+    func app(_ id: String?, calledBy client: Client) throws(Failure) -> App {
+        guard let id = id ?? onlyApp(of: client)?.rawValue else {
+            throw Failure(.forbidden, Trouble("gateway.which-app", ["client": .text(client.id)]))
+        }
         if let app = app(id), client.mayUse(app.id) { return app }
         throw Failure(.forbidden, Trouble("app-not-allowed", ["client": .text(client.id)]))
     }

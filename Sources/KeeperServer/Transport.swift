@@ -106,7 +106,7 @@ final class RequestDecoder: ChannelInboundHandler {
 
     /// Called when bytes have arrived.
     var onInput: (() -> Void)?
-    /// Bytes decoded since the last head, piece of a body, or request; the next handler resets it.
+    /// Bytes decoded since the last head, request or streamed piece of a body; the next handler resets it.
     var framingBytes = 0
 
     private var decoder = RequestDecoder.makeDecoder()

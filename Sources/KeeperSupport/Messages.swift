@@ -6,8 +6,8 @@
 let messageTable = """
     # Apps and nodes
     no-token critical
-      no valid {token}<: {cause}> | the first one takes a few seconds; if this lasts, check the leader's log
-      没有可用的 {token}<：{cause}> | 首次获取需要几秒钟；如果一直没有，请查看 leader 的日志
+      no valid {token}<: {cause}> | getting one takes a few seconds, or up to a minute if the last one ended early; if this lasts, check the leader's log
+      没有可用的 {token}<：{cause}> | 获取通常只要几秒，token 提前失效时最多等一分钟；如果一直没有，请查看 leader 的日志
     failing warning
       cannot renew the {token}: {cause}
       {token} 刷新失败：{cause}

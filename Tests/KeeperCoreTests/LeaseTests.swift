@@ -60,7 +60,7 @@ struct LeaseTests {
         #expect(cluster.terms == 0 && cluster.calls.isEmpty)
     }
 
-    @Test func aStrangerCannotKeepADeadNodesLeaseAlive() {
+    @Test func aForgedBeatDoesNotRenewADeadNodesLease() {
         let cluster = Cluster()
         cluster.leader.kill()
         cluster.run(for: 30, every: 1) { cluster.world.redis.master.lease.heartbeat.beat += 1 }

@@ -142,6 +142,10 @@ struct TokenTests {
         cluster.world.run(for: 1)
         #expect(cluster.running.map { $0.read(app.id)?.expiresIn } == [1, 1, 1])
         #expect(cluster.alarms.contains(.noToken) && cluster.follower.health.ill.map(\.left) == [.zero])
+        cluster.world.weChat.refusesProbes = true
+        cluster.leader.deliver(.stepDown)
+        cluster.world.run(for: 1)
+        #expect(cluster.running.map { $0.read(app.id)?.expiresIn } == [1, 1, 1])
         cluster.world.weChat.refusal = nil
         #expect(cluster.time { cluster.follower.read(app.id)?.expiresIn ?? 0 > 7000 } < 5)
     }
@@ -155,16 +159,17 @@ struct TokenTests {
         #expect(cluster.alarms == [.noToken] && cluster.notices.contains(.foundDead(CredentialKey.classic.id)))
     }
 
-    @Test func aWeComSecretForAnotherApplicationBringsItsToken() {
-        let cluster = Cluster([.wecom])
-        var apps = [CredentialKey.wecom].grouped
+    @Test func aWeComSecretForAnotherApplicationBringsItsTokenAndTicket() {
+        let keys = [.wecom, CredentialKey(ticket: .agent, of: CredentialKey.wecom.id)]
+        let cluster = Cluster(keys)
+        var apps = keys.grouped
         apps[0].secret = Secret("another application's")
         for node in cluster.running { node.deliver(.configured(apps)) }
         cluster.world.run(for: 1)
-        #expect(cluster.calls.count == 1)
+        #expect(cluster.calls.count == 2 && cluster.calls.first?.kind == .wecom)
         cluster.leader.deliver(.stepDown)
         cluster.world.run(for: 30)
-        #expect(cluster.calls.count == 1)
+        #expect(cluster.calls.count == 2)
     }
 
     @Test func aWrongSecretIsTriedAgainOnlyAfterAReload() {
