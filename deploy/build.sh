@@ -4,13 +4,15 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-# BoringSSL's 283 files would spend half their time parsing the same standard headers.
+# BoringSSL's 283 files would spend most of their time parsing the same headers.
+swift package resolve
+includes=$PWD/.build/checkouts/swift-nio-ssl/Sources/CNIOBoringSSL/include
 clang=$(swiftc -print-target-info | sed -n 's|.*"runtimeResourcePath": "\(.*\)/lib/swift".*|\1|p')/bin/clang
-header=$PWD/.build/standard-$("$clang" --version | cksum | cut -d' ' -f1).h
-if [[ ! -f $header.pch ]]; then
-    mkdir -p .build
-    printf '#include <%s>\n' algorithm atomic memory optional string_view >"$header"
-    "$clang" -x c++-header -std=c++17 -fblocks -fPIC -fpch-instantiate-templates "$header" -o "$header.pch"
+header=$PWD/.build/precompiled-$("$clang" --version | cksum | cut -d' ' -f1).h
+if [[ ! -f $header.pch || -n $(find "$includes" -newer "$header.pch") ]]; then
+    printf '#include <%s>\n' algorithm atomic memory optional string_view CNIOBoringSSL.h >"$header"
+    "$clang" -x c++-header -std=c++17 -fblocks -fPIC -fpch-instantiate-templates -w -I "$includes" \
+        -D_GNU_SOURCE -D_POSIX_C_SOURCE=200112L "$header" -o "$header.pch"
 fi
 
 flags=(-debug-info-format none -Xcxx -include-pch -Xcxx "$header.pch")
