@@ -7,7 +7,7 @@ let messageTable = """
     # Apps and nodes
     no-token critical
       no valid {token}<: {cause}> | getting one takes a few seconds, or up to a minute if the last one ended early; if this lasts, check the leader's log
-      没有可用的 {token}<：{cause}> | 获取通常只要几秒，token 提前失效时最多等一分钟；如果一直没有，请查看 leader 的日志
+      没有可用的 {token}<：{cause}> | 通常几秒内就能获取到，token 提前失效时最多等一分钟；如果一直没有，请查看 leader 的日志
     failing warning
       cannot renew the {token}: {cause}
       {token} 刷新失败：{cause}
@@ -28,7 +28,7 @@ let messageTable = """
       {address} 上的节点与本节点重名 | 请为每个节点设置不同的 node.id
     apps-differ warning
       nodes {node} and {other} have different apps, and only the leader's are renewed | give all nodes the same apps and reload them (SIGHUP)
-      节点 {node} 和 {other} 的应用列表不一致，只有 leader 上的应用会刷新 | 请统一各节点的 apps，然后重新加载配置（SIGHUP）
+      节点 {node} 和 {other} 的应用列表不一致，只会为 leader 上配置的应用刷新 token | 请统一各节点的 apps，然后重新加载配置（SIGHUP）
     not-ready.draining warning
       this node is shutting down
       本节点正在停止
@@ -63,10 +63,10 @@ let messageTable = """
       wxkeeper：<集群 {cluster}，>节点 {node}
     alarm.raised
       [ALARM] <{apps}: >{cause}
-      【告警】<{apps}：>{cause}
+      【告警】<{apps}，>{cause}
     alarm.lasting
       [ONGOING] <{apps}: >{cause}
-      【仍未恢复】<{apps}：>{cause}
+      【仍未恢复】<{apps}，>{cause}
     alarm.cleared
       [RESOLVED] <{apps}: >no longer the case: {cause}
       【已恢复】<{apps}，>原告警：{cause}
@@ -75,7 +75,7 @@ let messageTable = """
       处理方法：
     alarm.apps
       {apps} ({count} in all)
-      {apps} 等 {count} 个
+      {apps} 等 {count} 个应用
     alarm.more
       {count} more on the status page
       另有 {count} 条，详见状态页
@@ -122,7 +122,7 @@ let messageTable = """
       微信响应过慢，token 未能保存，将重新获取
     found-dead warning
       WeChat no longer accepts a token that was in doubt | if it is not replaced within a minute, check that Redis evicts no keys and that nobody else writes to ours
-      微信已不再接受待确认的 token | 如果一分钟内没有换新，请检查 Redis 是否在淘汰键，以及是否有其他程序改写了 wxkeeper 的键
+      经核实，该 token 已失效 | 如果一分钟内没有换新，请检查 Redis 是否在淘汰键，以及是否有其他程序改写了 wxkeeper 的键
     restored
       wrote back a {token} that storage had lost
       已补写存储中丢失的 {token}
@@ -134,7 +134,7 @@ let messageTable = """
       {client} 发起了 leader 切换
     cause.missing
       there was none
-      首次获取或已过期
+      首次获取，或原 token 已过期
     cause.due
       renewal was due
       定时刷新
@@ -184,7 +184,7 @@ let messageTable = """
       {path} 中的状态文件已损坏或密钥不匹配，将重新获取 token
     renewal-halted
       until this is fixed tokens are not renewed, but callers are not affected while the current ones last
-      在此期间 token 暂停刷新，现有 token 失效前业务不受影响
+      在此期间 token 暂停刷新，只要现有 token 未失效，业务就不受影响
     redis-connected
       connected to Redis at {address}
       已连接 Redis {address}
@@ -220,7 +220,7 @@ let messageTable = """
       Redis 从库数量少于 min-replicas-to-write（NOREPLICAS） | 请恢复从库
     redis-noacks critical
       no Redis replica confirms writes, so classic tokens cannot be renewed | bring a replica back, or reconnect this node to the current master; callers are not affected while the current tokens last
-      没有 Redis 从库确认写入，普通版 token 无法刷新 | 请恢复从库，或让本节点连接当前的主库；现有 token 失效前业务不受影响
+      没有 Redis 从库确认写入，普通版 token 无法刷新 | 请恢复从库，或让本节点连接当前的主库；只要现有 token 未失效，业务就不受影响
     redis-noauth halts critical
       Redis requires a password (NOAUTH) | add it to cluster.redis and restart the node
       Redis 需要密码（NOAUTH） | 请在 cluster.redis 中填写密码，然后重启节点
@@ -327,7 +327,7 @@ let messageTable = """
       今天的接口调用额度已用完 | 请先停掉消耗额度的程序。额度次日恢复；如果 token 撑不到那时，请调用 clear_quota/v2 清零，再运行 wxkeeper refresh {appid}
     address-refused critical
       the IP address< {address}>< of node {node}> is not on WeChat's allow-list | add each node's address to "IP 白名单" (Official Account: developers.weixin.qq.com/platform → 我的业务 → 基础信息; Mini Program: mp.weixin.qq.com → 开发管理 → 开发设置); if the app has no token, run wxkeeper refresh {appid}
-      <节点 {node} 的>出口 IP< {address}> 不在微信的白名单中 | 请把每个节点的出口 IP 都加入白名单（公众号：developers.weixin.qq.com/platform → 我的业务 → 基础信息；小程序：mp.weixin.qq.com → 开发管理 → 开发设置）；如果应用还没有 token，再运行 wxkeeper refresh {appid}
+      <节点 {node} 的>出口 IP< {address}> 不在微信的白名单中 | 请把每个节点的出口 IP 都加入白名单（公众号：developers.weixin.qq.com/platform → 我的业务 → 基础信息；小程序：mp.weixin.qq.com → 开发管理 → 开发设置）；添加后如果仍没有 token，请运行 wxkeeper refresh {appid}
     address-refused.wecom critical
       WeCom does not trust the IP address< {address}>< of node {node}> | add each node's address at work.weixin.qq.com → 应用管理 → your application → 企业可信IP; the change takes about a minute
       <节点 {node} 的>出口 IP< {address}> 不是企业可信 IP | 请在企业微信管理后台 → 应用管理 → 所用应用 → 企业可信IP 中添加每个节点的出口 IP，约一分钟后生效
@@ -345,10 +345,10 @@ let messageTable = """
       账号已受限、停用或注销 | 请登录微信后台查看通知，恢复后运行 wxkeeper refresh {appid}
     wrong-secret critical
       the AppSecret is wrong or has been reset | put the current AppSecret in the configuration of every node, then run systemctl reload wxkeeper (or send SIGHUP); or restart, if it comes from the environment
-      AppSecret 不正确，或已被重置 | 请把正确的 AppSecret 写入每个节点的配置，然后执行 systemctl reload wxkeeper（或发送 SIGHUP）；如果是通过环境变量设置的，需要重启
+      AppSecret 不正确，或已被重置 | 请把正确的 AppSecret 写入每个节点的配置，然后执行 systemctl reload wxkeeper（或发送 SIGHUP）；如果 AppSecret 来自环境变量，修改后需重启
     wrong-appid critical
       WeChat does not know this appid or corpid | copy it again from WeChat's console and reload (SIGHUP); or restart, if it comes from the environment
-      appid 或 corpid 不存在 | 请从微信后台重新复制，然后重新加载配置（SIGHUP）；如果是通过环境变量设置的，需要重启
+      appid 或 corpid 不存在 | 请从微信后台重新复制，然后重新加载配置（SIGHUP）；如果来自环境变量，修改后需重启
     api-forbidden critical
       the account may not use this API | check its permissions in WeChat's console, and remove any tickets that it cannot have
       账号没有这个接口的权限 | 请在微信后台查看接口权限，并从 tickets 中去掉不支持的类型
