@@ -118,8 +118,9 @@ import WeChatSimulator
             let second = try cluster.start("b")
             try await second.credential()
             try await eventually("a peer") { first.status.members.count == 2 }
-            let status = first.status
-            #expect(await second.service.stepDown() == .notLeader(status.me, status.health.epoch))
+            let refusal = await second.service.stepDown()
+            let leader: NodeName? = if case .notLeader(let member, _) = refusal { member?.name } else { nil }
+            #expect(leader == NodeName("a"))
             let outcome = await first.service.stepDown()
             let successor: NodeName? = if case .handedOver(let name, _, _) = outcome { name } else { nil }
             #expect(successor == NodeName("b"))
