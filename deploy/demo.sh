@@ -6,7 +6,5 @@ cd "$(dirname "$0")/.."
 
 deploy/install.sh
 echo "Building the demo. The first build takes a few minutes." >&2
-for product in wxkeeper wxkeeper-lab; do
-    deploy/build.sh --product "$product" --disable-index-store
-done
+deploy/build.sh --disable-index-store
 exec .build/debug/wxkeeper-lab demo "$@"

@@ -71,6 +71,8 @@ import WeChatSimulator
         } do: { cluster in
             for node in cluster.nodes { try await node.start() }
             try await eventually(cluster.front, shows: "40164", at: "/token?appid=\(stable)")
+            // No order is carried out this soon after the start (rule 4), which would spoil the measurement.
+            if isLongRun { try await Task.sleep(for: Schedule().callWindow) }
             cluster.wechat.put(SimulatedApp(id: stable, secret: cluster.plan.apps[0].secret))
             try await expectMended("allow-list", in: cluster) {
                 try await cluster.front.order(stable) { cluster.issued > 0 }
