@@ -13,16 +13,16 @@ let messageTable = """
       {token} 刷新失败：{cause}
     external-rotation warning
       the token ended early, probably because another program fetches tokens for this app | make that program use wxkeeper, and check that all nodes have the same cluster.redis, database number included
-      token 提前失效，可能有其他程序也在获取这个应用的 token | 请让该程序改从 wxkeeper 获取，并确认各节点的 cluster.redis（含库编号）一致
+      token 提前失效，可能有其他程序也在获取这个应用的 token | 请把该程序改为从 wxkeeper 获取 token，并确认各节点的 cluster.redis（含 db 编号）一致
     external-rotation.single warning
       the token ended early, probably because another program fetches tokens for this app | make that program use this wxkeeper
-      token 提前失效，可能有其他程序也在获取这个应用的 token | 请让该程序改从 wxkeeper 获取
+      token 提前失效，可能有其他程序也在获取这个应用的 token | 请把该程序改为从 wxkeeper 获取 token
     no-leader critical
       there is no leader, so tokens are not being renewed | if this lasts more than ten seconds, check each node's log
       当前没有 leader，token 暂时无法刷新 | 如果超过 10 秒仍未恢复，请查看各节点的日志
     node-missing warning
       node {node} has been missing for {time} | start it; if it is running, check its network and its cluster.redis
-      节点 {node} 已失联 {time} | 如果进程已退出，请重新启动；如果还在运行，请检查它的网络和 cluster.redis
+      节点 {node} 已失联 {time} | 如果进程已退出，请重新启动；如果仍在运行，请检查该节点的网络和 cluster.redis 配置
     name-contested warning
       another node, at {address}, has the same name as this one | give each node its own node.id
       {address} 上的节点与本节点重名 | 请为每个节点设置不同的 node.id
@@ -305,8 +305,8 @@ let messageTable = """
 
     # WeChat
     wechat-unreachable warning
-      cannot reach WeChat: {detail} | check this node's DNS and firewall, and wechat.proxy if it is set
-      连不上微信（{detail}） | 请检查本节点的 DNS 和防火墙；如果配置了 wechat.proxy，也请检查代理
+      cannot reach WeChat: {detail} | check DNS and the firewall on each node, and wechat.proxy if it is set
+      连不上微信（{detail}） | 请检查各节点的 DNS 和防火墙；如果配置了 wechat.proxy，也请检查代理
     wechat-tls warning
       the TLS handshake with WeChat failed: {detail} | check the clock and the ca-certificates package; if a proxy inspects TLS, set wechat.ca
       与微信的 TLS 握手失败：{detail} | 请检查系统时间和 ca-certificates；如果出口代理会解密 TLS，请配置 wechat.ca
@@ -324,13 +324,13 @@ let messageTable = """
       触发了微信的频率限制 | 一分钟后会自动重试；如果反复出现，请排查是否有其他程序在获取 token
     wechat-quota critical
       today's quota at WeChat is used up | stop the program that used it; the quota returns tomorrow, but if the token will not last that long, reset the quota with clear_quota/v2, then run wxkeeper refresh {appid}
-      今天的接口调用额度已用完 | 请先停掉消耗额度的程序。额度次日恢复；如果 token 撑不到那时，请调用 clear_quota/v2 清零，再运行 wxkeeper refresh {appid}
+      今天的接口调用额度已用完 | 请先停掉消耗额度的程序。额度次日恢复；如果 token 在此之前就会过期，请调用 clear_quota/v2 清零，再运行 wxkeeper refresh {appid}
     address-refused critical
       the IP address< {address}>< of node {node}> is not on WeChat's allow-list | add each node's address to "IP 白名单" (Official Account: developers.weixin.qq.com/platform → 我的业务 → 基础信息; Mini Program: mp.weixin.qq.com → 开发管理 → 开发设置); if the app has no token, run wxkeeper refresh {appid}
       <节点 {node} 的>出口 IP< {address}> 不在微信的白名单中 | 请把每个节点的出口 IP 都加入白名单（公众号：developers.weixin.qq.com/platform → 我的业务 → 基础信息；小程序：mp.weixin.qq.com → 开发管理 → 开发设置）；添加后如果仍没有 token，请运行 wxkeeper refresh {appid}
     address-refused.wecom critical
       WeCom does not trust the IP address< {address}>< of node {node}> | add each node's address at work.weixin.qq.com → 应用管理 → your application → 企业可信IP; the change takes about a minute
-      <节点 {node} 的>出口 IP< {address}> 不是企业可信 IP | 请在企业微信管理后台 → 应用管理 → 所用应用 → 企业可信IP 中添加每个节点的出口 IP，约一分钟后生效
+      <节点 {node} 的>出口 IP< {address}> 不是企业可信 IP | 请在企业微信管理后台 → 应用管理 → 对应的应用 → 企业可信IP 中添加每个节点的出口 IP，约一分钟后生效
     admin-pending critical
       WeChat is waiting for the account's administrator to approve this call | ask the administrator to approve it in WeChat
       本次调用需要账号管理员确认 | 请联系管理员在微信中确认
