@@ -31,8 +31,15 @@ extension World {
         case .redisDown: redis.downUntil = now + between(0.5, 9)
 
         case .reload:
-            node.deliver(.configured(node.apps.filter { $0 != app && $0.owner != app.id }.grouped))
-            node.after(between(0.1, 2)) { node.deliver(.configured(node.apps.grouped), after: 0.01) }
+            // A freeze can swap the two events, but a real node never applies an older file over a newer one.
+            var apps = node.apps.filter { $0 != app && $0.owner != app.id }
+            node.after(0) { node.handle(.configured(apps.grouped)) }
+            node.after(between(0.1, 2)) {
+                node.after(0.01) {
+                    apps = node.apps
+                    node.handle(.configured(apps.grouped))
+                }
+            }
         case .kill, .killAndRelease:
             node.kill()
             if fault == .killAndRelease { after(0.05) { self.perform(.release(node.name)) } }

@@ -100,7 +100,7 @@ final class SimulatedNode {
         }
     }
 
-    private func handle(_ event: Event) {
+    func handle(_ event: Event) {
         for action in core.handle(event, at: now) { perform(action) }
         if core.hasLeft {
             kill()
