@@ -12,11 +12,11 @@ let messageTable = """
       cannot renew the {token}: {cause}
       {token} 刷新失败：{cause}
     external-rotation warning
-      the token ended early, probably because another program fetches tokens for this app | make that program use wxkeeper, and check that all nodes have the same cluster.redis, database number included
-      token 提前失效，可能有其他程序也在获取这个应用的 token | 请把该程序改为从 wxkeeper 获取 token，并确认各节点的 cluster.redis（含 db 编号）一致
+      the token ended early, probably because another program fetches tokens for this app | make that program use wxkeeper, and check that all nodes have the same cluster.redis, database number included; ignore this if the AppSecret was just reset
+      token 提前失效，可能有其他程序也在获取这个应用的 token | 请把该程序改为从 wxkeeper 获取 token，并确认各节点的 cluster.redis（含 db 编号）一致；如果刚重置过 AppSecret，可以忽略
     external-rotation.single warning
-      the token ended early, probably because another program fetches tokens for this app | make that program use this wxkeeper
-      token 提前失效，可能有其他程序也在获取这个应用的 token | 请把该程序改为从 wxkeeper 获取 token
+      the token ended early, probably because another program fetches tokens for this app | make that program use this wxkeeper; ignore this if the AppSecret was just reset
+      token 提前失效，可能有其他程序也在获取这个应用的 token | 请把该程序改为从 wxkeeper 获取 token；如果刚重置过 AppSecret，可以忽略
     no-leader critical
       there is no leader, so tokens are not being renewed | if this lasts more than ten seconds, check each node's log
       当前没有 leader，token 暂时无法刷新 | 如果超过 10 秒仍未恢复，请查看各节点的日志
@@ -207,8 +207,8 @@ let messageTable = """
       Redis does not allow SUBSCRIBE, so new tokens take up to 0.4 s to reach this node | allow PUBLISH and SUBSCRIBE
       Redis 禁用了 SUBSCRIBE，新 token 同步到本节点最多延迟 0.4 秒 | 请开放 PUBLISH 和 SUBSCRIBE 命令
     redis-oom halts critical
-      Redis has reached its maxmemory (OOM) | raise maxmemory, or remove other data
-      Redis 内存已满（OOM） | 请调大 maxmemory，或清理其他数据
+      Redis has reached its maxmemory (OOM) | raise maxmemory with CONFIG SET, or remove other data
+      Redis 内存已满（OOM） | 请用 CONFIG SET 调大 maxmemory，或清理其他数据
     redis-misconf halts critical
       Redis cannot save to disk and refuses writes (MISCONF) | check its disk and its log
       Redis 持久化失败，拒绝写入（MISCONF） | 请检查 Redis 的磁盘和日志
@@ -306,13 +306,13 @@ let messageTable = """
     # WeChat
     wechat-unreachable warning
       cannot reach WeChat: {detail} | check DNS and the firewall on each node, and wechat.proxy if it is set
-      连不上微信（{detail}） | 请检查各节点的 DNS 和防火墙；如果配置了 wechat.proxy，也请检查代理
+      连不上微信，curl 报错：{detail} | 请检查各节点的 DNS 和防火墙；如果配置了 wechat.proxy，也请检查代理
     wechat-tls warning
       the TLS handshake with WeChat failed: {detail} | check the clock and the ca-certificates package; if a proxy inspects TLS, set wechat.ca
-      与微信的 TLS 握手失败：{detail} | 请检查系统时间和 ca-certificates；如果出口代理会解密 TLS，请配置 wechat.ca
+      与微信的 TLS 握手失败，curl 报错：{detail} | 请检查系统时间和 ca-certificates；如果出口代理会解密 TLS，请配置 wechat.ca
     wechat-silent warning
       WeChat did not answer: {detail} | if this keeps happening, check the network or raise wechat.timeout
-      请求已发出，但微信没有响应：{detail} | 如果反复出现，请检查网络或调大 wechat.timeout
+      请求已发出，但微信没有响应，curl 报错：{detail} | 如果反复出现，请检查网络或调大 wechat.timeout
     wechat-unexpected warning
       unexpected response from WeChat (HTTP {status}, {bytes} bytes) | check wechat.base-url, and whether a proxy is answering instead
       无法识别微信的响应（HTTP {status}，{bytes} 字节） | 请检查 wechat.base-url，并确认请求没有被代理拦截
@@ -523,7 +523,7 @@ let messageTable = """
       正在转发的请求过多，本次请求未发出 | 请稍后重试，或增加节点
     gateway.no-answer warning
       the call was sent but WeChat did not answer, so it may have been done: {detail} | check the result before you repeat it
-      请求已发出，但微信没有响应，可能已经执行：{detail} | 请先确认结果，再决定是否重发
+      请求已发出，但微信没有响应，可能已经执行，curl 报错：{detail} | 请先确认结果，再决定是否重发
     gateway.no-spool warning
       cannot write to {folder}, so a large upload cannot be repeated if its token has died | free some space, or point TMPDIR at a writable folder
       无法写入 {folder}，大文件上传遇到 token 失效时不能自动重试 | 请清理磁盘，或把 TMPDIR 设为可写目录

@@ -17,9 +17,9 @@ function duration(seconds) {
   return minutes > 1 ? t(`${minutes} min`, `${minutes} 分钟`) : Math.floor(seconds) + t(" s", " 秒");
 }
 
-function clock(date, options) {
+function clock(date) {
   const isToday = date.toDateString() === new Date().toDateString();
-  return date.toLocaleTimeString(t("en-GB", "zh-CN"), isToday ? options : { month: "short", day: "numeric" });
+  return date.toLocaleTimeString(t("en-GB", "zh-CN"), isToday ? {} : { month: "short", day: "numeric" });
 }
 
 // Builds an element from "tag.class". Strings become text nodes, so nothing from the node is ever parsed as HTML.
@@ -55,7 +55,7 @@ function fillTable(selector, headings, rows) {
 }
 
 function refreshButton(app) {
-  return status.can_operate && app.line !== "ticket" && element("button",
+  return status.can_operate && !status.stale && app.line !== "ticket" && element("button",
     { "data-appid": app.appid, "data-name": label(app) },
     app.trouble ? t("Retry now", "立即重试") : t("Refresh token", "刷新 token"));
 }
@@ -65,6 +65,8 @@ function affected(app, code) {
   const noun = app.line === "ticket" ? "ticket" : "token";
   return element("p.affected", element("b", label(app)),
     code.startsWith("address-refused") && t("cannot use the gateway on that node. ", "经该节点转发的请求被微信拒绝。"),
+    code.startsWith("external-rotation") && app.state === "well"
+      && t("has a new token, but this can happen again.", "已自动换新，但随时可能再被顶掉。"),
     app.state === "missing" && t(`has no ${noun}, so its callers are failing.`, `没有可用的 ${noun}，业务已受影响。`),
     app.state === "failing" && t(`still has a ${noun} for ${left}.`, `当前 ${noun} 还剩 ${left}。`),
     app.trouble && app.next_attempt_seconds > 0 && t(` Next attempt in ${next}.`, `${next}后自动重试。`),
@@ -139,7 +141,7 @@ function drawApps() {
 
 function drawNodes() {
   function state(node) {
-    if (status.stale) return badge("", t("Unknown", "未知"));
+    if (status.stale && node.name !== status.node.name) return badge("", t("Unknown", "未知"));
     const gone = duration(node.last_seen_ms / 1000);
     if (status.nodes_missing.includes(node)) return badge("bad", t(`Gone for ${gone}`, `已失联 ${gone}`));
     if (node.wechat === "unfit") return badge("attention", t("WeChat calls fail", "调用微信失败"));
@@ -169,8 +171,7 @@ function draw() {
   if (!status) return;
   Object.assign($("main"), { hidden: false, className: failure ? "outdated" : "" });
   fill("#cluster", badge("", status.cluster ?? t("single node", "单节点")));
-  fill("#updated", t("Node ", "节点 "), status.node.name, t(" · updated ", " · 更新于 "),
-    clock(updatedAt, { timeZoneName: "short" }));
+  fill("#updated", t("Node ", "节点 "), status.node.name, t(" · updated ", " · 更新于 "), clock(updatedAt));
   drawTiles();
   drawApps();
   drawNodes();
