@@ -39,13 +39,12 @@ func tests(_ name: String, _ dependencies: [Target.Dependency], excluding: [Stri
 extension Target.Dependency {
     static let argumentParser: Self = .product(name: "ArgumentParser", package: "swift-argument-parser")
     static let hummingbird: Self = .product(name: "Hummingbird", package: "hummingbird")
-    static let hummingbirdTLS: Self = .product(name: "HummingbirdTLS", package: "hummingbird")
+    static let hummingbirdCore: Self = .product(name: "HummingbirdCore", package: "hummingbird")
     static let lifecycle: Self = .product(name: "ServiceLifecycle", package: "swift-service-lifecycle")
     static let logging: Self = .product(name: "Logging", package: "swift-log")
     static let nioCore: Self = .product(name: "NIOCore", package: "swift-nio")
     static let nioHTTP1: Self = .product(name: "NIOHTTP1", package: "swift-nio")
     static let nioPosix: Self = .product(name: "NIOPosix", package: "swift-nio")
-    static let nioSSL: Self = .product(name: "NIOSSL", package: "swift-nio-ssl")
     static let subprocess: Self = .product(name: "Subprocess", package: "swift-subprocess")
 }
 
@@ -60,7 +59,6 @@ let package = Package(
         .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
         .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
         .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
-        .package(url: "https://github.com/apple/swift-nio-ssl", from: "2.37.6"),
         .package(url: "https://github.com/hummingbird-project/hummingbird", from: "2.28.1", traits: []),
         .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.13.0"),
         .package(url: "https://github.com/swiftlang/swift-subprocess", from: "1.0.2", traits: []),
@@ -71,17 +69,19 @@ let package = Package(
         .systemLibrary(name: "CHiredis", providers: [.apt(["libhiredis-dev"])]),
         .systemLibrary(name: "CLibYAML", providers: [.apt(["libyaml-dev"])]),
         .systemLibrary(name: "CLinux"),
+        .systemLibrary(name: "CSSL", providers: [.apt(["libssl-dev"])]),
 
         // The product. A module may use those above it, never one below.
         library("KeeperCore", settings: computing),
         library("KeeperSupport", ["KeeperCore", "CCrypto", .logging]),
+        library("KeeperTLS", ["CSSL", .nioCore]),
         library(
-            "RedisStore", ["KeeperSupport", "CHiredis", "CLinux", .nioCore, .nioPosix, .nioSSL],
+            "RedisStore", ["KeeperSupport", "KeeperTLS", "CHiredis", "CLinux", .nioCore, .nioPosix],
             embedding: ["scripts.lua"]),
         library("WeChatClient", ["KeeperSupport", "CCurl"]),
         library("KeeperConfiguration", ["RedisStore", "CLibYAML"]),
         library(
-            "KeeperServer", ["KeeperConfiguration", "WeChatClient", .hummingbird, .hummingbirdTLS, .nioHTTP1],
+            "KeeperServer", ["KeeperConfiguration", "WeChatClient", .hummingbird, .nioHTTP1],
             embedding: ["openapi.yaml", "Page/page.html", "Page/page.css", "Page/page.js"]),
         library("KeeperNode", ["KeeperServer", .lifecycle]),
         .executableTarget(
@@ -90,7 +90,7 @@ let package = Package(
         .plugin(name: "CommitPlugin", capability: .buildTool(), path: "deploy/commit"),
 
         // The laboratory.
-        library("WeChatSimulator", ["KeeperSupport", .hummingbird, .hummingbirdTLS]),
+        library("WeChatSimulator", ["KeeperSupport", "KeeperTLS", .hummingbirdCore]),
         library(
             "ClusterLab", ["WeChatSimulator", "WeChatClient", .subprocess],
             embedding: ["report.html", "../../deploy/haproxy/haproxy.cfg", "../../deploy/nginx/nginx.conf"]),

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds a Debian package and a tar.gz in .build/packages. Both need glibc 2.36 (Debian 12, Ubuntu 24.04), libcurl and
-# libcrypto, but not Swift.
+# OpenSSL 3, but not Swift.
 #
 #   deploy/package.sh [PROGRAM]     With PROGRAM, packages that file instead of building one.
 #

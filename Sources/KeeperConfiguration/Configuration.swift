@@ -1,5 +1,6 @@
 package import KeeperCore
 package import KeeperSupport
+package import KeeperTLS
 package import RedisStore
 
 /// Everything that an operator decides about one node; `docs/keys.md` describes each key.
@@ -116,7 +117,7 @@ extension Configuration {
         package var advertise: String
         /// How long HTTP goes on after SIGTERM.
         package var drain: Duration
-        package var tls: TLS?
+        package var tls: TLSContext?
         /// The path of the authorities for other nodes' certificates; nil means the system's.
         package var peersCA: String?
         /// The load balancers whose `X-Forwarded-For` is trusted.
@@ -133,7 +134,7 @@ extension Configuration {
                 ?? HostPort(host: "127.0.0.1", port: 2130)
             advertise = Self.advertise(in: section, listen: listen, cluster: cluster)
             drain = section["drain"].duration(in: .zero ... .seconds(300)) ?? (cluster == nil ? .zero : .seconds(6))
-            tls = TLS(section["tls"], privateAuthorities: authorities?.certificates ?? [])
+            tls = section["tls"].serverTLS(privateAuthorities: authorities?.all ?? [])
             peersCA = authorities?.file.path
             trustedProxies = section["trusted-proxies"].networks()
             state = Self.state(section["state", or: "WXKEEPER_STATE"], isUsed: cluster == nil)

@@ -11,7 +11,7 @@ extension RedisRoute {
         if let text = value.urlWithPassword(RedisURL.forms) {
             do { url = try RedisURL(text) } catch { value.reject(found: error.found, allowed: error.allowed) }
         }
-        let tls = url?.isTLS == true || tlsSection.isGiven ? RedisTLS(tlsSection) : nil
+        let tls = url?.isTLS == true || tlsSection.isGiven ? tlsSection.clientTLS().map(RedisTLS.init) : nil
         guard let url else { return nil }
         if !url.isTLS { tlsSection.forbid(without: "rediss://") }
         let server = RedisEndpoint(
@@ -37,20 +37,6 @@ extension RedisRoute {
     }
 
     var isLocal: Bool { endpoints.allSatisfy { HostPort(host: $0.host, port: $0.port).isLoopback } }
-}
-
-extension RedisTLS {
-    fileprivate init?(_ section: Value) {
-        var (certificate, key) = (section["certificate"], section["key"])
-        if certificate.isGiven || key.isGiven { (certificate, key) = (certificate.required, key.required) }
-        let texts = [certificate.certificates()?.file.text, key.privateKey()?.file.text].compactMap(\.self)
-        let own = texts.count == 2 ? (certificates: texts[0], key: texts[1]) : nil
-        guard let tls = try? RedisTLS(authorities: section["ca"].certificates()?.file.text, showing: own) else {
-            key.rejectForeignKey()
-            return nil
-        }
-        self = tls
-    }
 }
 
 /// The parts of a Redis URL.

@@ -59,12 +59,10 @@ package final class Keeper: Sendable {
     }
 
     /// Applies the apps, clients and certificates of `next`, and logs which other changes need a restart.
-    /// - Throws: if the certificate is unusable; nothing has changed then.
-    package func reload(_ next: Configuration) async throws {
+    package func reload(_ next: Configuration) async {
         var applied = settings
-        (applied.apps, applied.clients) = (next.apps, next.clients)
-        if settings.node.tls != nil { applied.node.tls = next.node.tls ?? settings.node.tls }
-        try server.reload(applied)
+        (applied.apps, applied.clients, applied.node.tls) = (next.apps, next.clients, next.node.tls)
+        server.reload(applied)
         if let tls = next.cluster?.redisTLS { settings.cluster?.redisTLS?.replace(by: tls) }
         await node.configure(next.apps)
         logger.log(

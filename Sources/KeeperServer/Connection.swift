@@ -2,10 +2,10 @@ import Glibc
 import HTTPTypes
 import KeeperCore
 import KeeperSupport
+import KeeperTLS
 import NIOCore
 import NIOHTTP1
 import NIOHTTPTypes
-import NIOSSL
 
 /// One caller's connection, between NIO's decoder and the router.
 ///
@@ -73,12 +73,12 @@ final class Connection: ChannelDuplexHandler {
     }
 
     /// Builds the pipeline of a new channel, up to the router.
-    static func install(on channel: any Channel, server: KeeperServer, tls: NIOSSLContext?) throws {
+    static func install(on channel: any Channel, server: KeeperServer, tls: TLSContext?) throws {
         let connection = Connection(server: server, channel: channel, isTLS: tls != nil)
         let check = ProtocolCheck(expectsTLS: tls != nil) { server.warn($0) }
         let pipeline = channel.pipeline.syncOperations
         try pipeline.addHandlers(connection.socket, check)
-        if let tls { try pipeline.addHandler(NIOSSLServerHandler(context: tls)) }
+        if let tls { try pipeline.addHandler(TLSHandler(accepting: tls)) }
         try pipeline.addHandlers(connection.decoder, connection)
     }
 
@@ -285,13 +285,7 @@ final class Connection: ChannelDuplexHandler {
     }
 
     private func send(_ bytes: ByteBuffer, _ context: ChannelHandlerContext) {
-        guard isTLS else { return socket.send(bytes) }
-        // NIOSSL keeps a buffer as large as the largest write for the life of the connection.
-        let limit = current.isStreaming ? 65_000 : 16_000
-        var rest = bytes
-        while rest.readableBytes > 0, let piece = rest.readSlice(length: min(rest.readableBytes, limit)) {
-            context.writeAndFlush(Self.wrapOutboundOut(piece), promise: nil)
-        }
+        if isTLS { context.writeAndFlush(Self.wrapOutboundOut(bytes), promise: nil) } else { socket.send(bytes) }
     }
 
     // MARK: Limits and closing
@@ -352,6 +346,5 @@ final class Connection: ChannelDuplexHandler {
     private func close(_ context: ChannelHandlerContext) {
         guard exchange(&phase, with: .closed) != .closed else { return }
         context.close(promise: nil)
-        if isTLS { socket.close() }
     }
 }

@@ -5,11 +5,11 @@ import HummingbirdCore
 package import KeeperConfiguration
 import KeeperCore
 import KeeperSupport
+import KeeperTLS
 package import Logging
 import NIOCore
 import NIOHTTPTypes
 import NIOPosix
-import NIOSSL
 import Synchronization
 
 /// A node's HTTP interface: for callers, SDKs, operators and other nodes, all on one port.
@@ -31,12 +31,12 @@ package final class KeeperServer: Sendable {
 
     private let node: Configuration.Node
     private let currentAccess: Mutex<Access>
-    private let tls: Mutex<(context: NIOSSLContext, expiry: Int)?>
+    private let tls: Mutex<TLSContext?>
     private let headerLines = Mutex((second: 0, text: ""))
     private let refused = Mutex([401: 0, 403: 0, 429: 0])
     private let warnings = Mutex<[String: (next: NIODeadline, suppressed: Int)]>([:])
 
-    /// Prepares a server; throws if the certificate and its key cannot be used.
+    /// Prepares a server; throws if an address of WeChat is not a URL.
     package init(
         _ configuration: Configuration, provider: any Provider, limits: ConnectionLimits = ConnectionLimits(),
         logger: Logger
@@ -46,14 +46,14 @@ package final class KeeperServer: Sendable {
         peers = Peers(secret: provider.secret)
         gatewayState = try Gateway(configuration)
         currentAccess = Mutex(Access(configuration))
-        tls = Mutex(try Self.loadTLS(configuration))
+        tls = Mutex(node.tls)
     }
 
     /// Takes clients and apps from the next request on, and the certificate from the next connection on.
     ///
-    /// Nothing changes if it throws. Turning TLS on or off needs a restart.
-    package func reload(_ configuration: Configuration) throws {
-        if node.tls != nil, let next = try Self.loadTLS(configuration) { tls.withLock { $0 = next } }
+    /// Turning TLS on or off needs a restart.
+    package func reload(_ configuration: Configuration) {
+        if node.tls != nil, let next = configuration.node.tls { tls.withLock { $0 = next } }
         let access = Access(configuration)
         currentAccess.withLock { $0 = access }
         accessVersion.add(1, ordering: .releasing)
@@ -101,7 +101,7 @@ package final class KeeperServer: Sendable {
     /// Requests refused for their key, rights or rate, by HTTP status.
     var refusals: [Int: Int] { refused.withLock { $0 } }
     /// In Unix seconds; nil without TLS.
-    var certificateExpiry: Int? { tls.withLock { $0?.expiry } }
+    var certificateExpiry: Int? { tls.withLock { $0?.certificates.first?.expiry } }
 
     /// Counts a request against the client's `limits`; throws 429 if it is one too many.
     func admit(_ client: Client, _ kind: RateLimiter.Kind) throws(Failure) {
@@ -147,11 +147,7 @@ package final class KeeperServer: Sendable {
         }
     }
 
-    private static func loadTLS(_ configuration: Configuration) throws -> (context: NIOSSLContext, expiry: Int)? {
-        try configuration.node.tls.map { (try NIOSSLContext(configuration: $0.serverConfiguration), $0.expiry) }
-    }
-
-    /// Hummingbird's request loop on our pipeline; its own TLS channel cannot change the certificate.
+    /// Hummingbird's request loop on our pipeline.
     private struct ChannelSetup: HTTPChannelHandler {
         typealias Value = NIOAsyncChannel<HTTPRequestPart, HTTPResponsePart>
 
@@ -160,7 +156,7 @@ package final class KeeperServer: Sendable {
 
         func setup(channel: any Channel, logger: Logger) -> EventLoopFuture<Value> {
             channel.eventLoop.makeCompletedFuture {
-                try Connection.install(on: channel, server: server, tls: server.tls.withLock { $0?.context })
+                try Connection.install(on: channel, server: server, tls: server.tls.withLock { $0 })
                 let buffering = Value.Configuration(backPressureStrategy: .init(lowWatermark: 2, highWatermark: 4))
                 let value = try Value(wrappingChannelSynchronously: channel, configuration: buffering)
                 // A connection accepted during shutdown is never handled, and NIO traps if it is released while open.

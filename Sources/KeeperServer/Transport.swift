@@ -67,9 +67,6 @@ final class SocketHandler: ChannelOutboundHandler {
         try? options?.setOption(.recvAllocator, value: FixedSizeRecvByteBufferAllocator(capacity: bytes))
         try? options?.setOption(.tcpOption(.init(rawValue: TCP_NOTSENT_LOWAT)), value: 8 * bytes)
     }
-
-    /// Closes without waiting for the caller to end TLS.
-    func close() { context?.close(promise: nil) }
 }
 
 /// Recognises a caller that speaks the wrong protocol by its first bytes, and otherwise removes itself.

@@ -1,6 +1,6 @@
 import KeeperCore
+import KeeperTLS
 import NIOCore
-import NIOSSL
 
 /// The end of a connection's pipeline: the queue of requests that wait for replies.
 ///
@@ -95,6 +95,6 @@ final class RedisChannelHandler: ChannelInboundHandler {
     func channelInactive(context: ChannelHandlerContext) { close() }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
-        close(because: RedisTLS.reason(error, try? context.pipeline.syncOperations.nioSSL_peerCertificate()))
+        close(because: (error as? TLSError)?.redisTrouble ?? Trouble(unexpected: error))
     }
 }

@@ -1,6 +1,7 @@
 import Glibc
 import KeeperCore
 import KeeperSupport
+import KeeperTLS
 import NIOCore
 import NIOPosix
 
@@ -101,7 +102,9 @@ import NIOPosix
             .connect(host: endpoint.host, port: endpoint.port) { channel in
                 channel.eventLoop.makeCompletedFuture {
                     let (pipeline, handler) = (channel.pipeline.syncOperations, RedisChannelHandler())
-                    if let tls = endpoint.tls { try pipeline.addHandler(tls.handler(for: endpoint)) }
+                    if let tls = endpoint.tls {
+                        try pipeline.addHandler(TLSHandler(connecting: tls.context, to: endpoint.host))
+                    }
                     try pipeline.addHandler(handler)
                     return (channel, NIOLoopBound(handler, eventLoop: channel.eventLoop))
                 }

@@ -2,12 +2,11 @@ import FoundationEssentials
 import Glibc
 import HTTPTypes
 import HummingbirdCore
-import HummingbirdTLS
 package import KeeperCore
+import KeeperTLS
 import Logging
 import NIOCore
 import NIOPosix
-import NIOSSL
 import ServiceLifecycle
 import Synchronization
 
@@ -49,13 +48,15 @@ package final class SimulatorServer: Sendable {
         for app in apps { machine.put(app) }
         let simulator = SimulatorServer(machine, host: host, latency: latency, hasTLS: tls != nil)
 
-        var builder = HTTPServerBuilder { ChannelSetup(responder: $0) }
-        if let tls {
-            let configuration = try TLSConfiguration.makeServerConfiguration(
-                certificateChain: NIOSSLCertificate.fromPEMFile(tls.certificate).map { .certificate($0) },
-                privateKey: .privateKey(NIOSSLPrivateKey(file: tls.key, format: .pem)))
-            builder = try .tls(builder, tlsConfiguration: configuration)
+        let context = try tls.map { files in
+            let (chain, key) = try (
+                String(contentsOfFile: files.certificate, encoding: .utf8),
+                String(contentsOfFile: files.key, encoding: .utf8)
+            )
+            guard let key = TLSKey.first(in: key) else { throw CocoaError(.fileReadCorruptFile) }
+            return try TLSContext(trusting: [], showing: (TLSCertificate.all(in: chain), key))
         }
+        let builder = HTTPServerBuilder { ChannelSetup(tls: context, responder: $0) }
         let (ports, listening) = AsyncThrowingStream.makeStream(of: Int.self)
         let server = try builder.buildServer(
             configuration: .init(address: .hostname(host, port: port), backlog: 4096),
@@ -288,12 +289,18 @@ private final class CloseOnEndOfInput: ChannelInboundHandler, RemovableChannelHa
 
 /// Holds each connection until it closes, because NIO traps if one accepted during shutdown is released while open.
 private struct ChannelSetup: HTTPChannelHandler {
+    let tls: TLSContext?
     let responder: Responder
 
     func setup(channel: any Channel, logger: Logger) -> EventLoopFuture<HTTP1Channel.Value> {
-        HTTP1Channel(responder: responder, configuration: .init(additionalChannelHandlers: [CloseOnEndOfInput()]))
-            .setup(channel: channel, logger: logger)
-            .always { value in channel.closeFuture.whenComplete { _ in withExtendedLifetime(value) {} } }
+        do {
+            if let tls { try channel.pipeline.syncOperations.addHandler(TLSHandler(accepting: tls)) }
+        } catch { return channel.eventLoop.makeFailedFuture(error) }
+        return HTTP1Channel(
+            responder: responder, configuration: .init(additionalChannelHandlers: [CloseOnEndOfInput()])
+        )
+        .setup(channel: channel, logger: logger)
+        .always { value in channel.closeFuture.whenComplete { _ in withExtendedLifetime(value) {} } }
     }
 
     @concurrent

@@ -109,7 +109,7 @@ struct Serve: AsyncParsableCommand {
             if needsClients, next.clients.isEmpty {
                 return logger.log(Trouble("reload-failed", ["cause": .trouble(Trouble("no-clients"))]))
             }
-            try await keeper.reload(prepare(next, defaultClient, logger))
+            await keeper.reload(prepare(next, defaultClient, logger))
             needsClients = !next.clients.isEmpty
         } catch {
             for reason in (CommandError(error)?.message ?? "\(error)").split(separator: "\n") {

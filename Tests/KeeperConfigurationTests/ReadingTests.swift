@@ -152,6 +152,13 @@ import Testing
             #expect(try read(node("leaf", "peers-ca: ca.pem"), in: folder).warnings.isEmpty)
             #expect(try read(node("ca", key: "ca"), in: folder).warnings.isOne(saying: "renew it"))
             #expect(mistakes(node("ca"), in: folder).isOne(saying: "another certificate"))
+            _ = try sandbox.write(readFile(leaf.path) + readFile(authority.path).dropLast(40), to: "cut.pem")
+            #expect(mistakes(node("cut"), in: folder).isOne(saying: "certificates in PEM"))
+            let lock = [
+                "pkey", "-in", leaf.keyPath, "-aes128", "-passout", "pass:1234", "-out", "\(folder)/locked.pem.key",
+            ]
+            try await Finished(running: "openssl", lock).checked()
+            #expect(mistakes(node("leaf", key: "locked"), in: folder).isOne(saying: "without a password"))
             #expect(try read("wechat: { ca: ca.pem }", in: folder).wechat.ca == authority.path)
         }
     }

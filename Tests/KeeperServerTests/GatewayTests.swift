@@ -135,10 +135,10 @@ private let hello = #"{"touser":"u","msgtype":"text","text":{"content":"hello"}}
             var configuration = node.server.access.configuration
             let bot = try #require(configuration.clients.firstIndex { $0.id == "bot" })
             configuration.clients[bot].keys += Client(defaultKey: Secret("new-key")).keys
-            try node.server.reload(configuration)
+            node.server.reload(configuration)
             let (old, new) = try await (node.pass("bot"), node.pass("new"))
             configuration.clients[bot].keys.removeFirst()
-            try node.server.reload(configuration)
+            node.server.reload(configuration)
             #expect(try await node.get("/cgi-bin/echo?access_token=\(old)").errcode == 40001)
             #expect(try await node.get("/cgi-bin/echo?access_token=\(new)")["method"] == "GET")
         }

@@ -1,9 +1,9 @@
 import KeeperConfiguration
 import KeeperSupport
+import KeeperTLS
 import Logging
 import NIOCore
 import NIOPosix
-import NIOSSL
 import ServiceLifecycle
 import Synchronization
 import TestSupport
@@ -117,10 +117,8 @@ final class Wire: Sendable {
             .channelInitializer { [inbox] channel in
                 channel.eventLoop.makeCompletedFuture {
                     if let certificate {
-                        var tls = TLSConfiguration.makeClientConfiguration()
-                        (tls.trustRoots, tls.certificateVerification) = (.file(certificate), .noHostnameVerification)
-                        try channel.pipeline.syncOperations.addHandler(
-                            NIOSSLClientHandler(context: NIOSSLContext(configuration: tls), serverHostname: nil))
+                        let tls = try TLSContext(trusting: TLSCertificate.all(in: readFile(certificate)))
+                        try channel.pipeline.syncOperations.addHandler(TLSHandler(connecting: tls, to: "127.0.0.1"))
                     }
                     try channel.pipeline.syncOperations.addHandler(inbox)
                 }

@@ -1,10 +1,18 @@
 import Foundation
 import KeeperCore
 import KeeperSupport
+import KeeperTLS
 import TestSupport
 import Testing
 
 @testable import RedisStore
+
+extension Certificate {
+    fileprivate func trusted(isShown: Bool = false) throws -> RedisTLS {
+        let (all, key) = try (TLSCertificate.all(in: readFile(path)), #require(TLSKey.first(in: readFile(keyPath))))
+        return try RedisTLS(TLSContext(trusting: all, showing: isShown ? (all, key) : nil))
+    }
+}
 
 extension StoreTests {
     /// `rediss://` against a real server.
@@ -41,17 +49,17 @@ extension StoreTests {
             try await withServer(for: "DNS:localhost,IP:127.0.0.1") { endpoint, certificate in
                 for host in ["localhost", "127.0.0.1"] {
                     var endpoint = endpoint
-                    (endpoint.host, endpoint.tls) = (host, try RedisTLS(authorities: readFile(certificate.path)))
+                    (endpoint.host, endpoint.tls) = (host, try certificate.trusted())
                     try await withStore(.address(endpoint)) { store in
                         try await store.append([1], to: .terms, before: .soon)
                     }
                 }
                 var stranger = endpoint
-                stranger.tls = try RedisTLS()
+                stranger.tls = try RedisTLS(TLSContext(trusting: nil))
                 #expect(await complaint(of: stranger).contains("unknown authority"))
                 // A reload replaces the authorities through a copy.
                 let copy = stranger.tls
-                copy?.replace(by: try RedisTLS(authorities: readFile(certificate.path)))
+                copy?.replace(by: try certificate.trusted())
                 #expect(await complaint(of: stranger) == "none")
             }
         }
@@ -63,7 +71,7 @@ extension StoreTests {
         func wrongCertificateIsExplained(names: String, isOver: Bool, words: String) async throws {
             try await withServer(for: names, isOver: isOver) { endpoint, certificate in
                 var endpoint = endpoint
-                endpoint.tls = try RedisTLS(authorities: readFile(certificate.path))
+                endpoint.tls = try certificate.trusted()
                 let complaint = await complaint(of: endpoint)
                 #expect(complaint.contains(words) && complaint.contains(endpoint.address), "\(complaint)")
             }
@@ -73,7 +81,7 @@ extension StoreTests {
         @Test func certificateForTheAddressDoesNotProveTheName() async throws {
             try await withServer(for: "DNS:redis.example,IP:127.0.0.1,IP:::1") { endpoint, certificate in
                 var endpoint = endpoint
-                (endpoint.host, endpoint.tls) = ("localhost", try RedisTLS(authorities: readFile(certificate.path)))
+                (endpoint.host, endpoint.tls) = ("localhost", try certificate.trusted())
                 #expect(await complaint(of: endpoint).contains("for another name or address"))
             }
         }
@@ -81,10 +89,9 @@ extension StoreTests {
         @Test func clientCertificateIsPresented() async throws {
             try await withServer(for: "IP:127.0.0.1", wantsOurs: true) { endpoint, certificate in
                 var endpoint = endpoint
-                let authority = try readFile(certificate.path)
-                endpoint.tls = try RedisTLS(authorities: authority)
+                endpoint.tls = try certificate.trusted()
                 #expect(await complaint(of: endpoint).contains("client certificate is missing"))
-                endpoint.tls = try RedisTLS(authorities: authority, showing: (authority, readFile(certificate.keyPath)))
+                endpoint.tls = try certificate.trusted(isShown: true)
                 #expect(await complaint(of: endpoint) == "none")
             }
         }
