@@ -38,7 +38,6 @@ func tests(_ name: String, _ dependencies: [Target.Dependency], excluding: [Stri
 
 extension Target.Dependency {
     static let argumentParser: Self = .product(name: "ArgumentParser", package: "swift-argument-parser")
-    static let hummingbird: Self = .product(name: "Hummingbird", package: "hummingbird")
     static let hummingbirdCore: Self = .product(name: "HummingbirdCore", package: "hummingbird")
     static let lifecycle: Self = .product(name: "ServiceLifecycle", package: "swift-service-lifecycle")
     static let logging: Self = .product(name: "Logging", package: "swift-log")
@@ -81,7 +80,7 @@ let package = Package(
         library("WeChatClient", ["KeeperSupport", "CCurl"]),
         library("KeeperConfiguration", ["RedisStore", "CLibYAML"]),
         library(
-            "KeeperServer", ["KeeperConfiguration", "WeChatClient", .hummingbird, .nioHTTP1],
+            "KeeperServer", ["KeeperConfiguration", "WeChatClient", .hummingbirdCore, .nioHTTP1],
             embedding: ["openapi.yaml", "Page/page.html", "Page/page.css", "Page/page.js"]),
         library("KeeperNode", ["KeeperServer", .lifecycle]),
         .executableTarget(

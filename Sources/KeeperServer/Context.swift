@@ -1,21 +1,12 @@
 import HTTPTypes
-import Hummingbird
+import HummingbirdCore
 import KeeperConfiguration
 import KeeperCore
 import KeeperSupport
-import Logging
 import NIOCore
 
 /// What a handler knows about its request: who asks, from where, and for what.
-struct ServerContext: RequestContext {
-    struct Source: RequestContextSource {
-        let request: Request
-        let channel: any Channel
-        let access: Access
-        let logger: Logger
-    }
-
-    var coreContext: CoreRequestContextStorage
+struct ServerContext {
     let channel: any Channel
     /// The configuration as it was when the request arrived.
     let access: Access
@@ -26,12 +17,11 @@ struct ServerContext: RequestContext {
     /// Whose key the request carries; set on every route that needs one.
     var client: Client?
 
-    init(source: Source) {
-        coreContext = CoreRequestContextStorage(source: source)
-        (channel, access) = (source.channel, source.access)
-        address = access.address(of: channel, forwardedFor: source.request.header("X-Forwarded-For"))
-        language = Language(tag: source.request.headers[.acceptLanguage])
-        query = Fields(query: source.request.uri.query ?? "")
+    init(_ request: Request, on channel: any Channel, access: Access) {
+        (self.channel, self.access) = (channel, access)
+        address = access.address(of: channel, forwardedFor: request.header("X-Forwarded-For"))
+        language = Language(tag: request.headers[.acceptLanguage])
+        query = Fields(query: request.uri.query ?? "")
     }
 
     /// The client in `Authorization`; throws 401 without one, and 403 if it may not send this request from here.

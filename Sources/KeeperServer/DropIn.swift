@@ -1,5 +1,5 @@
 import HTTPTypes
-import Hummingbird
+import HummingbirdCore
 import KeeperConfiguration
 import KeeperCore
 import KeeperSupport

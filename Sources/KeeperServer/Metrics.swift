@@ -1,4 +1,4 @@
-import Hummingbird
+import HummingbirdCore
 package import KeeperCore
 import KeeperSupport
 

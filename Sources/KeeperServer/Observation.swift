@@ -1,7 +1,7 @@
 import Dispatch
 import FoundationEssentials
 import HTTPTypes
-import Hummingbird
+import HummingbirdCore
 import KeeperConfiguration
 import KeeperCore
 import KeeperSupport

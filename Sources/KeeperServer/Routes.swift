@@ -1,9 +1,10 @@
 import HTTPTypes
-import Hummingbird
+import HummingbirdCore
 import KeeperConfiguration
 import KeeperCore
 import KeeperSupport
 import Logging
+import NIOCore
 
 extension KeeperServer {
     /// Every path that a node answers; any other goes to the gateway.
@@ -45,20 +46,32 @@ extension KeeperServer {
         return routes.contains { $0.path.utf8.lazy.filter { $0 != UInt8(ascii: "/") }.elementsEqual(letters) }
     }
 
-    func makeResponder() -> RouterResponder<ServerContext> {
-        let router = Router(context: ServerContext.self)
-        router.add(middleware: FailureMiddleware(server: self))
-        for route in routes {
-            for method in Route.methods {
-                router.on(RouterPath(route.path), method: method) { try await self.serve(route, $0, $1) }
+    /// Finds the route of each request, and turns whatever is thrown into a response.
+    func makeRouter() -> @Sendable (Request, any Channel) async throws -> Response {
+        let table = Dictionary(uniqueKeysWithValues: routes.map { ($0.path.split(separator: "/"), $0) })
+        return { [self] request, channel in
+            let (path, context) = (request.uri.path, ServerContext(request, on: channel, access: access))
+            do {
+                guard let route = table[path.split(separator: "/")], route.ignoresExtraSlashes || path == route.path
+                else {
+                    return try await serveUnlisted(request, context)
+                }
+                return try await serve(route, request, context)
+            } catch let failure as Failure {
+                note(failure, from: context.address)
+                return failure.response(in: context.language)
+            } catch {
+                guard channel.isActive else { throw error }
+                // Only the type, since a description may quote the request.
+                let trouble = Trouble("internal-error", ["type": "\(type(of: error))"])
+                warn(trouble)
+                return Failure(.internalServerError, trouble).response(in: context.language)
             }
         }
-        return router.buildResponder()
     }
 
     /// Checks what the route's row promises, then runs its handler.
     private func serve(_ route: Route, _ request: Request, _ context: ServerContext) async throws -> Response {
-        guard route.ignoresExtraSlashes || request.uri.path == route.path else { throw HTTPError(.notFound) }
         var context = context
         switch route.audience {
         case .anyone: break
@@ -93,7 +106,7 @@ extension KeeperServer {
         do { return try await handler(request, context) } catch let failure as Failure { throw failure.inWeChatStyle }
     }
 
-    fileprivate func serveUnlisted(_ request: Request, _ context: ServerContext) async throws -> Response {
+    private func serveUnlisted(_ request: Request, _ context: ServerContext) async throws -> Response {
         if let response = try await gateway(request, context) { return response }
         _ = try context.authenticate(request)
         let suggestion = Suggestion.closest(to: request.uri.path, among: routes.map(\.path))
@@ -152,31 +165,5 @@ struct Route: Sendable {
     /// Programs join base URLs carelessly, but paths that a proxy may want to block have only one spelling.
     var ignoresExtraSlashes: Bool {
         audience != .client(.observe) && audience != .client(.operate) && path != Peers.path
-    }
-}
-
-/// Sends unlisted paths to the gateway, and turns whatever is thrown into a response.
-private struct FailureMiddleware: RouterMiddleware {
-    let server: KeeperServer
-
-    @concurrent
-    func handle(
-        _ request: Request, context: ServerContext, next: @concurrent (Request, ServerContext) async throws -> Response
-    ) async throws -> Response {
-        do {
-            do { return try await next(request, context) } catch let error as HTTPError where error.status == .notFound
-            {
-                return try await server.serveUnlisted(request, context)
-            }
-        } catch let failure as Failure {
-            server.note(failure, from: context.address)
-            return failure.response(in: context.language)
-        } catch {
-            guard context.channel.isActive else { throw error }
-            // Only the type, since a description may quote the request.
-            let trouble = Trouble("internal-error", ["type": "\(type(of: error))"])
-            server.warn(trouble)
-            return Failure(.internalServerError, trouble).response(in: context.language)
-        }
     }
 }

@@ -1,6 +1,5 @@
 import FoundationEssentials
 import HTTPTypes
-import Hummingbird
 import HummingbirdCore
 package import KeeperConfiguration
 import KeeperCore
@@ -62,11 +61,9 @@ package final class KeeperServer: Sendable {
     /// Serves until cancelled or shut down gracefully, which finishes the requests in progress.
     /// - Throws: NIO's `IOError` if the address cannot be bound; otherwise `onListening` gets the port.
     package func run(onListening: @escaping @Sendable (Int) async -> Void) async throws {
-        let router = makeResponder()
+        let respond = makeRouter()
         let channels = ChannelSetup(server: self) { (request, writer: consuming ResponseWriter, channel) in
-            let source = ServerContext.Source(
-                request: request, channel: channel, access: self.access, logger: self.logger)
-            let response = try await router.respond(to: request, context: ServerContext(source: source))
+            let response = try await respond(request, channel)
             try await writer.write(response: response.head, body: response.body)
         }
         // The table makes room for new connections; this only stops accepting while it catches up.

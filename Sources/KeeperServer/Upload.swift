@@ -1,6 +1,6 @@
 import FoundationEssentials
 import Glibc
-import Hummingbird
+import HummingbirdCore
 import NIOCore
 import NIOPosix
 import WeChatClient

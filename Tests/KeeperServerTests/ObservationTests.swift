@@ -1,6 +1,6 @@
 import Dispatch
 import HTTPTypes
-import Hummingbird
+import HummingbirdCore
 import KeeperSupport
 import TestSupport
 import Testing
