@@ -13,10 +13,10 @@ let messageTable = """
       {token} 刷新失败：{cause}
     external-rotation warning
       the token ended early, probably because another program fetches tokens for this app | make that program use wxkeeper, and check that all nodes have the same cluster.redis, database number included; ignore this if the AppSecret was just reset
-      token 提前失效，可能有其他程序也在获取这个应用的 token | 请把该程序改为从 wxkeeper 获取 token，并确认各节点的 cluster.redis（含 db 编号）一致；如果刚重置过 AppSecret，可以忽略
+      token 提前失效，可能有其他程序也在获取这个应用的 token | 请排查是否还有程序直接向微信获取 token，有的话改为从 wxkeeper 获取。各节点的 cluster.redis（含 db 编号）不一致时也会互相顶掉，请一并检查；如果刚重置过 AppSecret，可以忽略
     external-rotation.single warning
       the token ended early, probably because another program fetches tokens for this app | make that program use this wxkeeper; ignore this if the AppSecret was just reset
-      token 提前失效，可能有其他程序也在获取这个应用的 token | 请把该程序改为从 wxkeeper 获取 token；如果刚重置过 AppSecret，可以忽略
+      token 提前失效，可能有其他程序也在获取这个应用的 token | 请排查是否还有程序直接向微信获取 token，有的话改为从 wxkeeper 获取；如果刚重置过 AppSecret，可以忽略
     no-leader critical
       there is no leader, so tokens are not being renewed | if this lasts more than ten seconds, check each node's log
       当前没有 leader，token 暂时无法刷新 | 如果超过 10 秒仍未恢复，请查看各节点的日志
@@ -59,17 +59,17 @@ let messageTable = """
 
     # Alarm messages
     alarm.title
-      wxkeeper: <cluster {cluster}, >node {node}
-      wxkeeper：<集群 {cluster}，>节点 {node}
+      wxkeeper: <cluster {cluster}, >reported by node {node}
+      wxkeeper 通知（<集群 {cluster}，>由节点 {node} 上报）
     alarm.raised
       [ALARM] <{apps}: >{cause}
-      【告警】<{apps}，>{cause}
+      【告警】<{apps} >{cause}
     alarm.lasting
       [ONGOING] <{apps}: >{cause}
-      【仍未恢复】<{apps}，>{cause}
+      【仍未恢复】<{apps} >{cause}
     alarm.cleared
       [RESOLVED] <{apps}: >no longer the case: {cause}
-      【已恢复】<{apps}，>原告警：{cause}
+      【已恢复】原告警：<{apps} >{cause}
     alarm.advice
       What to do:
       处理方法：
@@ -92,19 +92,19 @@ let messageTable = """
       成为 leader
     lease-expired
       the previous leader< ({node})> did not renew the lease
-      原 leader< {node}> 没有按时续约
+      原 leader< {node}> 续约超时
     lease-released
       the previous leader< ({node})> released the lease
-      原 leader< {node}> 主动释放了租约
+      原 leader< {node}> 主动让出
     resigned
       released the lease
-      释放了租约
+      主动让出 leader
     cause.leaving
       the node is shutting down
       节点正常停止
     cause.cannotReachWeChat
       the node cannot reach WeChat, or its address is refused
-      该节点连不上微信，或出口 IP 被拒绝
+      该节点调用微信接口失败
     lost-lease warning
       lost the lease
       租约已失效，不再是 leader
@@ -113,7 +113,7 @@ let messageTable = """
       当前 leader 是 {node}（{address}）
     fetched
       fetched a new {token}, valid for {life}
-      获取了新的 {token}，有效期 {life}
+      获取 {token} 成功，有效期 {life}
     fetch-failed warning
       got no {token}, next attempt in {wait}: {cause}
       获取 {token} 失败，{wait}后重试：{cause}
@@ -134,7 +134,7 @@ let messageTable = """
       {client} 发起了 leader 切换
     cause.missing
       there was none
-      首次获取，或原 token 已过期
+      此前没有可用的 token
     cause.due
       renewal was due
       定时刷新
@@ -149,10 +149,10 @@ let messageTable = """
       原 token 被上报为失效
     cause.ordered
       an operator asked
-      手动操作
+      手动刷新
     cause.watch
       routine check
-      例行检查
+      定时校验 token
 
     # Storage
     late-announcement warning
@@ -184,13 +184,13 @@ let messageTable = """
       {path} 中的状态文件已损坏或密钥不匹配，将重新获取 token
     renewal-halted
       until this is fixed tokens are not renewed, but callers are not affected while the current ones last
-      在此期间 token 暂停刷新，只要现有 token 未失效，业务就不受影响
+      故障期间 token 暂停刷新，只要现有 token 未失效，业务就不受影响
     redis-connected
       connected to Redis at {address}
       已连接 Redis {address}
     redis-unreachable halts critical
-      Redis is unreachable< ({cause})> | check that Redis is running and reachable; do not restart the nodes
-      连不上 Redis<（{cause}）> | 请检查 Redis 进程和网络；恢复之前不要重启节点
+      Redis is unreachable< ({cause})> | check that Redis is running and reachable; do not restart wxkeeper until it is back
+      连不上 Redis<（{cause}）> | 请检查 Redis 进程和网络；Redis 恢复前不要重启 wxkeeper
     redis-replaced warning
       Redis was restarted, emptied or replaced; lost tokens will be restored | if this keeps happening, set maxmemory-policy noeviction
       Redis 发生了重启、清空或切换，丢失的 token 会自动补写 | 如果反复出现，请把 maxmemory-policy 设为 noeviction
@@ -207,8 +207,8 @@ let messageTable = """
       Redis does not allow SUBSCRIBE, so new tokens take up to 0.4 s to reach this node | allow PUBLISH and SUBSCRIBE
       Redis 禁用了 SUBSCRIBE，新 token 同步到本节点最多延迟 0.4 秒 | 请开放 PUBLISH 和 SUBSCRIBE 命令
     redis-oom halts critical
-      Redis has reached its maxmemory (OOM) | raise maxmemory with CONFIG SET, or remove other data
-      Redis 内存已满（OOM） | 请用 CONFIG SET 调大 maxmemory，或清理其他数据
+      Redis has reached its maxmemory (OOM) | raise maxmemory with CONFIG SET, or remove keys that do not start with wxkeeper:
+      Redis 内存已满（OOM） | 请用 CONFIG SET 调大 maxmemory，或清理与 wxkeeper 无关的 key（保留以 wxkeeper: 开头的）
     redis-misconf halts critical
       Redis cannot save to disk and refuses writes (MISCONF) | check its disk and its log
       Redis 持久化失败，拒绝写入（MISCONF） | 请检查 Redis 的磁盘和日志
@@ -306,13 +306,13 @@ let messageTable = """
     # WeChat
     wechat-unreachable warning
       cannot reach WeChat: {detail} | check DNS and the firewall on each node, and wechat.proxy if it is set
-      连不上微信，curl 报错：{detail} | 请检查各节点的 DNS 和防火墙；如果配置了 wechat.proxy，也请检查代理
+      连不上微信（curl 报错：{detail}） | 请检查各节点的 DNS 和防火墙；如果配置了 wechat.proxy，也请检查代理
     wechat-tls warning
       the TLS handshake with WeChat failed: {detail} | check the clock and the ca-certificates package; if a proxy inspects TLS, set wechat.ca
-      与微信的 TLS 握手失败，curl 报错：{detail} | 请检查系统时间和 ca-certificates；如果出口代理会解密 TLS，请配置 wechat.ca
+      与微信的 TLS 握手失败（curl 报错：{detail}） | 请检查系统时间和 ca-certificates；如果出口代理会解密 TLS，请配置 wechat.ca
     wechat-silent warning
       WeChat did not answer: {detail} | if this keeps happening, check the network or raise wechat.timeout
-      请求已发出，但微信没有响应，curl 报错：{detail} | 如果反复出现，请检查网络或调大 wechat.timeout
+      请求已发出，但微信没有响应（curl 报错：{detail}） | 如果反复出现，请检查网络或调大 wechat.timeout
     wechat-unexpected warning
       unexpected response from WeChat (HTTP {status}, {bytes} bytes) | check wechat.base-url, and whether a proxy is answering instead
       无法识别微信的响应（HTTP {status}，{bytes} 字节） | 请检查 wechat.base-url，并确认请求没有被代理拦截
@@ -323,8 +323,8 @@ let messageTable = """
       WeChat's rate limit was reached | wxkeeper will retry in a minute; if this repeats, look for other programs that fetch tokens
       触发了微信的频率限制 | 一分钟后会自动重试；如果反复出现，请排查是否有其他程序在获取 token
     wechat-quota critical
-      today's quota at WeChat is used up | stop the program that used it; the quota returns tomorrow, but if the token will not last that long, reset the quota with clear_quota/v2, then run wxkeeper refresh {appid}
-      今天的接口调用额度已用完 | 请先停掉消耗额度的程序。额度次日恢复；如果 token 在此之前就会过期，请调用 clear_quota/v2 清零，再运行 wxkeeper refresh {appid}
+      today's quota at WeChat is used up | stop any program that fetches tokens from WeChat itself; the quota returns tomorrow, but if the token will not last that long, reset the quota with clear_quota/v2, then run wxkeeper refresh {appid}
+      今天的接口调用额度已用完 | 请排查并停掉绕过 wxkeeper、直接向微信获取 token 的程序。额度次日恢复；如果 token 在此之前就会过期，请调用微信的 clear_quota/v2 接口重置调用次数，再运行 wxkeeper refresh {appid}
     address-refused critical
       the IP address< {address}>< of node {node}> is not on WeChat's allow-list | add each node's address to "IP 白名单" (Official Account: developers.weixin.qq.com/platform → 我的业务 → 基础信息; Mini Program: mp.weixin.qq.com → 开发管理 → 开发设置); if the app has no token, run wxkeeper refresh {appid}
       <节点 {node} 的>出口 IP< {address}> 不在微信的白名单中 | 请把每个节点的出口 IP 都加入白名单（公众号：developers.weixin.qq.com/platform → 我的业务 → 基础信息；小程序：mp.weixin.qq.com → 开发管理 → 开发设置）；添加后如果仍没有 token，请运行 wxkeeper refresh {appid}
@@ -523,7 +523,7 @@ let messageTable = """
       正在转发的请求过多，本次请求未发出 | 请稍后重试，或增加节点
     gateway.no-answer warning
       the call was sent but WeChat did not answer, so it may have been done: {detail} | check the result before you repeat it
-      请求已发出，但微信没有响应，可能已经执行，curl 报错：{detail} | 请先确认结果，再决定是否重发
+      请求已发出，但微信没有响应，可能已经执行（curl 报错：{detail}） | 请先确认结果，再决定是否重发
     gateway.no-spool warning
       cannot write to {folder}, so a large upload cannot be repeated if its token has died | free some space, or point TMPDIR at a writable folder
       无法写入 {folder}，大文件上传遇到 token 失效时不能自动重试 | 请清理磁盘，或把 TMPDIR 设为可写目录

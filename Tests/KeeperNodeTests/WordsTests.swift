@@ -56,7 +56,7 @@ import Testing
         let groups = webhook.fitting([group(.cleared)] + Array(repeating: group(apps: 50), count: 20))
         let text = webhook.text(of: groups, more: 7)
         #expect(text.utf8.count <= 2048 && text.ranges(of: "处理方法").count == 1)
-        for part in ["【已恢复】商城 (wx1)", "等 50 个", "另有 7 条"] { #expect(text.contains(part)) }
+        for part in ["【已恢复】原告警：商城 (wx1)", "等 50 个", "另有 7 条"] { #expect(text.contains(part)) }
     }
 
     @Test func redisAdviceSaysWhenRenewalHasStopped() {

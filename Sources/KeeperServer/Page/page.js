@@ -66,7 +66,7 @@ function affected(app, code) {
   return element("p.affected", element("b", label(app)),
     code.startsWith("address-refused") && t("cannot use the gateway on that node. ", "经该节点转发的请求被微信拒绝。"),
     code.startsWith("external-rotation") && app.state === "well"
-      && t("has a new token, but this can happen again.", "已自动换新，但随时可能再被顶掉。"),
+      && t("has a new token, but this can happen again.", "已重新获取 token，但随时可能再被顶掉。"),
     app.state === "missing" && t(`has no ${noun}, so its callers are failing.`, `没有可用的 ${noun}，业务已受影响。`),
     app.state === "failing" && t(`still has a ${noun} for ${left}.`, `当前 ${noun} 还剩 ${left}。`),
     app.trouble && app.next_attempt_seconds > 0 && t(` Next attempt in ${next}.`, `${next}后自动重试。`),
@@ -105,11 +105,11 @@ function drawTiles() {
   const rate = rates.reduce((sum, node) => sum + node.rate, 0), names = rates.map(node => node.name).sort().join(", ");
   fill("#tiles",
     tile(t("Shortest token left", "token 最短剩余时间"), left ? duration(left) : t("No token", "无 token"),
-      t(`${apps - ill} of ${apps} apps healthy`, `${apps} 个应用，${apps - ill} 个正常`), !left && "bad"),
+      t(`${apps - ill} of ${apps} apps healthy`, `共 ${apps} 个应用，${ill ? `${ill} 个异常` : "全部正常"}`), !left && "bad"),
     tile(t("Nodes online", "在线节点"), status.stale ? "–" : `${nodes.length} / ${nodes.length + missing.length}`,
       status.leader ? t("Leader: ", "leader：") + status.leader : t("No known leader", "leader 未知"),
       missing.length && "attention"),
-    tile(t("Failures today", "今日获取失败次数"), failures ?? "–", today?.length === HISTORY_LIMIT
+    tile(t("Failures today", "今日刷新失败次数"), failures ?? "–", today?.length === HISTORY_LIMIT
       ? t(`In the last ${HISTORY_LIMIT} events`, `仅统计最近 ${HISTORY_LIMIT} 条记录`)
       : t("Failed fetches, without retries", "不含重试"), failures && "attention"),
     tile(t("Reads per second", "每秒读取次数"), rate.toLocaleString("en", { maximumFractionDigits: rate < 10 ? 1 : 0 }),
@@ -122,14 +122,14 @@ function drawApps() {
     failing: ["attention", t("Renewal failing", "刷新失败")], missing: ["bad", t("Unavailable", "不可用")],
   };
   const lines = { stable: t("Stable", "稳定版"), classic: t("Classic", "普通版"), wecom: t("WeCom", "企业微信") };
-  fillTable("#apps", t(["App", "Status", "Time left", "Type", "Renewals today", ""],
-    ["应用", "状态", "剩余时间", "类型", "今日刷新次数", ""]), status.apps.map(app => [
+  fillTable("#apps", t(["App", "Status", "Time left", "Token type", "Renewals today", ""],
+    ["应用", "状态", "剩余时间", "token 类型", "今日刷新次数", ""]), status.apps.map(app => [
     [element("b", app.name ?? app.appid), app.name && element("small", element("code", app.appid))],
     [badge(...states[app.state]), app.trouble?.errcode && element("small", `errcode ${app.trouble.errcode}`)],
     app.state === "missing" ? "–" : [app.line === "ticket" && "≥ ", duration(app.seconds_left),
       element(`progress.bar.${states[app.state][0]}`, { value: app.seconds_left, max: app.life_seconds })],
     [lines[app.line] ?? t("Ticket", "ticket"),
-      element("small", { title: t("Fingerprint", "token 指纹") }, element("code", app.fingerprint))],
+      app.fingerprint && element("small", t("Fingerprint ", "指纹 "), element("code", app.fingerprint))],
     app.rotations_today, refreshButton(app),
   ]));
   const { found, page, pages } = status.listing;
@@ -158,10 +158,15 @@ function drawNodes() {
 }
 
 function drawHistory(list) {
-  const entries = history?.[list].slice(0, 10).map(entry => element(entry.outcome === "failed" ? "li.bad" : "li",
-    element("time", clock(new Date(entry.at_ms))),
-    element("div", entry.client ? entry.summary : sentence(entry.summary), element("small",
-      [entry.appid && label(entry), t("node ", "节点 ") + entry.node, entry.reason].filter(Boolean).join(" · ")))));
+  function item(entry) {
+    // A term's summary has no subject: "took the lease".
+    const isTerm = list === "terms" && !entry.client;
+    const title = isTerm ? `${entry.node} ${entry.summary}` : entry.client ? entry.summary : sentence(entry.summary);
+    const details = [entry.appid && label(entry), !isTerm && t("node ", "节点 ") + entry.node, entry.reason];
+    return element(entry.outcome === "failed" ? "li.bad" : "li", element("time", clock(new Date(entry.at_ms))),
+      element("div", title, element("small", details.filter(Boolean).join(" · "))));
+  }
+  const entries = history?.[list].slice(0, 10).map(item);
   fill(`#${list}`, entries?.length ? entries
     : element("li", element("small", history ? t("Nothing yet.", "暂无记录。") : t("Not available right now.", "暂时无法读取。"))));
 }
