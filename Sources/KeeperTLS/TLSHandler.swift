@@ -13,6 +13,8 @@ public import NIOCore
 
     /// The most plaintext in one record (RFC 8446, section 5.1).
     private static let recordBytes = 16_384
+    /// What a client may send until the handshake is over; a post-quantum ClientHello has about 2 KB.
+    private static let handshakeBytes = 8192
 
     private let ssl: OpaquePointer
     /// Writes that came before the end of the handshake; nil afterwards.
@@ -29,7 +31,7 @@ public import NIOCore
         unsafe SSL_set_accept_state(ssl)
     }
 
-    /// Makes the client's side, which requires a certificate for exactly this host name or IP address.
+    /// Makes the client's side, which requires a certificate for this host name or IP address.
     public convenience init(connecting context: TLSContext, to host: String) throws(TLSError) {
         try self.init(accepting: context)
         unsafe SSL_set_connect_state(ssl)
@@ -39,6 +41,7 @@ public import NIOCore
         let name = host.last == "." ? String(host.dropLast()) : host
         // To OpenSSL an empty name means any host, and a leading dot any host below it.
         guard name.first ?? "." != "." else { throw TLSError("hostname mismatch") }
+        unsafe SSL_set_hostflags(ssl, UInt32(X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS))
         try require(unsafe SSL_set1_host(ssl, name))
         try require(unsafe CSSL_set_server_name(ssl, name))
     }
@@ -93,8 +96,7 @@ public import NIOCore
 
         let status = unsafe SSL_get_error(ssl, result)
         guard status == SSL_ERROR_WANT_READ || status == SSL_ERROR_ZERO_RETURN else { return fail(failure(), context) }
-        // OpenSSL answers each attempt with an alert, and these would pile up for a peer that never reads.
-        if waiting == nil, unsentBytes > 0 { return fail(TLSError("no renegotiation"), context) }
+        if isOverdemanding { return fail(TLSError("the peer asks for too much"), context) }
         flushRecords(context)
         if unsafe SSL_is_init_finished(ssl) == 1, let writes = waiting.take() {
             for (bytes, promise) in writes { send(bytes, promise, context) }
@@ -123,6 +125,16 @@ public import NIOCore
             takeRecords(into: &records)
         }
         context.write(NIOAny(records), promise: promise)
+    }
+
+    /// Whether the peer makes OpenSSL hold more memory than any ordinary peer does.
+    private var isOverdemanding: Bool {
+        // Each renegotiation or repeated KeyUpdate gets an answer, and these pile up if the peer never reads.
+        guard waiting != nil else { return unsentBytes > 0 }
+        guard unsafe SSL_is_server(ssl) == 1 && SSL_is_init_finished(ssl) == 0 else { return false }
+        // For a ClientHello that continues in another record, OpenSSL allocates whatever it announces, up to 128 KB.
+        return unsafe SSL_get_state(ssl) == TLS_ST_SR_CLNT_HELLO
+            || BIO_number_read(SSL_get_rbio(ssl)) > Self.handshakeBytes
     }
 
     private var unsentBytes: Int { unsafe BIO_ctrl_pending(SSL_get_wbio(ssl)) }

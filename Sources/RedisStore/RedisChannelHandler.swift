@@ -94,6 +94,11 @@ final class RedisChannelHandler: ChannelInboundHandler {
     func handlerRemoved(context: ChannelHandlerContext) { close() }
     func channelInactive(context: ChannelHandlerContext) { close() }
 
+    /// A TLS proxy may end TLS and leave the socket open.
+    func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
+        if event as? ChannelEvent == .inputClosed { close() }
+    }
+
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
         close(because: (error as? TLSError)?.redisTrouble ?? Trouble(unexpected: error))
     }

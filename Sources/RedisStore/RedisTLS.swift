@@ -30,8 +30,10 @@ extension TLSError {
         ("version", "redis-tls-version"), ("unsupported protocol", "redis-tls-version"), ("alert", "redis-tls-client"),
         ("mismatch", "redis-tls-name"), ("has expired", "redis-tls-date"), ("not yet valid", "redis-tls-date"),
         ("issuer", "redis-tls-authority"), ("self-signed", "redis-tls-authority"),
+        ("signature failure", "redis-tls-authority"),
     ]
 
-    /// Nil if we have no better words than OpenSSL's.
-    var redisTrouble: Trouble? { Self.meanings.first { description.contains($0.0) }.map { Trouble($0.1) } }
+    var redisTrouble: Trouble {
+        Trouble(Self.meanings.first { description.contains($0.0) }?.1 ?? "redis-tls", ["detail": .text(description)])
+    }
 }

@@ -206,10 +206,25 @@ import Testing
         }
     }
 
-    @Test func aReloadChangesTheCertificateAndKeepsConnections() async throws {
-        func yaml(_ tls: Certificate) -> String {
-            TestServer.yaml.replacing("id: a,", with: "id: a, tls: { certificate: \(tls.path), key: \(tls.keyPath) },")
+    private func yaml(_ tls: Certificate) -> String {
+        TestServer.yaml.replacing("id: a,", with: "id: a, tls: { certificate: \(tls.path), key: \(tls.keyPath) },")
+    }
+
+    /// Nine bytes that announce a ClientHello of 128 KB, and 9 KB of one that never ends.
+    @Test(arguments: [
+        "\u{16}\u{3}\u{1}\0\u{4}\u{1}\u{2}\0\0", "\u{16}\u{3}\u{1}\u{40}\0" + String(repeating: "a", count: 9000),
+    ])
+    func aLargeHandshakeIsCutOff(start: String) async throws {
+        try await Sandbox.with { sandbox in
+            try await TestServer.with(yaml(Certificate.make(in: sandbox))) { s in
+                let wire = try await s.connect()
+                wire.write(start)
+                try await wire.closed()
+            }
         }
+    }
+
+    @Test func aReloadChangesTheCertificateAndKeepsConnections() async throws {
         try await Sandbox.with { sandbox in
             let old = try await Certificate.make(in: sandbox, as: "old")
             let new = try await Certificate.make(in: sandbox, as: "new")
