@@ -92,7 +92,7 @@ public struct AppStatus: Equatable, Sendable {
     public var isInDoubt: Bool
     /// Why the last call failed.
     public var trouble: Trouble?
-    /// The time until the next call; only the leader knows.
+    /// The time until the next call; a follower knows it only after WeChat has refused one.
     public var nextAttempt: Duration?
     /// The rotations that this node has seen in its current period of 24 hours.
     public var rotationsToday: Int

@@ -33,6 +33,11 @@ final class ReadTable: Sendable {
     var snapshot: Snapshot {
         var snapshot = content.withLock { $0.snapshot }
         snapshot.gatewayAlarms = gatewayAlarms
+        for index in snapshot.apps.indices where snapshot.apps[index].nextAttempt == nil {
+            if let wait = snapshot.apps[index].trouble?.retryAfter {
+                snapshot.apps[index].nextAttempt = clock.now + wait
+            }
+        }
         return snapshot
     }
 
@@ -45,7 +50,10 @@ final class ReadTable: Sendable {
         let now = clock.now
         return content.withLock { content in
             guard let index = content.indexByApp[app] else { return .unknownApp }
-            if let reading = content.snapshot.apps[index].reading(staleAt: content.snapshot.node.staleAt, at: now) {
+            let state = content.snapshot.apps[index]
+            // A dead token is served in case the verdict was wrong, but a reset AppSecret confirms it.
+            let isRevoked = state.promisedUntil == .origin && state.trouble?.code == "wrong-secret"
+            if !isRevoked, let reading = state.reading(staleAt: content.snapshot.node.staleAt, at: now) {
                 return .token(reading)
             }
             return content.explainMissing(at: index, now: now)

@@ -65,6 +65,19 @@ import WeChatSimulator
         }
     }
 
+    @Test func afterAnAppSecretResetCallersReadTheReasonInsteadOfTheDeadToken() async throws {
+        try await withCluster { cluster in
+            let dead = try #require(cluster.wechat.token(of: stable))
+            cluster.wechat.put(SimulatedApp(id: stable, secret: String(repeating: "ab", count: 16)))
+            cluster.wechat.revoke(stable)
+            _ = try await cluster.front.report(dead, of: stable)
+            for node in cluster.nodes {
+                try await eventually(node.http, shows: "40125", at: "/token?appid=\(stable)")
+                try await eventually(node.http, shows: #""next_attempt_seconds":3"#, at: "/status?search=\(stable)")
+            }
+        }
+    }
+
     @Test func allowListIsMendedByAnOrder() async throws {
         try await withCluster {
             ($0.apps[0].simulated.allowList, $0.startsNodes) = (["192.0.2.1"], false)
