@@ -82,8 +82,11 @@ extension Problem {
     private static func lookalike(_ scalar: Unicode.Scalar) -> (found: Words, allowed: Words)? {
         guard !scalar.isASCII else { return nil }
         if let plain = halfWidth[scalar] {
-            let wanted = plain == ":" ? ": " : String(plain)
-            return (("the full-width \"\(scalar)\"", "用了全角的“\(scalar)”"), ("the ASCII \"\(wanted)\"", "半角的“\(wanted)”"))
+            let hint: Words = plain == ":" ? (", and a space if it follows a key", "，键名后的冒号还要跟一个空格") : ("", "")
+            return (
+                ("the full-width `\(scalar)`", "用了全角的 `\(scalar)`"),
+                ("the ASCII `\(plain)`" + hint.0, "半角的 `\(plain)`" + hint.1)
+            )
         }
         guard scalar.properties.isWhitespace || scalar.properties.generalCategory == .format else { return nil }
         let code = (scalar.value < 0x100 ? "U+00" : "U+") + String(scalar.value, radix: 16, uppercase: true)

@@ -91,7 +91,9 @@ private struct LiveCheck {
             let response = try? await CurlClient.shared.send(request, timeout: .seconds(5)),
             response.header("X-Wxkeeper-Node") == node.id.rawValue
         else { throw failure }
-        return localized("this node is running on \(address)", "本节点正在 \(address) 上运行")
+        return localized(
+            "a wxkeeper named \(node.id) is running on \(address); stop it first if it has another configuration",
+            "节点 \(node.id) 已在 \(address) 上运行；如果它用的不是这份配置，请先停掉")
     }
 
     private func checkAdvertisedAddress() {

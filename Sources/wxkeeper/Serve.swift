@@ -173,7 +173,7 @@ extension HostPort {
             switch code {
             case EADDRINUSE: ("address already in use; see `ss -ltnp`, or change the port", "端口已被占用，请换一个端口")
             case EACCES: ("permission denied; choose a port above 1023", "权限不足，请改用大于 1023 的端口")
-            default: ("not an address of this machine; see `ip address`", "不是本机地址（云服务器请填内网 IP）")
+            default: ("not an address of this machine; on a cloud server, use the private one", "不是本机地址（云服务器请填内网 IP）")
             }
         return CommandError(.configuration, "cannot listen on \(self): \(english)", "无法监听 \(self)：\(chinese)")
     }
