@@ -156,6 +156,8 @@ extension Trouble {
     fileprivate func generalized(forManyApps: Bool) -> Trouble {
         var copy = self
         (copy["rid"], copy["cause"]) = (nil, cause.map { .trouble($0.generalized(forManyApps: forManyApps)) })
+        // curl's English would fill the headline; the history has it.
+        if code == "wechat-unreachable" { copy["detail"] = nil }
         if forManyApps { copy["appid"] = "APPID" }
         return copy
     }

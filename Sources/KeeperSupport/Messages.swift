@@ -2,6 +2,7 @@
 ///
 /// A row has three lines: the code with its severity (`info` if left out), then English, then Chinese. Each language says
 /// `what happened | what to do`. `{name}` is an argument, and `<…>` is dropped if an argument inside it is missing.
+/// The advice starts with the first thing to do, which the status page prints in bold up to the first `;` or `。`.
 /// `halts` before the severity adds the row `renewal-halted` to the advice.
 let messageTable = """
     # Apps and nodes
@@ -12,11 +13,11 @@ let messageTable = """
       cannot renew the {token}: {cause}
       {token} 刷新失败：{cause}
     external-rotation warning
-      the token ended early, probably because another program fetches tokens for this app | make that program use wxkeeper, and check that all nodes have the same cluster.redis, database number included; ignore this if the AppSecret was just reset
-      token 提前失效，可能有其他程序也在获取这个应用的 token | 请排查是否还有程序直接向微信获取 token，有的话改为从 wxkeeper 获取。各节点的 cluster.redis（含 db 编号）不一致时也会互相顶掉，请一并检查；如果刚重置过 AppSecret，可以忽略
+      the token ended early, probably because another program fetches tokens for this app | search your code for this appid, and switch that program to wxkeeper; also check that all nodes have the same cluster.redis, database number included; ignore this if the AppSecret was just reset
+      token 提前失效，可能有其他程序也在获取这个应用的 token | 请在代码里搜索这个 appid，把直接向微信获取 token 的程序改为接入 wxkeeper。各节点的 cluster.redis（含 db 编号）不一致时也会互相顶掉，请一并检查；如果刚重置过 AppSecret，可以忽略
     external-rotation.single warning
-      the token ended early, probably because another program fetches tokens for this app | make that program use this wxkeeper; ignore this if the AppSecret was just reset
-      token 提前失效，可能有其他程序也在获取这个应用的 token | 请排查是否还有程序直接向微信获取 token，有的话改为从 wxkeeper 获取；如果刚重置过 AppSecret，可以忽略
+      the token ended early, probably because another program fetches tokens for this app | search your code for this appid, and switch that program to wxkeeper; ignore this if the AppSecret was just reset
+      token 提前失效，可能有其他程序也在获取这个应用的 token | 请在代码里搜索这个 appid，把直接向微信获取 token 的程序改为接入 wxkeeper。如果刚重置过 AppSecret，可以忽略
     no-leader critical
       there is no leader, so tokens are not being renewed | if this lasts more than ten seconds, check each node's log
       当前没有 leader，token 暂时无法刷新 | 如果超过 10 秒仍未恢复，请查看各节点的日志
@@ -189,8 +190,8 @@ let messageTable = """
       connected to Redis at {address}
       已连接 Redis {address}
     redis-unreachable halts critical
-      Redis is unreachable< ({cause})> | check that Redis is running and reachable; do not restart wxkeeper until it is back
-      连不上 Redis<（{cause}）> | 请检查 Redis 进程和网络；Redis 恢复前不要重启 wxkeeper
+      Redis is unreachable< ({cause})> | bring Redis back, and do not restart wxkeeper meanwhile; check the Redis process and the network
+      连不上 Redis<（{cause}）> | 请先恢复 Redis，恢复前不要重启 wxkeeper。重点检查 Redis 进程和网络
     redis-replaced warning
       Redis was restarted, emptied or replaced; lost tokens will be restored | if this keeps happening, set maxmemory-policy noeviction
       Redis 发生了重启、清空或切换，丢失的 token 会自动补写 | 如果反复出现，请把 maxmemory-policy 设为 noeviction
@@ -207,8 +208,8 @@ let messageTable = """
       Redis does not allow SUBSCRIBE, so new tokens take up to 0.4 s to reach this node | allow PUBLISH and SUBSCRIBE
       Redis 禁用了 SUBSCRIBE，新 token 同步到本节点最多延迟 0.4 秒 | 请开放 PUBLISH 和 SUBSCRIBE 命令
     redis-oom halts critical
-      Redis has reached its maxmemory (OOM) | raise maxmemory with CONFIG SET, or remove keys that do not start with wxkeeper:
-      Redis 内存已满（OOM） | 请用 CONFIG SET 调大 maxmemory，或清理与 wxkeeper 无关的 key（保留以 wxkeeper: 开头的）
+      Redis has reached its maxmemory (OOM) | raise maxmemory with CONFIG SET, or delete data that is no longer needed
+      Redis 内存已满（OOM） | 请用 CONFIG SET 调大 maxmemory，或清理 Redis 中不再使用的数据
     redis-misconf halts critical
       Redis cannot save to disk and refuses writes (MISCONF) | check its disk and its log
       Redis 持久化失败，拒绝写入（MISCONF） | 请检查 Redis 的磁盘和日志
@@ -308,8 +309,8 @@ let messageTable = """
 
     # WeChat
     wechat-unreachable warning
-      cannot reach WeChat: {detail} | check DNS and the firewall on each node, and wechat.proxy if it is set
-      连不上微信（curl 报错：{detail}） | 请检查各节点的 DNS 和防火墙；如果配置了 wechat.proxy，也请检查代理
+      cannot reach WeChat<: {detail}> | check DNS and the firewall on each node, and wechat.proxy if it is set
+      连不上微信<（curl 报错：{detail}）> | 请检查各节点的 DNS 和防火墙；如果配置了 wechat.proxy，也请检查代理
     wechat-tls warning
       the TLS handshake with WeChat failed: {detail} | check the clock and the ca-certificates package; if a proxy inspects TLS, set wechat.ca
       与微信的 TLS 握手失败（curl 报错：{detail}） | 请检查系统时间和 ca-certificates；如果出口代理会解密 TLS，请配置 wechat.ca
@@ -326,14 +327,14 @@ let messageTable = """
       WeChat's rate limit was reached | wxkeeper will retry in a minute; if this repeats, look for other programs that fetch tokens
       触发了微信的频率限制 | 一分钟后会自动重试；如果反复出现，请排查是否有其他程序在获取 token
     wechat-quota critical
-      today's quota at WeChat is used up | stop any program that fetches tokens from WeChat itself; the quota returns tomorrow, but if the token will not last that long, reset the quota with clear_quota/v2, then run wxkeeper refresh {appid}
-      今天的接口调用额度已用完 | 请排查并停掉绕过 wxkeeper、直接向微信获取 token 的程序。额度次日恢复；如果 token 在此之前就会过期，请调用微信的 clear_quota/v2 接口重置调用次数，再运行 wxkeeper refresh {appid}
+      today's quota at WeChat is used up | stop any program that fetches tokens directly from WeChat, then reset the quota; to reset it, POST the appid and AppSecret to WeChat's /cgi-bin/clear_quota/v2 (ten times a month at most), then run wxkeeper refresh {appid}
+      今天的接口调用额度已用完 | 请先停掉直接向微信获取 token 的其他程序，再重置调用次数。用 appid 和 AppSecret 调用微信的 /cgi-bin/clear_quota/v2 即可重置（每月限 10 次），然后运行 wxkeeper refresh {appid}
     address-refused critical
-      the IP address< {address}>< of node {node}> is not on WeChat's allow-list | add each node's address to "IP 白名单" (Official Account: developers.weixin.qq.com/platform → 我的业务 → 基础信息; Mini Program: mp.weixin.qq.com → 开发管理 → 开发设置); if the app has no token, run wxkeeper refresh {appid}
-      <节点 {node} 的>出口 IP< {address}> 不在微信的白名单中 | 请把每个节点的出口 IP 都加入白名单（公众号：developers.weixin.qq.com/platform → 我的业务 → 基础信息；小程序：mp.weixin.qq.com → 开发管理 → 开发设置）；添加后如果仍没有 token，请运行 wxkeeper refresh {appid}
+      the IP address< {address}>< of node {node}> is not on WeChat's allow-list | add each node's public IP address to the allow-list; it is "IP 白名单" at developers.weixin.qq.com/platform → 我的业务 → 基础信息 (Official Account) or mp.weixin.qq.com → 开发管理 → 开发设置 (Mini Program); if the app has no token, run wxkeeper refresh {appid}
+      <节点 {node} 的>出口 IP< {address}> 不在微信的白名单中 | 请把每个节点的出口 IP 都加入白名单。公众号在 developers.weixin.qq.com/platform → 我的业务 → 基础信息，小程序在 mp.weixin.qq.com → 开发管理 → 开发设置。添加后如果仍没有 token，请运行 wxkeeper refresh {appid}
     address-refused.wecom critical
-      WeCom does not trust the IP address< {address}>< of node {node}> | add each node's address at work.weixin.qq.com → 应用管理 → your application → 企业可信IP; the change takes about a minute
-      <节点 {node} 的>出口 IP< {address}> 不是企业可信 IP | 请在企业微信管理后台 → 应用管理 → 对应的应用 → 企业可信IP 中添加每个节点的出口 IP，约一分钟后生效
+      WeCom does not trust the IP address< {address}>< of node {node}> | add each node's public IP address to the app's trusted IPs; they are at work.weixin.qq.com → 应用管理 (Apps) → your app → 企业可信IP (Trusted IPs); the change takes about a minute
+      <节点 {node} 的>出口 IP< {address}> 不是企业可信 IP | 请把每个节点的出口 IP 都加入企业可信 IP。入口在企业微信管理后台 → 应用管理 → 对应的应用 → 企业可信IP，添加后约一分钟生效
     admin-pending critical
       WeChat is waiting for the account's administrator to approve this call | ask the administrator to approve it in WeChat
       本次调用需要账号管理员确认 | 请联系管理员在微信中确认

@@ -47,6 +47,8 @@ function patch(parent, children) {
 const fill = (selector, ...children) => patch($(selector), [...element("div", ...children).childNodes]);
 const badge = (tone, text) => element(`span.badge.${tone}`, text);
 const prose = text => sentence(text).split(COMMAND).map((part, index) => index % 2 ? element("code", part) : part);
+const isRefused = app => app.state === "well" && status.concerns.some(({ code, apps }) =>
+  code.startsWith("address-refused") && apps.some(({ appid }) => appid === app.appid));
 
 function fillTable(selector, headings, rows) {
   const cell = (content, index) => element("td", { "data-label": headings[index] }, content);
@@ -64,13 +66,18 @@ function affected(app, code) {
   const left = duration(app.seconds_left), next = duration(app.next_attempt_seconds);
   const noun = app.line === "ticket" ? "ticket" : "token";
   return element("p.affected", element("b", label(app)),
-    code.startsWith("address-refused") && t("cannot use the gateway on that node. ", "经该节点转发的请求被微信拒绝。"),
+    code.startsWith("address-refused") && t("cannot call WeChat through that node. ", "经该节点转发的请求被微信拒绝。"),
     code.startsWith("external-rotation") && app.state === "well"
       && t("has a new token, but this can happen again.", "已重新获取 token，但随时可能再被顶掉。"),
     app.state === "missing" && t(`has no ${noun}, so its callers are failing.`, `没有可用的 ${noun}，业务已受影响。`),
     app.state === "failing" && t(`still has a ${noun} for ${left}.`, `当前 ${noun} 还剩 ${left}。`),
     app.trouble && app.next_attempt_seconds > 0 && t(` Next attempt in ${next}.`, `${next}后自动重试。`),
     app.trouble && !failure && refreshButton(app));
+}
+
+function remedy(advice) {
+  const [, first, rest] = advice.match(/(.*?)(?:; |[；。]|\. |$)(.*)/);
+  return element("p.advice", element("b", t("What to do", "处理方法")), element("strong", prose(first)), prose(rest));
 }
 
 function drawConcerns() {
@@ -81,23 +88,27 @@ function drawConcerns() {
       "Check your network and run systemctl status wxkeeper on the node, or open another node. This page keeps trying.",
       "请检查网络，并在节点上执行 systemctl status wxkeeper，或改用其他节点的地址。页面会自动重连。"),
   }] : status.concerns.length ? status.concerns : [{ level: status.level, summary: status.summary }];
+  const left = duration(status?.counters.seconds_left);
   const note = failure
     ? status && t(`The figures below are from ${clock(updatedAt)}.`, `以下是 ${clock(updatedAt)} 的数据，可能已过时。`)
     : status.ready && status.counters.seconds_left > 0 && (status.level === "well"
       ? t("Every app has a valid token.", "所有应用的 token 均有效。")
+      : status.level === "bad" && concerns[0].code.startsWith("redis-")
+      ? t(`Callers still get tokens, but the first one expires in ${left}.`, `业务暂未受影响，但最早的 token 将在 ${left}后过期。`)
       : t("Callers are still getting tokens.", "业务目前仍能正常获取 token。"));
   fill("#concerns", concerns.map(({ code, level, summary, advice, apps = [], app_count: count }, index) =>
     element(`article.${level}`, element(index ? "h2" : "h1", { "aria-live": "polite" }, prose(summary)),
       index === 0 && !count && note && element("p", note), apps.map(app => affected(app, code)),
       count > apps.length && element("p", t(`…and ${count - apps.length} more.`, `另有 ${count - apps.length} 个应用。`)),
-      advice && element("p.advice", element("b", t("What to do", "处理方法")), prose(advice)))));
+      advice && remedy(advice))));
   document.title = `${{ well: "🟢", attention: "🟡", bad: "🔴" }[concerns[0].level]} wxkeeper ${status?.cluster ?? ""}`;
 }
 
 function drawTiles() {
   const tile = (title, value, note, tone) =>
     element(`div.tile.${tone || ""}`, element("small", title), element("b", value), element("small", note));
-  const { seconds_left: left, apps, apps_ill: ill } = status.counters, { nodes, nodes_missing: missing } = status;
+  const { seconds_left: left, apps } = status.counters, { nodes, nodes_missing: missing } = status;
+  const ill = status.counters.apps_ill + status.apps.filter(isRefused).length;
   const today = history?.rotations.filter(entry => entry.at_ms >= new Date().setHours(0, 0, 0, 0));
   const failures = today?.filter(entry => entry.outcome === "failed").length;
   // Behind a load balancer the nodes answer in turn, so add up those heard from lately.
@@ -125,7 +136,8 @@ function drawApps() {
   fillTable("#apps", t(["App", "Status", "Time left", "Token type", "Renewals today", ""],
     ["应用", "状态", "剩余时间", "token 类型", "今日刷新次数", ""]), status.apps.map(app => [
     [element("b", app.name ?? app.appid), app.name && element("small", element("code", app.appid))],
-    [badge(...states[app.state]), app.trouble?.errcode && element("small", `errcode ${app.trouble.errcode}`)],
+    [isRefused(app) ? badge("bad", t("Calls refused", "调用被拒")) : badge(...states[app.state]),
+      app.trouble?.errcode && element("small", `errcode ${app.trouble.errcode}`)],
     app.state === "missing" ? "–" : [app.line === "ticket" && "≥ ", duration(app.seconds_left),
       element(`progress.bar.${states[app.state][0]}`, { value: app.seconds_left, max: app.life_seconds })],
     [lines[app.line] ?? t("Ticket", "ticket"),
