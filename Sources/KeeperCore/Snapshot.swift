@@ -134,7 +134,7 @@ public struct AppState: Equatable, Sendable {
     var doubtShowsAt = Instant.never
     /// Why the last call failed.
     public var trouble: Trouble?
-    /// When the next call is due; only the leader knows.
+    /// When the next call is due; a follower's core does not know.
     public var nextAttempt: Instant?
     var rotationsToday = 0
     var earlyDeaths = 0
@@ -150,6 +150,8 @@ public struct AppState: Equatable, Sendable {
     /// - Parameter staleAt: `NodeState.staleAt`.
     public func reading(staleAt: Instant, at now: Instant) -> Reading? {
         guard let credential, isValid(at: now) else { return nil }
+        // Dead and with a wrong AppSecret: the secret was most likely reset, and callers need the reason.
+        guard works(at: now) || trouble?.code != "wrong-secret" else { return nil }
         let promised = min(promisedUntil ?? .never, credential.expiresAt)
         let seconds = (promised - now).wholeSeconds
         return Reading(
@@ -162,7 +164,7 @@ public struct AppState: Equatable, Sendable {
     }
 
     func isValid(at now: Instant) -> Bool { now < servedUntil }
-    /// A dead token is still served, in case the verdict was wrong, but operators are told that there is none.
+    /// A dead token is normally still served, in case the verdict was wrong, but operators are told that there is none.
     func works(at now: Instant) -> Bool { isValid(at: now) && promisedUntil != .origin }
     func isWell(at now: Instant) -> Bool { isValid(at: now) && !isInDoubt(at: now) && trouble == nil }
     private func isInDoubt(at now: Instant) -> Bool { now >= doubtShowsAt }

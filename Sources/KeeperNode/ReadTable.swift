@@ -29,13 +29,13 @@ final class ReadTable: Sendable {
     var isDraining: Bool { draining.load(ordering: .relaxed) }
     var apps: [App] { configured.withLock { $0.apps } }
 
-    /// A cheap copy to work on outside the lock; drop it soon, because a write meanwhile copies all apps.
+    /// A copy to work on outside the lock; drop it soon, because a write meanwhile copies all apps.
     var snapshot: Snapshot {
         var snapshot = content.withLock { $0.snapshot }
         snapshot.gatewayAlarms = gatewayAlarms
         for index in snapshot.apps.indices where snapshot.apps[index].nextAttempt == nil {
-            if let wait = snapshot.apps[index].trouble?.retryAfter {
-                snapshot.apps[index].nextAttempt = clock.now + wait
+            if let time = snapshot.apps[index].leadersNextAttempt(at: clock.now) {
+                snapshot.apps[index].nextAttempt = time
             }
         }
         return snapshot
@@ -50,10 +50,7 @@ final class ReadTable: Sendable {
         let now = clock.now
         return content.withLock { content in
             guard let index = content.indexByApp[app] else { return .unknownApp }
-            let state = content.snapshot.apps[index]
-            // A dead token is served in case the verdict was wrong, but a reset AppSecret confirms it.
-            let isRevoked = state.promisedUntil == .origin && state.trouble?.code == "wrong-secret"
-            if !isRevoked, let reading = state.reading(staleAt: content.snapshot.node.staleAt, at: now) {
+            if let reading = content.snapshot.apps[index].reading(staleAt: content.snapshot.node.staleAt, at: now) {
                 return .token(reading)
             }
             return content.explainMissing(at: index, now: now)
@@ -118,6 +115,12 @@ extension Trouble {
     }
 }
 
+extension AppState {
+    fileprivate func leadersNextAttempt(at now: Instant) -> Instant? {
+        nextAttempt ?? trouble?.retryAfter.map { now + $0 }
+    }
+}
+
 private struct Content {
     var snapshot: Snapshot
     var indexByApp: [AppID: Int] = [:]
@@ -132,7 +135,7 @@ private struct Content {
         node.apps = []
         let obstacles: [Alarm.Kind] = [.storeUnreachable, .storeRefuses, .stateFile, .noLeader, .appsDiffer]
         let trouble = state.trouble ?? node.alarms(at: now).first { obstacles.contains($0.kind) }?.trouble
-        let wait = state.nextAttempt.map { $0 - now } ?? state.trouble?.retryAfter ?? .zero
+        let wait = (state.leadersNextAttempt(at: now) ?? now) - now
         return .missing(trouble, retryAfter: max(wait, .seconds(1)))
     }
 

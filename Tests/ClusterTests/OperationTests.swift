@@ -65,7 +65,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func afterAnAppSecretResetCallersReadTheReasonInsteadOfTheDeadToken() async throws {
+    @Test func afterAnAppSecretResetEveryNodeGivesTheReasonAndTheNextAttempt() async throws {
         try await withCluster { cluster in
             let dead = try #require(cluster.wechat.token(of: stable))
             cluster.wechat.put(SimulatedApp(id: stable, secret: String(repeating: "ab", count: 16)))
@@ -73,7 +73,7 @@ import WeChatSimulator
             _ = try await cluster.front.report(dead, of: stable)
             for node in cluster.nodes {
                 try await eventually(node.http, shows: "40125", at: "/token?appid=\(stable)")
-                try await eventually(node.http, shows: #""next_attempt_seconds":3"#, at: "/status?search=\(stable)")
+                try await eventually(node.http, shows: #""next_attempt_seconds":35"#, at: "/status?search=\(stable)")
             }
         }
     }
