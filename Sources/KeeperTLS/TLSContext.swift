@@ -12,7 +12,7 @@ import Glibc
     let handle: OpaquePointer
     private let authorities: [TLSCertificate]?
 
-    /// Makes a context; with nil for `authorities`, those of the system are trusted, and a server needs none.
+    /// Makes a context; nil trusts the system's authorities, and a server passes `[]`.
     /// - Throws: if the key belongs to another certificate, or the system's policy finds a certificate too weak.
     public init(trusting authorities: [TLSCertificate]?, showing identity: TLSIdentity? = nil) throws(TLSError) {
         ERR_clear_error()
@@ -89,9 +89,9 @@ public typealias TLSIdentity = (certificates: [TLSCertificate], key: TLSKey)
     deinit { unsafe EVP_PKEY_free(handle) }
 }
 
-/// What OpenSSL refused.
+/// Why TLS failed.
 public struct TLSError: Error, CustomStringConvertible {
-    /// OpenSSL's words, such as "wrong version number" or "certificate has expired".
+    /// Mostly OpenSSL's words, such as "wrong version number" or "certificate has expired".
     public let description: String
 
     init(_ description: String) { self.description = description }

@@ -4,7 +4,8 @@ public import NIOCore
 /// Encrypts a channel: OpenSSL reads from and writes to memory, and NIO moves the bytes.
 ///
 /// A failure fires a `TLSError` and closes the channel. The peer's `close_notify` arrives as `ChannelEvent.inputClosed`;
-/// closing sends ours and does not wait for an answer. Timeouts are left to the next handler.
+/// closing sends ours and does not wait for an answer. A server refuses more than 8 KB of handshake, and a ClientHello
+/// whose records do not arrive together. Timeouts are left to the next handler.
 @safe public final class TLSHandler: ChannelDuplexHandler {
     /// Ciphertext.
     public typealias InboundIn = ByteBuffer
@@ -96,7 +97,7 @@ public import NIOCore
 
         let status = unsafe SSL_get_error(ssl, result)
         guard status == SSL_ERROR_WANT_READ || status == SSL_ERROR_ZERO_RETURN else { return fail(failure(), context) }
-        if isOverdemanding { return fail(TLSError("the peer asks for too much"), context) }
+        if exceedsLimits { return fail(TLSError("handshake too large, or renegotiation refused"), context) }
         flushRecords(context)
         if unsafe SSL_is_init_finished(ssl) == 1, let writes = waiting.take() {
             for (bytes, promise) in writes { send(bytes, promise, context) }
@@ -128,7 +129,7 @@ public import NIOCore
     }
 
     /// Whether the peer makes OpenSSL hold more memory than any ordinary peer does.
-    private var isOverdemanding: Bool {
+    private var exceedsLimits: Bool {
         // Each renegotiation or repeated KeyUpdate gets an answer, and these pile up if the peer never reads.
         guard waiting != nil else { return unsentBytes > 0 }
         guard unsafe SSL_is_server(ssl) == 1 && SSL_is_init_finished(ssl) == 0 else { return false }

@@ -25,15 +25,17 @@ public final class RedisTLS: Sendable, Hashable {
 }
 
 extension TLSError {
-    /// Parts of OpenSSL's words, and what they mean here; an alert is the server's verdict on us.
+    /// Parts of OpenSSL's words, and what they mean here.
     private static let meanings = [
-        ("version", "redis-tls-version"), ("unsupported protocol", "redis-tls-version"), ("alert", "redis-tls-client"),
-        ("mismatch", "redis-tls-name"), ("has expired", "redis-tls-date"), ("not yet valid", "redis-tls-date"),
-        ("issuer", "redis-tls-authority"), ("self-signed", "redis-tls-authority"),
-        ("signature failure", "redis-tls-authority"),
+        ("redis-tls-version", ["version", "unsupported protocol"]),
+        ("redis-tls-client", ["alert certificate", "bad certificate", "alert unknown ca", "alert handshake failure"]),
+        ("redis-tls-name", ["mismatch"]),
+        ("redis-tls-date", ["has expired", "not yet valid"]),
+        ("redis-tls-authority", ["issuer", "self-signed", "signature failure"]),
     ]
 
     var redisTrouble: Trouble {
-        Trouble(Self.meanings.first { description.contains($0.0) }?.1 ?? "redis-tls", ["detail": .text(description)])
+        let code = Self.meanings.first { $0.1.contains { description.contains($0) } }?.0
+        return Trouble(code ?? "redis-tls", ["detail": .text(description)])
     }
 }
