@@ -7,6 +7,7 @@ cd "$(dirname "$0")/.."
 echo "Building the demo. The first time takes three to four minutes on two cores." >&2
 # Fetching the Swift packages keeps only one core busy. If it fails, the build says why.
 swift package resolve &>/dev/null &
+trap 'jobs -pr | xargs -r kill' EXIT
 deploy/install.sh
 wait
 deploy/build.sh --disable-index-store

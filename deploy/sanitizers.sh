@@ -24,7 +24,7 @@ for sanitizer; do
         TSAN_OPTIONS=halt_on_error=1 check thread 'KeeperNode|KeeperServer|WeChatClient' "$PWD/.build/mutex.so"
         ;;
     address) ASAN_OPTIONS=detect_leaks=0 check address 'KeeperNode|KeeperServer|KeeperConfiguration' ;;
-    # The modules that wrap OpenSSL, hiredis and libcurl.
+    # The modules that wrap libcrypto, hiredis and libcurl.
     leaks) ASAN_OPTIONS=detect_leaks=1 check address 'KeeperSupport|RedisStore|WeChatClient' ;;
     *) echo "unknown sanitizer $sanitizer: use thread, address or leaks" >&2 && exit 64 ;;
     esac

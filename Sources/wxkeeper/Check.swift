@@ -92,7 +92,7 @@ private struct LiveCheck {
             response.header("X-Wxkeeper-Node") == node.id.rawValue
         else { throw failure }
         return localized(
-            "a wxkeeper named \(node.id) is running on \(address); stop it first if it has another configuration",
+            "node \(node.id) is already running on \(address); if it uses a different configuration, stop it first",
             "节点 \(node.id) 已在 \(address) 上运行；如果它用的不是这份配置，请先停掉")
     }
 
