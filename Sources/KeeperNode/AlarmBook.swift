@@ -55,13 +55,17 @@ struct AlarmBook {
         guard now >= notBefore, !entries.isEmpty else { return [] }
 
         let silent = Set((alarms + unowned).flatMap(\.hiddenSubjects) + unowned.map(Subject.init))
+        // If a stopped app has no token either, the first message must say so.
+        let stopped = Set(alarms.filter { $0.kind == .stopped }.map { Subject($0.app, .noToken) })
         var due: [AlarmGroup.State: [Alarm]] = [:]
         for (subject, entry) in entries where !silent.contains(subject) {
             if entry.lastSeen < now {
                 if now - entry.lastSeen >= Self.patience { due[.cleared, default: []].append(entry.alarm) }
             } else if let sent = entry.sent, !entry.alarm.isNews(after: sent.alarm) {
                 if now - sent.at >= Self.reminder { due[.lasting, default: []].append(entry.alarm) }
-            } else if Self.immediateKinds.contains(entry.alarm.kind) || now - entry.since >= Self.patience {
+            } else if Self.immediateKinds.contains(entry.alarm.kind) || stopped.contains(subject)
+                || now - entry.since >= Self.patience
+            {
                 due[.raised, default: []].append(entry.alarm)
             }
         }

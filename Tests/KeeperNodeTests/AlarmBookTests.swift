@@ -41,8 +41,13 @@ import Testing
         #expect(lines { $0 < 100 ? [nodes[0]] : nodes } == ["60 raised node-missing", "160 raised node-missing"])
     }
 
+    @Test func aTokenThatWillNotComeIsReportedAtOnce() {
+        #expect(lines { _ in [stopped, noToken] } == ["0 raised no-token", "0 raised stopped"])
+    }
+
     @Test func formerLeaderSendsOnlyTheAllClear() {
-        let sent = lines(until: 5000, follows: 30..<5000) { $0 <= 4000 ? [stopped, noToken] : [] }
+        let other = Alarm(.noToken, noToken.trouble, app: AppID("wx2"))
+        let sent = lines(until: 5000, follows: 30..<5000) { $0 <= 4000 ? [stopped, other] : [] }
         #expect(sent == ["0 raised stopped", "4060 cleared stopped"])
         #expect(lines(follows: 100..<300) { _ in [stopped] } == ["0 raised stopped"])
     }
