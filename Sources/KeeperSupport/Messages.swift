@@ -13,16 +13,16 @@ let messageTable = """
       cannot renew the {token}: {cause}
       {token} 刷新失败：{cause}
     external-rotation warning
-      the token ended early, probably because another program fetches tokens for this app | search your code for this appid, and switch that program to wxkeeper; also check that all nodes have the same cluster.redis, database number included; ignore this if the AppSecret was just reset
-      token 提前失效，可能有其他程序也在获取这个应用的 token | 请在代码里搜索这个 appid，把直接向微信获取 token 的程序改为接入 wxkeeper。各节点的 cluster.redis（含 db 编号）不一致时也会互相顶掉，请一并检查；如果刚重置过 AppSecret，可以忽略
+      the token ended early, probably because another program fetches tokens for this app | search your code for this appid, and switch that program to wxkeeper; also check that all nodes have the same cluster.redis, database number included; ignore this alarm if the AppSecret was just reset
+      token 提前失效，可能有其他程序也在获取这个应用的 token | 请在代码里搜索这个 appid，把直接向微信获取 token 的程序改为接入 wxkeeper。各节点的 cluster.redis（含 db 编号）不一致时也会互相顶掉，请一并检查。如果刚重置过 AppSecret，本条告警可以忽略
     external-rotation.single warning
-      the token ended early, probably because another program fetches tokens for this app | search your code for this appid, and switch that program to wxkeeper; ignore this if the AppSecret was just reset
-      token 提前失效，可能有其他程序也在获取这个应用的 token | 请在代码里搜索这个 appid，把直接向微信获取 token 的程序改为接入 wxkeeper。如果刚重置过 AppSecret，可以忽略
+      the token ended early, probably because another program fetches tokens for this app | search your code for this appid, and switch that program to wxkeeper; ignore this alarm if the AppSecret was just reset
+      token 提前失效，可能有其他程序也在获取这个应用的 token | 请在代码里搜索这个 appid，把直接向微信获取 token 的程序改为接入 wxkeeper。如果刚重置过 AppSecret，本条告警可以忽略
     no-leader critical
       there is no leader, so tokens are not being renewed | if this lasts more than ten seconds, check each node's log
       当前没有 leader，token 暂时无法刷新 | 如果超过 10 秒仍未恢复，请查看各节点的日志
     node-missing warning
-      node {node} has been missing for {time} | start it; if it is running, check its network and its cluster.redis
+      node {node} has been missing for {time} | start wxkeeper there; if it is running, check its network and its cluster.redis
       节点 {node} 已失联 {time} | 如果进程已退出，请重新启动；如果仍在运行，请检查该节点的网络和 cluster.redis 配置
     name-contested warning
       another node, at {address}, has the same name as this one | give each node its own node.id
@@ -327,11 +327,11 @@ let messageTable = """
       WeChat's rate limit was reached | wxkeeper will retry in a minute; if this repeats, look for other programs that fetch tokens
       触发了微信的频率限制 | 一分钟后会自动重试；如果反复出现，请排查是否有其他程序在获取 token
     wechat-quota critical
-      today's quota at WeChat is used up | stop any program that fetches tokens directly from WeChat, then reset the quota; to reset it, POST the appid and AppSecret to WeChat's /cgi-bin/clear_quota/v2 (ten times a month at most), then run wxkeeper refresh {appid}
-      今天的接口调用额度已用完 | 请先停掉直接向微信获取 token 的其他程序，再重置调用次数。用 appid 和 AppSecret 调用微信的 /cgi-bin/clear_quota/v2 即可重置（每月限 10 次），然后运行 wxkeeper refresh {appid}
+      today's quota at WeChat is used up | switch any program that fetches tokens directly from WeChat to wxkeeper, then reset the quota; to reset it, POST the appid and AppSecret to WeChat's /cgi-bin/clear_quota/v2 (ten times a month at most), then press "Retry now" on the status page (or run wxkeeper refresh {appid} with an operator's key)
+      今天的接口调用额度已用完 | 请先排查是否有其他程序直接向微信获取 token，有的话改为接入 wxkeeper，再重置调用次数。用 appid 和 AppSecret 调用微信的 /cgi-bin/clear_quota/v2 即可重置（每月限 10 次），然后在状态页点击“立即重试”（或带上运维密钥执行 wxkeeper refresh {appid}）
     address-refused critical
-      the IP address< {address}>< of node {node}> is not on WeChat's allow-list | add each node's public IP address to the allow-list; it is "IP 白名单" at developers.weixin.qq.com/platform → 我的业务 → 基础信息 (Official Account) or mp.weixin.qq.com → 开发管理 → 开发设置 (Mini Program); if the app has no token, run wxkeeper refresh {appid}
-      <节点 {node} 的>出口 IP< {address}> 不在微信的白名单中 | 请把每个节点的出口 IP 都加入白名单。公众号在 developers.weixin.qq.com/platform → 我的业务 → 基础信息，小程序在 mp.weixin.qq.com → 开发管理 → 开发设置。添加后如果仍没有 token，请运行 wxkeeper refresh {appid}
+      the IP address< {address}>< of node {node}> is not on WeChat's allow-list | add each node's public IP address to the allow-list; it is "IP 白名单" at developers.weixin.qq.com/platform → 我的业务 → 基础信息 (Official Account) or mp.weixin.qq.com → 开发管理 → 开发设置 (Mini Program); if the app has no token, press "Retry now" on the status page (or run wxkeeper refresh {appid} with an operator's key)
+      <节点 {node} 的>出口 IP< {address}> 不在微信的白名单中 | 请把每个节点的出口 IP 都加入白名单。公众号在 developers.weixin.qq.com/platform → 我的业务 → 基础信息，小程序在 mp.weixin.qq.com → 开发管理 → 开发设置。添加后如果仍没有 token，请在状态页点击“立即重试”（或带上运维密钥执行 wxkeeper refresh {appid}）
     address-refused.wecom critical
       WeCom does not trust the IP address< {address}>< of node {node}> | add each node's public IP address to the app's trusted IPs; they are at work.weixin.qq.com → 应用管理 (Apps) → your app → 企业可信IP (Trusted IPs); the change takes about a minute
       <节点 {node} 的>出口 IP< {address}> 不是企业可信 IP | 请把每个节点的出口 IP 都加入企业可信 IP。入口在企业微信管理后台 → 应用管理 → 对应的应用 → 企业可信IP，添加后约一分钟生效
@@ -345,11 +345,11 @@ let messageTable = """
       the AppSecret is frozen | unfreeze it (解冻) in WeChat's console; that takes ten minutes
       AppSecret 已被冻结 | 请在微信后台解冻，10 分钟后生效
     account-restricted critical
-      the account is restricted, disabled or closed | read the notices in WeChat's console; once it is restored, run wxkeeper refresh {appid}
-      账号已受限、停用或注销 | 请登录微信后台查看通知，恢复后运行 wxkeeper refresh {appid}
+      the account is restricted, disabled or closed | read the notices in WeChat's console; once it is restored, press "Retry now" on the status page (or run wxkeeper refresh {appid} with an operator's key)
+      账号已受限、停用或注销 | 请登录微信后台查看通知，恢复后在状态页点击“立即重试”（或带上运维密钥执行 wxkeeper refresh {appid}）
     wrong-secret critical
-      the AppSecret is wrong or has been reset | put the current AppSecret in the configuration of every node, then run systemctl reload wxkeeper (or send SIGHUP); or restart, if it comes from the environment
-      AppSecret 不正确，或已被重置 | 请把正确的 AppSecret 写入每个节点的配置，然后执行 systemctl reload wxkeeper（或发送 SIGHUP）；如果 AppSecret 来自环境变量，修改后需重启
+      the AppSecret is wrong or has been reset | update the AppSecret on every node, then run systemctl reload wxkeeper (or send SIGHUP); by default it is in /etc/wxkeeper/appsecret; if it comes from the environment, restart instead
+      AppSecret 不正确，或已被重置 | 请在每个节点上更新 AppSecret，然后执行 systemctl reload wxkeeper（或发送 SIGHUP）。AppSecret 默认保存在 /etc/wxkeeper/appsecret；如果用的是环境变量，修改后需重启
     wrong-appid critical
       WeChat does not know this appid or corpid | copy it again from WeChat's console and reload (SIGHUP); or restart, if it comes from the environment
       appid 或 corpid 不存在 | 请从微信后台重新复制，然后重新加载配置（SIGHUP）；如果来自环境变量，修改后需重启

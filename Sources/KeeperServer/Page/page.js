@@ -94,7 +94,7 @@ function drawConcerns() {
     : status.ready && status.counters.seconds_left > 0 && (status.level === "well"
       ? t("Every app has a valid token.", "所有应用的 token 均有效。")
       : status.level === "bad" && concerns[0].code.startsWith("redis-")
-      ? t(`Callers still get tokens, but the first one expires in ${left}.`, `业务暂未受影响，但最早的 token 将在 ${left}后过期。`)
+      ? t(`Callers still get tokens, but the first one expires in ${left}.`, `业务暂未受影响，但 ${left}后就会有 token 过期。`)
       : t("Callers are still getting tokens.", "业务目前仍能正常获取 token。"));
   fill("#concerns", concerns.map(({ code, level, summary, advice, apps = [], app_count: count }, index) =>
     element(`article.${level}`, element(index ? "h2" : "h1", { "aria-live": "polite" }, prose(summary)),
