@@ -93,10 +93,12 @@ public import NIOCore
                 result = unsafe SSL_read(ssl, $0.baseAddress, CInt($0.count))
                 return max(0, Int(result))
             }
-        } while result > 0
+        } while unsafe result > 0 && BIO_ctrl_pending(SSL_get_rbio(ssl)) + Int(SSL_pending(ssl)) > 0
 
         let status = unsafe SSL_get_error(ssl, result)
-        guard status == SSL_ERROR_WANT_READ || status == SSL_ERROR_ZERO_RETURN else { return fail(failure(), context) }
+        guard status == SSL_ERROR_NONE || status == SSL_ERROR_WANT_READ || status == SSL_ERROR_ZERO_RETURN else {
+            return fail(failure(), context)
+        }
         if exceedsLimits { return fail(TLSError("handshake too large, or renegotiation refused"), context) }
         flushRecords(context)
         if unsafe SSL_is_init_finished(ssl) == 1, let writes = waiting.take() {
