@@ -1,5 +1,5 @@
 #!/bin/bash
-# Measures GET /token against nginx's `return 200` in about seven minutes, and exits with 1 if a target is missed.
+# Measures GET /token against nginx's `return 200` in about nine minutes, and exits with 1 if a target is missed.
 # docs/performance.md explains the figures and the variables.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -105,7 +105,7 @@ start_node() {
 # measure NAME PID PORT KIND KEY: appends CPU per read and p99 to the file NAME-KIND.result.
 measure() {
     local wait=$((connections / 1000))
-    [ "$scheme" = http ] || wait=${HANDSHAKES:-$((1 + connections / 140))}
+    [ "$scheme" = http ] || wait=${HANDSHAKES:-$((1 + connections / 90))}
     SERVER=$2 KIND=$4 KEY=$5 APP_COUNT=$apps WAIT=$wait taskset -c "${cpus##*[,-]}" \
         wrk -t1 -c"$connections" -d$((DURATION + wait)) --timeout 10 -s load.lua "$scheme://127.0.0.1:$3" |
         grep ^result >>"$1-$4.result"
