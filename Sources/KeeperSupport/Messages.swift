@@ -184,8 +184,8 @@ let messageTable = """
       the state file in {path} is damaged or sealed with another secret; starting without tokens
       {path} 中的状态文件已损坏或密钥不匹配，将重新获取 token
     renewal-halted
-      until this is fixed tokens are not renewed, but callers are not affected while the current ones last
-      故障期间 token 暂停刷新，只要现有 token 未失效，业务就不受影响
+      until this is fixed tokens are not renewed, so callers will start to fail within two hours
+      故障期间 token 暂停刷新，现有 token 两小时内就会过期，届时业务会受影响
     redis-connected
       connected to Redis at {address}
       已连接 Redis {address}
@@ -327,8 +327,8 @@ let messageTable = """
       WeChat's rate limit was reached | wxkeeper will retry in a minute; if this repeats, look for other programs that fetch tokens
       触发了微信的频率限制 | 一分钟后会自动重试；如果反复出现，请排查是否有其他程序在获取 token
     wechat-quota critical
-      today's quota at WeChat is used up | switch any program that fetches tokens directly from WeChat to wxkeeper, then reset the quota; to reset it, POST the appid and AppSecret to WeChat's /cgi-bin/clear_quota/v2 (ten times a month at most), then press "Retry now" on the status page (or run wxkeeper refresh {appid} with an operator's key)
-      今天的接口调用额度已用完 | 请先排查是否有其他程序直接向微信获取 token，有的话改为接入 wxkeeper，再重置调用次数。用 appid 和 AppSecret 调用微信的 /cgi-bin/clear_quota/v2 即可重置（每月限 10 次），然后在状态页点击“立即重试”（或带上运维密钥执行 wxkeeper refresh {appid}）
+      today's quota at WeChat is used up | reset the quota, and look for programs that fetch tokens directly from WeChat; to reset it, POST the appid and AppSecret to WeChat's /cgi-bin/clear_quota/v2 (ten times a month at most), then press "Retry now" on the status page (or run wxkeeper refresh {appid} with an operator's key)
+      今天的接口调用额度已用完 | 请重置调用次数，并排查是否有其他程序直接向微信获取 token。用 appid 和 AppSecret 调用微信的 /cgi-bin/clear_quota/v2 即可重置（每月限 10 次），然后在状态页点击“立即重试”（或带上运维密钥执行 wxkeeper refresh {appid}）
     address-refused critical
       the IP address< {address}>< of node {node}> is not on WeChat's allow-list | add each node's public IP address to the allow-list; it is "IP 白名单" at developers.weixin.qq.com/platform → 我的业务 → 基础信息 (Official Account) or mp.weixin.qq.com → 开发管理 → 开发设置 (Mini Program); if the app has no token, press "Retry now" on the status page (or run wxkeeper refresh {appid} with an operator's key)
       <节点 {node} 的>出口 IP< {address}> 不在微信的白名单中 | 请把每个节点的出口 IP 都加入白名单。公众号在 developers.weixin.qq.com/platform → 我的业务 → 基础信息，小程序在 mp.weixin.qq.com → 开发管理 → 开发设置。添加后如果仍没有 token，请在状态页点击“立即重试”（或带上运维密钥执行 wxkeeper refresh {appid}）
@@ -348,8 +348,8 @@ let messageTable = """
       the account is restricted, disabled or closed | read the notices in WeChat's console; once it is restored, press "Retry now" on the status page (or run wxkeeper refresh {appid} with an operator's key)
       账号已受限、停用或注销 | 请登录微信后台查看通知，恢复后在状态页点击“立即重试”（或带上运维密钥执行 wxkeeper refresh {appid}）
     wrong-secret critical
-      the AppSecret is wrong or has been reset | update the AppSecret on every node, then run systemctl reload wxkeeper (or send SIGHUP); by default it is in /etc/wxkeeper/appsecret; if it comes from the environment, restart instead
-      AppSecret 不正确，或已被重置 | 请在每个节点上更新 AppSecret，然后执行 systemctl reload wxkeeper（或发送 SIGHUP）。AppSecret 默认保存在 /etc/wxkeeper/appsecret；如果用的是环境变量，修改后需重启
+      the AppSecret is wrong or has been reset | update the AppSecret on every node, then run systemctl reload wxkeeper (or send SIGHUP); the app's secret in wxkeeper.yaml says where it is kept; if it comes from the environment, restart instead
+      AppSecret 不正确，或已被重置 | 请在每个节点上更新 AppSecret，然后执行 systemctl reload wxkeeper（或发送 SIGHUP）。保存位置见 wxkeeper.yaml 中该应用的 secret；如果用的是环境变量，修改后需重启
     wrong-appid critical
       WeChat does not know this appid or corpid | copy it again from WeChat's console and reload (SIGHUP); or restart, if it comes from the environment
       appid 或 corpid 不存在 | 请从微信后台重新复制，然后重新加载配置（SIGHUP）；如果来自环境变量，修改后需重启
