@@ -12,8 +12,8 @@ public import NIOCore
     /// Plaintext.
     public typealias OutboundIn = ByteBuffer
 
-    /// The most plaintext in one record (RFC 8446, section 5.1).
-    private static let recordBytes = 16_384
+    /// How much OpenSSL gets at a time, because its buffers never shrink; four such records fit into 64 KB.
+    private static let pieceBytes = 16_000
     /// What a client may send until the handshake is over; a post-quantum ClientHello has about 2 KB.
     private static let handshakeBytes = 8192
 
@@ -82,21 +82,13 @@ public import NIOCore
     private func receive(_ records: ByteBuffer, _ context: ChannelHandlerContext) {
         guard !isInputClosed else { return }
         ERR_clear_error()
-        _ = unsafe records.withUnsafeReadableBytes {
-            unsafe BIO_write(SSL_get_rbio(ssl), $0.baseAddress, CInt($0.count))
-        }
-        var plaintext = ByteBuffer()
-        var result: CInt
+        var (rest, plaintext) = (records, context.channel.allocator.buffer(capacity: records.readableBytes))
+        var status: CInt
         repeat {
-            result = 0
-            unsafe plaintext.writeWithUnsafeMutableBytes(minimumWritableBytes: records.readableBytes + 1) {
-                result = unsafe SSL_read(ssl, $0.baseAddress, CInt($0.count))
-                return max(0, Int(result))
-            }
-        } while unsafe result > 0 && BIO_ctrl_pending(SSL_get_rbio(ssl)) + Int(SSL_pending(ssl)) > 0
+            status = decrypt(rest.readSlice(length: min(rest.readableBytes, Self.pieceBytes)) ?? rest, into: &plaintext)
+        } while status == SSL_ERROR_WANT_READ && rest.readableBytes > 0
 
-        let status = unsafe SSL_get_error(ssl, result)
-        guard status == SSL_ERROR_NONE || status == SSL_ERROR_WANT_READ || status == SSL_ERROR_ZERO_RETURN else {
+        guard status == SSL_ERROR_WANT_READ || status == SSL_ERROR_ZERO_RETURN else {
             return fail(failure(), context)
         }
         if exceedsLimits { return fail(TLSError("handshake too large, or renegotiation refused"), context) }
@@ -112,18 +104,34 @@ public import NIOCore
         }
     }
 
+    /// Returns OpenSSL's status: `SSL_ERROR_WANT_READ` once it has used up the bytes.
+    private func decrypt(_ bytes: ByteBuffer, into plaintext: inout ByteBuffer) -> CInt {
+        _ = unsafe bytes.withUnsafeReadableBytes { unsafe BIO_write(SSL_get_rbio(ssl), $0.baseAddress, CInt($0.count)) }
+        repeat {
+            var result: CInt = 0
+            unsafe plaintext.writeWithUnsafeMutableBytes(minimumWritableBytes: 1) {
+                result = unsafe SSL_read(ssl, $0.baseAddress, CInt($0.count))
+                return max(0, Int(result))
+            }
+            guard result > 0 else { return unsafe SSL_get_error(ssl, result) }
+        } while unsafe BIO_ctrl_pending(SSL_get_rbio(ssl)) + Int(SSL_pending(ssl)) > 0
+        return SSL_ERROR_WANT_READ
+    }
+
     private func send(_ plaintext: ByteBuffer, _ promise: EventLoopPromise<Void>?, _ context: ChannelHandlerContext) {
         guard !isOutputClosed else { return promise?.fail(ChannelError.outputClosed) ?? () }
         guard waiting == nil else { return waiting?.append((plaintext, promise)) ?? () }
         ERR_clear_error()
         var (rest, records) = (plaintext, ByteBuffer())
-        // One record at a time, because OpenSSL's buffer never shrinks.
-        while let piece = rest.readSlice(length: min(rest.readableBytes, Self.recordBytes)), piece.readableBytes > 0 {
+        while let piece = rest.readSlice(length: min(rest.readableBytes, Self.pieceBytes)), piece.readableBytes > 0 {
             guard unsafe piece.withUnsafeReadableBytes({ unsafe SSL_write(ssl, $0.baseAddress, CInt($0.count)) }) > 0
             else {
                 let error = failure()
                 promise?.fail(error)
                 return fail(error, context)
+            }
+            if records.readableBytes + unsentBytes > 64 << 10 {
+                context.write(NIOAny(exchange(&records, with: ByteBuffer())), promise: nil)
             }
             takeRecords(into: &records)
         }
