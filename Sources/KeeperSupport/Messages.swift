@@ -135,7 +135,7 @@ let messageTable = """
       {client} 发起了 leader 切换
     cause.missing
       there was none
-      此前没有可用的 token
+      无可用 token 时触发
     cause.due
       renewal was due
       定时刷新
@@ -349,7 +349,7 @@ let messageTable = """
       账号已受限、停用或注销 | 请登录微信后台查看通知，恢复后在状态页点击“立即重试”（或带上运维密钥执行 wxkeeper refresh {appid}）
     wrong-secret critical
       the AppSecret is wrong or has been reset | update the AppSecret on every node, then run systemctl reload wxkeeper (or send SIGHUP); the app's secret in wxkeeper.yaml says where it is kept; if it comes from the environment, restart instead
-      AppSecret 不正确，或已被重置 | 请在每个节点上更新 AppSecret，然后执行 systemctl reload wxkeeper（或发送 SIGHUP）。保存位置见 wxkeeper.yaml 中该应用的 secret；如果用的是环境变量，修改后需重启
+      AppSecret 不正确，或已被重置 | 请在每个节点上更新 AppSecret，然后执行 systemctl reload wxkeeper（或发送 SIGHUP）。AppSecret 的存放位置见 wxkeeper.yaml 中该应用的 secret 配置项；如果用的是环境变量，修改后需重启
     wrong-appid critical
       WeChat does not know this appid or corpid | copy it again from WeChat's console and reload (SIGHUP); or restart, if it comes from the environment
       appid 或 corpid 不存在 | 请从微信后台重新复制，然后重新加载配置（SIGHUP）；如果来自环境变量，修改后需重启

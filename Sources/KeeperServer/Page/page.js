@@ -94,7 +94,7 @@ function drawConcerns() {
     : status.ready && status.counters.seconds_left > 0 && (status.level === "well"
       ? t("Every app has a valid token.", "所有应用的 token 均有效。")
       : status.level === "bad" && concerns[0].code.startsWith("redis-")
-      ? t(`Callers still get tokens, but the first one expires in ${left}.`, `业务暂未受影响，但 ${left}后就会有 token 过期。`)
+      ? t(`Callers still get tokens, but the first one expires in ${left}.`, `业务暂未受影响，但最早到期的 token 只剩 ${left}。`)
       : t("Callers are still getting tokens.", "业务目前仍能正常获取 token。"));
   fill("#concerns", concerns.map(({ code, level, summary, advice, apps = [], app_count: count }, index) =>
     element(`article.${level}`, element(index ? "h2" : "h1", { "aria-live": "polite" }, prose(summary)),
@@ -123,7 +123,7 @@ function drawTiles() {
     tile(t("Failures today", "今日刷新失败次数"), failures ?? "–", today?.length === HISTORY_LIMIT
       ? t(`In the last ${HISTORY_LIMIT} events`, `仅统计最近 ${HISTORY_LIMIT} 条记录`)
       : t("Failed fetches, without retries", "不含重试"), failures && "attention"),
-    tile(t("Reads per second", "每秒读取次数"), rate.toLocaleString("en", { maximumFractionDigits: rate < 10 ? 1 : 0 }),
+    tile(t("Reads per second", "读取 QPS"), rate.toLocaleString("en", { maximumFractionDigits: rate < 10 ? 1 : 0 }),
       t(`On node ${names}`, `节点 ${names}`)));
 }
 
