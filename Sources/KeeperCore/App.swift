@@ -8,6 +8,8 @@ public struct App: Equatable, Sendable {
     public var secret: Secret
     /// The `corpid` of a WeCom application; nil for all others.
     public var corporation: String?
+    /// The app's own server, such as a private WeCom, without a trailing slash; nil for that of the `wechat` section.
+    public var baseURL: String?
     /// The tickets to keep beside the token, each once.
     public var tickets: [TicketType]
     /// The Redis keys where other programs read the token.
