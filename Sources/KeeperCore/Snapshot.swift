@@ -9,8 +9,8 @@ public struct Snapshot: Sendable {
     public var apps: [AppState]
     /// Whether the store is a file, so that alarms must not mention Redis.
     public var isSingleNode = false
-    /// Alarms that the shell has raised.
-    public var gatewayAlarms: [Alarm] = []
+    /// Alarms about what the core does not see: gateway calls and reloads.
+    public var shellAlarms: [Alarm] = []
 
     /// Puts the two parts together.
     public init(node: NodeState, apps: [AppState]) { (self.node, self.apps) = (node, apps) }
@@ -39,7 +39,7 @@ public struct Snapshot: Sendable {
     /// What a person should look at; only the leader reports on apps and missing nodes, so nothing is reported twice.
     public func alarms(at now: Instant) -> [Alarm] {
         guard !node.isDraining else { return [] }
-        var alarms = reasonsNotReady(at: now).prefix(1).map { Alarm(.notReady, $0.trouble) } + gatewayAlarms
+        var alarms = reasonsNotReady(at: now).prefix(1).map { Alarm(.notReady, $0.trouble) } + shellAlarms
         if let refusal = node.storeRefusal {
             alarms.append(Alarm(isSingleNode ? .stateFile : .storeRefuses, refusal))
         } else if !node.isStoreReachable {

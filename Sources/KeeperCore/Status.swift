@@ -122,6 +122,8 @@ public struct Alarm: Hashable, Codable, Sendable {
         case foreignWriting = "redis-foreign"
         case noLeader = "no-leader"
         case noToken = "no-token"
+        /// The node runs on with its previous configuration, and may not start again.
+        case reloadFailed = "reload-failed"
         case nameContested = "name-contested"
         case appsDiffer = "apps-differ"
         /// WeChat rejects the app's configuration.

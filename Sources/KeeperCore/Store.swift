@@ -70,8 +70,8 @@ public struct Member: Hashable, Codable, Sendable {
     public var appsDigest: UInt64 = 0
     /// False for a while after it could not reach WeChat, or WeChat refused its address.
     public var reachesWeChat = true
-    /// One of its alarms about gateway calls, so that every node's page can show it; the shell fills it in.
-    public var gatewayAlarm: Alarm?
+    /// One of each kind of its `Snapshot.shellAlarms`, so that every node's page can show them; the shell fills it in.
+    public var shellAlarms: [Alarm] = []
     /// When it ticked, on the store's clock; coarse, so that a seal serves many ticks.
     var tickedAt = Instant.origin
 

@@ -21,7 +21,9 @@ struct AlarmBook {
     /// A takeover or a restart of Redis is over by then; an alarm must also be gone this long to be cleared.
     static let patience = Duration.seconds(60)
     /// These do not go away by themselves, or point to another program.
-    static let immediateKinds: Set<Alarm.Kind> = [.stopped, .addressRefused, .externalRotation, .foreignWriting]
+    static let immediateKinds: Set<Alarm.Kind> = [
+        .stopped, .addressRefused, .externalRotation, .foreignWriting, .reloadFailed,
+    ]
     /// A shorter gap does not restart the patience: a Redis that answers every other command is in trouble.
     static let longestGap = Duration.seconds(15)
     static let reminder = Duration.seconds(3600)

@@ -101,7 +101,7 @@ final class NodeService: Sendable {
         case .send(let command):
             do {
                 let deadline = clock[start + schedule.commandTimeout]
-                let reply = try await store.perform(addingGatewayAlarm(to: command), before: deadline)
+                let reply = try await store.perform(addingShellAlarms(to: command), before: deadline)
                 return .replied(to: command, .success(reply))
             } catch {
                 return .replied(to: command, .failure(error))
@@ -137,9 +137,11 @@ final class NodeService: Sendable {
         }
     }
 
-    private func addingGatewayAlarm(to command: StoreCommand) -> StoreCommand {
+    private func addingShellAlarms(to command: StoreCommand) -> StoreCommand {
         guard case .tick(var tick) = command else { return command }
-        tick.member.gatewayAlarm = table.gatewayAlarms.first
+        // Every heartbeat carries them, and ten thousand apps may have the same alarm.
+        var kinds: Set<Alarm.Kind> = []
+        tick.member.shellAlarms = table.shellAlarms.filter { kinds.insert($0.kind).inserted }
         return .tick(tick)
     }
 

@@ -14,6 +14,7 @@ final class ReadTable: Sendable {
     private let configured = Mutex<(apps: [App], indices: [AppID: Int])>(([], [:]))
     /// The apps whose last call through the gateway was refused for its address.
     private let refusals = Mutex<[AppID: (trouble: Trouble, until: Instant)]>([:])
+    private let reloadFailure = Mutex<Trouble?>(nil)
     private let overlap: Duration
     private let clock: NodeClock
 
@@ -32,7 +33,7 @@ final class ReadTable: Sendable {
     /// A copy to work on outside the lock; drop it soon, because a write meanwhile copies all apps.
     var snapshot: Snapshot {
         var snapshot = content.withLock { $0.snapshot }
-        snapshot.gatewayAlarms = gatewayAlarms
+        snapshot.shellAlarms = shellAlarms
         for index in snapshot.apps.indices where snapshot.apps[index].nextAttempt == nil {
             if let time = snapshot.apps[index].leadersNextAttempt(at: clock.now) {
                 snapshot.apps[index].nextAttempt = time
@@ -41,9 +42,11 @@ final class ReadTable: Sendable {
         return snapshot
     }
 
-    var gatewayAlarms: [Alarm] {
+    var shellAlarms: [Alarm] {
         let refused = refusals.withLock { $0 }.filter { clock.now < $0.value.until && app($0.key) != nil }
-        return refused.sorted { $0.key < $1.key }.map { Alarm(.addressRefused, $1.trouble, app: $0) }
+        var alarms = refused.sorted { $0.key < $1.key }.map { Alarm(.addressRefused, $1.trouble, app: $0) }
+        if let failure = reloadFailure.withLock({ $0 }) { alarms.append(Alarm(.reloadFailed, failure)) }
+        return alarms
     }
 
     func read(_ app: AppID) -> TokenReading {
@@ -69,6 +72,9 @@ final class ReadTable: Sendable {
     func setRefusal(_ trouble: Trouble?, of app: AppID) {
         refusals.withLock { $0[app] = trouble.map { ($0, clock.now + Schedule.day) } }
     }
+
+    /// Raises the alarm about a reload that failed; nil clears it.
+    func setReloadFailure(_ trouble: Trouble?) { reloadFailure.withLock { $0 = trouble } }
 
     /// The app that has this token, or had it less than `overlap` ago.
     func owner(of token: Fingerprint) -> AppID? {

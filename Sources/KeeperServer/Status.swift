@@ -58,7 +58,7 @@ struct StatusBuilder {
 
     /// Everything wrong in the cluster, whichever node answers, without what merely follows from something else.
     private func troubles(in status: NodeStatus) -> [(trouble: Trouble, app: AppID?)] {
-        var alarms = status.alarms + snapshot.node.peers.compactMap(\.gatewayAlarm)
+        var alarms = status.alarms + snapshot.node.peers.flatMap(\.shellAlarms)
         if status.health.role != .leader { alarms += snapshot.clusterAlarms(at: now) }
         let tokenless = Set(alarms.lazy.filter { $0.kind == .noToken }.map(\.app))
         var troubles: [(trouble: Trouble, app: AppID?)] = alarms.compactMap { alarm in
