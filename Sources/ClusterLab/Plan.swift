@@ -82,6 +82,7 @@ extension Cluster.Plan {
               listen: 127.0.0.1:\(port)
               advertise: \(advertise)
               drain: \(balancers.isEmpty ? 0 : 3)s
+              trusted-proxies: [127.0.0.1]
               \(ifTLS { "tls: { certificate: \($0.path), key: \($0.keyPath) }" })
               \(ifTLS { "peers-ca: \($0.path)" })
             wechat:
@@ -93,9 +94,9 @@ extension Cluster.Plan {
             apps:
             \(apps.map { "  - \($0.yaml)" }.joined(separator: "\n"))
             clients:
-              - { id: lab, key: { value: "\(key)" }, apps: all, can: [read, refresh, observe, operate],
+              - { id: lab, key: { value: "\(key)" }, apps: all, can: [read, refresh, login, observe, operate],
                   limits: { reports: 1000/s } }
-              - { id: caller, key: { value: "\(callerKey)" }, apps: all, can: [call] }
+              - { id: caller, key: { value: "\(callerKey)" }, apps: all, can: [call, login] }
             \(clients.map { "  - \($0)" }.joined(separator: "\n"))
             \(settings)
 

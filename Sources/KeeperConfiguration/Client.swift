@@ -5,7 +5,7 @@ package import KeeperSupport
 /// A program or an operator with a key, and what it may do.
 package struct Client: Sendable, Equatable {
     package enum Right: String, Sendable, CaseIterable {
-        case read, refresh, call, observe, operate
+        case read, refresh, login, call, observe, operate
     }
 
     /// A key, of which only the digest is kept.
@@ -45,7 +45,7 @@ package struct Client: Sendable, Equatable {
     package init(defaultKey key: Secret) {
         id = "default"
         keys = [Key(digest: Crypto.sha256(key.reveal().utf8))]
-        rights = [.read, .refresh, .observe, .operate]
+        rights = [.read, .refresh, .login, .observe, .operate]
     }
 
     private init(_ section: Value, apps known: Set<AppID>, defaultKey: Value) {

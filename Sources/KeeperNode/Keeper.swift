@@ -32,7 +32,9 @@ package final class Keeper: Sendable {
         // Callers must not take the descriptors that Redis, WeChat and the gateway need.
         var limits = ConnectionLimits()
         limits.count = min(limits.count, descriptorLimit - min(descriptorLimit / 2, 1200))
-        server = try KeeperServer(configuration, provider: node, limits: limits, logger: logger)
+        let formerSecret = configuration.cluster == nil ? nil : FileStore.secret(in: configuration.node.state)
+        server = try KeeperServer(
+            configuration, provider: node, limits: limits, formerSecret: formerSecret, logger: logger)
         var settings = configuration
         (settings.apps, settings.clients, settings.warnings) = ([], [], [])
         (self.settings, self.logger) = (settings, logger)

@@ -19,13 +19,26 @@ final class Access: Sendable {
         var hasExpired: Bool { expiry.map { $0 <= time(nil) } ?? false }
     }
 
+    /// Where a request comes from.
+    struct Source {
+        let address: IPAddress
+        /// Whether that address says in `X-Forwarded-For` that it speaks for somebody else, and is not trusted.
+        var isUntrustedProxy = false
+    }
+
     private static let maxKeyBytes = 2048
+    /// The addresses of a client without `from`, for calls without a key.
+    private static let nearbyNetworks = [
+        "127.0.0.0/8", "::1", "10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "fc00::/7",
+    ]
+    .compactMap { Network($0) }
 
     let configuration: Configuration
     private let holders: [[UInt8]: KeyHolder]
     private let clientIndex: [String: Int]
     private let appIndex: [String: Int]
     private let corporations: [String?: [Int]]
+    private let networksByRight: [Client.Right: Set<Network>]
 
     init(_ configuration: Configuration) {
         let (apps, clients) = (configuration.apps, configuration.clients)
@@ -37,6 +50,12 @@ final class Access: Sendable {
         corporations = Dictionary(grouping: apps.indices.filter { apps[$0].corporation != nil }) {
             apps[$0].corporation
         }
+        var networks: [Client.Right: Set<Network>] = [:]
+        for client in clients {
+            let own = client.networks.isEmpty ? Self.nearbyNetworks : client.networks
+            for right in client.rights { networks[right, default: []].formUnion(own) }
+        }
+        networksByRight = networks
     }
 
     func app(_ id: String) -> App? { id.isASCII ? appIndex[id].map { configuration.apps[$0] } : nil }
@@ -56,6 +75,14 @@ final class Access: Sendable {
     /// The client with this key, unless it has expired; a key read from a file may end in a newline.
     func client(key: String) -> Client? { holder(key: ArraySlice(key.trimmed.utf8))?.client }
 
+    /// Whether this is a client's key, even one that has expired.
+    func knows(key: String) -> Bool { key.utf8.count <= Self.maxKeyBytes && holders[Crypto.sha256(key.utf8)] != nil }
+
+    /// Whether a client with this right has the address in its `from`, or has no `from` and the address is private.
+    func hasClient(at address: IPAddress, with right: Client.Right) -> Bool {
+        networksByRight[right, default: []].contains { $0.contains(address) }
+    }
+
     /// The client behind `Bearer KEY`, or behind `Basic` with its id and key.
     func holder(authorization: String) -> KeyHolder? {
         guard authorization.utf8.count <= Self.maxKeyBytes else { return nil }
@@ -74,13 +101,18 @@ final class Access: Sendable {
         return holder.hasExpired ? nil : holder
     }
 
-    /// The caller's address: `X-Forwarded-For` is believed from its end, for as long as a trusted proxy wrote it.
+    /// The caller's address, behind any trusted proxies.
     func address(of channel: any Channel, forwardedFor: String?) -> IPAddress {
+        source(of: channel, forwardedFor: forwardedFor).address
+    }
+
+    /// Believes `X-Forwarded-For` from its end, for as long as a trusted proxy wrote it.
+    func source(of channel: any Channel, forwardedFor: String?) -> Source {
         var address = channel.remoteAddress?.ipAddress.flatMap { IPAddress($0) } ?? .unspecified
         var hops = ArraySlice((forwardedFor ?? "").utf8)
         for _ in 0..<16 {
             guard !hops.isEmpty, configuration.node.trustedProxies.contains(where: { $0.contains(address) }) else {
-                return address
+                return Source(address: address, isUntrustedProxy: !hops.isEmpty || forwardedFor == "")
             }
             let start = hops.lastIndex(of: UInt8(ascii: ",")).map { $0 + 1 } ?? 0
             let hop = String(utf8: hops[start...]).trimmed.printable()
@@ -88,6 +120,6 @@ final class Access: Sendable {
             address = IPAddress(hop) ?? HostPort(hop, defaultPort: 1).flatMap { IPAddress($0.host) } ?? .unspecified
             hops = hops[..<start].dropLast()
         }
-        return .unspecified
+        return Source(address: .unspecified, isUntrustedProxy: true)
     }
 }

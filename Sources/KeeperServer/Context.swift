@@ -72,7 +72,8 @@ extension Client {
 }
 
 extension Request {
-    fileprivate var mayBeCrossSite: Bool {
+    /// Whether a browser may have sent it on behalf of another site's page.
+    var mayBeCrossSite: Bool {
         if let site = header("Sec-Fetch-Site") { return site != "same-origin" && site != "none" }
         // Over plain HTTP browsers send no Sec-Fetch-Site.
         if let page = headers[.origin] ?? headers[.referer] {

@@ -7,7 +7,7 @@ import KeeperSupport
 /// WeChat's own paths, for SDKs that only get another base URL: the same parameters, leniency and errcodes.
 ///
 /// `secret` is a client key, or the AppSecret where the app allows it. A client that can `call` gets a pass instead of
-/// the token. Unlike at WeChat, nobody without a key learns which apps exist.
+/// the token. Unlike at WeChat, only a client of all apps learns which apps exist.
 extension KeeperServer {
     /// `GET` or `POST /cgi-bin/token`.
     func dropInToken(_ request: Request, _ context: ServerContext) async throws -> Response {
@@ -54,7 +54,8 @@ extension KeeperServer {
             let app = try owner(of: fields.require("access_token", errcode: 41_001), request, context)
             do throws(Failure) {
                 let reading = try serveTicket(type?.rawValue ?? fields["type"], of: app)
-                let json = Self.json(Self.success, "ticket", reading.credential.token.secret, reading.expiresIn)
+                let seconds = max(reading.expiresIn, Self.leastTicketSeconds)
+                let json = Self.json(Self.success, "ticket", reading.credential.token.secret, seconds)
                 return Response(json.utf8, from: reading)
             } catch {
                 throw error.status == .serviceUnavailable ? error : Failure.weChat(40_097, error.trouble)
@@ -63,14 +64,15 @@ extension KeeperServer {
     }
 
     private func owner(of token: String, _ request: Request, _ context: ServerContext) throws -> App {
-        if token.utf8.starts(with: "wxp_".utf8) || context.access.client(key: token)?.can(.call) == true {
-            let (client, passApp) = try caller(showing: token, context)
+        if token.utf8.starts(with: Pass.prefix.utf8) || context.access.client(key: token)?.can(.call) == true {
+            let caller = try caller(showing: token, context)
+            let client = caller.client
             try admit(client, .reads)
             let path = "/" + request.uri.path.split(separator: "/").joined(separator: "/")
             guard client.can(.read) || client.mayCall(path: path) else {
                 throw Failure(.forbidden, Trouble("gateway.path", ["client": .text(client.id), "path": .text(path)]))
             }
-            return try passApp ?? context.access.app(context.query["from_appid"], calledBy: client)
+            return try caller.passApp ?? context.access.app(context.query["from_appid"], calledBy: client)
         }
         // 40001 makes an SDK fetch another token.
         guard let id = provider.owner(of: Token(token)), let app = context.access.app(id.rawValue) else {
@@ -93,15 +95,10 @@ extension KeeperServer {
         to apps: [App], _ secret: String, errcode: Int, _ context: ServerContext
     ) throws(Failure) -> (App, Client) {
         guard var client = context.access.client(key: secret) else {
-            guard
-                let app = apps.first(where: {
-                    $0.takesSecretAsKey && Crypto.isEqual($0.secret.reveal().utf8, secret.utf8)
-                })
-            else { throw Failure(.unauthorized, Trouble("secret-unknown"), errcode: errcode) }
-            // All who use the AppSecret count as one client.
-            var client = Client(defaultKey: app.secret)
-            (client.id, client.apps, client.rights) = ("appsecret:\(app.id)", [app.id], [.read, .refresh])
-            return (app, client)
+            for app in apps {
+                if let client = app.client(withAppSecret: secret) { return (app, client) }
+            }
+            throw Failure(.unauthorized, Trouble("secret-unknown"), errcode: errcode)
         }
         connections.noteKey(on: context.channel)
         do {
@@ -111,7 +108,8 @@ extension KeeperServer {
             throw Failure(.forbidden, error.trouble, errcode: errcode)
         }
         try admit(client, .reads)
-        guard !apps.isEmpty else { throw .weChat(40_013, Trouble("app-not-kept")) }
+        // Any other client gets the same answer for an app that does not exist as for one that is not its own.
+        if apps.isEmpty, client.apps == nil { throw .weChat(40_013, Trouble("app-not-kept")) }
         let allowed = apps.filter { client.mayUse($0.id) }
         guard allowed.count == 1 else {
             var trouble = allowed.isEmpty ? Trouble("app-not-allowed") : Trouble("key-ambiguous")
@@ -132,6 +130,10 @@ extension KeeperServer {
         return Response(json.utf8, from: reading)
     }
 
+    /// WeChat says 7200 however old a ticket is, and SDKs rely on that: silenceper subtracts 1500 and fails on what is
+    /// left, and PowerWeChat subtracts 500 and takes a negative time to mean for ever.
+    private static let leastTicketSeconds: Int64 = 1800
+
     /// Only some of WeChat's answers have these members, and some SDKs take any `errcode` in the others for a failure.
     private static let success = #""errcode":0,"errmsg":"ok","#
 
@@ -140,14 +142,28 @@ extension KeeperServer {
     }
 }
 
+extension App {
+    /// The one client that stands for all who use the AppSecret; nil unless this is it and `drop-in` allows that.
+    func client(withAppSecret text: String) -> Client? {
+        guard takesSecretAsKey, Crypto.isEqual(secret.reveal().utf8, text.utf8) else { return nil }
+        var client = Client(defaultKey: secret)
+        client.id = "appsecret:\(id)"
+        client.apps = [id]
+        client.rights = [.read, .refresh, .login]
+        return client
+    }
+}
+
 extension Failure {
-    fileprivate static func weChat(_ errcode: Int, _ trouble: Trouble) -> Failure {
+    /// A mistake for which WeChat has an errcode of its own.
+    static func weChat(_ errcode: Int, _ trouble: Trouble) -> Failure {
         Failure(.badRequest, trouble, errcode: errcode)
     }
 }
 
 extension Fields {
-    fileprivate func require(_ name: String, errcode: Int) throws(Failure) -> String {
+    /// Like the subscript, but throws WeChat's errcode if the value is missing.
+    func require(_ name: String, errcode: Int) throws(Failure) -> String {
         guard let value = self[name] else {
             throw .weChat(errcode, Trouble("parameter-required", ["name": .text(name)]))
         }
@@ -157,7 +173,7 @@ extension Fields {
 
 extension Request {
     /// WeChat takes the parameters of its GET paths from a POST's body too; the query wins.
-    fileprivate func lenientFields(_ context: ServerContext) async throws(Failure) -> Fields {
+    func lenientFields(_ context: ServerContext) async throws(Failure) -> Fields {
         guard [.get, .head, .post].contains(method) else {
             throw .weChat(43_001, Trouble("wrong-method", ["allowed": "GET, POST"]))
         }

@@ -13,19 +13,29 @@ import WeChatClient
 /// A call is repeated only if WeChat refused the token, with a different one, and once. If it may have reached WeChat and
 /// no answer came, the caller gets 504 and never -1, which SDKs would repeat.
 extension KeeperServer {
-    /// Passes the request on; nil if it is not meant for WeChat.
+    /// Does what `WeChatPath` says about the request's path; nil if the request is not meant for WeChat.
     func gateway(_ request: Request, _ context: ServerContext) async throws -> Response? {
-        var context = context
+        let path = WeChatPath(request.uri.path)
         do throws(Failure) {
-            guard let (client, passApp) = try caller(of: request, context) else { return nil }
-            context.client = client
-            connections.noteKey(on: context.channel)
-            try admit(client, .calls)
-            let call = try Call(request, client, passApp: passApp, context)
-            let slot = try Gateway.Slot(gatewayState, client: client.id)
-            context.acceptBody()
-            let (response, rest) = try await forward(call, Upload(request.body, length: call.length), context)
-            return Response(relaying: response, rest, holding: slot, on: context.channel.eventLoop)
+            if let meant = path.likelyMeant {
+                let trouble = Trouble("wrong-base-url", ["path": .text(meant)])
+                warn(trouble, ["address": "\(context.address)"])
+                throw Failure.weChat(40_066, trouble)
+            }
+            switch path.treatment {
+            case .token, .tokenIfNamed:
+                return try await passOnWithToken(request, to: path, context)
+            case .appSecret:
+                return try await exchangeCode(request, at: path, context)
+            case .nothing(let right, let server):
+                return try await passOnWithoutKey(request, to: path, at: server, needing: right, context)
+            case .refused(let reason):
+                // No key would help, so the answer is the same without one.
+                let client = (try? caller(of: request, to: path, context))?.client
+                var trouble = Trouble(reason.rawValue, ["path": path.pattern.map { .text($0) }])
+                trouble["client"] = client.map { .text($0.id) }
+                throw Failure(.forbidden, trouble)
+            }
         } catch {
             // Each refused call of a client gets a line, until they are so many that they would fill the log.
             let client = error.trouble["client"].flatMap { context.access.client(id: $0.text(in: .english)) }
@@ -36,35 +46,19 @@ extension KeeperServer {
         }
     }
 
-    /// The client, and the app if it came with a pass.
-    private func caller(of request: Request, _ context: ServerContext) throws(Failure) -> (Client, App?)? {
-        let path = request.uri.path.utf8.drop { $0 == UInt8(ascii: "/") }
-        guard !Route.ownPrefixes.contains(where: { path.starts(with: $0.utf8.dropFirst()) }) else { return nil }
-        guard let credential = context.query["access_token"] else {
-            let client: Client
-            do { client = try context.authenticate(request) } catch {
-                if error.trouble.code == "address-not-allowed", path.contains(UInt8(ascii: "/")) { throw error }
-                // SDKs send these with a secret instead of a token, and a key would not help.
-                guard let prefix = Call.neverPassedOn.first(where: { path.starts(with: $0.utf8.dropFirst()) }) else {
-                    return nil
-                }
-                throw Failure(.forbidden, Trouble("gateway.never", ["path": .text(prefix)]))
-            }
-            // All of WeChat's paths have two parts or more; `/tokn` deserves our own 404.
-            let isCall = client.can(.call) ? path.contains(UInt8(ascii: "/")) : path.starts(with: "cgi-bin/".utf8)
-            return isCall ? (client, nil) : nil
-        }
-        return try caller(showing: credential, context)
-    }
-
-    /// The client whose key or pass stands in place of a token, and the app of the pass.
-    func caller(showing credential: String, _ context: ServerContext) throws(Failure) -> (Client, App?) {
-        if let client = context.access.client(key: credential) {
-            try context.checkAddress(of: client)
-            return (client, nil)
-        }
-        let (app, client) = try holder(ofPass: credential, context)
-        return (client, app)
+    private func passOnWithToken(
+        _ request: Request, to path: WeChatPath, _ context: ServerContext
+    ) async throws(Failure) -> Response? {
+        guard let caller = try caller(of: request, to: path, context) else { return nil }
+        var context = context
+        context.client = caller.client
+        connections.noteKey(on: context.channel)
+        try admit(caller.client, .calls)
+        let call = try Call(request, to: path, by: caller.client, passApp: caller.passApp, context)
+        let place = try gatewayState.clientPlaces.take(for: caller.client.id)
+        context.acceptBody()
+        let (response, rest) = try await forward(call, Upload(request.body, length: call.length), context)
+        return Response(relaying: response, rest, holding: place, on: context.channel.eventLoop)
     }
 
     private func forward(
@@ -106,8 +100,8 @@ extension KeeperServer {
     }
 
     /// Sends the call once, and reads enough of the response to recognise an error.
-    private func send(
-        _ call: Call, _ upload: Upload, with token: Token
+    func send(
+        _ call: Call, _ upload: Upload, with token: Token?
     ) async throws(Failure) -> (response: CurlResponse, rest: CurlStream, reply: WeChatReply?) {
         let (gateway, peekSize) = (gatewayState, 64 << 10)
         func nextChunk(wasSent: Bool) async throws(CurlError) -> [UInt8] {
@@ -129,16 +123,13 @@ extension KeeperServer {
             }
             let reply = response.body.count <= peekSize ? WeChatReply(response) : nil
             gateway.count(call, as: response.status < 300 ? "\(reply?.errcode ?? 0)" : "http-\(response.status)")
-            if let reply, reply.refusesAddress || reply.errcode == 0 {
-                let trouble = reply.errcode == 0 ? nil : reply.refusal(for: call.app, token: token).trouble
-                provider.noteAddressRefusal(trouble, app: call.app.id)
-            }
-            return (response.masking(token), rest, reply)
+            if let reply { noteAddress(after: call, reply, token: token) }
+            return (token.map(response.masking) ?? response, rest, reply)
         } catch {
             gateway.count(call, as: error.wasSent ? "no-answer" : "not-sent")
             let trouble = error.wasSent ? Trouble("gateway.no-answer", ["detail": "\(error)"]) : error.trouble
             if error.cause != .cancelled {
-                let (client, app) = (call.client.id, call.app)
+                let (client, app) = (call.client, call.app)
                 warn(
                     trouble,
                     ["client": "\(client)", "app.id": "\(app.id)", "app.name": "\(app.name)", "path": "\(call.path)"])
@@ -146,117 +137,51 @@ extension KeeperServer {
             throw Failure(error.wasSent ? .gatewayTimeout : .serviceUnavailable, trouble)
         }
     }
-}
 
-/// A request that may go to WeChat; its path is rebuilt from plain words, so WeChat reads what we have checked.
-private struct Call {
-    /// Prefixes, in lower case, of paths that take a secret or reset quotas, or that issue or reveal a credential.
-    static let neverPassedOn = [
-        "/sns/", "/cgi-bin/component/", "/cgi-bin/service/", "/cgi-bin/clear_quota", "/cgi-bin/openapi/quota/clear",
-        "/cgi-bin/token", "/cgi-bin/stable_token", "/cgi-bin/gettoken", "/cgi-bin/corpgroup/corp/gettoken",
-        "/cgi-bin/ticket/", "/cgi-bin/get_jsapi_ticket",
-        "/cgi-bin/openapi/rid/",  // Shows the URL of an earlier request, token included.
-    ]
-    /// Not `Accept-Encoding`, or we could not read errcodes.
-    private static let passedHeaders: Set = ["content-type", "content-encoding", "accept", "range", "user-agent"]
-
-    let client: Client
-    let app: App
-    let path: String
-    let length: Int?
-    private let method: String
-    private var query: [String] = []
-    private var headers: [String: String] = [:]
-
-    /// Throws 403 for whatever the client may not send.
-    init(_ request: Request, _ client: Client, passApp: App?, _ context: ServerContext) throws(Failure) {
-        let words = Array(request.uri.path.utf8).split(separator: UInt8(ascii: "/"))
-        let path = words.map { "/" + String(utf8: $0) }.joined()
-        func require(_ condition: Bool, else code: String) throws(Failure) {
-            guard !condition else { return }
-            throw Failure(
-                .forbidden,
-                Trouble(
-                    code, ["client": .text(client.id), "path": .text(path), "app": passApp.map { .text($0.label) }]))
+    /// Raises the alarm if WeChat has refused this node's address, and ends it after a call that was accepted.
+    private func noteAddress(after call: Call, _ reply: WeChatReply, token: Token?) {
+        guard call.kind != .keyless else { return }
+        let app = call.app.id
+        if reply.refusesAddress {
+            gatewayState.refusedKinds.withLock { $0[app] = call.kind }
+            provider.noteAddressRefusal(reply.refusal(for: call.app, token: token).trouble, app: app)
+        } else if reply.errcode == 0 {
+            // The allow-list may spare logins, so a login says nothing about other calls.
+            let wasLoginRefused = gatewayState.refusedKinds.withLock { $0[app] == .appSecret }
+            if call.kind == .token || wasLoginRefused { provider.noteAddressRefusal(nil, app: app) }
         }
-        try require(client.can(.call), else: "gateway.no-right")
-        let isPlain =
-            path.utf8.count <= 200 && words.joined().allSatisfy { $0.isAlphanumeric || "_-".utf8.contains($0) }
-        try require(isPlain && [.get, .post].contains(request.method), else: "gateway.malformed")
-        try require(!Self.neverPassedOn.contains(where: (path.lowercased() + "/").hasPrefix), else: "gateway.never")
-        try require(client.mayCall(path: path), else: "gateway.path")
-
-        var ours: [String: String] = [:]
-        for field in Array((request.uri.query ?? "").utf8).split(separator: UInt8(ascii: "&")) {
-            let (name, value) = Form.fields(field)[0]
-            if ["accesstoken", "fromappid"].contains(String(utf8: name.utf8.filter(\.isAlphanumeric)).lowercased()) {
-                let isFirst = ours.updateValue(value, forKey: name) == nil
-                try require(isFirst && ["access_token", "from_appid"].contains(name), else: "gateway.malformed")
-            } else {
-                // Not `;`, which some servers take for `&`.
-                query.append(String(utf8: field).percentEncoded(keeping: "%=+,/:?@!$'()*[]|"))
-            }
-        }
-        app = try context.access.app(ours["from_appid"] ?? passApp?.id.rawValue, calledBy: client)
-        try require(passApp == nil || passApp?.id == app.id, else: "gateway.other-app")
-
-        for field in request.headers {
-            let name = field.name.canonicalName
-            if Self.passedHeaders.contains(name) || name.hasPrefix("wechatmp-") {
-                headers[field.name.rawName] = field.value
-            }
-        }
-        (self.client, self.path, method) = (client, path, request.method.rawValue)
-        length = request.headers[.contentLength].flatMap { Int($0) }
-    }
-
-    func request(to base: HTTPURL, token: Token, body: [UInt8], remainder: CurlRequest.Remainder) -> CurlRequest {
-        var request = CurlRequest(base.appending(path: path), method: method, headers: headers, body: body)
-        request.url.query = ([Form.encode([("access_token", token.secret)])] + query).joined(separator: "&")
-        (request.remainder, request.idleTimeout) = (remainder, .seconds(20))
-        return request
     }
 }
 
 /// The gateway's connections and counters; it shares no thread, connection or limit with the fetching of tokens.
 final class Gateway: Sendable {
     /// A call takes up to two descriptors and about 1 MB.
-    private static let limits = (inFlight: 320, inFlightPerClient: 256, series: 1000, pathsPerClient: 100)
-
-    /// One call in flight, for as long as this object lives.
-    fileprivate final class Slot: Sendable {
-        private let gateway: Gateway
-        private let client: String
-
-        init(_ gateway: Gateway, client: String) throws(Failure) {
-            try gateway.inFlight.withLock { calls throws(Failure) in
-                guard calls[client] ?? 0 < limits.inFlightPerClient, calls.values.reduce(0, +) < limits.inFlight else {
-                    throw Failure(.tooManyRequests, Trouble("gateway.busy"), errcode: -1)
-                }
-                calls[client, default: 0] += 1
-            }
-            (self.gateway, self.client) = (gateway, client)
-        }
-
-        deinit { gateway.inFlight.withLock { $0[client]? -= 1 } }
-    }
+    private static let limits = (inFlight: 320, keylessInFlight: 64, series: 1000, pathsPerClient: 100)
 
     struct Series: Hashable { let app, path, errcode: String }
 
+    let clientPlaces = Places(total: limits.inFlight, each: 256)
+    /// Apart from those of clients, so that calls without a key cannot crowd them out.
+    let keylessPlaces = Places(total: limits.keylessInFlight, each: 32)
+    let keylessCalls = AddressLimiter(200, per: .seconds(2))
+    /// Requests with an `access_token` that is neither a key nor a pass.
+    let realTokens = AddressLimiter(3, per: .seconds(60))
+
     fileprivate let route: WeChatRoute
-    fileprivate let curl = CurlClient(limit: limits.inFlight, keepsConnections: true)
-    private let inFlight = Mutex<[String: Int]>([:])
+    fileprivate let curl = CurlClient(limit: limits.inFlight + limits.keylessInFlight, keepsConnections: true)
+    /// The kind of each app's last call that WeChat refused for our address.
+    fileprivate let refusedKinds = Mutex<[AppID: Call.Kind]>([:])
     private let calls = Mutex<[Series: Int]>([:])
     private let paths = Mutex<[String: Set<String>]>([:])
 
     init(_ configuration: Configuration) throws { route = try WeChatRoute(configuration) }
 
     var counts: [Series: Int] { calls.withLock { $0 } }
-    var callsInFlight: Int { inFlight.withLock { $0.values.reduce(0, +) } }
+    var callsInFlight: Int { clientPlaces.count + keylessPlaces.count }
 
     /// Callers choose the paths, so each has a share, and new series beyond the limit keep only their errcode.
     fileprivate func count(_ call: Call, as errcode: String) {
-        let path = paths.withLock { [client = call.client.id] paths in
+        let path = paths.withLock { [client = call.client] paths in
             if paths[client]?.count ?? 0 < Self.limits.pathsPerClient { paths[client, default: []].insert(call.path) }
             return paths[client]?.contains(call.path) == true ? call.path : "other"
         }
@@ -312,8 +237,8 @@ extension Response {
     ]
 
     /// WeChat's response, as fast as the caller reads it; if WeChat breaks off, so does the caller's connection.
-    fileprivate init(
-        relaying first: CurlResponse, _ rest: CurlStream, holding slot: Gateway.Slot, on loop: any EventLoop
+    init(
+        relaying first: CurlResponse, _ rest: CurlStream, holding slot: Places.Place, on loop: any EventLoop
     ) {
         // A file that somebody uploaded must not run as a script beside the status page.
         var headers: HTTPFields = [.contentSecurityPolicy: "sandbox"]

@@ -10,6 +10,7 @@ import KeeperSupport
 struct Pass {
     /// Five minutes more than the `expires_in` we announce, for clocks that differ between nodes.
     static let lifetimeInSeconds = 7500
+    static let prefix = "wxp_"
     private static let macSize = 16
 
     let app: String
@@ -19,16 +20,17 @@ struct Pass {
 
     func signed(for key: Client.Key, with secret: ClusterSecret) -> String {
         let claims = Array("\(app) \(client) \(expiry)".utf8)
-        return "wxp_"
-            + (Crypto.hmac(key.digest + claims, key: secret.key(for: "pass")).prefix(Self.macSize) + claims).hex
+        let mac = Crypto.hmac(key.digest + claims, key: secret.passKey).prefix(Self.macSize)
+        return Self.prefix + (mac + claims).hex
     }
 }
 
 extension Pass {
-    fileprivate init?(unverified text: String) {
-        guard text.utf8.count <= 1024, let bytes = [UInt8](hex: String(utf8: text.utf8.dropFirst(4))) else {
-            return nil
-        }
+    /// Reads the claims of whatever has the form of a pass.
+    init?(unverified text: String) {
+        guard text.utf8.count <= 1024, text.utf8.starts(with: Self.prefix.utf8),
+            let bytes = [UInt8](hex: String(utf8: text.utf8.dropFirst(Self.prefix.utf8.count)))
+        else { return nil }
         let claims = bytes.dropFirst(Self.macSize).split(separator: UInt8(ascii: " "), maxSplits: 2).map {
             String(utf8: $0)
         }
@@ -44,17 +46,32 @@ extension KeeperServer {
             .signed(for: client.keys[0], with: provider.secret)
     }
 
-    /// Checks a pass against the current configuration; 40001 and 42001 make an SDK fetch another.
-    func holder(ofPass text: String, _ context: ServerContext) throws(Failure) -> (App, Client) {
+    /// Checks a pass against the current configuration.
+    ///
+    /// One that cannot be verified gets 42001 like an expired one, because some programs fetch another on no other code.
+    func holder(ofPass text: String, _ context: ServerContext) throws(Failure) -> Caller {
         guard let pass = Pass(unverified: text), let client = context.access.client(id: pass.client), client.can(.call),
-            let key = client.keys.first(where: {
-                Crypto.isEqual(pass.signed(for: $0, with: provider.secret).utf8, text.utf8)
-            })
-        else { throw Failure(.unauthorized, Trouble("gateway.bad-pass"), errcode: 40_001) }
+            let key = client.keys.first(where: { isGenuine(text, claiming: pass, for: $0) })
+        else { throw Failure(.unauthorized, Trouble("gateway.bad-pass"), errcode: 42_001) }
         guard time(nil) < min(pass.expiry, key.expiry ?? .max) else {
             throw Failure(.unauthorized, Trouble("gateway.expired-pass", ["client": .text(client.id)]), errcode: 42_001)
         }
         try context.checkAddress(of: client)
-        return (try context.access.app(pass.app, calledBy: client), client)
+        return Caller(client: client, passApp: try context.access.app(pass.app, calledBy: client))
     }
+
+    private func isGenuine(_ text: String, claiming pass: Pass, for key: Client.Key) -> Bool {
+        var secrets = [provider.secret]
+        if let formerSecret, pass.expiry <= formerSecret.lastExpiry { secrets.append(formerSecret.secret) }
+        return secrets.contains { Crypto.isEqual(pass.signed(for: key, with: $0).utf8, text.utf8) }
+    }
+}
+
+/// The secret that a node had before it joined a cluster, for the passes that it issued until then.
+struct FormerSecret {
+    let secret: ClusterSecret
+    /// No pass from before this process started expires later; in Unix seconds.
+    let lastExpiry = time(nil) + Pass.lifetimeInSeconds
+
+    init(_ secret: Secret) { self.secret = ClusterSecret(secret, cluster: "") }
 }

@@ -6,14 +6,17 @@ import RedisStore
 import Synchronization
 import WeChatClient
 
-/// The keys that all nodes of a cluster share; nothing made with one is valid for another purpose or cluster.
+/// The keys that all nodes of a cluster share; only a pass is valid in another cluster with the same secret.
 package struct ClusterSecret: Sendable, CustomReflectable {
     fileprivate let seal: Seal
+    /// Independent of the cluster's name, so that passes outlive a single node's becoming a cluster.
+    let passKey: [UInt8]
     private let root: [UInt8]
     private let fingerprints: [UInt8]
 
     package init(_ secret: Secret, cluster: String) {
         seal = Seal(secret: secret, cluster: cluster)
+        passKey = Crypto.deriveKey(from: secret.reveal().utf8, purpose: "wxkeeper pass")
         root = Crypto.deriveKey(from: secret.reveal().utf8, purpose: "wxkeeper cluster \(cluster)")
         fingerprints = Crypto.deriveKey(from: root, purpose: "fingerprint")
     }

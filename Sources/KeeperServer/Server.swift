@@ -2,7 +2,7 @@ import FoundationEssentials
 import HTTPTypes
 import HummingbirdCore
 package import KeeperConfiguration
-import KeeperCore
+package import KeeperCore
 import KeeperSupport
 import KeeperTLS
 package import Logging
@@ -21,6 +21,7 @@ package final class KeeperServer: Sendable {
     let limiter = RateLimiter()
     let peers: Peers
     let gatewayState: Gateway
+    let formerSecret: FormerSecret?
     let healthCache = HealthCache()
     let renderQueue = RenderQueue()
     /// Answers that held a token, a ticket or a signature.
@@ -36,14 +37,16 @@ package final class KeeperServer: Sendable {
     private let warnings = Mutex<[String: (next: NIODeadline, suppressed: Int)]>([:])
 
     /// Prepares a server; throws if an address of WeChat is not a URL.
+    /// - Parameter formerSecret: what this node had as a single node; passes signed with it work until they expire.
     package init(
         _ configuration: Configuration, provider: any Provider, limits: ConnectionLimits = ConnectionLimits(),
-        logger: Logger
+        formerSecret: Secret? = nil, logger: Logger
     ) throws {
         (self.provider, self.logger, node) = (provider, logger, configuration.node)
         connections = ConnectionTable(limits)
         peers = Peers(secret: provider.secret)
         gatewayState = try Gateway(configuration)
+        self.formerSecret = formerSecret.map { FormerSecret($0) }
         currentAccess = Mutex(Access(configuration))
         tls = Mutex(node.tls)
     }

@@ -7,6 +7,10 @@ info:
     Send `Accept-Language: zh` for messages in Chinese. On paths that need a key, an unknown parameter is an error.
 
     Clients with the right `call` can also use WeChat's other API paths here; WeChat's documentation describes those.
+    They send a pass or their key as `access_token`, or the key as `Bearer`; Basic authentication is refused there.
+
+    `/sns/userinfo`, `/sns/auth` and `/sns/oauth2/refresh_token` need no key, but an address of a client with `login`;
+    `/cgi-bin/webhook/*` needs an address of a client with `call`. Anybody else gets a 307 to WeChat.
 servers: [{ url: / }]
 security: [{ bearer: [] }, { basic: [] }]
 tags:
@@ -15,6 +19,10 @@ tags:
     description: |
       WeChat's own paths, for unmodified SDKs; the secret is a client key. As at WeChat, errors come with HTTP 200, and
       the GET paths also take their parameters by POST. A client that can `call` gets a pass instead of the token.
+  - name: login
+    description: |
+      WeChat's paths for user login; the secret is the key of a client with the right `login`. The node puts the
+      AppSecret in and sends the call once. Errors come with HTTP 200, unless the code may have been used.
   - { name: health, description: For load balancers and supervisors; needs no key and names no app. }
   - { name: observation, description: Needs the right `observe`. }
   - { name: operation, description: Needs the right `operate`. }
@@ -181,6 +189,35 @@ paths:
       security: []
       parameters: [$ref: "#/components/parameters/access_token"]
       responses: { "200": { $ref: "#/components/responses/WeChat" } }
+
+  /sns/jscode2session:
+    get:
+      operationId: loginSession
+      summary: Exchange the code of a Mini Program's user for a session
+      tags: [login]
+      security: []
+      parameters:
+        - { name: appid, in: query, required: true, schema: { $ref: "#/components/schemas/AppID" } }
+        - { name: secret, in: query, required: true, schema: { type: string } }
+        - { name: js_code, in: query, required: true, schema: { type: string } }
+        - { name: grant_type, in: query, required: true, schema: { type: string, enum: [authorization_code] } }
+      responses:
+        "200": { $ref: "#/components/responses/Login" }
+        default: { $ref: "#/components/responses/Failure" }
+  /sns/oauth2/access_token:
+    get:
+      operationId: loginUserToken
+      summary: Exchange the code of a web or mobile user for that user's token
+      tags: [login]
+      security: []
+      parameters:
+        - { name: appid, in: query, required: true, schema: { $ref: "#/components/schemas/AppID" } }
+        - { name: secret, in: query, required: true, schema: { type: string } }
+        - { name: code, in: query, required: true, schema: { type: string } }
+        - { name: grant_type, in: query, required: true, schema: { type: string, enum: [authorization_code] } }
+      responses:
+        "200": { $ref: "#/components/responses/Login" }
+        default: { $ref: "#/components/responses/Failure" }
 
   /livez:
     get:
@@ -357,8 +394,12 @@ components:
             properties:
               errcode: { type: integer, description: "WeChat's code if it gave one, otherwise the HTTP status." }
               errmsg: { type: string, description: What happened and what to do. }
+    Login:
+      description: WeChat's answer with its own type, or an errcode of ours (40125, 48001, 45011, or -1 if nothing was sent).
+      content:
+        "*/*": { schema: {} }
     WeChat:
-      description: A token, a ticket, or an errcode other than 0.
+      description: A token, a ticket, or an errcode other than 0. A ticket's `expires_in` is at least 1800.
       content:
         application/json:
           schema:

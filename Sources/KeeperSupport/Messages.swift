@@ -412,6 +412,9 @@ let messageTable = """
     unknown-path
       no such path< (did you mean {suggestion}?)> | /openapi.yaml lists all paths
       路径不存在<（是不是 {suggestion}？）> | 全部接口见 /openapi.yaml
+    wrong-base-url warning
+      no such path: the program's base URL is probably wrong | change it so that the program asks for {path}, with nothing before it; some programs need /cgi-bin/ at the end of their base URL, and others add it themselves
+      路径不存在，多半是程序里的接口地址（base URL）填错了 | 请修改该地址，使请求路径正好是 {path}；有的程序要求地址以 /cgi-bin/ 结尾，有的会自己加上
     wrong-method
       method not allowed | use {allowed}
       请求方法不对 | 请使用 {allowed}
@@ -498,15 +501,24 @@ let messageTable = """
       连接数或连接占用的内存达到上限，已关闭 {count} 个连接 | 请检查是否有客户端泄漏连接，或在前面加一层负载均衡
 
     # The gateway
-    gateway.bad-pass
+    gateway.real-token
       access_token is neither a pass from this wxkeeper nor a client key, and WeChat's own tokens do not work here | fetch a pass from /cgi-bin/token or /cgi-bin/gettoken with a client that can call
       access_token 不是本服务签发的通行证，也不是客户端密钥；微信的真实 token 在这里不能使用 | 请用有 call 权限的客户端从 /cgi-bin/token 或 /cgi-bin/gettoken 获取通行证
+    gateway.real-token-again warning
+      {address} keeps sending an access_token that is neither a pass nor a client key | point the program's token URL at wxkeeper too, give it a client key as its secret, add call to that client's can list, and clear the program's token cache
+      {address} 反复发来的 access_token 既不是通行证，也不是客户端密钥 | 请把程序获取 token 的地址也改成 wxkeeper，secret 填客户端密钥，给该客户端加上 call 权限，再清空程序的 token 缓存
+    gateway.bad-pass
+      the pass cannot be verified: it is damaged, or its key or the cluster secret has changed | fetch a new access_token
+      通行证校验失败：内容不完整，或者客户端密钥、集群密钥已更换 | 请重新获取 access_token
     gateway.expired-pass
       the pass has expired | fetch a new access_token
       通行证已过期 | 请重新获取 access_token
     gateway.no-right
       client {client} may not call WeChat through wxkeeper | add call to its can list
       客户端 {client} 无权通过 wxkeeper 调用微信接口 | 请在它的 can 中加上 call
+    gateway.basic
+      client {client} used Basic authentication, which the gateway refuses because browsers send it by themselves | send Authorization: Bearer KEY
+      客户端 {client} 使用了 Basic 认证；浏览器会自动带上这种认证，所以网关不接受 | 请改用 Authorization: Bearer KEY
     gateway.which-app
       client {client} has several apps | add from_appid=APPID to the query
       客户端 {client} 可以使用多个应用 | 请在 URL 中加上 from_appid=APPID
@@ -516,12 +528,36 @@ let messageTable = """
     gateway.path
       client {client} may not call {path} | add the path to its calls list
       客户端 {client} 无权调用 {path} | 请把这个路径加入它的 calls
-    gateway.never
-      {path} is never passed on<, for client {client} or any other> | call WeChat directly for this path
-      网关不转发 {path}<（客户端 {client}）> | 这个接口请直接请求微信
+    gateway.not-named
+      {path} hands out a credential, and the calls list of client {client} does not name it | add the whole path to that list; a prefix is not enough
+      {path} 会返回凭证，而客户端 {client} 的 calls 里没有单独列出它 | 请把完整路径加入 calls，只写前缀不够
+    gateway.never.secret
+      {path} is never passed on<, for client {client} or any other>: it needs a secret or token that wxkeeper does not supply | call WeChat directly for this path
+      网关不转发 {path}<（客户端 {client}）>：wxkeeper 不提供该接口所需的密钥或 token | 这个接口请直接请求微信
+    gateway.never.quota
+      {path} is never passed on<, for client {client} or any other>: an account may reset its quotas only a few times a month | call WeChat directly for this path
+      网关不转发 {path}<（客户端 {client}）>：每个账号每月只能重置几次额度 | 这个接口请直接请求微信
+    gateway.never.token
+      {path} is never passed on<, for client {client} or any other>: its answer shows a token or ticket | call WeChat directly for this path
+      网关不转发 {path}<（客户端 {client}）>：它的响应里有 token 或 ticket | 这个接口请直接请求微信
     gateway.malformed
-      the request of client {client} was not passed on | use GET or POST, spell the path as WeChat does (only letters, digits, _, - and /), and send access_token and from_appid at most once
-      客户端 {client} 的请求格式不符，未转发 | 请使用 GET 或 POST，路径按微信文档书写（只能包含字母、数字、_、- 和 /），access_token 和 from_appid 不要重复
+      the request< of client {client}> was not passed on | use GET or POST, spell the path as WeChat does (only letters, digits, _, - and /), send at most 100 parameters, and access_token and from_appid at most once
+      <客户端 {client} 的>请求格式不符，未转发 | 请使用 GET 或 POST，路径按微信文档书写（只能包含字母、数字、_、- 和 /），参数不超过 100 个，access_token 和 from_appid 不要重复
+    login.repeated
+      a login of client {client} repeats a parameter, and was not passed on | send each parameter once, and URL-encode the user's code
+      客户端 {client} 的登录请求里有重复的参数，未转发 | 每个参数只能出现一次，用户的 code 要做 URL 编码
+    login.wecom
+      client {client} named a WeCom application, which has no login under /sns/ | add call to its can list, and use /cgi-bin/auth/getuserinfo or /cgi-bin/miniprogram/jscode2session
+      客户端 {client} 指定的是企业微信应用，不能通过 /sns/ 登录 | 请给它加上 call 权限，改用 /cgi-bin/auth/getuserinfo 或 /cgi-bin/miniprogram/jscode2session
+    login.not-json
+      WeChat or a proxy answered the login with HTTP {status} and not with WeChat's JSON; the code may have been used | let the user log in again; if this goes on, run wxkeeper check --live
+      登录请求收到的不是微信的正常响应（HTTP {status}），code 可能已被使用 | 请让用户重新登录；如果持续出现，请执行 wxkeeper check --live
+    keyless.redirected
+      a call without a key from {address} was redirected to WeChat | follow the redirect; or have it passed on: give a client the {right} permission and this address in its "from" list, and list any load balancer in node.trusted-proxies
+      来自 {address} 的请求不带密钥，已重定向到微信 | 请跟随重定向；如需由 wxkeeper 转发，请给某个客户端加上 {right} 权限并把该地址加入它的 from，负载均衡要加入 node.trusted-proxies
+    keyless.rate-limited warning
+      {address} sends more than 100 calls a second without a key | slow down, or send these calls to WeChat directly
+      {address} 不带密钥的请求超过每秒 100 次 | 请降低频率，或让这些请求直接访问微信
     gateway.busy warning
       too many calls to WeChat are in flight, so this one was not sent | try again shortly, or add nodes
       正在转发的请求过多，本次请求未发出 | 请稍后重试，或增加节点

@@ -30,6 +30,9 @@ public actor FileStore: Store {
         unsafe StoreActor.shared.unownedExecutor
     }
 
+    /// The secret that a single node has left in `folder`; nil if there is none or it cannot be read.
+    public static func secret(in folder: String) -> Secret? { try? StateFile.secret(in: folder) }
+
     /// Locks `folder` and reads the files `state` and `secret` in it, creating whatever is missing.
     ///
     /// A damaged state file counts as empty.

@@ -38,12 +38,26 @@ final class StateFile: Sendable {
         guard flock(lock.number, LOCK_EX | LOCK_NB) == 0 else {
             throw errno == EWOULDBLOCK ? .rejected(Trouble("state-locked", ["path": .text(folder)])) : .file(folder)
         }
-        var text = try Self.read(folder + "/secret").map { String(decoding: $0, as: UTF8.self).trimmed } ?? ""
-        if text.utf8.count < 32 {
-            text = Crypto.randomBytes(32).hex
-            try Self.replace("secret", in: folder, with: Data("\(text)\n".utf8))
+        self.folder = folder
+        if let found = try Self.secret(in: folder) {
+            secret = found
+        } else {
+            secret = try Self.makeSecret(in: folder)
         }
-        (self.folder, secret, seal) = (folder, Secret(text), Seal(secret: Secret(text), cluster: ""))
+        seal = Seal(secret: secret, cluster: "")
+    }
+
+    /// Nil if the file is missing, or too short to be ours.
+    static func secret(in folder: String) throws(StoreError) -> Secret? {
+        guard let bytes = try read(folder + "/secret") else { return nil }
+        let text = String(decoding: bytes, as: UTF8.self).trimmed
+        return text.utf8.count < 32 ? nil : Secret(text)
+    }
+
+    private static func makeSecret(in folder: String) throws(StoreError) -> Secret {
+        let text = Crypto.randomBytes(32).hex
+        try replace("secret", in: folder, with: Data("\(text)\n".utf8))
+        return Secret(text)
     }
 
     func unlock() { _ = flock(lock.number, LOCK_UN) }

@@ -63,6 +63,17 @@ extension SimulatedWeChat {
             let app = try app(in: input)
             let type = try input.choice("type", among: app.ticketTypes, by: \.rawValue) ?? .jsapi
             return ["fingerprint": fingerprint(issue(for: app, on: .ticket(type), at: now).value)]
+        case ("POST", "code"):
+            try input.allow("appid", "openid")
+            let openid = input["openid"] ?? "user"
+            return ["code": issueCode(for: try app(in: input).id, openid: openid, at: now), "openid": openid]
+        case ("GET", "code"):
+            try input.allow("code")
+            let code = users.codes[try input.required("code")]
+            return ["known": code != nil, "used": code?.isUsed ?? false, "arrivals": code?.arrivals ?? 0]
+        case ("GET", "codes"):
+            let used = users.codes.values.count { $0.isUsed }
+            return ["issued": users.codes.count, "used": used, "repeated": users.repeatedCodes.count]
         case ("POST", "fault"):
             if input["appid"] != nil { _ = try app(in: input) }
             return ["id": faults.arm(try input.fault())]
@@ -176,13 +187,15 @@ private struct Parameters {
     func app() throws(ControlError) -> SimulatedApp {
         try allow(
             "appid", "secret", "corporation", "allow_list", "token_length", "classic_per_day", "stable_per_day",
-            "forced_per_day", "per_minute")
+            "forced_per_day", "per_minute", "allow_list_guards_login")
         var app = try SimulatedApp(
             id: required("appid"), secret: required("secret"), corporation: values["corporation"])
         app.allowList = values["allow_list"]?.split(separator: ",").map(String.init) ?? []
         if let wrong = app.allowList.first(where: { Network($0) == nil }) {
             throw ControlError(message: "allow_list has \(wrong); expected 10.0.0.1 or 10.0.0.0/24")
         }
+        app.allowListGuardsLogin =
+            try choice("allow_list_guards_login", among: [true, false], by: \.description) ?? false
         app.tokenLength = try number("token_length", in: 16...8192) ?? app.tokenLength
         app.classicPerDay = try number("classic_per_day") ?? app.classicPerDay
         app.stablePerDay = try number("stable_per_day") ?? app.stablePerDay

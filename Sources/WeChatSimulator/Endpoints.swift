@@ -9,6 +9,7 @@ extension SimulatedWeChat {
             switch request.endpoint {
             case .token, .stableToken: login?.appid
             case .weComToken: corporations[login?.appid ?? ""]?[login?.secret ?? ""] ?? login?.appid
+            case .session, .userToken, .userTokenRefresh: request.query["appid"]
             default: standing(of: request.query["access_token"] ?? "", at: now)?.owner
             }
         let node = request.headers["x-wxkeeper-node"]
@@ -18,6 +19,7 @@ extension SimulatedWeChat {
             fault: faults.strike(app: app, endpoint: request.endpoint, node: node), start: now,
             credential: request.query["access_token"])
         log.append(call)
+        if let code = request.code { users.codes[code]?.arrivals += 1 }
         return call
     }
 
@@ -52,25 +54,50 @@ extension SimulatedWeChat {
     ) throws(Refusal) -> Reply {
         switch request.endpoint {
         case .token: guard request.method == "GET" else { throw .getRequired }
-        case .stableToken, .message, .upload: guard request.method == "POST" else { throw .postRequired }
+        case .stableToken, .message, .upload, .robot, .robotUpload:
+            guard request.method == "POST" else { throw .postRequired }
         default: break
         }
-        let app = try authenticate(request, call, at: now)
         call.result = .accepted
         switch request.endpoint {
         case .token, .stableToken, .weComToken:
+            let app = try authenticate(request, call, at: now)
             return .json(try token(of: app, &call, at: now))
         case .ticket, .corporationTicket, .agentTicket:
+            let app = try authenticate(request, call, at: now)
             return .json(try ticket(of: app, type: request.query["type"], &call, at: now))
+        case .session, .userToken:
+            return .json(try exchangeCode(request, at: now))
+        case .userTokenRefresh:
+            return .json(try refreshUserToken(request, at: now))
+        case .userInfo:
+            return .json(try userInfo(request, at: now))
+        case .userTokenCheck:
+            _ = try userInfo(request, at: now)
+            return .json(.success)
+        case .robot, .robotUpload:
+            guard request.query["key"]?.isEmpty == false else { throw .invalidRobot }
+            return try carryOut(request, call, at: now)
+        case .domainIP, .message, .upload, .download, .echo, .unknown:
+            _ = try authenticate(request, call, at: now)
+            return try carryOut(request, call, at: now)
+        }
+    }
+
+    /// Answers an ordinary call whose token or robot key is good.
+    private mutating func carryOut(
+        _ request: SimulatedRequest, _ call: SimulatedCall, at now: Instant
+    ) throws(Refusal) -> Reply {
+        switch request.endpoint {
         case .domainIP:
             let list: JSONObject = ["ip_list": ["203.0.113.10", "203.0.113.11"]]
             return .json(isWeCom(call) ? list.adding(.success) : list)
-        case .message:
+        case .message, .robot:
             struct Message: Decodable { let text: [String: String]? }
             guard let message = request.decodeBody(as: Message.self) else { throw .malformedJSON }
             messages[message.text?["content"] ?? String(utf8: request.body), default: 0] += 1
             return .json(.success.adding(isWeCom(call) ? ["msgid": "\(call.sequence)"] : ["msgid": call.sequence]))
-        case .upload:
+        case .upload, .robotUpload:
             guard request.length > 0 else { throw .mediaMissing }
             // Nothing is stored: the media_id is the length, and downloading it yields a picture that long.
             let media: JSONObject = [
@@ -86,7 +113,7 @@ extension SimulatedWeChat {
                 "method": request.method, "target": request.target, "body": String(utf8: request.body),
                 "headers": JSONObject(request.headers.map { ($0.key, $0.value) }),
             ])
-        case .unknown:
+        default:
             throw .invalidURL
         }
     }
@@ -148,7 +175,7 @@ extension SimulatedWeChat {
     private func isWeCom(_ call: SimulatedCall) -> Bool {
         switch call.endpoint {
         case .token, .stableToken, .ticket: false
-        case .weComToken, .corporationTicket, .agentTicket: true
+        case .weComToken, .corporationTicket, .agentTicket, .robot, .robotUpload: true
         default: apps[call.app ?? ""]?.corporation != nil
         }
     }

@@ -11,6 +11,8 @@ package struct SimulatedApp: Sendable {
     package var corporation: String?
     /// The addresses and networks (`10.0.0.0/8`) that may call; empty admits everybody.
     package var allowList: [String]
+    /// Whether `allowList` applies to logins too; WeChat's pages and its users disagree.
+    package var allowListGuardsLogin = false
     /// The number of characters in a token, at least 16.
     package var tokenLength: Int
     /// The daily quotas, and the quota per minute of each token endpoint.
@@ -48,6 +50,7 @@ package struct SimulatedWeChat: Sendable {
     var random: SplitMix64
     var log = CallLog()
     var faults = FaultList()
+    var users = Users()
     var messages: [String: Int] = [:]
     private(set) var apps: [String: SimulatedApp] = [:]
     /// WeCom's apps, by corpid and secret.

@@ -95,6 +95,12 @@ package final class SimulatorServer: Sendable {
     /// How often each message was delivered, by its `text.content` or else its whole body.
     package var messages: [String: Int] { machine.withLock { $0.messages } }
 
+    /// The users' codes that more than one request has carried.
+    package var repeatedCodes: [String] { machine.withLock { $0.users.repeatedCodes } }
+
+    /// How many requests have carried a user's code, whatever became of them.
+    package func arrivals(of code: String) -> Int { machine.withLock { $0.users.codes[code]?.arrivals ?? 0 } }
+
     /// The token last issued to an app on any line, dead or alive.
     package func token(of id: String) -> String? {
         withApp(id) { machine, app in
@@ -119,6 +125,11 @@ package final class SimulatorServer: Sendable {
 
     /// Adds an app, or changes its settings and keeps its tokens.
     package func put(_ app: SimulatedApp) { machine.withLock { $0.put(app) } }
+
+    /// Issues a code as `wx.login` or the OAuth page would; it is good once, for five minutes.
+    package func issueCode(for id: String, openid: String = "user") -> String {
+        machine.withLock { $0.issueCode(for: id, openid: openid, at: now) }
+    }
 
     /// Kills the app's newest token on every line.
     package func revoke(_ id: String) { _ = withApp(id) { $0.revoke($1, on: $1.tokenLines) } }

@@ -60,7 +60,7 @@ extension Secret {
     var sha256: String { Crypto.sha256(reveal().utf8).hex }
 
     /// An item of `clients:` for this key.
-    func clientEntry(id: String, rights: String = "read, refresh") -> String {
+    func clientEntry(id: String, rights: String = "read, refresh, login") -> String {
         """
           - id: \(id)
             key: { sha256: \(sha256) }

@@ -62,6 +62,45 @@ import WeChatSimulator
         }
     }
 
+    @Test(arguments: Balancer.allCases) func codeIsNotSentAgainWhenItsNodeDies(balancer: Balancer) async throws {
+        try await withCluster {
+            $0.balancers = [balancer]
+        } do: { cluster in
+            func login(_ code: String) -> String {
+                let query = "appid=\(stable)&secret=\(cluster.plan.callerKey)&grant_type=authorization_code"
+                return "\(cluster.front.url)/sns/jscode2session?\(query)&js_code=\(code)"
+            }
+            // These leave a kept connection to every node, which is where balancers like to try again.
+            let earlier = (1...6).map { _ in login(cluster.wechat.issueCode(for: stable)) }
+            #expect(try await Finished(running: "curl", ["-s"] + earlier).output.ranges(of: "session_key").count == 6)
+
+            cluster.wechat.arm(SimulatedFault(.lostAnswer, endpoint: .session, times: 1))
+            let code = cluster.wechat.issueCode(for: stable)
+            let urls = [cluster.front.url + "/livez", login(code)]
+            async let curl = Finished(running: "curl", ["-s", "-w", "%{http_code}"] + urls)
+            try await eventually("the code arrives") { cluster.wechat.arrivals(of: code) > 0 }
+            let sender = cluster.wechat.calls.last { $0.endpoint == .session }?.node
+            try await #require(cluster.nodes.first { $0.name == sender }).kill()
+
+            #expect(try await curl.output.hasSuffix("502"))
+            #expect(cluster.wechat.arrivals(of: code) == 1)
+        }
+    }
+
+    @Test func aProxyBeforeTheBalancerDoesNotLendItsAddress() async throws {
+        try await withCluster {
+            $0.balancers = Balancer.allCases
+            $0.nodes = 1
+        } do: { cluster throws in
+            for front in cluster.fronts {
+                let request = ["-s", "-w", "%{http_code}", front.url + "/sns/userinfo?access_token=x&openid=u"]
+                #expect(try await Finished(running: "curl", request).output.hasSuffix("200"))
+                let relayed = request + ["-H", "X-Forwarded-For: 203.0.113.9"]
+                #expect(try await Finished(running: "curl", relayed).output.hasSuffix("307"))
+            }
+        }
+    }
+
     @Test func largeBodiesStream() async throws {
         try await withCluster {
             ($0.balancers, $0.nodes) = (Balancer.allCases, 1)

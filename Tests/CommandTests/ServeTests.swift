@@ -53,6 +53,40 @@ import WeChatSimulator
         }
     }
 
+    /// The guide moves the node's own secret, so that all nodes know it; with a new one, only this node knows the old.
+    @Test(arguments: ["mv state/secret cluster-secret", "openssl rand -hex 32 > cluster-secret"])
+    func aPassStillWorksAfterAddingACluster(makingTheSecret: String) async throws {
+        try await Machine.with { machine in
+            let serve = "WXKEEPER_STATE=state wxkeeper serve --config a.yaml"
+            let url = "http://\(machine.address)/cgi-bin"
+            let client = clientSection.replacing("read", with: "call")
+            try machine.configure(client)
+            let single = try await machine.serve(serve)
+            let login = "\(url)/token?grant_type=client_credential&appid=\(appid)&secret=\(clientKey)"
+            let pass = try #require(await machine.run("curl -s '\(login)'").output.firstMatch(of: /wxp_\w+/)).0
+            await single.kill()
+
+            try await machine.run("umask 077 && \(makingTheSecret)").checked()
+            let redis = try await RedisServer(in: machine.sandbox)
+            try machine.configure(
+                client + "cluster: { name: prod, redis: '\(redis.url)', secret: { file: cluster-secret } }")
+            try await machine.serve(serve)
+            let call = try await machine.run("curl -s '\(url)/get_api_domain_ip?access_token=\(pass)'")
+            #expect(call.output.contains("ip_list"))
+        }
+    }
+
+    @Test func theGeneratedKeyLogsUsersIn() async throws {
+        try await Machine.with { machine in
+            try machine.configure()
+            try await machine.serve("WXKEEPER_STATE=state wxkeeper serve --config a.yaml")
+            let code = machine.wechat.issueCode(for: appid)
+            let query = "appid=\(appid)&secret=$(cat state/client.key)&grant_type=authorization_code&js_code=\(code)"
+            let login = try await machine.run("curl -s \"http://\(machine.address)/sns/jscode2session?\(query)\"")
+            #expect(login.output.contains("session_key"))
+        }
+    }
+
     @Test(.enabled { await canUnshare() }) func sigtermBeforeMainEndsPID1() async throws {
         try await Machine.with { machine in
             try machine.configure()

@@ -74,7 +74,7 @@ import Testing
         let (get, stable) = ("GET /cgi-bin/token?grant_type=client_credential", Self.stable)
         let cases: [(line: String, body: String?, errcode: Int?)] = [
             (get, nil, 41_002), ("\(get)&appid=wx1", nil, 41_004), ("GET /cgi-bin/token?appid=wx1", nil, 40_002),
-            ("\(get)&appid=none&secret=shop-key", nil, 40_013), ("\(get)&appid=none&secret=guess", nil, 40_125),
+            ("\(get)&appid=none&secret=shop-key", nil, 40_125), ("\(get)&appid=none&secret=guess", nil, 40_125),
             ("\(get)&appid=wxK&secret=shop-key", nil, 40_125), ("\(get)&appid=wx1&secret=watcher-key", nil, 40_125),
             ("\(get)&appid=wx1&secret=\(TestServer.appSecret)", nil, 40_125),
             ("\(get)&appid=wxK&secret=\(TestServer.appSecret)", nil, nil),
@@ -97,6 +97,19 @@ import Testing
                 let reply = try await s.send(http(line, body: body))
                 #expect([reply.status, reply.errcode] == [200, errcode], "\(line)")
             }
+        }
+    }
+
+    @Test func anOldTicketClaimsHalfAnHourButATokenItsTrueLife() async throws {
+        try await TestServer.with { s throws in
+            s.provider.with { $0.now = .seconds(3700 - 489) }
+            let tickets = [
+                "ticket/getticket?type=jsapi&access_token=token-wx1", "get_jsapi_ticket?access_token=token-hr",
+                "ticket/get?type=agent_config&access_token=token-hr",
+            ]
+            for target in tickets { #expect(try await s.get("/cgi-bin/" + target)["expires_in"] == "1800") }
+            #expect(try await s.get("/cgi-bin/token?\(Self.form)")["expires_in"] == "489")
+            #expect(try await s.get("/ticket?type=jsapi", key: "shop-key")["expires_in"] == "489")
         }
     }
 

@@ -38,7 +38,7 @@ private let hello = #"{"touser":"u","msgtype":"text","text":{"content":"hello"}}
             let foreign = Pass(app: "wx1", client: "bot", expiry: .max).signed(
                 for: key, with: ClusterSecret(Secret("other"), cluster: "test"))
             let credentials: [String: Int] = try await [
-                wechat.token(of: "wx1") ?? "": 40001, expired: 42001, foreign: 40001, "shop-key": 48001,
+                wechat.token(of: "wx1") ?? "": 40001, expired: 42001, foreign: 42001, "shop-key": 48001,
                 "far-key": 48001,
                 "wide-key": 48001, "bot-key&from_appid=hr": 48001, node.pass("wide") + "&from_appid=hr": 48001,
                 "bot-key&access_token=other": 48001,
@@ -66,9 +66,9 @@ private let hello = #"{"touser":"u","msgtype":"text","text":{"content":"hello"}}
             #expect(try await node.get(ticket + "bot-key").errcode == 48001)
             #expect(try await node.get(ticket + "wide-key&from_appid=wx1").errcode == 0)
             #expect(try await node.get("/cgi-bin/echo", key: "far-key").errcode == 48001)
-            #expect(try await node.get("/sns/jscode2session").errcode == 48001)
+            #expect(try await node.get("/sns/component/jscode2session").errcode == 48001)
             #expect(try await node.get("/token/refesh", key: "slow-key").status == 404)
-            try await eventually("the limit") { try await node.get("/sns/a", key: "slow-key").errcode == 45011 }
+            try await eventually("the limit") { try await node.get("/a.b/c", key: "slow-key").errcode == 45011 }
             #expect(wechat.calls.count == 1)
         }
     }
@@ -139,7 +139,7 @@ private let hello = #"{"touser":"u","msgtype":"text","text":{"content":"hello"}}
             let (old, new) = try await (node.pass("bot"), node.pass("new"))
             configuration.clients[bot].keys.removeFirst()
             node.server.reload(configuration)
-            #expect(try await node.get("/cgi-bin/echo?access_token=\(old)").errcode == 40001)
+            #expect(try await node.get("/cgi-bin/echo?access_token=\(old)").errcode == 42001)
             #expect(try await node.get("/cgi-bin/echo?access_token=\(new)")["method"] == "GET")
         }
     }
@@ -274,7 +274,8 @@ private let hello = #"{"touser":"u","msgtype":"text","text":{"content":"hello"}}
     /// Returns how many requests reached nginx, which judges what each path means.
     private func sendMutations(to node: TestServer, pass: String, isWide: Bool, seed: Int) async throws -> Int {
         let never = [
-            "/sns/userinfo", "/cgi-bin/clear_quota", "/cgi-bin/token", "/cgi-bin/stable_token", "/cgi-bin/component/a",
+            "/sns/component/a", "/cgi-bin/clear_quota", "/cgi-bin/token", "/cgi-bin/stable_token",
+            "/cgi-bin/component/a",
             "/cgi-bin/service/a", "/cgi-bin/openapi/rid/get",
         ]
         let starts = [

@@ -167,7 +167,9 @@ struct ObservationTests {
         try await TestServer.with { server in
             let paths = try await YAMLParser(Array(server.get("/openapi.yaml").body.utf8)).document()["paths"]
             let routes = server.server.routes.filter { $0.path != Peers.path }
-            #expect(paths?.members.map(\.key).sorted() == routes.map(\.path).sorted())
+            // The gateway answers the paths that have a row in its own table.
+            let passedOn = ["/sns/jscode2session", "/sns/oauth2/access_token"]
+            #expect(paths?.members.map(\.key).sorted() == (routes.map(\.path) + passedOn).sorted())
             for route in routes {
                 let operation = try #require(paths?[route.path]?[route.method.rawValue.lowercased()], "\(route.path)")
                 let needsKey = route.audience != .anyone && route.audience != .sdk

@@ -124,6 +124,37 @@ final class SimulatedWeChatTests {
         #expect(wechat.log.calls.map(\.errcode) == [nil, -1, -1, nil])
     }
 
+    @Test func aCodeIsGoodOnceForFiveMinutesAndOneApp() {
+        let codes = ["shop", "shop", "other"].map { wechat.issueCode(for: $0, openid: "u", at: .origin) }
+        #expect([codes[0], codes[0], codes[2], ""].map(logIn) == ["0", "40163", "40029", "41008"])
+        #expect(wechat.users.repeatedCodes == [codes[0]])
+        now = 300
+        #expect(logIn(codes[1]) == "42003")
+    }
+
+    @Test(arguments: [true, false]) func theAllowListMayOrMayNotGuardLogins(isGuarded: Bool) {
+        var app = SimulatedApp(id: "shop", secret: "s", allowList: ["10.0.0.1"])
+        app.allowListGuardsLogin = isGuarded
+        wechat.put(app)
+        #expect(logIn(wechat.issueCode(for: "shop", openid: "u", at: .origin)) == (isGuarded ? "40164" : "0"))
+    }
+
+    @Test func aUsersTokenIsNoAppsTokenAndCanBeRenewed() {
+        let code = wechat.issueCode(for: "shop", openid: "u", at: .origin)
+        let grant = call("/sns/oauth2/access_token?appid=shop&secret=s&grant_type=authorization_code&code=\(code)")
+        let check = "/sns/auth?openid=u&access_token=\(grant["access_token"] ?? "")"
+        #expect(probe(grant["access_token"]) == "40001")
+        now = 7200
+        #expect(call(check)["errcode"] == "42001")
+        let renewal = "appid=shop&grant_type=refresh_token&refresh_token=\(grant["refresh_token"] ?? "")"
+        _ = call("/sns/oauth2/refresh_token?\(renewal)")
+        #expect(call(check)["errcode"] == "0")
+    }
+
+    private func logIn(_ code: String) -> String {
+        call("/sns/jscode2session?appid=shop&secret=s&grant_type=authorization_code&js_code=\(code)")["errcode"] ?? "0"
+    }
+
     private func call(_ target: String, _ body: String = "") -> [String: String] {
         var request = SimulatedRequest(body.isEmpty ? "GET" : "POST", target)
         request.body = Array(body.utf8)

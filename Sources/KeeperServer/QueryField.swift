@@ -1,0 +1,58 @@
+import KeeperSupport
+
+/// One `name=value` of a caller's query, on its way to WeChat.
+struct QueryField {
+    /// Each field costs a few hashes, and strangers get this far.
+    private static let maxCount = 100
+    /// The configuration accepts no shorter key.
+    private static let shortestKey = 16
+
+    let name: String
+    let value: String
+    /// As WeChat will get it.
+    let encoded: String
+
+    init(name: String, value: String) {
+        self.name = name
+        self.value = value
+        encoded = Form.encode([(name, value)])
+    }
+
+    /// Keeps the caller's spelling, except for `;`, which some servers take for `&`.
+    private init(asSent bytes: ArraySlice<UInt8>) {
+        let decoded = Form.fields(bytes, plusIsSpace: false)[0]
+        name = decoded.name
+        value = decoded.value
+        encoded = String(utf8: bytes).percentEncoded(keeping: "%=+,/:?@!$'()*[]|")
+    }
+
+    /// The fields of a query; nil if there are more than 100.
+    static func all(in query: String?) -> [QueryField]? {
+        let parts = Array((query ?? "").utf8).split(separator: UInt8(ascii: "&"))
+        return parts.count <= maxCount ? parts.map { QueryField(asSent: $0) } : nil
+    }
+
+    /// The name's letters and digits in lower case, since nobody knows which spellings WeChat takes for the same name.
+    var foldedName: String { String(utf8: name.utf8.filter(\.isAlphanumeric)).lowercased() }
+
+    /// Whether WeChat may see the field.
+    ///
+    /// SDKs send what they take for the secret or the token under many names and to paths that do not need it, so such
+    /// a field is dropped and the call goes on. With `debug`, WeCom shows our request, token included, to whoever has
+    /// the hint in its answer.
+    func mayBePassedOn(_ access: Access) -> Bool {
+        foldedName != "debug" && !Self.holdsCredential(name, access) && !Self.holdsCredential(value, access)
+    }
+
+    /// Keys are known only by their hashes, so one inside a longer text, such as a URL, is found only as a whole word.
+    private static func holdsCredential(_ text: String, _ access: Access) -> Bool {
+        let words = Array(text.utf8).split { !$0.isAlphanumeric && !"_-".utf8.contains($0) }
+        let candidates = [text.trimmed] + words.filter { $0.count >= shortestKey }.map { String(utf8: $0) }
+        return candidates.contains { access.knows(key: $0) || looksGenerated($0) || Pass(unverified: $0) != nil }
+    }
+
+    /// A key from `keygen` may already work at another node, before this one has been reloaded.
+    private static func looksGenerated(_ word: String) -> Bool {
+        word.utf8.starts(with: "wxk_".utf8) && word.utf8.count == 47
+    }
+}

@@ -1,0 +1,133 @@
+import KeeperConfiguration
+import KeeperCore
+import KeeperSupport
+
+/// One of WeChat's paths, and what the gateway does with it.
+///
+/// The path is rebuilt from its words, so WeChat reads exactly what we have looked up.
+struct WeChatPath {
+    /// What we put into a call, or why we refuse it.
+    enum Treatment {
+        /// The app's token, for a client that can `call`.
+        case token
+        /// The answer holds a credential that outlives the client's key, so its `calls` must list the whole path.
+        case tokenIfNamed
+        /// The AppSecret, for a client that can `login`.
+        case appSecret
+        /// Nothing. The request has no key, so it must come from the address of a client with this right.
+        case nothing(Client.Right, to: Server)
+        case refused(Refusal)
+    }
+
+    enum Server { case weChat, weCom }
+
+    /// Why a path is never passed on; the values are rows of the message table.
+    enum Refusal: String {
+        case takesSecret = "gateway.never.secret"
+        case resetsQuota = "gateway.never.quota"
+        case revealsToken = "gateway.never.token"
+    }
+
+    /// The first row that matches decides; a path without a row gets the token.
+    private static let table = [
+        Row("/sns/jscode2session", .appSecret),
+        Row("/sns/oauth2/access_token", .appSecret),
+
+        // The token in these is a user's, and a group robot has a key of its own.
+        Row("/sns/userinfo", .nothing(.login, to: .weChat)),
+        Row("/sns/auth", .nothing(.login, to: .weChat)),
+        Row("/sns/oauth2/refresh_token", .nothing(.login, to: .weChat)),
+        Row("/cgi-bin/webhook/", .nothing(.call, to: .weCom)),
+
+        Row("/sns/", .refused(.takesSecret)),
+        Row("/donut/code2verifyinfo", .refused(.takesSecret)),
+        Row("/cgi-bin/component/", .refused(.takesSecret)),
+        Row("/cgi-bin/service/", .refused(.takesSecret)),
+        Row("/cgi-bin/openhw/get_", .refused(.takesSecret)),
+        Row("/cgi-bin/clear_quota", .refused(.resetsQuota)),
+        Row("/cgi-bin/openapi/quota/clear", .refused(.resetsQuota)),
+        // The drop-in routes answer the usual spellings of the next five.
+        Row("/cgi-bin/token", .refused(.revealsToken)),
+        Row("/cgi-bin/stable_token", .refused(.revealsToken)),
+        Row("/cgi-bin/gettoken", .refused(.revealsToken)),
+        Row("/cgi-bin/ticket/", .refused(.revealsToken)),
+        Row("/cgi-bin/get_jsapi_ticket", .refused(.revealsToken)),
+        Row("/cgi-bin/corpgroup/corp/gettoken", .refused(.revealsToken)),
+        Row("/cgi-bin/openapi/rid/", .refused(.revealsToken)),  // The URL of an earlier request, token included.
+
+        Row("/tcb/getqcloudtoken", .tokenIfNamed),  // Keys for Tencent Cloud.
+        Row("/tcb/getcodesecret", .tokenIfNamed),  // The key that protects the code of cloud functions.
+        Row("/tcb/getfuncconfig", .tokenIfNamed),  // Their environment variables.
+        Row("/tcb/getuploadsignature", .tokenIfNamed),  // This and the next four: the right to write to cloud storage.
+        Row("/tcb/uploadfile", .tokenIfNamed),
+        Row("/tcb/describeextensionuploadinfo", .tokenIfNamed),
+        Row("/componenttcb/uploadfile", .tokenIfNamed),
+        Row("/componenttcb/staticuploadfile", .tokenIfNamed),
+        Row("/wxa/getsnticket", .tokenIfNamed),  // A device's ticket.
+        Row("/cgi-bin/corp/apply_mass_call_ticket", .tokenIfNamed),
+    ]
+
+    /// What an SDK asks for first, and so where a wrong base URL shows.
+    private static let firstCalls = [
+        "/cgi-bin/token", "/cgi-bin/stable_token", "/cgi-bin/gettoken", "/cgi-bin/ticket/getticket",
+        "/cgi-bin/ticket/get", "/cgi-bin/get_jsapi_ticket", "/cgi-bin/webhook/send", "/sns/jscode2session",
+        "/sns/oauth2/access_token",
+    ]
+
+    /// The words, each after one slash.
+    let text: String
+    /// Whether it is short, and has nothing that a server might decode or resolve, such as `%2f` or `..`.
+    let isPlain: Bool
+    let treatment: Treatment
+    /// The row's path, which a message can quote even if a stranger sent the request.
+    let pattern: String?
+
+    init(_ path: String) {
+        let words = Array(path.utf8).split(separator: UInt8(ascii: "/"))
+        let text = words.map { "/" + String(utf8: $0) }.joined()
+        let hasPlainWords = words.joined().allSatisfy { $0.isAlphanumeric || "_-".utf8.contains($0) }
+        let isPlain = hasPlainWords && text.utf8.count <= 200
+        let folded = Array(text.lowercased().utf8) + "/".utf8
+        let row = Self.table.first { $0.matches(text, folded: folded, isPlain: isPlain) }
+        self.text = text
+        self.isPlain = isPlain
+        treatment = row?.treatment ?? .token
+        pattern = row?.path
+    }
+
+    /// The path that a program would have sent if its base URL had not lacked `/cgi-bin`, or had no part too many.
+    var likelyMeant: String? {
+        if text.utf8.starts(with: "/cgi-bin/cgi-bin/".utf8), !Self.firstCalls.contains(where: ends(in:)) {
+            return "/cgi-bin/…"
+        }
+        return Self.firstCalls.first { known in
+            let lacksPrefix = known.hasSameBytes(as: "/cgi-bin" + text)
+            let hasExtraPrefix = ends(in: known) && !known.hasSameBytes(as: text)
+            return lacksPrefix || hasExtraPrefix
+        }
+    }
+
+    private func ends(in suffix: String) -> Bool { text.utf8.reversed().starts(with: suffix.utf8.reversed()) }
+
+    private struct Row {
+        /// In lower case.
+        let path: String
+        let treatment: Treatment
+
+        init(_ path: String, _ treatment: Treatment) {
+            self.path = path
+            self.treatment = treatment
+        }
+
+        /// A row that opens a door takes one spelling. A row that closes one takes whatever begins like it, in any case.
+        func matches(_ text: String, folded: [UInt8], isPlain: Bool) -> Bool {
+            switch treatment {
+            case .appSecret, .nothing:
+                let isFolder = path.utf8.last == UInt8(ascii: "/")
+                return isPlain && (isFolder ? text.utf8.starts(with: path.utf8) : text.hasSameBytes(as: path))
+            case .token, .tokenIfNamed, .refused:
+                return folded.starts(with: path.utf8)
+            }
+        }
+    }
+}
