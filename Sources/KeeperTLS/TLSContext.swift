@@ -3,8 +3,9 @@ import Glibc
 
 /// The certificates that one side of TLS connections shows and trusts.
 ///
-/// It uses the system's libssl, which libcurl loads anyway and the distribution keeps patched. Requires TLS 1.2 or later;
-/// the system's policy chooses the ciphers.
+/// It uses the system's libssl, which libcurl loads anyway and the distribution keeps patched. Requires TLS 1.2 or later,
+/// and exchanges keys neither by DHE nor on other curves than X25519, P-256 and P-384. Within that, the system's policy
+/// chooses the ciphers.
 @safe public final class TLSContext: @unchecked Sendable, Equatable {
     /// Our own certificate, then its chain.
     public let certificates: [TLSCertificate]
@@ -20,6 +21,7 @@ import Glibc
         unsafe self.handle = handle
         (self.authorities, certificates) = (authorities, identity?.certificates ?? [])
         unsafe CSSL_configure(handle)
+        try require(unsafe CSSL_limit_key_exchange(handle))
 
         if authorities == nil { try require(unsafe SSL_CTX_set_default_verify_paths(handle)) }
         for authority in authorities ?? [] {
