@@ -9,6 +9,7 @@ typealias RedisCommand = [String]
 
 /// A reply in RESP2.
 ///
+/// Its texts are ASCII, so comparing and hashing them is cheap and exact; any other byte has become U+001A (substitute).
 /// Its accessors return an empty value for a reply of another type.
 enum RedisReply: Sendable, Equatable {
     case string(String)
@@ -90,13 +91,20 @@ enum RedisReply: Sendable, Equatable {
         let reply = unsafe pointer.pointee
         let bytes = unsafe UnsafeRawBufferPointer(start: reply.str, count: reply.str == nil ? 0 : Int(reply.len))
         switch unsafe reply.type {
-        case REDIS_REPLY_STATUS, REDIS_REPLY_STRING: return unsafe .string(String(decoding: bytes, as: UTF8.self))
-        case REDIS_REPLY_ERROR: return unsafe .error(String(decoding: bytes, as: UTF8.self))
+        case REDIS_REPLY_STATUS, REDIS_REPLY_STRING: return unsafe .string(ascii(bytes))
+        case REDIS_REPLY_ERROR: return unsafe .error(ascii(bytes))
         case REDIS_REPLY_INTEGER: return unsafe .integer(Int64(reply.integer))
         case REDIS_REPLY_ARRAY where depth < maximumDepth:
             return unsafe .array((0..<Int(reply.elements)).map { unsafe copy(reply.element[$0]!, depth: depth + 1) })
         default: return .null
         }
+    }
+
+    /// All that we store is ASCII, and Swift takes seconds to compare a few thousand combining marks.
+    private static func ascii(_ bytes: UnsafeRawBufferPointer) -> String {
+        let text = unsafe String(decoding: bytes, as: UTF8.self)
+        if text.utf8Span.isKnownASCII { return text }
+        return unsafe String(decoding: bytes.map { $0 < 0x80 ? $0 : 0x1A }, as: UTF8.self)
     }
 }
 

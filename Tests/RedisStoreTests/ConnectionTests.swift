@@ -24,6 +24,12 @@ extension StoreTests {
             }
         }
 
+        @Test func textFromTheServerIsASCII() throws {
+            let decoder = RedisReplyDecoder()
+            try decoder.feed(ByteBuffer(string: "*2\r\n+a\u{301}\r\n-\u{212A}\r\n"))
+            #expect(try decoder.next() == .array([.string("a\u{1A}\u{1A}"), .error("\u{1A}\u{1A}\u{1A}")]))
+        }
+
         @Test func lateCommandEndsItsConnectionAndIsNotRepeated() async throws {
             try await withRedis { store, server in
                 try await store.tick()
