@@ -17,7 +17,7 @@ x-node: &node
   depends_on: { redis: { condition: service_healthy } }
   restart: unless-stopped
   # Longer than node.drain and a call to WeChat together.
-  stop_grace_period: 60s
+  stop_grace_period: 90s
   read_only: true
   # The gateway buffers large uploads here.
   volumes: [/var/tmp]

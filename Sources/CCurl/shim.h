@@ -29,6 +29,25 @@ static inline CURLcode ccurl_set_socket_hook(CURL *handle, curl_sockopt_callback
     return curl_easy_setopt(handle, CURLOPT_SOCKOPTFUNCTION, callback);
 }
 
+/// The status of the latest response; 0 before its first line.
+static inline long ccurl_status(CURL *handle) {
+    long status = 0;
+    curl_easy_getinfo(handle, CURLINFO_RESPONSE_CODE, &status);
+    return status;
+}
+
+/// The length of the body that libcurl expects; -1 if the head does not tell.
+static inline long ccurl_content_length(CURL *handle) {
+    curl_off_t length = -1;
+    curl_easy_getinfo(handle, CURLINFO_CONTENT_LENGTH_DOWNLOAD_T, &length);
+    return length;
+}
+
+/// The header of the final response after `previous`, or the first; valid until the next call.
+static inline struct curl_header *ccurl_next_header(CURL *handle, struct curl_header *previous) {
+    return curl_easy_nextheader(handle, CURLH_HEADER, -1, previous);
+}
+
 /// Works for IPv4 too, whose port is at the same offset.
 static inline int ccurl_local_port(int socket) {
     struct sockaddr_in6 address = {0};

@@ -34,6 +34,7 @@ extension App {
             line = api.word(of: ["stable", "classic"]) == "classic" ? .classic : .stable
             section["corpid"].forbid(without: "kind: wecom")
         }
+        baseURL = Configuration.WeChat.url(section["base-url"])
         let offered: [TicketType] = line == .wecom ? [.jsapi, .agent] : [.jsapi, .card]
         tickets = offered.filter(section["tickets"].list().compactMap { $0.choice(of: offered) }.contains)
         jsDomains = section["js-domains"].list(mayBeEmpty: false).compactMap { item in

@@ -200,6 +200,11 @@ extension Configuration {
         package var proxy: Secret?
         /// The path of the authorities for WeChat's certificate; nil means the system's.
         package var ca: String?
+        /// `call-timeout`: how long WeChat may be silent during a call that we pass on.
+        package var gatewayTimeout: Duration
+
+        /// How long a stopping node waits for such calls: until one that has just been sent has had its answer or a 504.
+        package var gatewayDrain: Duration { max(gatewayTimeout + .seconds(5), .seconds(30)) }
 
         init(_ section: Value) {
             baseURL = Self.url(section["base-url", or: "WXKEEPER_WECHAT_BASE_URL"]) ?? "https://api.weixin.qq.com"
@@ -208,12 +213,23 @@ extension Configuration {
             fallbackURLs = section["fallback-urls"].list(limit: 4).compactMap(Self.url)
             proxy = section["proxy", or: "WXKEEPER_WECHAT_PROXY"].proxyURL()
             ca = section["ca"].certificates()?.file.path
+            // Just below the 60 s after which many load balancers give up, so that the caller gets our 504.
+            gatewayTimeout = section["call-timeout"].duration(in: .milliseconds(100) ... .seconds(600)) ?? .seconds(55)
         }
 
-        private static func url(_ value: Value) -> String? {
-            value.baseURL(("https://host[:port], or http:// to this machine", "https://主机[:端口]，只有本机地址可以用 http://")) {
-                $0.isTLS || $0.address.isLoopback
+        /// Reads the URL of a server that will be sent AppSecrets and tokens.
+        static func url(_ value: Value) -> String? {
+            let allowed = (
+                "https://host[:port], or http:// to a private IP address or this machine",
+                "https://主机[:端口]，只有内网 IP 和本机地址可以用 http://"
+            )
+            guard let text = value.baseURL(allowed, where: { $0.isTLS || $0.address.isPrivate }) else { return nil }
+            if let url = try? HTTPURL(text), !url.isTLS, !url.address.isLoopback {
+                value.warn(
+                    "secrets and tokens cross the network to \(url) unencrypted; use https:// if that server offers it",
+                    "AppSecret 和 token 会以明文发往 \(url)；如果对方支持，请改用 https://")
             }
+            return text
         }
     }
 

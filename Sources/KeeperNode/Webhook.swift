@@ -37,6 +37,7 @@ struct Webhook {
             let (url, body) = try message(groups, more: more, at: .now)
             let headers = ["Content-Type": "application/json; charset=utf-8"]
             var request = CurlRequest(url, method: "POST", headers: headers, body: body)
+            request.responseLimit = 1 << 20
             if settings.format == .wecom { request.proxy = proxy }
             let response = try await CurlClient.shared.send(request, timeout: Self.timeout)
             failure = self.failure(status: response.status, body: response.body)
@@ -48,10 +49,9 @@ struct Webhook {
 
     /// Robots answer 200 even to a message that they drop; WeCom and DingTalk then set `errcode`, Feishu `code`.
     func failure(status: Int, body: [UInt8]) -> String? {
-        struct Reply: Decodable { let errcode, code: Int? }
         guard (200..<300).contains(status) else { return "HTTP \(status)" }
-        let reply = try? JSON.decode(Reply.self, from: body)
-        guard let code = reply?.errcode ?? reply?.code else {
+        let reply = JSON.Object(body)
+        guard let code = reply?.integer("errcode") ?? reply?.integer("code") else {
             return settings.format == .json ? nil : "HTTP \(status), errcode missing"
         }
         // With `json` the URL may be a robot's by mistake, or a program's that repeats the HTTP status.

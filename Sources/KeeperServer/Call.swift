@@ -111,7 +111,6 @@ struct Call {
     func request(to base: HTTPURL, token: Token?, body: [UInt8], remainder: CurlRequest.Remainder) -> CurlRequest {
         var request = CurlRequest(url(at: base, token: token), method: method, headers: headers, body: body)
         request.remainder = remainder
-        request.idleTimeout = .seconds(20)
         return request
     }
 

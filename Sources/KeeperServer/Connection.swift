@@ -214,7 +214,12 @@ final class Connection: ChannelDuplexHandler {
         switch Self.unwrapOutboundIn(data) {
         case .head(let head):
             output.writeString("HTTP/1.1 \(head.status.code) \(head.status.reasonPhrase)\r\n")
-            for field in head.headerFields { output.writeString("\(field.name.rawName): \(field.value)\r\n") }
+            for field in head.headerFields {
+                output.writeString("\(field.name.rawName): ")
+                // `value` would replace what is not UTF-8, such as a file's name in GBK.
+                unsafe field.withUnsafeBytesOfValue { _ = unsafe output.writeBytes($0) }
+                output.writeStaticString("\r\n")
+            }
             if head.status == .noContent || head.status == .notModified { current.isHead = true }
             current.isChunked = !head.headerFields.contains(.contentLength) && current.canChunk && !current.isHead
             if current.isChunked { output.writeStaticString("Transfer-Encoding: chunked\r\n") }
@@ -292,6 +297,10 @@ final class Connection: ChannelDuplexHandler {
 
     private var deadline: NIODeadline {
         let limits = server.connections.limits
+        // An upload also stands still while WeChat does not read, and then the caller is owed the gateway's 504.
+        if phase == .body, current.isStreaming {
+            return since + max(limits.transfer, TimeAmount(server.gatewayState.timeout + .seconds(5)))
+        }
         if socket.unsent > 0 || phase == .body { return since + limits.transfer }
         // The first request of a new connection is probably on its way, and nginx would not send it elsewhere.
         if phase == .idle, isQuiescing { return since + .seconds(1) }

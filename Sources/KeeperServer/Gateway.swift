@@ -57,14 +57,15 @@ extension KeeperServer {
         let call = try Call(request, to: path, by: caller.client, passApp: caller.passApp, context)
         let place = try gatewayState.clientPlaces.take(for: caller.client.id)
         context.acceptBody()
-        let (response, rest) = try await forward(call, Upload(request.body, length: call.length), context)
+        let upload = Upload(request.body, length: call.length, spool: gatewayState.spool)
+        let (response, rest) = try await forward(call, upload, context)
         return Response(relaying: response, rest, holding: place, on: context.channel.eventLoop)
     }
 
     private func forward(
         _ call: Call, _ upload: Upload, _ context: ServerContext
     ) async throws(Failure) -> (CurlResponse, CurlStream) {
-        defer { if upload.hasDiskFailed { warn(Trouble("gateway.no-spool", ["folder": .text(Upload.folder)])) } }
+        defer { if let trouble = upload.spoolTrouble { warn(trouble) } }
         let used = try await credential(for: call)
         let first = try await send(call, upload, with: used.token)
         guard first.reply?.refusesToken == true, let token = await replacement(for: used, call, context),
@@ -111,9 +112,11 @@ extension KeeperServer {
         do throws(CurlError) {
             let start = try await nextChunk(wasSent: false)
             let (response, rest) = try await gateway.route.call(
-                for: call.app, with: gateway.curl, before: .now + .seconds(600), isRelayed: true
+                for: call.app, with: gateway.curl, before: .now + gateway.longestCall, isRelayed: true
             ) {
-                call.request(to: $0, token: token, body: start, remainder: upload.remainder)
+                var request = call.request(to: $0, token: token, body: start, remainder: upload.remainder)
+                request.idleTimeout = gateway.timeout
+                return request
             } finish: { stream throws(CurlError) in
                 while upload.remainder != .nothing {
                     let chunk = try await nextChunk(wasSent: true)
@@ -121,7 +124,7 @@ extension KeeperServer {
                 }
                 return try await stream.read(atLeast: peekSize)
             }
-            let reply = response.body.count <= peekSize ? WeChatReply(response) : nil
+            let reply = response.body.count <= peekSize ? WeChatReply(relayed: response) : nil
             gateway.count(call, as: response.status < 300 ? "\(reply?.errcode ?? 0)" : "http-\(response.status)")
             if let reply { noteAddress(after: call, reply, token: token) }
             return (token.map(response.masking) ?? response, rest, reply)
@@ -167,6 +170,11 @@ final class Gateway: Sendable {
     /// Requests with an `access_token` that is neither a key nor a pass.
     let realTokens = AddressLimiter(3, per: .seconds(60))
 
+    /// How long WeChat may be silent during a call.
+    let timeout: Duration
+    /// How long a shutdown waits for calls.
+    let drain: Duration
+    let spool = Spool()
     fileprivate let route: WeChatRoute
     fileprivate let curl = CurlClient(limit: limits.inFlight + limits.keylessInFlight, keepsConnections: true)
     /// The kind of each app's last call that WeChat refused for our address.
@@ -174,8 +182,14 @@ final class Gateway: Sendable {
     private let calls = Mutex<[Series: Int]>([:])
     private let paths = Mutex<[String: Set<String>]>([:])
 
-    init(_ configuration: Configuration) throws { route = try WeChatRoute(configuration) }
+    init(_ configuration: Configuration) throws {
+        route = try WeChatRoute(configuration)
+        timeout = configuration.wechat.gatewayTimeout
+        drain = configuration.wechat.gatewayDrain
+    }
 
+    /// The limit for a call whose bytes keep moving, however slowly.
+    var longestCall: Duration { timeout + .seconds(600) }
     var counts: [Series: Int] { calls.withLock { $0 } }
     var callsInFlight: Int { clientPlaces.count + keylessPlaces.count }
 
@@ -223,7 +237,9 @@ extension CurlResponse {
             return bytes
         }
         var masked = self
-        (masked.body, masked.headers) = (mask(body), headers.map { ($0, String(utf8: mask(Array($1.utf8)))) })
+        masked.reason = String(utf8: mask(Array(reason.utf8)))
+        for index in headers.indices { masked.headers[index].value = mask(headers[index].value) }
+        masked.body = mask(body)
         return masked
     }
 }
@@ -232,7 +248,7 @@ extension Response {
     /// These describe WeChat's connection or domain, or we set them ourselves.
     private static let droppedHeaders: Set = [
         "connection", "keep-alive", "transfer-encoding", "trailer", "upgrade", "content-length", "date",
-        "cache-control",
+        "cache-control", "proxy-connection", "x-wxkeeper-node",
         "set-cookie", "alt-svc", "strict-transport-security", "access-control-allow-origin", "x-content-type-options",
     ]
 
@@ -242,10 +258,10 @@ extension Response {
     ) {
         // A file that somebody uploaded must not run as a script beside the status page.
         var headers: HTTPFields = [.contentSecurityPolicy: "sandbox"]
-        for (name, value) in first.headers where !Self.droppedHeaders.contains(name.lowercased()) {
-            if let name = HTTPField.Name(name) { headers.append(HTTPField(name: name, value: value)) }
+        for header in first.headers where !Self.droppedHeaders.contains(header.name.lowercased()) {
+            if let name = HTTPField.Name(header.name) { headers.append(HTTPField(name: name, value: header.value)) }
         }
-        let stream = ResponseBody(contentLength: first.header("content-length").flatMap { Int($0) }) { writer in
+        let stream = ResponseBody(contentLength: first.contentLength) { writer in
             defer { extendLifetime(slot) }
             try await writer.write(ByteBuffer(bytes: first.body))
             var isComplete = false
@@ -259,6 +275,6 @@ extension Response {
             try await writer.finish(nil)
         }
         let body = first.isComplete ? ResponseBody(byteBuffer: ByteBuffer(bytes: first.body)) : stream
-        self.init(status: .init(code: first.status), headers: headers, body: body)
+        self.init(status: .init(code: first.status, reasonPhrase: first.reason), headers: headers, body: body)
     }
 }

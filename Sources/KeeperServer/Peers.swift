@@ -80,9 +80,10 @@ package final class Peers: Sendable {
             let url = try HTTPURL(leader.address + Self.path)
             for _ in 1...2 {
                 let message = Message(request: request, recipient: leader.incarnation, time: time)
-                let post = CurlRequest(
+                var post = CurlRequest(
                     url, method: "POST", headers: ["Content-Type": "application/octet-stream"],
                     body: Array(seal.seal(message, for: "request").utf8), caFile: caFile)
+                post.responseLimit = 1 << 20
                 let response = try await CurlClient.shared.send(post, timeout: Schedule.longestWait)
                 failure = "HTTP \(response.status)"
                 guard let reply: Reply = seal.open(response.text, for: "reply \(message.nonce)") else { break }

@@ -83,13 +83,13 @@ package final class KeeperServer: Sendable {
         ).run()
     }
 
-    /// Returns when a shutdown has waited enough: 2 s after the last gateway call, or else after 30 s.
+    /// Returns when a shutdown has waited enough: 2 s after the last gateway call, or else after `gatewayDrain`.
     ///
-    /// The gateway gives up on a silent WeChat within 26 s. Other slow callers must not keep the process alive.
+    /// By then the gateway has given up on a silent WeChat. Other slow callers must not keep the process alive.
     package func waitForCalls() async throws {
         let start = ContinuousClock.now
         var lastCall = start
-        while .now < min(lastCall + .seconds(2), start + .seconds(30)) {
+        while .now < min(lastCall + .seconds(2), start + gatewayState.drain) {
             try await Task.sleep(for: .milliseconds(100))
             if gatewayState.callsInFlight > 0 { lastCall = .now }
         }

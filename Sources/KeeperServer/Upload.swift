@@ -1,35 +1,38 @@
-import FoundationEssentials
-import Glibc
 import HummingbirdCore
+import KeeperCore
 import NIOCore
-import NIOPosix
 import WeChatClient
 
 /// A request's body on its way to WeChat, with a copy so that the call can be repeated.
 ///
-/// The copy is in memory up to 256 KB and in an unlinked file beyond that. A body that is too large, or that the disk
-/// does not take, still goes through, but only once.
+/// The copy is in memory up to 256 KB and in the `Spool` beyond that. A body that is too large, or for which the spool has
+/// no room, still goes through, but only once.
 final class Upload {
-    /// Not `/tmp`, which is often memory.
-    static let folder = ProcessInfo.processInfo.environment["TMPDIR"] ?? "/var/tmp"
     /// WeChat's largest file, and room for the multipart framing.
     private static let repeatLimit = (20 << 20) + (64 << 10)
     private static let memoryLimit = 256 << 10
 
-    private(set) var hasDiskFailed = false
+    /// Whether there is a copy of all that has been received.
+    private(set) var isRepeatable: Bool
+    /// Why the spool did not take the copy.
+    private(set) var spoolTrouble: Trouble?
     private let length: Int?
+    private let spool: Spool?
     /// Nil once the caller has sent everything.
     private var source: RequestBody.AsyncIterator?
     private var memory: [UInt8] = []
-    private var file: CInt?
+    private var file: Spool.File?
     private var received = 0
     private var position = 0
 
-    init(_ body: RequestBody, length: Int?) { (source, self.length) = (body.makeAsyncIterator(), length) }
+    /// `length` is nil for a body in chunks; without a `spool`, no copy is kept.
+    init(_ body: RequestBody, length: Int?, spool: Spool? = nil) {
+        isRepeatable = spool != nil
+        source = body.makeAsyncIterator()
+        self.length = length
+        self.spool = spool
+    }
 
-    deinit { if let file { NIOThreadPool.singleton.submit { _ in close(file) } } }
-
-    var isRepeatable: Bool { length ?? received <= Self.repeatLimit && !hasDiskFailed }
     /// What `next` has not returned yet.
     var remainder: CurlRequest.Remainder {
         source == nil && position == received ? .nothing : length.map { .bytes($0 - position) } ?? .unknown
@@ -57,35 +60,35 @@ final class Upload {
             source = iterator
         }
         received += chunk.count
-        if isRepeatable { try await keep(chunk) }
+        if isRepeatable { await keep(chunk) }
         return chunk
     }
 
-    private func keep(_ chunk: [UInt8]) async throws {
-        guard length ?? received > Self.memoryLimit else { return memory += chunk }
-        let bytes = memory.isEmpty ? chunk : exchange(&memory, with: []) + chunk
-        (file, hasDiskFailed) = try await NIOThreadPool.singleton.runIfActive { [file] in
-            guard let file = file ?? Self.makeFile() else { return (nil, true) }
-            return (file, unsafe write(file, bytes, bytes.count) != bytes.count)
+    private func keep(_ chunk: [UInt8]) async {
+        let size = length ?? received
+        guard let spool, size <= Self.repeatLimit else { return dropCopy() }
+        memory += chunk
+        guard size > Self.memoryLimit else { return }
+        do throws(Trouble) {
+            if file == nil { file = try await Spool.File(in: spool) }
+            try await file?.append(memory)
+            memory = []
+        } catch {
+            // A cancelled call is no news about the disk.
+            if !Task.isCancelled { spoolTrouble = error }
+            dropCopy()
         }
+    }
+
+    /// Frees the room at once, since the call may go on for minutes.
+    private func dropCopy() {
+        isRepeatable = false
+        memory = []
+        file = nil
     }
 
     private func replay() async throws -> [UInt8] {
         guard let file else { return memory }
-        return try await NIOThreadPool.singleton.runIfActive { [position, received] in
-            var bytes = [UInt8](repeating: 0, count: min(CurlStream.chunkSize, received - position))
-            guard unsafe pread(file, &bytes, bytes.count, position) == bytes.count else {
-                throw IOError(errnoCode: errno, reason: "pread")
-            }
-            return bytes
-        }
-    }
-
-    private static func makeFile() -> CInt? {
-        var path = Array("\(folder)/wxkeeper-XXXXXX".utf8CString)
-        let file = unsafe mkstemp(&path)
-        guard file >= 0 else { return nil }
-        unsafe unlink(path)
-        return file
+        return try await file.read(min(CurlStream.chunkSize, received - position), at: position)
     }
 }

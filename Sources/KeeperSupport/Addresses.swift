@@ -7,8 +7,13 @@ package struct IPAddress: Hashable, Sendable, CustomStringConvertible {
     /// `::`, for a connection whose peer is unknown.
     package static let unspecified = IPAddress(bits: 0)
 
+    private static let privateNetworks = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "fc00::/7"]
+        .compactMap { Network($0) }
+
     package var isIPv4: Bool { bits >> 32 == 0xFFFF }
     package var isLoopback: Bool { bits == 1 || bits >> 24 == 0xFF_FF7F }
+    /// Whether the internet does not route it: loopback, RFC 1918, RFC 6598 (used inside clouds) and `fc00::/7`.
+    package var isPrivate: Bool { isLoopback || Self.privateNetworks.contains { $0.contains(self) } }
     package var isUnspecified: Bool { bits == 0 || bits == 0xFFFF << 32 }
 
     package var description: String {
@@ -69,6 +74,8 @@ package struct HostPort: Hashable, Sendable, CustomStringConvertible {
     package var description: String { host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }
     /// Whether the host is this machine, judging by its spelling alone.
     package var isLoopback: Bool { host == "localhost" || IPAddress(host)?.isLoopback == true }
+    /// Whether the host is this machine or a private address; a name may point anywhere, so it is neither.
+    package var isPrivate: Bool { isLoopback || IPAddress(host)?.isPrivate == true }
     /// Whether the host names one machine, unlike `0.0.0.0` and `::`.
     package var isConcrete: Bool { host != "0" && IPAddress(host)?.isUnspecified != true }
 }

@@ -318,8 +318,8 @@ let messageTable = """
       WeChat did not answer: {detail} | if this keeps happening, check the network or raise wechat.timeout
       请求已发出，但微信没有响应（curl 报错：{detail}） | 如果反复出现，请检查网络或调大 wechat.timeout
     wechat-unexpected warning
-      unexpected response from WeChat (HTTP {status}, {bytes} bytes) | check wechat.base-url, and whether a proxy is answering instead
-      无法识别微信的响应（HTTP {status}，{bytes} 字节） | 请检查 wechat.base-url，并确认请求没有被代理拦截
+      unexpected response from WeChat (HTTP {status}, {bytes} bytes) | check the app's base-url or wechat.base-url, and whether a proxy is answering instead
+      无法识别微信的响应（HTTP {status}，{bytes} 字节） | 请检查应用的 base-url 或 wechat.base-url，并确认请求没有被代理拦截
     wechat-busy warning
       WeChat is busy | no action needed: wxkeeper will retry
       微信系统繁忙 | 无需处理，会自动重试
@@ -562,11 +562,14 @@ let messageTable = """
       too many calls to WeChat are in flight, so this one was not sent | try again shortly, or add nodes
       正在转发的请求过多，本次请求未发出 | 请稍后重试，或增加节点
     gateway.no-answer warning
-      the call was sent but WeChat did not answer, so it may have been done: {detail} | check the result before you repeat it
-      请求已发出，但微信没有响应，可能已经执行（curl 报错：{detail}） | 请先确认结果，再决定是否重发
+      the call was sent but WeChat did not answer, so it may have been done: {detail} | check the result before you repeat it; if such calls need more time, raise wechat.call-timeout
+      请求已发出，但微信没有响应，可能已经执行（curl 报错：{detail}） | 请先确认结果，再决定是否重发；如果这类请求本来就慢，请调大 wechat.call-timeout
     gateway.no-spool warning
-      cannot write to {folder}, so a large upload cannot be repeated if its token has died | free some space, or point TMPDIR at a writable folder
-      无法写入 {folder}，大文件上传遇到 token 失效时不能自动重试 | 请清理磁盘，或把 TMPDIR 设为可写目录
+      {folder} is almost full or not writable, so a large upload cannot be repeated if its token has died | free some space, or point TMPDIR at a writable folder
+      {folder} 空间不足或不可写，大文件上传遇到 token 失效时不能自动重试 | 请清理磁盘，或把 TMPDIR 设为可写目录
+    gateway.spool-full warning
+      the uploads in flight have filled their {limit} MB on disk, so further ones go on but cannot be repeated if their token has died | if this keeps happening, upload fewer files at a time, or add nodes
+      正在上传的文件已占满 {limit} MB 暂存空间，之后的上传照常转发，但遇到 token 失效时不能自动重试 | 如果反复出现，请降低上传并发数或增加节点
 
     # Status and operation
     all-well

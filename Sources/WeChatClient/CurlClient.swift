@@ -1,5 +1,6 @@
 import CCurl
 import Glibc
+import KeeperCore
 import KeeperSupport
 import Synchronization
 
@@ -109,7 +110,8 @@ package actor CurlClient {
     }
 
     /// Lets libcurl move bytes, then wakes the tasks that can continue.
-    private func perform() {
+    /// - Returns: when to call it again, if a timeout of our own needs that; libcurl's are coarse.
+    private func perform() -> ContinuousClock.Instant? {
         var count: Int32 = 0
         unsafe curl_multi_perform(thread.multi, &count)
         let now = ContinuousClock.now
@@ -117,6 +119,7 @@ package actor CurlClient {
         while let message = unsafe curl_multi_info_read(thread.multi, &count)?.pointee {
             unsafe transfers[Int(bitPattern: message.easy_handle)]?.finish(message.data.result)
         }
+        return transfers.values.lazy.compactMap(\.idleDeadline).min()
     }
 }
 
@@ -164,14 +167,17 @@ package final class CurlStream: Sendable {
 
     deinit { unsafe curl_multi_cleanup(multi) }
 
-    func start(perform: @escaping @Sendable () -> Void) {
+    /// Starts the loop; `perform` may return the latest time at which it wants to run again.
+    func start(perform: @escaping @Sendable () -> ContinuousClock.Instant?) {
         let isStarted = startThread { [self] in
             ccurl_prepare_thread()
             identity.store(pthread_self(), ordering: .relaxed)
             while let jobs = state.withLock({ $0.isEnding ? nil : exchange(&$0.jobs, with: []) }) {
                 for job in jobs { unsafe job.runSynchronously(on: asUnownedSerialExecutor()) }
-                perform()
-                if unsafe curl_multi_poll(multi, nil, 0, 60_000, nil) != CURLM_OK { usleep(1000) }
+                let sleep = perform().map { max($0 - .now, .zero) } ?? .seconds(60)
+                if unsafe curl_multi_poll(multi, nil, 0, CInt(clamping: sleep.milliseconds + 1), nil) != CURLM_OK {
+                    usleep(1000)
+                }
             }
         }
         if !isStarted { fatalError("cannot start a thread; check the limit on processes") }

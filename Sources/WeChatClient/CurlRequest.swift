@@ -20,7 +20,7 @@ package struct CurlRequest: Sendable, CustomStringConvertible, CustomReflectable
     package var responseLimit = 64 << 20
     /// For TCP and TLS together; looking up the name may take half as long again.
     package var connectTimeout = Duration.seconds(5)
-    /// Gives up on a server that has been silent for this long, or up to six seconds longer.
+    /// Gives up on a server that neither takes nor sends a byte for this long, unless it is waiting for us.
     package var idleTimeout: Duration?
 
     package init(
@@ -36,18 +36,32 @@ package struct CurlRequest: Sendable, CustomStringConvertible, CustomReflectable
 
 /// An HTTP response, or a part of one; prints without its headers and body.
 package struct CurlResponse: Sendable, CustomStringConvertible, CustomReflectable {
+    /// One line of the head.
+    package struct Header: Sendable {
+        /// Visible ASCII, spelled as it came.
+        package let name: String
+        /// Not always UTF-8: a file's name may be in GBK.
+        package var value: [UInt8]
+    }
+
+    /// From 200 to 999.
     package var status = 0
-    /// In order, and spelled as they came.
-    package var headers: [(name: String, value: String)] = []
+    /// The words after the status, such as `OK`; printable ASCII, and possibly empty.
+    package var reason = ""
+    /// In the order in which they came.
+    package var headers: [Header] = []
+    /// The length of the whole body in bytes; nil if the head does not tell.
+    package var contentLength: Int?
     package var body: [UInt8] = []
     /// False while `CurlStream.read` has more to return.
     package var isComplete = false
 
     /// The body as UTF-8.
     package var text: String { String(utf8: body) }
-    /// The first header with this name, in any case.
+    /// The first header with this name, in any case; with `?` for all but printable ASCII, so it is safe to compare.
     package func header(_ name: String) -> String? {
-        headers.first { $0.name.lowercased() == name.lowercased() }?.value
+        let header = headers.first { $0.name.lowercased() == name.lowercased() }
+        return header.map { String(utf8: $0.value).printable(limit: .max) }
     }
 
     package var description: String { "HTTP \(status), \(body.count) bytes" }

@@ -27,9 +27,12 @@ import Synchronization
     private var expectsMoreBody: Bool
     private var hasLeftInTime = false
     private var isConnectionNew = false
+    private var head = HeadReader()
+    /// Whether `response` has been filled from `head`.
     private var hasHead = false
     private var isPaused = false
-    private var headerRoom = 16 << 10
+    /// When the server last took or sent bytes, or we stopped keeping it waiting.
+    private var lastProgress = ContinuousClock.now
     private var capacity = CurlStream.chunkSize
     /// What remains of the response's `Content-Length`.
     private var bytesToCome: Int?
@@ -37,6 +40,12 @@ import Synchronization
     var id: Int { unsafe Int(bitPattern: handle) }
     var isFull: Bool { response.body.count >= capacity }
     private var isSending: Bool { expectsMoreBody || !unsent.isEmpty }
+
+    /// When `idleTimeout` ends the request unless something moves; nil while the server is not the one who is late.
+    var idleDeadline: ContinuousClock.Instant? {
+        guard let timeout = request.idleTimeout, wasSent, !isPaused, !hasEnded else { return nil }
+        return lastProgress + timeout
+    }
 
     init(_ request: CurlRequest, deadline: ContinuousClock.Instant, on thread: CurlThread) throws(CurlError) {
         guard let handle = unsafe curl_easy_init() else { throw CurlError(.request, "out of memory") }
@@ -60,8 +69,6 @@ import Synchronization
         // Rounded up, since 0 means no limit.
         try set(CURLOPT_TIMEOUT_MS, time.milliseconds + 1)
         try set(CURLOPT_CONNECTTIMEOUT_MS, min(time, request.connectTimeout).milliseconds + 1)
-        try set(CURLOPT_LOW_SPEED_LIMIT, request.idleTimeout == nil ? 0 : 1)
-        try set(CURLOPT_LOW_SPEED_TIME, request.idleTimeout?.wholeSeconds ?? 0)
         try set(CURLOPT_FRESH_CONNECT, keepsConnection ? 0 : 1)
         try set(CURLOPT_FORBID_REUSE, keepsConnection ? 0 : 1)
         // Drop an idle connection before a server or NAT is likely to, which is usually after a minute.
@@ -80,6 +87,8 @@ import Synchronization
             try set(CURLOPT_RESOLVE, ["+\(request.url.address):\(list)"])
         }
         try set(CURLOPT_SSLVERSION, CURL_SSLVERSION_TLSv1_2)
+        // Before it has shown a certificate, a server could otherwise make us compute a key in ffdhe8192.
+        try set(CURLOPT_SSL_EC_CURVES, "X25519:P-256:P-384")
         if let file = request.caFile ?? Self.systemBundle {
             // With a directory as well, libcurl would trust both, and parse the whole file for every connection.
             try set(CURLOPT_CAINFO, file)
@@ -184,12 +193,14 @@ import Synchronization
             error = Self.staleConnection
         } else {
             wasSent = true
+            lastProgress = .now
         }
         return error == nil
     }
 
     private func fill(_ buffer: UnsafeMutableRawBufferPointer) -> Int {
         if unsent.isEmpty, expectsMoreBody { return pause(CURL_READFUNC_PAUSE) }
+        lastProgress = .now
         let part = unsent.prefix(buffer.count)
         unsafe part.withUnsafeBytes { unsafe buffer.copyMemory(from: $0) }
         unsent = part.count == unsent.count ? [] : unsent.dropFirst(part.count)
@@ -197,33 +208,36 @@ import Synchronization
     }
 
     private func addHeader(_ bytes: UnsafeRawBufferPointer) -> Int {
-        let line = unsafe Array(bytes)
-        headerRoom -= line.count
-        guard headerRoom >= 0 else {
-            error = CurlError(.tooLarge, "the response has more than 16 KB of headers")
+        lastProgress = .now
+        do {
+            try unsafe head.add(Array(bytes), of: handle)
+            return bytes.count
+        } catch {
+            self.error = error
             return 0
         }
-        guard !hasHead else { return line.count }
-        if line.starts(with: "HTTP/".utf8) {
-            response = CurlResponse(status: Int(String(utf8: line.dropFirst("HTTP/1.1 ".count).prefix(3))) ?? 0)
-        } else if let colon = line.firstIndex(of: UInt8(ascii: ":")) {
-            response.headers.append((String(utf8: line[..<colon]), String(utf8: line[(colon + 1)...]).trimmed))
-        } else if line.count <= 2, response.status >= 200 {
+    }
+
+    /// Fills `response` once its head has ended, or sets `error`.
+    private func takeHead() {
+        guard head.hasEnded, !hasHead, error == nil else { return }
+        do {
+            response = try unsafe head.response(of: handle)
+            bytesToCome = response.contentLength
             hasHead = true
-            if response.header("transfer-encoding") != nil {
-                response.headers.removeAll { $0.name.lowercased() == "content-length" }
-            }
-            let lengths = Set(response.headers.filter { $0.name.lowercased() == "content-length" }.map(\.value))
-            guard lengths.count <= 1 else {
-                error = CurlError(.response, "the response has conflicting lengths")
-                return 0
-            }
-            bytesToCome = lengths.first.flatMap { Int($0) }
+        } catch {
+            self.error = error
         }
-        return line.count
     }
 
     private func addBody(_ bytes: UnsafeRawBufferPointer) -> Int {
+        lastProgress = .now
+        takeHead()
+        guard hasHead else {
+            // libcurl passes on whatever follows a `101 Switching Protocols`.
+            if error == nil { error = CurlError(.response, "the response has no final status") }
+            return 0
+        }
         if isFull { return pause(CURL_WRITEFUNC_PAUSE) }
         if response.body.isEmpty {
             response.body.reserveCapacity(min(bytesToCome ?? 0, CurlStream.chunkSize + (16 << 10)))
@@ -265,6 +279,7 @@ import Synchronization
     /// Resumes both directions; a callback that is still not ready pauses its own again.
     private func resume() {
         guard !hasEnded, exchange(&isPaused, with: false) else { return }
+        lastProgress = .now
         let code = unsafe curl_easy_pause(handle, 0)
         if code != CURLE_OK { finish(code) }
     }
@@ -272,6 +287,11 @@ import Synchronization
     func roundEnded(at now: ContinuousClock.Instant) {
         // A token request is small, so it has left once libcurl has taken its body and returned.
         if wasSent, unsent.isEmpty, now < deadline { hasLeftInTime = true }
+        takeHead()
+        if head.hasEnded, let error { end(error) }
+        if let idleDeadline, let timeout = request.idleTimeout, now >= idleDeadline {
+            end(CurlError(.deadline, "silent for \(timeout.text)"))
+        }
         // A server that refuses an upload may answer early and stop reading.
         if let bytesToCome, bytesToCome <= 0, isSending { finish(CURLE_OK) }
         if hasEnded || waiter?.condition(self) == true { waiter.take()?.continuation.resume() }
@@ -280,7 +300,8 @@ import Synchronization
     func cancel() { end(CurlError(.cancelled, "cancelled")) }
 
     func finish(_ code: CURLcode) {
-        guard code == CURLE_OK else { return end(error ?? describe(code)) }
+        takeHead()
+        guard code == CURLE_OK, error == nil else { return end(error ?? describe(code)) }
         // libcurl's clock stands still while the machine is suspended.
         guard .now < deadline else { return end(CurlError(.deadline, "the response came too late")) }
         // libcurl 7.88 reports success if the connection closes within the headers.

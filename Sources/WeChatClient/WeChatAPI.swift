@@ -6,12 +6,6 @@ import KeeperSupport
 /// Each call is sent at most once, on a new connection, from a thread that no other traffic shares. No outcome contains
 /// a secret. The core decides when to try again.
 package struct WeChatAPI: Sendable {
-    private struct Issued: Decodable {
-        let accessToken: String?
-        let ticket: String?
-        let expiresIn: Int?
-    }
-
     private let route: WeChatRoute
     private let client = CurlClient(limit: 256)
 
@@ -26,14 +20,12 @@ package struct WeChatAPI: Sendable {
         } catch {
             return error.wasSent ? .unknown(error.trouble, isLate: error.mayHaveLeftLate) : .notSent(error.trouble)
         }
-        guard let reply = WeChatReply(response),
-            let issued = try? JSON.decode(Issued.self, from: response.body, snakeCase: true)
-        else { return .unknown(unexpected(response)) }
-        let credential = (token == nil ? issued.accessToken : issued.ticket) ?? ""
+        guard let reply = WeChatReply(response) else { return .unknown(unexpected(response)) }
+        let credential = reply.members.string(token == nil ? "access_token" : "ticket") ?? ""
         if reply.errcode != 0, credential.isEmpty { return .refused(reply.refusal(for: app, token: token)) }
         // WeChat documents 512 bytes and two hours, and may raise both.
         guard reply.errcode == 0, (1...8192).contains(credential.utf8.count), credential.utf8.allSatisfy(\.isVisible),
-            let life = issued.expiresIn, (1...30 * 86_400).contains(life)
+            let life = reply.members.integer("expires_in"), (1...30 * 86_400).contains(life)
         else { return .unknown(unexpected(response)) }
         return .issued(token: Token(credential), life: .seconds(life))
     }

@@ -28,12 +28,14 @@ package final class WeChatRoute: Sendable {
         for app: App, with client: CurlClient, before deadline: ContinuousClock.Instant, isRelayed: Bool = false,
         make: (HTTPURL) -> CurlRequest, finish: (CurlStream) async throws(CurlError) -> CurlResponse
     ) async throws(CurlError) -> (response: CurlResponse, stream: CurlStream) {
-        let first = preferred.withLock { $0 }
-        var untried = app.line == .wecom ? [wecom] : domains[first...] + domains[..<first]
+        var untried = try servers(for: app)
         while true {
             let domain = untried.removeFirst()
             var request = make(domain)
-            (request.proxy, request.caFile) = (proxy, caFile)
+            request.caFile = caFile
+            // The proxy leads out of the network, and would see the secret in a plain request.
+            let isInHouse = app.baseURL != nil && domain.address.isPrivate
+            request.proxy = isInHouse ? nil : proxy
             // Leave time for the response and for other domains, but allow for one lost packet.
             request.connectTimeout = min(request.connectTimeout, max(.seconds(1), (deadline - .now) / 3))
             if domain.address.isLoopback { request.headers["X-Wxkeeper-Node"] = node?.rawValue }
@@ -48,6 +50,17 @@ package final class WeChatRoute: Sendable {
                 if error.wasSent || untried.isEmpty || .now >= deadline { throw error }
             }
         }
+    }
+
+    /// In the order in which to try them; an app with a server of its own never falls back to WeChat's.
+    private func servers(for app: App) throws(CurlError) -> [HTTPURL] {
+        if let own = app.baseURL {
+            guard let url = try? HTTPURL(own) else { throw CurlError(.request, "the app's base-url is not a URL") }
+            return [url]
+        }
+        if app.line == .wecom { return [wecom] }
+        let first = preferred.withLock { $0 }
+        return Array(domains[first...] + domains[..<first])
     }
 
     private func avoid(_ domain: HTTPURL) {

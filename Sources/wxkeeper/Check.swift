@@ -63,9 +63,12 @@ private struct LiveCheck {
         }
         let wechat = WeChatAPI(try WeChatRoute(configuration))
         var unchecked = configuration.apps.count
-        for app in configuration.apps.prefix(Self.mostApps) {
+        // By `apps[].base-url`. Each further app there would cost another timeout.
+        var unreachableServers: Set<String?> = []
+        for app in configuration.apps.prefix(Self.mostApps) where !unreachableServers.contains(app.baseURL) {
             unchecked -= 1
-            if await step(app.label, { [self] in try await checkSecret(of: app, at: wechat) }) == .unreachable { break }
+            let failure = await step(app.label) { [self] in try await checkSecret(of: app, at: wechat) }
+            if failure == .unreachable { unreachableServers.insert(app.baseURL) }
         }
         if unchecked > 0 { Console.warn(localized("apps not checked: \(unchecked)", "还有 \(unchecked) 个应用未检查")) }
     }

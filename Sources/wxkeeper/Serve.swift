@@ -65,8 +65,9 @@ struct Serve: AsyncParsableCommand {
         let keeper = try Keeper(
             prepare(configuration, defaultClient, logger), descriptorLimit: descriptors, logger: logger)
 
-        // The handover waits for a call to WeChat that is under way, and the server up to 30 s for gateway calls.
-        let stopTimeout = configuration.node.drain + configuration.schedule.callTimeout + .seconds(45)
+        // The handover waits for a call to WeChat that is under way, and the server for gateway calls.
+        let waits = configuration.node.drain + configuration.schedule.callTimeout + configuration.wechat.gatewayDrain
+        let stopTimeout = waits + .seconds(15)
         Signals.onStop.withLock {
             $0 = {
                 Systemd.notify("STOPPING=1\nEXTEND_TIMEOUT_USEC=\(stopTimeout.milliseconds * 1000)")

@@ -68,6 +68,7 @@ import Testing
         ("clients: [{ id: a, key: { env: S }, apps: [wx0123456789abcdef] }]", "wx0123456789abcdef"),
         ("clients: [{ id: a, key: { env: S, until: 2027-02-30 }, apps: all }]", "a date"),
         ("wechat: { base-url: 'http://far' }", "https://"), ("wechat: { proxy: 'socks5://p:1' }", "http://"),
+        (app("base-url: 'http://172.32.0.1'"), "private"), (app("base-url: 'http://10.0.0.1.example'"), "private"),
         ("wechat: { ca: /dev/null }", "without a certificate"), ("node: { state: /dev/null/x }", "folder"),
         ("alarms: { webhook: { value: 'https://h' }, secret: { env: S } }", "dingtalk"),
         ("node: { id: '${NONE}' }", "unset variable NONE"), ("node:\n  id:a", "space after the colon"),

@@ -18,6 +18,16 @@ import Testing
         #expect(single.node.state == state && single.node.advertise == "http://127.0.0.1:2130")
     }
 
+    @Test(arguments: [
+        ("https://wecom.corp.example", 0), ("http://127.0.0.1:8080", 0), ("http://10.1.2.3/wecom", 1),
+        ("http://172.31.0.1", 1), ("http://192.168.0.9:81", 1), ("http://[fd00::1]", 1),
+    ])
+    func anAppMayHaveItsOwnServerAndPlainHTTPIsAWarning(url: String, warnings: Int) throws {
+        let configuration = try read(app("base-url: '\(url)/'"))
+        #expect(configuration.apps[0].baseURL == url)
+        #expect(configuration.warnings.count == warnings)
+    }
+
     @Test func everySectionArrives() throws {
         let all = try read(
             """

@@ -93,6 +93,11 @@ import Testing
         #expect(String(utf8: feishu.body).hasPrefix(proof))
     }
 
+    @Test func combiningMarksInAWebhooksReplyDoNotHideItsErrcode() throws {
+        let reply = #"{"a\#(hostileMarks)":1,"errcode":93000}"#
+        #expect(try webhook("format: wecom").failure(status: 200, body: Array(reply.utf8)) == "errcode 93000")
+    }
+
     @Test(arguments: [("feishu", "code"), ("json", "code"), ("dingtalk", "errcode")])
     func errorUnderStatus200IsAFailure(format: String, field: String) throws {
         let webhook = try webhook("format: \(format)")

@@ -12,15 +12,15 @@ import Testing
     }
 
     private static let shapes: [String] = {
-        let (mark, post) = ("\u{301}", "POST /cgi-bin/token")
+        let (mark, post) = ("\u{301}\u{316}", "POST /cgi-bin/token")
         let login = "GET /cgi-bin/token?grant_type=client_credential&secret=x&appid="
         let names = ["Connection", "Authorization", "X-Forwarded-For", "Accept-Language", "Origin", "Content-Encoding"]
         var shapes: [String] = []
         for unit in [mark, "127.0.0.1,", ", "] { shapes += names.map { http(post, ["\($0): a\(fill(unit, 8000))"]) } }
-        for unit in ["%CC%81", "a=+&", "/a", "%"] {
+        for unit in ["%CC%81%CC%96", "a=+&", "/a", "%"] {
             shapes += [login, "GET /x", "GET /cgi-bin/x?access_token=wxp_"].map { http($0 + fill(unit, 4000)) }
         }
-        for unit in [mark, #"\u0301"#, "a=+&", "&", "\n", "[", #"":1,"\n"#] {
+        for unit in [mark, #"\u0301\u0316"#, "a=+&", "&", "\n", "[", #"":1,"\n"#] {
             shapes += [#"{""#, #"{"appid":""#, "--\nContent-Disposition:"].map {
                 http(post, body: $0 + fill(unit, 4000) + #"":1}"#)
             }

@@ -4,6 +4,9 @@ import FoundationEssentials
 /// Whether `WXKEEPER_LONG` asks for the tests that take minutes or measure speed.
 package let isLongRun = ProcessInfo.processInfo.environment["WXKEEPER_LONG"] != nil
 
+/// 64 000 bytes of combining marks that Swift must reorder, which takes it seconds; a run of equal marks is harmless.
+package let hostileMarks = String(repeating: "\u{301}", count: 16_000) + String(repeating: "\u{316}", count: 16_000)
+
 /// The root folder of the repository.
 package let repositoryPath = "/" + #filePath.split(separator: "/").dropLast(3).joined(separator: "/")
 

@@ -16,7 +16,7 @@ spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
       # Longer than node.drain and a call to WeChat together.
-      terminationGracePeriodSeconds: 60
+      terminationGracePeriodSeconds: 90
       securityContext:
         runAsNonRoot: true
         runAsUser: 65532
