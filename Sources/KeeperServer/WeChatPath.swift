@@ -119,7 +119,7 @@ struct WeChatPath {
             self.treatment = treatment
         }
 
-        /// A row that opens a door takes one spelling. A row that closes one takes whatever begins like it, in any case.
+        /// A row that permits takes one spelling; one that restricts takes whatever begins like it, in any case.
         func matches(_ text: String, folded: [UInt8], isPlain: Bool) -> Bool {
             switch treatment {
             case .appSecret, .nothing:

@@ -93,7 +93,7 @@ import WeChatSimulator
             $0.nodes = 1
         } do: { cluster throws in
             for front in cluster.fronts {
-                let request = ["-s", "-w", "%{http_code}", front.url + "/sns/userinfo?access_token=x&openid=u"]
+                let request = ["-s", "-w", "%{http_code}", front.url + "/sns/userinfo?access_token=of-a-user&openid=u"]
                 #expect(try await Finished(running: "curl", request).output.hasSuffix("200"))
                 let relayed = request + ["-H", "X-Forwarded-For: 203.0.113.9"]
                 #expect(try await Finished(running: "curl", relayed).output.hasSuffix("307"))
