@@ -35,10 +35,7 @@ extension KeeperServer {
 
     /// `GET /jssdk/config`: the arguments of `wx.config`, signed as in appendix 1 of WeChat's JS-SDK guide.
     func signPage(_ request: Request, _ context: ServerContext) throws -> Response {
-        // In `url=https://s/p?id=1&type=jsapi` nobody can tell whose parameter `type` is, nor whose escape a `%2F`.
-        let query = request.uri.query ?? ""
-        let isHalfEncoded = query.split(separator: "&").contains { $0.contains("://") && $0.contains("%") }
-        guard !isHalfEncoded, !query.drop(while: { $0 != "?" }).contains("&") else {
+        guard !PageParameter(inQuery: request.uri.query ?? "").isAmbiguous else {
             throw Failure(.badRequest, Trouble("url-not-encoded"))
         }
         let app = try context.app(named: context.query["appid"])

@@ -92,6 +92,9 @@ import Testing
             ("GET /jssdk/config?url=https://shop.example/p?next=a%2Fb", nil, 400, "URL-encode"),
             ("GET /jssdk/config?url=https://shop.example/p?id=1&from=timeline", nil, 400, "URL-encode"),
             ("GET /jssdk/config?url=https://shop.example/p?id=1&type=jsapi", nil, 400, "URL-encode"),
+            ("GET /jssdk/config?url=https://shop.example/p?flag&type=jsapi", nil, 400, "URL-encode"),
+            ("GET /jssdk/config?url=https://shop.example/p?next=a%3Db", nil, 400, "URL-encode"),
+            ("GET /jssdk/config?url=https://shop.example/%E9%A1%B5", nil, 400, "URL-encode"),
             ("POST /token/refresh", #"{"accessToken":"x"}"#, 400, #"did you mean "access_token""#),
             ("POST /token/refresh", "{}", 400, "access_token is missing"),
             ("POST /token/refresh", "access_token=x", 400, "JSON"),
@@ -120,6 +123,28 @@ import Testing
             let card = try await s.get("/card/signature?card_id=zz&code=0", key: "shop-key")
             let values = ["zz", "0", "token-wx1#wx_card", card["nonce_str"], card["timestamp"]].compactMap(\.self)
             #expect(card["signature"] == Crypto.sha1(values.sorted().joined().utf8).hex)
+        }
+    }
+
+    /// The first five are what aiohttp makes of the page.
+    @Test(arguments: [
+        ("url=https://shop.example/a?b%3D1", "/a?b=1"),
+        ("url=https://shop.example/a?b%3D1%26c%3D/d&type=jsapi", "/a?b=1&c=/d"),
+        ("type=jsapi&url=https://shop.example/%25E9%25A1%25B5", "/%E9%A1%B5"),
+        ("url=https://shop.example/%E9%A1%B5?next%3Da%252Fb", "/页?next=a%2Fb"),
+        ("url=https://shop.example/a%23/route", "/a"),
+        ("url=https%3A//shop.example/a%3Fb%3D1&type=jsapi", "/a?b=1"),
+        ("url=https://shop.example/a?b=1", "/a?b=1"),
+        ("url=https://shop.example/a?off=50%", "/a?off=50%"),
+    ])
+    func aPageIsSignedHoweverMuchOfItIsEncoded(query: String, path: String) async throws {
+        try await TestServer.with { s in
+            let reply = try await s.get("/jssdk/config?\(query)", key: "shop-key")
+            let nonce = try #require(reply["nonceStr"], "\(reply.body)")
+            let time = try #require(reply["timestamp"])
+            let signed =
+                "jsapi_ticket=token-wx1#jsapi&noncestr=\(nonce)&timestamp=\(time)&url=https://shop.example\(path)"
+            #expect(reply["signature"] == Crypto.sha1(signed.utf8).hex)
         }
     }
 
