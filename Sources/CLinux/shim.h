@@ -1,5 +1,6 @@
 // The parts of Linux that Swift cannot reach: variadic functions, macros, and code that runs before main.
 #pragma once
+#include <fcntl.h>
 #include <malloc.h>
 #include <pthread.h>
 #include <sched.h>
@@ -70,6 +71,51 @@ static inline void clinux_notify(const char *text) {
     socklen_t size = (socklen_t)(offsetof(struct sockaddr_un, sun_path) + length);
     sendto(descriptor, text, strlen(text), MSG_NOSIGNAL, (struct sockaddr *)&address, size);
     close(descriptor);
+}
+
+/// Listens on, or connects to, a Unix socket in the abstract namespace; returns its descriptor, or -1.
+///
+/// Connecting never waits, not even for a listener whose backlog is full.
+static inline int clinux_open_abstract_socket(const char *name, _Bool listens) {
+    struct sockaddr_un address = {.sun_family = AF_UNIX};
+    size_t length = strlen(name);
+    if (length >= sizeof address.sun_path) return -1;
+    memcpy(address.sun_path + 1, name, length);
+    socklen_t size = (socklen_t)(offsetof(struct sockaddr_un, sun_path) + 1 + length);
+    int descriptor = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+    if (descriptor < 0) return -1;
+    int failed = listens ? bind(descriptor, (struct sockaddr *)&address, size) || listen(descriptor, SOMAXCONN)
+                         : connect(descriptor, (struct sockaddr *)&address, size);
+    if (!failed && fcntl(descriptor, F_SETFL, 0) == 0) return descriptor;
+    close(descriptor);
+    return -1;
+}
+
+/// glibc's `struct ucred`, which it hides from Swift.
+typedef struct {
+    pid_t process;
+    uid_t user;
+    gid_t group;
+} clinux_peer;
+
+/// Who is at the other end of a Unix socket, as the kernel says; the user is -1 if it does not.
+static inline clinux_peer clinux_peer_of(int descriptor) {
+    clinux_peer peer = {0, (uid_t)-1, (gid_t)-1};
+    socklen_t size = sizeof peer;
+    getsockopt(descriptor, SOL_SOCKET, SO_PEERCRED, &peer, &size);
+    return peer;
+}
+
+/// Stores the further groups of that process, and returns their number; 0 if they do not fit.
+static inline int clinux_peer_groups(int descriptor, gid_t *groups, int capacity) {
+    socklen_t size = (socklen_t)capacity * sizeof *groups;
+    return getsockopt(descriptor, SOL_SOCKET, SO_PEERGROUPS, groups, &size) == 0 ? (int)(size / sizeof *groups) : 0;
+}
+
+/// Sets the ids by which access(2) judges, for the calling thread only; glibc's functions would change all threads.
+static inline _Bool clinux_set_real_ids(uid_t user, gid_t group, const gid_t *groups, int count) {
+    return syscall(SYS_setgroups, count, groups) == 0 && syscall(SYS_setresgid, group, -1, -1) == 0 &&
+           syscall(SYS_setresuid, user, -1, -1) == 0;
 }
 
 /// Sets the calling thread's time slice. Since Linux 6.12 a short one is scheduled sooner; older kernels ignore it.

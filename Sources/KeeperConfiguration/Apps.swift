@@ -33,6 +33,11 @@ extension App {
         } else {
             line = api.word(of: ["stable", "classic"]) == "classic" ? .classic : .stable
             section["corpid"].forbid(without: "kind: wecom")
+            if id.rawValue.looksLikeCorpID {
+                appid.warn(
+                    "this looks like a WeCom corpid; such an app needs kind: wecom and corpid in the configuration file",
+                    "这看起来是企业微信的 corpid；企业微信应用要在配置文件里填写 kind: wecom 和 corpid")
+            }
         }
         baseURL = Configuration.WeChat.url(section["base-url"])
         let offered: [TicketType] = line == .wecom ? [.jsapi, .agent] : [.jsapi, .card]
@@ -88,6 +93,11 @@ extension App {
         return [key(section["key"].required, .token), key(section["expires-key"], .end(lessSeconds: 0))].compactMap(
             \.self)
     }
+}
+
+extension String {
+    /// Whether this begins as WeCom's ids do; older corporations have `wx…`, which cannot be told from an appid.
+    package var looksLikeCorpID: Bool { utf8.starts(with: "ww".utf8) }
 }
 
 extension Value {

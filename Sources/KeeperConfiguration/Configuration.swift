@@ -26,8 +26,14 @@ package struct Configuration: Sendable {
     package var clusterName: String { cluster?.name ?? Cluster.defaultName }
 
     /// Reads a file and the variables that override it, or the variables alone.
-    package init(file: String?, environment: [String: String]) throws(ConfigurationError) {
-        try self.init(Reader(file: file, environment: environment))
+    /// - Parameter user: who will run the node, if root reads on its behalf; what that user cannot open is a mistake.
+    package init(file: String?, environment: [String: String], for user: SystemUser? = nil) throws(ConfigurationError) {
+        let reader = try Reader(file: file, environment: environment)
+        reader.serviceUser = user
+        if let file, let denial = reader.denial(ofReading: file) {
+            reader.problems.append(Problem(source: file, denial))
+        }
+        try self.init(reader)
     }
 
     /// Reads YAML text, in which relative paths start at `folder`.
@@ -185,7 +191,14 @@ extension Configuration {
             guard let folder = value.read(allowed, value.reader.resolve) else {
                 return defaultState(value.reader.environment)
             }
-            if isUsed, !SmallFile.canWrite(inFolder: folder) { value.reject(allowed: allowed) }
+            guard isUsed else { return folder }
+            if !SmallFile.canWrite(inFolder: folder) {
+                value.reject(allowed: allowed)
+            } else if let user = value.reader.serviceUser, user.isDenied(writingIn: folder) {
+                value.reject(
+                    "the node runs as \(user.name), who cannot write there; create the folder and chown it to that user",
+                    "节点以 \(user.name) 用户运行，该用户无法写入这个目录；请创建目录，并用 chown 把属主改为该用户")
+            }
             return folder
         }
     }

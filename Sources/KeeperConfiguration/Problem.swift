@@ -25,8 +25,13 @@ package struct Problem: Error, Sendable, Hashable, CustomStringConvertible {
 
     /// One line, such as `prod.yaml:14: apps[1].api: found "new"; allowed: stable, classic`.
     package func text(in language: Language) -> String {
-        let place = line.map { "\(source):\($0)" } ?? source
-        return [place, keyPath, language == .english ? english : chinese].filter { !$0.isEmpty }.joined(separator: ": ")
+        "\(place): \(language == .english ? english : chinese)"
+    }
+
+    /// Where it is, in any language: `prod.yaml:14: apps[1].api`.
+    package var place: String {
+        let position = line.map { "\(source):\($0)" } ?? source
+        return keyPath.isEmpty ? position : "\(position): \(keyPath)"
     }
 
     package var description: String { text(in: .english) }

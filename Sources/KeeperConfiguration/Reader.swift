@@ -8,6 +8,8 @@ final class Reader {
     let file: String?
     /// Whether every user may read the file.
     var isPublic = false
+    /// Who will run the node, if that is known to be somebody else.
+    var serviceUser: SystemUser?
     var problems: [Problem] = []
     var warnings: [Problem] = []
     /// The keys that were asked for in each kind of section, such as `apps[]`.
@@ -69,6 +71,18 @@ final class Reader {
     func resolve(_ path: String) -> String? {
         guard !path.isEmpty, !path.utf8.contains(0) else { return nil }
         return path.hasPrefix("/") ? path : "\(folder)/\(path)"
+    }
+
+    /// What to tell root about a file that the node's own user cannot read; nil if it can, or nobody knows.
+    func denial(ofReading path: String) -> Words? {
+        // systemd reads these as root, and gives the service a copy.
+        if let credentials = environment["CREDENTIALS_DIRECTORY"], path.hasPrefix(credentials + "/") { return nil }
+        guard let serviceUser, serviceUser.isDenied(reading: path) else { return nil }
+        let name = serviceUser.name
+        return (
+            "the node runs as \(name), who cannot read this file; run chown \(name) \(path), and check the folders above it",
+            "节点以 \(name) 用户运行，该用户读不了这个文件；请执行 chown \(name) \(path)，并检查上级目录的权限"
+        )
     }
 
     func variable(_ name: String) -> String? {

@@ -75,7 +75,9 @@ extension Value {
             return self["env"].read(("the name of a variable", "环境变量名")) { $0 }.flatMap(lookUp)?.trimmed
         default:
             if reader.isPublic, self["value"].written?.contains("${") == false {
-                warn("every user can read the secrets in this file; chmod 600 it", "配置文件里有密钥，但所有用户都能读，请执行 chmod 600")
+                warn(
+                    "every user can read the secrets in this file; chown it to the user that runs wxkeeper, then chmod 600 it",
+                    "配置文件里有密钥，但所有用户都能读；请先用 chown 把属主改为运行 wxkeeper 的用户，再执行 chmod 600")
                 reader.isPublic = false  // One warning covers the file.
             }
             return self["value"].read(("text", "文本")) { $0 }

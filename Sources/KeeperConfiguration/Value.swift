@@ -145,8 +145,11 @@ struct Value {
         do {
             let file = try SmallFile(path: path, limit: limit)
             if isSecret, file.isPublic {
-                warn("every user can read this file; chmod 400 it", "所有用户都能读这个文件，请执行 chmod 400")
+                warn(
+                    "every user can read this file; chown it to the user that runs wxkeeper, then chmod 400 it",
+                    "所有用户都能读这个文件；请先用 chown 把属主改为运行 wxkeeper 的用户，再执行 chmod 400")
             }
+            if let denial = reader.denial(ofReading: path) { reject(denial.english, denial.chinese) }
             return file
         } catch {
             reject(found: error.words, allowed: allowed)
@@ -211,6 +214,11 @@ struct Value {
         }
         reader.problems.append(
             Problem(source: source, line: line, keyPath: path, found: found ?? shown, allowed: allowed))
+    }
+
+    /// Records a mistake that is not in the value as it is written.
+    func reject(_ english: String, _ chinese: String) {
+        reader.problems.append(Problem(source: source, line: line, keyPath: path, (english, chinese)))
     }
 
     func warn(_ english: String, _ chinese: String) {

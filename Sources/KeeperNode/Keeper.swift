@@ -1,5 +1,5 @@
 package import KeeperConfiguration
-import KeeperCore
+package import KeeperCore
 import KeeperServer
 import KeeperSupport
 package import Logging
@@ -60,18 +60,28 @@ package final class Keeper: Sendable {
         }
     }
 
-    /// Applies the apps, clients and certificates of `next`, and logs which other changes need a restart.
-    package func reload(_ next: Configuration) async {
+    /// Applies the apps, clients and certificates of `next`, and clears the alarm about a reload that failed.
+    /// - Returns: what it has logged: what is now in force, and which other changes need a restart.
+    package func reload(_ next: Configuration) async -> (summary: Trouble, unapplied: Trouble?) {
         var applied = settings
         (applied.apps, applied.clients, applied.node.tls) = (next.apps, next.clients, next.node.tls)
         server.reload(applied)
         if let tls = next.cluster?.redisTLS { settings.cluster?.redisTLS?.replace(by: tls) }
         await node.configure(next.apps)
-        logger.log(
-            Trouble("reloaded", ["apps": "\(next.apps.count)", "clients": "\(next.clients.count)"]),
-            metadata: ["audit": .stringConvertible(true), "what": "reload"])
+        node.table.setReloadFailure(nil)
+        let summary = Trouble("reloaded", ["apps": "\(next.apps.count)", "clients": "\(next.clients.count)"])
+        logger.log(summary, metadata: ["audit": .stringConvertible(true), "what": "reload"])
         let sections = settings.sectionsNeedingRestart(for: next).joined(separator: ", ")
-        if !sections.isEmpty { logger.log(Trouble("needs-restart", ["sections": .text(sections)])) }
+        guard !sections.isEmpty else { return (summary, nil) }
+        let unapplied = Trouble("needs-restart", ["sections": .text(sections)])
+        logger.log(unapplied)
+        return (summary, unapplied)
+    }
+
+    /// Raises an alarm that lasts until the next `reload`; keep `cause` short, since every heartbeat carries it.
+    package func noteFailedReload(_ cause: Trouble) {
+        node.table.setReloadFailure(
+            Trouble("reload-failed", ["node": "\(settings.node.id)", "cause": .trouble(cause)]))
     }
 
     /// Hands the lease over, keeps serving for `node.drain`, and then lets `run` return.

@@ -7,10 +7,11 @@ import Synchronization
 
 /// While the node leads, copies tokens to the Redis keys where other programs read them.
 ///
-/// A mirror is written when its token changes. All of them are written after a takeover, after trouble with Redis and
-/// once a minute, which also repairs a late write by a former leader.
+/// A mirror is written when its token changes. All of them are checked after a takeover, after trouble with Redis and
+/// every five seconds, which repairs what other programs delete or overwrite, and a late write by a former leader.
 final class MirrorWriter: Sendable {
-    private static let period = Duration.seconds(60)
+    private static let period = Duration.seconds(5)
+    private static let warningPause = Duration.seconds(60)
     private static let timeout = Duration.seconds(2)
     private static let retryPause = Duration.seconds(2)
     private static let batchSize = 100
@@ -41,7 +42,11 @@ final class MirrorWriter: Sendable {
 
     func run() async {
         await withDiscardingTaskGroup { group in
-            group.addTask { while (try? await Task.sleep(for: Self.period)) != nil { self.updateAll() } }
+            group.addTask {
+                while (try? await Task.sleep(for: Self.period)) != nil {
+                    if self.isLeader { self.updateAll() }
+                }
+            }
             group.addTask {
                 while (try? await Task.sleep(for: Self.retryPause)) != nil {
                     self.update(self.failed.withLock { exchange(&$0, with: []) })
@@ -56,7 +61,7 @@ final class MirrorWriter: Sendable {
                     } catch {
                         if clock.now >= nextWarning {
                             logger.log(Trouble("mirror-unwritten", ["cause": .trouble(error.trouble)]))
-                            nextWarning = clock.now + Self.period
+                            nextWarning = clock.now + Self.warningPause
                         }
                         // Set aside, so that a key that Redis keeps refusing does not hold up the others.
                         failed.withLock { $0.formUnion(batch) }

@@ -43,7 +43,9 @@ final class Reporter: Sendable {
             entry = HistoryEntry(.takeover, .done, Trouble("took-lease"), reason: end == .unknown ? nil : reason)
             entry.epoch = epoch
         case .resigned(let epoch, let why):
-            entry = HistoryEntry(.stepDown, .done, Trouble("resigned"), reason: Trouble("cause.\(why.rawValue)"))
+            // The row `cause.ordered` is about a refresh.
+            let reason = why == .ordered ? Trouble("cause.step-down") : Trouble("cause.\(why.rawValue)")
+            entry = HistoryEntry(.stepDown, .done, Trouble("resigned"), reason: reason)
             entry.epoch = epoch
         case .lostLease(let epoch):
             entry = HistoryEntry(.stepDown, .done, Trouble("lost-lease"))

@@ -354,7 +354,9 @@ paths:
                   access_token: { type: string, description: Only for a client that can also `read`. }
                   fingerprint: { type: string }
                   expires_in: { type: integer }
-                  refreshed: { type: boolean }
+                  refreshed:
+                    type: boolean
+                    description: False if WeChat returned the same token, as WeCom does until it expires.
         default: { $ref: "#/components/responses/Failure" }
 
 components:

@@ -103,6 +103,9 @@ let messageTable = """
     cause.leaving
       the node is shutting down
       节点正常停止
+    cause.step-down
+      an operator asked
+      手动切换 leader
     cause.cannotReachWeChat
       the node cannot reach WeChat, or its address is refused
       该节点调用微信接口失败
@@ -232,8 +235,8 @@ let messageTable = """
       cluster.redis has a password, but Redis has none | set it in Redis, or remove it here
       cluster.redis 填了密码，但 Redis 没有设置密码 | 请给 Redis 设置密码，或从配置中去掉
     redis-noperm halts critical
-      the Redis user lacks a permission (NOPERM) | run the ACL SETUSER line in docs/redis.md
-      Redis 用户权限不足（NOPERM） | 请执行 docs/zh/redis.md 中的 ACL SETUSER 命令
+      the Redis user lacks a permission< for {command}> (NOPERM) | run the ACL SETUSER line in docs/redis.md
+      Redis 用户权限不足<，不能执行 {command}>（NOPERM） | 请执行 docs/zh/redis.md 中的 ACL SETUSER 命令
     redis-loading halts warning
       Redis is still loading its data (LOADING) | wait until it has finished
       Redis 正在加载数据（LOADING） | 请等待加载完成
@@ -256,8 +259,11 @@ let messageTable = """
       this Redis is too old | use Redis 5.0 or later, or Valkey
       Redis 版本过低 | 请使用 Redis 5.0 及以上版本，或 Valkey
     redis-command halts critical
-      Redis or its proxy lacks a command | enable the commands listed in docs/redis.md
-      Redis 或其代理不支持所需的命令 | 请开放 docs/zh/redis.md 中列出的命令
+      Redis or its proxy does not allow a command that wxkeeper needs< ({command})> | enable it under its usual name, in Lua scripts too; if a managed Redis has no such setting, ask the provider or use a standard instance without a proxy; docs/redis.md lists all commands
+      Redis 或其代理禁用了 wxkeeper 需要的命令<（{command}）> | 请开放该命令，不要重命名，并允许在 Lua 脚本中调用。如果云 Redis 没有这项设置，请联系云厂商，或改用不带代理的标准版实例。所需命令见 docs/zh/redis.md
+    redis-other halts critical
+      Redis answered< {command}> with an error that wxkeeper does not know | look up Redis's own words, which wxkeeper check --live shows; a managed Redis must allow Lua scripts and the commands listed in docs/redis.md
+      Redis 返回了未知错误<（命令：{command}）> | 请根据 Redis 的原始报错排查（见 wxkeeper check --live 的输出）。云 Redis 必须允许执行 Lua 脚本，并开放 docs/zh/redis.md 中列出的命令
     redis-err halts critical
       Redis gave an unexpected answer | check its log, and that cluster.redis points at Redis
       Redis 的响应无法识别 | 请查看 Redis 日志，并核对 cluster.redis 的地址和端口
@@ -455,8 +461,8 @@ let messageTable = """
       url is not an http or https URL with a plain host name | send the page's location.href, URL-encoded once
       url 不是有效的 http 或 https 页面地址 | 请传入页面的 location.href，并只做一次 URL 编码
     url-not-encoded
-      url is not encoded, so its parameters cannot be told from ours | URL-encode it
-      url 没有编码，无法区分页面参数和接口参数 | 请先做 URL 编码
+      url does not look encoded, so it is unclear which parameters and escapes belong to the page | URL-encode all of it, including : and /
+      url 没有完整编码，无法判断其中的参数和转义字符是否属于页面地址 | 请对整个地址做 URL 编码，包括 : 和 /
     url-smuggled warning
       the page's URL contains &url=, so the signature could be used for another page | rename that parameter
       页面地址中含有 &url=，签名可能被其他页面冒用 | 请给该参数换个名字
@@ -623,8 +629,17 @@ let messageTable = """
       the shutdown is stuck; exiting in one second
       停止过程卡住，1 秒后强制退出
     reload-failed critical
-      reload failed, keeping the previous configuration: {cause}
-      重新加载失败，继续使用原配置：{cause}
+      reload failed< on node {node}>, keeping the previous configuration: {cause}
+      <节点 {node} >重新加载失败，继续使用原配置：{cause}
+    reload-mistakes
+      a mistake at {place}< ({count} in all)> | correct it and reload again; sudo systemctl reload wxkeeper or wxkeeper reload does that, and the node's log lists every mistake; do not restart the node until then, because it would not start
+      {place} 有误<（共 {count} 处）> | 请改正后重新加载。可以执行 sudo systemctl reload wxkeeper 或 wxkeeper reload，全部错误见该节点的日志。改正之前不要重启节点，否则无法启动
+    reload-stuck
+      reading the files took more than {time} | check that none of them is a pipe or on a disk that hangs, and reload again
+      读取文件超过 {time}仍未完成 | 请检查配置和密钥文件是不是管道、所在磁盘是否卡住，然后重新加载
+    no-reload-socket warning
+      cannot open a Unix socket, so wxkeeper reload will not find this node | allow AF_UNIX, or reload with SIGHUP
+      无法创建 Unix socket，wxkeeper reload 将找不到本节点 | 请允许使用 AF_UNIX，或改用 SIGHUP 重新加载
     no-clients
       the new one has no clients | restart the node if that is intended
       新配置中没有客户端 | 如果确实要删除全部客户端，请重启节点

@@ -24,8 +24,10 @@ enum RedisReply: Sendable, Equatable {
 
     /// The reply itself, unless it is an error.
     func get() throws(StoreError) -> RedisReply {
-        if case .error(let line) = self { throw .rejected(Trouble(redisError: line)) }
-        return self
+        guard case .error(let line) = self else { return self }
+        let trouble = Trouble(redisError: line)
+        ErrorTranscript.current?.record(line, as: trouble)
+        throw .rejected(trouble)
     }
 }
 

@@ -17,22 +17,45 @@ public struct RedisInspection: Sendable {
     /// Set if a cluster of the same name uses another secret.
     public private(set) var otherSecret: Activity?
 
+    /// Why a node could not work with this Redis.
+    public struct Failure: Error, Sendable {
+        /// What a node would report.
+        public let error: StoreError
+        /// The error as Redis worded it, in printable ASCII and without passwords; nil if Redis sent none.
+        public let reply: String?
+    }
+
     private let patience: Duration
     private var deadline: Deadline { .now + patience }
 
     /// Runs every script as a node would, allowing `patience` for each.
-    /// - Throws: the reason why a node could not work with this Redis.
     public init(
         cluster: String, route: RedisRoute, secret: Secret, hasMirrors: Bool, patience: Duration
-    ) async throws(StoreError) {
+    ) async throws(Failure) {
         self.patience = patience
+        let transcript = ErrorTranscript()
+        let error = await ErrorTranscript.$current.withValue(transcript) {
+            await inspect(cluster: cluster, route: route, secret: secret, hasMirrors: hasMirrors)
+        }
+        if let error { throw Failure(error: error, reply: transcript.words(for: error.trouble, on: route)) }
+    }
+
+    private mutating func inspect(
+        cluster: String, route: RedisRoute, secret: Secret, hasMirrors: Bool
+    ) async -> StoreError? {
         let scratch = Scripts(cluster: cluster, secret: secret, scratch: "check:\(UInt32.random(in: 0 ... .max)):")
         let store = RedisStore(scratch, route: route, logger: Logger(label: "check") { _ in SwiftLogNoOpLogHandler() })
         let app = AppID("check")
+        let mirrorKey = MirrorKey(scratch.key(of: AppID("mirror")), .token)
         var failure: StoreError?
         do throws(StoreError) {
             let connection = try await store.commands.connection(before: deadline)
             try await runScripts(in: store, on: app)
+            try await runRepairs(in: store, on: connection)
+            if hasMirrors {
+                let mirror = TokenMirror(token: Token("check"), left: .seconds(60), keys: [mirrorKey])
+                try await store.mirror([mirror], before: deadline)
+            }
             let info = try await store.serverInfo()
             (version, address) = (info.version, connection.endpoint.address)
             if let warning = info.warning(hasMirrors: hasMirrors) { warnings.append(warning) }
@@ -41,10 +64,15 @@ public struct RedisInspection: Sendable {
         } catch {
             failure = error
         }
-        let keys = scratch.sharedKeys + [scratch.key(of: app), scratch.key(of: .terms)]
-        do { try await store.commands.connection().send(["UNLINK"] + keys) } catch { failure = failure ?? error }
+        let keys = scratch.sharedKeys + [scratch.key(of: app), scratch.key(of: .terms), mirrorKey.name]
+        do {
+            try await store.commands.connection().send(["UNLINK"] + keys)
+        } catch {
+            failure = failure ?? error
+            if error.isDenial { _ = try? await store.commands.connection().send(["DEL"] + keys) }
+        }
         await store.close()
-        if let failure { throw failure }
+        return failure
     }
 
     private func runScripts(in store: RedisStore, on app: AppID) async throws(StoreError) {
@@ -66,6 +94,18 @@ public struct RedisInspection: Sendable {
             }
         }
         try await store.append([0], to: .terms, before: deadline)
+        _ = try await store.history(.terms, limit: 1, before: deadline)
+    }
+
+    /// Some commands run only when the scripts meet damaged data, so this leaves some for them.
+    private func runRepairs(in store: RedisStore, on redis: RedisConnection) async throws(StoreError) {
+        let oversized = String(repeating: "x", count: 8000)
+        let changes = store.scripts.sharedKeys[2]
+        try await redis.send(["ZADD", changes, "+inf", "future", "1", oversized], before: deadline)
+        try await redis.send(["LPUSH", store.scripts.key(of: .terms), oversized], before: deadline)
+        var tick = Tick(member: Member(name: NodeName("check"), incarnation: 1, address: ""))
+        tick.cursor = 0
+        _ = try await store.perform(.tick(tick), before: deadline)
         _ = try await store.history(.terms, limit: 1, before: deadline)
     }
 

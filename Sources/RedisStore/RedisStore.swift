@@ -1,4 +1,3 @@
-import FoundationEssentials
 public import KeeperCore
 import KeeperSupport
 public import Logging
@@ -109,13 +108,32 @@ public final class RedisStore: Store {
 
     /// See `Store`.
     public func mirror(_ mirrors: [TokenMirror], before deadline: ContinuousClock.Instant) async throws(StoreError) {
-        let writes = mirrors.filter { $0.left.milliseconds > 0 }.flatMap { mirror in
-            mirror.keys.map { ["SET", $0.name, mirror.value(for: $0.content), "PX", "\(mirror.left.milliseconds)"] }
-        }
-        guard !writes.isEmpty else { return }
+        let entries = mirrors.flatMap(MirrorEntry.all)
+        guard !entries.isEmpty else { return }
         hasMirrors.store(true, ordering: .relaxed)
-        let replies = try await chores.connection(before: deadline).pipeline(writes, before: deadline)
-        for reply in replies { _ = try reply.get() }
+        let connection = try await chores.connection(before: deadline)
+        let writes = try await damaged(among: entries, on: connection, before: deadline).map(\.write)
+        for reply in try await connection.pipeline(writes, before: deadline) { _ = try reply.get() }
+    }
+
+    /// Lets Redis compare, so that mirrors which are in order cost neither a write nor a reply each.
+    ///
+    /// Where Redis refuses to, for example because one of the keys is denied, all of them count as damaged.
+    private func damaged(
+        among entries: [MirrorEntry], on connection: RedisConnection, before deadline: Deadline
+    ) async throws(StoreError) -> [MirrorEntry] {
+        var damaged: [MirrorEntry] = []
+        for start in stride(from: 0, to: entries.count, by: Scripts.mostMirrors) {
+            let batch = entries[start...].prefix(Scripts.mostMirrors)
+            do {
+                let reply = try await connection.evaluate(scripts.compare(batch), before: deadline)
+                damaged += scripts.damaged(among: batch, in: reply)
+            } catch {
+                guard case .rejected = error else { throw error }
+                damaged += batch
+            }
+        }
+        return damaged
     }
 
     // MARK: Background work
@@ -196,15 +214,5 @@ public final class RedisStore: Store {
     private func log(_ trouble: Trouble?, on topic: String) {
         let previous = logged.withLock { exchange(&$0[topic], with: trouble) }
         if let trouble, trouble != previous { logger.log(trouble) }
-    }
-}
-
-extension TokenMirror {
-    fileprivate func value(for content: MirrorKey.Content) -> String {
-        switch content {
-        case .token: token.secret
-        case .quotedToken: JSON.quoted(token.secret)
-        case .end(let margin): "\(Int(Date.now.timeIntervalSince1970 + left.inSeconds) - margin)"
-        }
     }
 }

@@ -8,6 +8,9 @@ final class Scripts: Sendable {
     static let source = String(decoding: PackageResources.scripts_lua, as: UTF8.self)
     static let digest = Crypto.sha1(source.utf8).hex
 
+    /// The keys of one `compare`, which keeps Redis busy for about a millisecond.
+    static let mostMirrors = 200
+
     private let prefix: String
     private let seal: Seal
     /// Ticks reuse their seals, because a key is only good for about four billion random nonces.
@@ -66,6 +69,10 @@ final class Scripts: Sendable {
 
     func history(_ list: HistoryList, limit: Int) -> RedisCommand {
         script("history", [key(of: list)], [text(min(limit, list.capacity))])
+    }
+
+    func compare(_ entries: ArraySlice<MirrorEntry>) -> RedisCommand {
+        script("compare", entries.map(\.key), entries.flatMap { [$0.value, text($0.ttl)] })
     }
 
     private func script(_ name: String, _ ownKeys: [String], _ arguments: [String]) -> RedisCommand {
@@ -131,6 +138,13 @@ final class Scripts: Sendable {
     func entries(in reply: RedisReply, of list: HistoryList) -> [[UInt8]] {
         Self.result(of: reply).elements.compactMap { Data(base64Encoded: $0.text) }
             .compactMap { seal.open(bytes: $0, for: Purpose.history(list)) }.map(Array.init)
+    }
+
+    /// The entries that the reply to `compare` does not confirm.
+    func damaged(among entries: ArraySlice<MirrorEntry>, in reply: RedisReply) -> [MirrorEntry] {
+        let marks = Self.result(of: reply).text.utf8
+        guard marks.count == entries.count else { return Array(entries) }
+        return zip(entries, marks).compactMap { entry, mark in mark == UInt8(ascii: "1") ? nil : entry }
     }
 
     func credential(_ sealed: String, of app: AppID, version: UInt64) -> Credential? {

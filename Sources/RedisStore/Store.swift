@@ -22,7 +22,7 @@ public protocol Store: Sendable {
     ) async throws(StoreError)
         -> [[UInt8]]
 
-    /// Writes plain copies of tokens for other programs; pass a few hundred at most.
+    /// Writes plain copies of tokens for other programs, unless they are there already; pass a few hundred at most.
     /// - Throws: the first failure, after all other keys were tried.
     func mirror(_ mirrors: [TokenMirror], before deadline: ContinuousClock.Instant) async throws(StoreError)
 

@@ -264,6 +264,27 @@ function scripts.history(limit)
   return entries
 end
 
+-- An expiry and a TTL are worked out anew for each comparison, so they are never exactly what was written.
+local function isMirrored(key, expected, ttl)
+  local found = redis.pcall('GET', key) -- A key of another type gives an error, which is a table.
+  if type(found) ~= 'string' then return false end
+  local expiry = integer(expected, 1, 2 ^ 40)
+  local isSame = found == expected or expiry ~= 0 and math.abs(integer(found, 1, 2 ^ 40) - expiry) <= 1
+  if not isSame then return false end
+  local left = redis.call('PTTL', key)
+  return left >= 0 and math.abs(left - ttl) <= 2000
+end
+
+-- Takes a value and a TTL for each of the mirrors' keys, and returns a digit for each: 1 if it is in order.
+function scripts.compare(...)
+  local expected, marks = { ... }, {}
+  for index = 1, #KEYS - 3 do
+    local value, ttl = expected[2 * index - 1], tonumber(expected[2 * index])
+    marks[index] = isMirrored(KEYS[index + 3], value, ttl) and '1' or '0'
+  end
+  return table.concat(marks)
+end
+
 -- Every reply names the server that ran the script, so a proxy cannot hide a failover (rule 4).
 local function info(section, field)
   local text = redis.pcall('INFO', section)

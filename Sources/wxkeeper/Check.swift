@@ -1,4 +1,6 @@
 import ArgumentParser
+import FoundationEssentials
+import Glibc
 import KeeperConfiguration
 import KeeperCore
 import KeeperServer
@@ -21,7 +23,7 @@ struct Check: AsyncParsableCommand {
     var live = false
 
     func run() async throws {
-        let configuration = try config.load()
+        let configuration = try loadForService()
         for warning in configuration.warnings { Console.warn(warning.text(in: language)) }
         try Console.print(localized("The configuration is valid.\n", "配置格式正确。\n") + summary(of: configuration))
         guard live else { return }
@@ -29,6 +31,27 @@ struct Check: AsyncParsableCommand {
         var check = LiveCheck(configuration: configuration)
         try await check.run()
         if let gravest = check.failures.map(\.rawValue).max() { throw ExitCode(gravest) }
+    }
+
+    /// Root can read every file, so it also has to find out whether the node's own user can.
+    private func loadForService() throws(ConfigurationError) -> Configuration {
+        guard geteuid() == 0, let file = config.file else { return try config.load() }
+        let running = RunningNode.all(of: file)
+        if let node = running.first(where: \.canReadFile) { return try config.load(for: node.user) }
+        if let user = SystemUser(ofPackageFolder: URL(filePath: file).deletingLastPathComponent().path) {
+            return try config.load(for: user)
+        }
+        // Anybody can pose as a node, and root may run a node from another user's file, so these are only guesses.
+        let configuration = try config.load()
+        guard let likelyUser = running.first?.user ?? SystemUser(owning: file), likelyUser.id != 0 else {
+            return configuration
+        }
+        do {
+            _ = try config.load(for: likelyUser)
+        } catch {
+            for problem in error.problems { Console.warn(problem.text(in: language)) }
+        }
+        return configuration
     }
 
     private func summary(of configuration: Configuration) -> String {
@@ -143,8 +166,23 @@ private struct LiveCheck {
     }
 }
 
+extension SystemUser {
+    /// The service's user, if this is a folder like the one that the Debian package makes.
+    init?(ofPackageFolder folder: String) {
+        let group = try? FileManager.default.attributesOfItem(atPath: folder)[.groupOwnerAccountName] as? String
+        guard group == "wxkeeper" else { return nil }
+        self.init(named: "wxkeeper")
+    }
+
+    fileprivate init?(owning file: String) {
+        var status = stat()
+        guard unsafe stat(file, &status) == 0 else { return nil }
+        self.init(id: status.st_uid)
+    }
+}
+
 extension RedisInspection {
-    init(_ cluster: Configuration.Cluster, hasMirrors: Bool) async throws(StoreError) {
+    init(_ cluster: Configuration.Cluster, hasMirrors: Bool) async throws(Failure) {
         try await self.init(
             cluster: cluster.name, route: cluster.redis, secret: cluster.secret, hasMirrors: hasMirrors,
             patience: .seconds(5))

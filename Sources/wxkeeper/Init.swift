@@ -14,8 +14,13 @@ struct Init: AsyncParsableCommand {
 
     @Argument(help: .text("The folder to write to.", "输出目录。"), completion: .directory)
     var folder = "wxkeeper"
-    @Option(help: .text("The appid of the first app.", "第一个应用的 AppID。"))
+    @Option(help: .text("The appid of the first app; for WeCom, the corpid.", "第一个应用的 AppID；企业微信填企业 ID。"))
     var appid: String?
+    @Option(
+        help: .text(
+            "official-account, mini-program or wecom; an id that begins with ww is wecom.",
+            "official-account（公众号）、mini-program（小程序）或 wecom（企业微信）；ww 开头的 ID 按企业微信处理。"))
+    var kind: String?
     @Option(help: .text("What people call that app.", "该应用的名称。"))
     var name: String?
     @Option(help: .text("The file with its AppSecret; - for standard input.", "存放 AppSecret 的文件，- 表示标准输入。"))
@@ -37,7 +42,7 @@ struct Init: AsyncParsableCommand {
     private var file: String { "\(folder)/\(Self.fileName)" }
 
     func validate() throws {
-        guard join == nil || [appid, name, secretFile, redis].allSatisfy({ $0 == nil }) else {
+        guard join == nil || [appid, kind, name, secretFile, redis].allSatisfy({ $0 == nil }) else {
             throw ValidationError(
                 localized("--join takes the apps and Redis from the other node", "使用 --join 时，应用和 Redis 沿用已有节点的配置"))
         }
@@ -61,9 +66,7 @@ struct Init: AsyncParsableCommand {
                 let path = "\(folder)/\(name)"
                 try createPrivateFile(path, line: text)
                 written.append(path)
-                if isForService, !Self.clientKeys.contains(name) {
-                    try FileManager.default.setAttributes([.ownerAccountName: "wxkeeper"], ofItemAtPath: path)
-                }
+                if isForService, !Self.clientKeys.contains(name) { try giveToService(name) }
             }
             let configuration = try Configuration(file: file, environment: environment)
             for warning in configuration.warnings { Console.warn(warning.text(in: language)) }
@@ -76,16 +79,43 @@ struct Init: AsyncParsableCommand {
     }
 
     /// Whether root is writing to the folder that the Debian package made.
-    private var isForService: Bool {
-        let group = try? FileManager.default.attributesOfItem(atPath: folder)[.groupOwnerAccountName] as? String
-        return getuid() == 0 && group == "wxkeeper"
+    private var isForService: Bool { getuid() == 0 && SystemUser(ofPackageFolder: folder) != nil }
+
+    /// The service needs the subfolders on the way to a file too.
+    private func giveToService(_ name: String) throws {
+        var path = folder
+        for step in name.split(separator: "/") {
+            path += "/\(step)"
+            try FileManager.default.setAttributes([.ownerAccountName: "wxkeeper"], ofItemAtPath: path)
+        }
+    }
+
+    /// Only an id that begins with `ww` settles it: older corporations have ids like those of accounts.
+    private func kindOfApp(_ appid: String) throws -> String {
+        guard !appid.looksLikeCorpID else {
+            guard kind == nil || kind == "wecom" else {
+                throw CommandError(
+                    .usage, "--kind: an id that begins with ww is a WeCom corpid; use wecom",
+                    "--kind：ww 开头的是企业微信的企业 ID，请填 wecom")
+            }
+            return "wecom"
+        }
+        return try Question(
+            localized(
+                "Kind (official-account, mini-program or wecom)",
+                "应用类型（公众号填 official-account，小程序填 mini-program，企业微信填 wecom）"),
+            option: "--kind", default: "official-account",
+            rule: localized("use official-account, mini-program or wecom", "请填 official-account、mini-program 或 wecom")
+        ).answer(kind) { ["official-account", "mini-program", "wecom"].contains($0) }
     }
 
     private func filesOfFirstNode() throws -> [String: String] {
         let example = localized("expected something like wx0123456789abcdef", "格式应类似 wx0123456789abcdef")
-        let appid = try Question("AppID", option: "--appid", rule: example).answer(appid) {
+        let prompt = localized("AppID (for WeCom, the corpid)", "AppID（企业微信填企业 ID）")
+        let appid = try Question(prompt, option: "--appid", rule: example).answer(appid) {
             $0.isName(punctuation: "_-")
         }
+        let kind = try kindOfApp(appid)
         let secret = try Question(
             localized("AppSecret (hidden)", "AppSecret（输入时不显示）"), option: "--secret-file",
             rule: localized(
@@ -120,7 +150,8 @@ struct Init: AsyncParsableCommand {
         }
         lines += try ["node:"] + nodeIdentity(indent: "  ")
         if redis.isEmpty { lines += ["  state: \(isForService ? "/var/lib/wxkeeper" : "state")"] }
-        lines += ["", "apps:", "  - appid: \(appid)"]
+        lines += ["", "apps:", "  - appid: \(appid)", "    kind: \(kind)"]
+        if kind == "wecom" { lines += ["    corpid: \(appid)"] }
         if !name.isEmpty { lines += ["    name: \(JSON.quoted(name))"] }
         lines += ["    secret: { file: appsecret }", "", "clients:", appKey.clientEntry(id: "app")]
         lines += [adminKey.clientEntry(id: "admin", rights: "read, refresh, observe, operate")]
@@ -185,7 +216,7 @@ struct Init: AsyncParsableCommand {
         do {
             guard try await RedisInspection(cluster, hasMirrors: false).otherSecret != nil else { return }
         } catch {
-            return Console.warn("Redis: " + error.trouble.sentence(in: language))
+            return Console.warn("Redis: " + CommandError(inspection: error).message)
         }
         let hint = localized(
             " Did you mean --join? For a separate cluster, use --cluster NAME.",

@@ -110,10 +110,13 @@ struct Refresh: AsyncParsableCommand {
         body["access_token"] = try stale.map { try Secret(file: $0, source: "--stale").reveal() }
         let response = try await node.send(stale == nil ? "/operate/refresh" : "/token/refresh", body: body)
         try node.print(response) { (reply: Reply) in
+            // An order always reaches WeChat, but WeCom returns the current token until it expires.
+            let isSameToken = stale == nil || reply.accessToken == body["access_token"]
             let outcome =
                 switch (reply.refreshed, reply.stillValid) {
                 case (true, _): localized("Fetched a new token", "已获取新 token")
                 case (_, true): localized("WeChat still accepts the token", "当前 token 仍然有效")
+                case _ where isSameToken: localized("WeChat returned the same token", "微信返回的仍是原来的 token")
                 default: localized("There is already a newer token", "已经有更新的 token")
                 }
             return reply.expiresIn.map { outcome + localized("; it expires in \($0) s.", "，\($0) 秒后过期。") }

@@ -63,7 +63,9 @@ struct Serve: AsyncParsableCommand {
         let descriptors = Int(clinux_raise_descriptor_limit())
         if descriptors < 1024 { logger.log(Trouble("few-descriptors", ["count": "\(descriptors)"])) }
         let keeper = try Keeper(
-            prepare(configuration, defaultClient, logger), descriptorLimit: descriptors, logger: logger)
+            configuration.prepared(defaultClient: defaultClient, logger), descriptorLimit: descriptors, logger: logger)
+        let reloader = Reloader(config: config, keeper: keeper, defaultClient: defaultClient, logger: logger)
+        if !ReloadSocket.listen(for: config.file, reloader: reloader) { logger.log(Trouble("no-reload-socket")) }
 
         // The handover waits for a call to WeChat that is under way, and the server for gateway calls.
         let waits = configuration.node.drain + configuration.schedule.callTimeout + configuration.wechat.gatewayDrain
@@ -89,48 +91,11 @@ struct Serve: AsyncParsableCommand {
                 metadata: ["version": "\(Wxkeeper.configuration.version)"])
             Systemd.notify("READY=1")
             if let greeting { _ = startThread { try? Console.print(greeting) } }
+            Task { await reloader.run(hasClients: hasClients) }
             Task {
-                var needsClients = hasClients
-                for await _ in Signals.reloads.stream {
-                    await reload(keeper, defaultClient, needsClients: &needsClients, logger)
-                }
+                for await _ in Signals.reloads.stream { _ = await reloader.reload(answeringIn: .english) }
             }
         }
-    }
-
-    private func reload(_ keeper: Keeper, _ defaultClient: Client?, needsClients: inout Bool, _ logger: Logger) async {
-        Systemd.notify("RELOADING=1")
-        defer { Systemd.notify("READY=1") }
-        do {
-            let next: Configuration = try await withCheckedThrowingContinuation { continuation in
-                let load: @Sendable () -> Void = { continuation.resume(with: Result { try config.load() }) }
-                if !startThread(load) { load() }
-            }
-            // A file that is only half written must not lock everybody out, or bring the default key back.
-            if needsClients, next.clients.isEmpty {
-                return logger.log(Trouble("reload-failed", ["cause": .trouble(Trouble("no-clients"))]))
-            }
-            await keeper.reload(prepare(next, defaultClient, logger))
-            needsClients = !next.clients.isEmpty
-        } catch {
-            for reason in (CommandError(error)?.message ?? "\(error)").split(separator: "\n") {
-                logger.log(Trouble("reload-failed", ["cause": "\(reason)"]))
-            }
-        }
-    }
-
-    /// Logs the warnings, and adds the default client if there is no other.
-    private func prepare(_ configuration: Configuration, _ defaultClient: Client?, _ logger: Logger) -> Configuration {
-        var configuration = configuration
-        for warning in configuration.warnings { logger.warning("\(warning)") }
-        if let defaultClient, configuration.clients.isEmpty { configuration.clients = [defaultClient] }
-        let key = DefaultKey(state: configuration.node.state)
-        if key.exists, let hash = try? key.load().sha256,
-            !configuration.clients.flatMap(\.keys).contains(where: { $0.digest.hex == hash })
-        {
-            logger.log(Trouble("default-key-unused", ["path": .text(key.path)]))
-        }
-        return configuration
     }
 
     /// Names the key's file rather than the key, because standard output often ends up in a log.
@@ -150,6 +115,22 @@ struct Serve: AsyncParsableCommand {
 }
 
 extension Logger.Level: @retroactive ExpressibleByArgument {}
+
+extension Configuration {
+    /// Logs the warnings, and adds the default client if there is no other.
+    func prepared(defaultClient: Client?, _ logger: Logger) -> Configuration {
+        var configuration = self
+        for warning in warnings { logger.warning("\(warning)") }
+        if let defaultClient, clients.isEmpty { configuration.clients = [defaultClient] }
+        let key = DefaultKey(state: node.state)
+        if key.exists, let hash = try? key.load().sha256,
+            !configuration.clients.flatMap(\.keys).contains(where: { $0.digest.hex == hash })
+        {
+            logger.log(Trouble("default-key-unused", ["path": .text(key.path)]))
+        }
+        return configuration
+    }
+}
 
 extension Configuration.Node {
     /// Where a program on this machine reaches the node.

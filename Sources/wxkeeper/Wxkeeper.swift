@@ -4,6 +4,7 @@ import Glibc
 import KeeperConfiguration
 import KeeperCore
 import KeeperSupport
+import RedisStore
 
 struct Wxkeeper: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -11,7 +12,8 @@ struct Wxkeeper: AsyncParsableCommand {
         discussion: "WXKEEPER_APPID=wx… WXKEEPER_APPSECRET=… wxkeeper serve",
         version: "0.1.0",
         subcommands: [
-            Serve.self, Init.self, Check.self, Keygen.self, Status.self, History.self, Health.self, GetToken.self,
+            Serve.self, Init.self, Check.self, Reload.self, Keygen.self, Status.self, History.self, Health.self,
+            GetToken.self,
             GetTicket.self, Refresh.self, StepDown.self, Release.self, Version.self,
         ])
 }
@@ -78,6 +80,7 @@ struct CommandError: Error {
         case let error as ConfigurationError: self.init(.configuration, error.text(in: language))
         case let trouble as Trouble: self.init(trouble: trouble)
         case let error as StoreError: self.init(store: error)
+        case let failure as RedisInspection.Failure: self.init(inspection: failure)
         default: return nil
         }
     }
@@ -90,6 +93,12 @@ struct CommandError: Error {
         let status: Status = if case .rejected = error { .failed } else { .unreachable }
         self.init(status, error.trouble.sentence(in: language))
     }
+
+    init(inspection failure: RedisInspection.Failure) {
+        let ours = CommandError(store: failure.error)
+        let reply = failure.reply.map { localized("\n  Redis said: ", "\n  Redis 的原始报错：") + $0 } ?? ""
+        self.init(ours.status, ours.message + reply)
+    }
 }
 
 struct ConfigOption: ParsableArguments {
@@ -101,7 +110,9 @@ struct ConfigOption: ParsableArguments {
         completion: .file())
     var file: String?
 
-    func load() throws(ConfigurationError) -> Configuration { try Configuration(file: file, environment: environment) }
+    func load(for user: SystemUser? = nil) throws(ConfigurationError) -> Configuration {
+        try Configuration(file: file, environment: environment, for: user)
+    }
 }
 
 struct OutputOption: ParsableArguments {

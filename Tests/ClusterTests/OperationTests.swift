@@ -18,6 +18,46 @@ import WeChatSimulator
         }
     }
 
+    @Test func failedReloadIsAnAlarmEverywhereUntilOneSucceeds() async throws {
+        try await withCluster {
+            $0.startsNodes = false
+        } do: { cluster in
+            try cluster.collectAlarms()
+            for node in cluster.nodes { try await node.start() }
+            let broken = try await cluster.follower()
+            try broken.configure(replacing: "clients:", with: "cleints:")
+            broken.send(.hangUp)
+            let words = "reload failed on node \(broken.name)"
+            try await eventually("the robot is told", within: .seconds(30)) { cluster.alarms.contains(words) }
+            for node in cluster.nodes { try await eventually(node.http, shows: words) }
+            try await eventually(broken.http, shows: #"wxkeeper_alarms{kind="reload-failed"} 1"#, at: "/metrics")
+
+            try broken.configure(replacing: "cleints:", with: "clients:")
+            broken.send(.hangUp)
+            for node in cluster.nodes {
+                try await eventually("the alarm is gone") { try await !node.http.get("/status").text.contains(words) }
+            }
+        }
+    }
+
+    @Test func chineseHistoryDoesNotCallAStepDownARefresh() async throws {
+        try await withCluster { cluster in
+            let leader = try await cluster.leader()
+            let environment = [
+                "WXKEEPER_URL": leader.http.url, "WXKEEPER_KEY": cluster.plan.key, "WXKEEPER_LANG": "zh",
+            ]
+            try await eventually("the leader hands over", every: .milliseconds(250)) {
+                try await Finished(running: "wxkeeper", ["step-down"], environment: environment).ending == .exited(0)
+            }
+            var history = ""
+            try await eventually("the history has it", every: .milliseconds(250)) {
+                history = try await Finished(running: "wxkeeper", ["history"], environment: environment).output
+                return history.contains("主动让出 leader")
+            }
+            #expect(history.contains("主动让出 leader（手动切换 leader）"))
+        }
+    }
+
     @Test func reloadPresentsANewCertificate() async throws {
         try await withCluster {
             ($0.hasTLS, $0.nodes) = (true, 1)

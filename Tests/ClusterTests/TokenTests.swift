@@ -81,6 +81,27 @@ import WeChatSimulator
         }
     }
 
+    @Test func mirrorsThatSomebodyDeletesAreBackWithinTenSeconds() async throws {
+        try await withCluster {
+            $0.apps = [
+                .init(stable, settings: "publish: [seed, wxjava-mp, wxjava-ma, silenceper, wechatpy, { key: k }]")
+            ]
+        } do: { cluster in
+            func keys() async throws -> [String] {
+                let all = try await cluster.redis.run("KEYS", "*").split(separator: "\n").map(String.init)
+                return all.filter { !$0.hasPrefix("wxkeeper:") }
+            }
+            try await eventually("all keys are written") { try await keys().count == 8 }
+            for _ in 1...2 {
+                let script = "for _, key in ipairs(redis.call('KEYS', '*')) do if not key:find('^wxkeeper:') then "
+                try await cluster.redis.run("EVAL", script + "redis.call('DEL', key) end end", "0")
+                try await eventually("they are back", within: .seconds(10), every: .milliseconds(250)) {
+                    try await keys().count == 8
+                }
+            }
+        }
+    }
+
     @Test func neitherRedisNorPagesNorLogsHoldASecret() async throws {
         try await withCluster { cluster in
             let token = try await cluster.token(of: stable)

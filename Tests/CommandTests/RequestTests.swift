@@ -28,6 +28,16 @@ import WeChatSimulator
         }
     }
 
+    @Test func refreshSaysSoWhenWeComReturnsTheSameToken() async throws {
+        try await Machine.with { machine in
+            machine.wechat.put(SimulatedApp(id: appid, secret: appSecret, corporation: "ww1"))
+            try machine.configure(app: "kind: wecom, corpid: ww1")
+            try await machine.serve()
+            let output = try await machine.run("wxkeeper refresh \(appid)").checked()
+            #expect(output.hasPrefix("WeChat returned the same token"))
+        }
+    }
+
     @Test func statusBeginsWithTheProblemInTheLanguageOfTheLocale() async throws {
         try await Machine.with { machine in
             machine.wechat.put(SimulatedApp(id: appid, secret: "another-secret"))

@@ -48,6 +48,62 @@ import WeChatSimulator
         }
     }
 
+    @Test(arguments: ["TIME", "ZREM", "ZREMRANGEBYSCORE", "LSET", "UNLINK", "EVAL", "EVALSHA", "SET"])
+    func liveNamesACommandThatRedisHasRenamedOrDenied(command: String) async throws {
+        let setups = [
+            (["--rename-command", command, "HIDDEN"], "said: ERR [Uu]nknown"),
+            (["--user", "default", "on", "nopass", "~*", "&*", "+@all", "-\(command)"], "said: (NOPERM|ERR)"),
+        ]
+        try await Machine.with { machine in
+            for (arguments, reply) in setups {
+                let redis = try await RedisServer(arguments, in: machine.sandbox)
+                try machine.configure(app: "publish: [seed]", clusterSection(redis))
+                let result = try await machine.run(check)
+                #expect(result.ending == .exited(1))
+                let ourWords = result.errors.prefix { $0 != ";" }
+                #expect(ourWords.contains(command), "\(result.errors)")
+                #expect(result.errors.contains(try Regex(reply)), "\(result.errors)")
+                #expect(try await redis.run("KEYS", "*") == "")
+            }
+        }
+    }
+
+    @Test(arguments: [
+        ("ERR This Redis command is not allowed from script", "in Lua scripts too"),
+        ("ERR command 'TIME' not support for your account", "needs (TIME)"),
+        ("ERR bad lua script for redis cluster", "single server or Sentinel"),
+        ("ERR 4711: ask the vendor", "must allow Lua scripts"),
+    ])
+    func liveShowsWhatAManagedRedisSays(reply: String, advice: String) async throws {
+        try await Machine.with { machine in
+            let port = try machine.sandbox.port()
+            let script = """
+                import socket
+                s = socket.create_server(("127.0.0.1", \(port))); print("bound")
+                while True:
+                    with s.accept()[0] as c:
+                        while request := c.recv(99999):
+                            c.send(b"-\(reply)\\r\\n" if b"EVAL" in request else b"+OK\\r\\n")
+                """
+            try machine.sandbox.write(script, to: "proxy.py")
+            try await machine.start("python3 -u proxy.py").waitFor("bound")
+            try machine.configure("cluster: { redis: 'redis://127.0.0.1:\(port)', secret: { value: \(clientKey) } }")
+            let errors = try await machine.run(check).errors
+            #expect(errors.contains("Redis said: \(reply)"))
+            #expect(errors.contains(advice))
+        }
+    }
+
+    @Test func liveNeverShowsAPasswordThatRedisQuotes() async throws {
+        try await Machine.with { machine in
+            let redis = try await RedisServer(["--rename-command", "AUTH", "HIDDEN"], in: machine.sandbox)
+            try machine.configure(clusterSection(redis).replacing("redis://", with: "redis://:hunter22@"))
+            let errors = try await machine.run(check).errors
+            #expect(errors.contains("Redis said: ERR unknown command"))
+            #expect(!errors.contains("hunter22"))
+        }
+    }
+
     @Test func liveLeavesARunningClusterAloneAndNoticesAnotherSecret() async throws {
         try await Machine.with { machine in
             let redis = try await RedisServer(in: machine.sandbox)
@@ -85,13 +141,35 @@ import WeChatSimulator
         }
     }
 
+    @Test(arguments: [("ww0123456789abcdef", ""), ("wx0f0f0f0f0f0f0f0f", "--kind wecom")])
+    func aCorpIDGivesAWeComApplicationThatWorks(corpid: String, option: String) async throws {
+        try await Machine.with { machine in
+            machine.wechat.put(SimulatedApp(id: "hr", secret: appSecret, corporation: corpid))
+            let options = "--appid \(corpid) \(option) --secret-file - --listen \(machine.address)"
+            try await machine.run("echo \(appSecret) | wxkeeper init a \(options)").checked()
+            #expect(try await machine.run("wxkeeper check --live --config a/wxkeeper.yaml").ending == .exited(0))
+        }
+    }
+
+    @Test func aMiniProgramIsWrittenAsOneAndACorpIDNever() async throws {
+        try await Machine.with { machine in
+            let written = try await machine.run("\(initialize) a --kind mini-program && cat a/wxkeeper.yaml")
+            #expect(written.output.contains("kind: mini-program"))
+            #expect(
+                try await machine.run("wxkeeper init b --appid ww1 --kind mini-program").errors.contains("use wecom"))
+            let variables = "WXKEEPER_APPID=ww0123456789abcdef WXKEEPER_APPSECRET=\(appSecret)"
+            #expect(try await machine.run("\(variables) wxkeeper check").errors.contains("kind: wecom"))
+        }
+    }
+
     @Test func aBadAnswerIsAskedForAgainAtOnce() async throws {
         try await Machine.with { machine in
             let script = """
                 import os, pty
                 child, terminal = pty.fork()
                 if child == 0: os.execlp("wxkeeper", "wxkeeper", "init", "--id", "a", "--listen", "\(machine.address)")
-                for prompt, *answers in [("AppID", "wx.1", "wx1"), ("AppSecret", "short", "\(appSecret)"),
+                for prompt, *answers in [("AppID", "wx.1", "wx1"), ("Kind", "game", "mini-program"),
+                                         ("AppSecret", "short", "\(appSecret)"),
                                          ("App name", "x" * 65, "shop"), ("Redis URL", "http://a", "")]:
                     for answer in answers:
                         shown = b""

@@ -78,7 +78,8 @@ extension StoreTests {
                     ("NOPERM", "ACL SETUSER default resetkeys", "ACL SETUSER default allkeys"),
                 ] {
                     try await server.send(cause.components(separatedBy: " "))
-                    await #expect(throws: refused(code)) { try await store.tick() }
+                    let error = await #expect(throws: StoreError.self) { try await store.tick() }
+                    #expect(error?.trouble.code == refused(code).trouble.code)
                     try await server.send(cure.components(separatedBy: " "))
                     #expect(try await store.tick().holder == alice)
                 }
@@ -88,7 +89,6 @@ extension StoreTests {
         @Test func wrongLoginsAreNamed() async throws {
             for (code, arguments, password, database) in [
                 ("NOAUTH", ["--requirepass", "x"], "", 0), ("NOPASS", [], "x", 0), ("DBINDEX", [], "", 99),
-                ("COMMAND", ["--rename-command", "EVAL", "X"], "", 0),
             ] {
                 try await withRedisServer(arguments) { server -> Void in
                     var endpoint = server.endpoint
@@ -106,10 +106,16 @@ extension StoreTests {
             ("BUSY", "BUSY Redis is busy running a script."), ("CLUSTER", "MOVED 3999 10.0.0.5:6381"),
             ("OOM", "ERR Error running script (call to f_1): @user_script:9: -OOM command not allowed"),
             ("VERSION", "ERR Error running script: Write commands not allowed after non deterministic commands"),
-            ("ERR", "URGENT see http://evil.example"),
+            ("OTHER", "URGENT see http://evil.example"),
         ])
         func errorLinesBecomeOurOwnWords(code: String, line: String) {
             #expect(StoreError.rejected(Trouble(redisError: line)) == refused(code))
+        }
+
+        @Test(arguments: Backend.servers) func nodeNamesTheCommandThatAScriptMayNotCall(backend: Backend) async throws {
+            try await withRedis(["--rename-command", "TIME", "HIDDEN"], program: backend.rawValue) { store, _ in
+                _ = await #expect(throws: refused("COMMAND", command: "TIME")) { try await store.tick() }
+            }
         }
 
         @Test func documentedUserWorksUntilItReconnectsAfterAPasswordChange() async throws {
@@ -154,6 +160,29 @@ extension StoreTests {
                 try await store.put()
                 #expect(try await inspect(.address(server.endpoint)).otherSecret == nil)
                 #expect(try await server.send("DBSIZE") == .integer(2))
+            }
+        }
+
+        @Test(arguments: Backend.servers) func mirrorsAreWrittenOnlyWhereTheyAreDamaged(backend: Backend) async throws {
+            try await withRedis(program: backend.rawValue) { store, server in
+                let keys = (0..<450).map { MirrorKey("m\($0)", .token) } + [MirrorKey("end", .end(lessSeconds: 120))]
+                let end = ContinuousClock.now + .seconds(600)
+                func countWrites() async throws -> String {
+                    try await server.send("CONFIG", "RESETSTAT")
+                    let mirror = TokenMirror(token: Token("t"), left: end - .now, keys: keys)
+                    try await store.mirror([mirror], before: .soon)
+                    let statistics = try await server.send("INFO", "commandstats").text
+                    return String(statistics.firstMatch(of: /cmdstat_set:calls=(\d+)/)?.1 ?? "0")
+                }
+                #expect(try await countWrites() == "451")
+                #expect(try await countWrites() == "0")
+                let damage = [
+                    "DEL m0 m1", "LPUSH m1 t", "SET m2 other KEEPTTL", "PERSIST m200", "EXPIRE m201 30",
+                    "EXPIRE m449 9999", "SET end 1 KEEPTTL",
+                ]
+                for command in damage { try await server.send(command.components(separatedBy: " ")) }
+                #expect(try await countWrites() == "7")
+                #expect(try await countWrites() == "0")
             }
         }
 

@@ -19,7 +19,9 @@ func credential(_ version: UInt64, token: String = "plain-token") -> Credential 
         life: .seconds(7200), fetchedAt: .seconds(1), expiresAt: .never, line: .classic, cause: .due)
 }
 
-func refused(_ code: String) -> StoreError { .rejected(Trouble("redis-\(code.lowercased())")) }
+func refused(_ code: String, command: String? = nil) -> StoreError {
+    .rejected(Trouble("redis-\(code.lowercased())", ["command": command.map { .text($0) }]))
+}
 
 extension ContinuousClock.Instant {
     /// A deadline that only a fault reaches.
@@ -104,9 +106,12 @@ func withRedis(
 }
 
 func inspect(_ route: RedisRoute, hasMirrors: Bool = false) async throws -> RedisInspection {
-    try await RedisInspection(
-        cluster: "test", route: route, secret: secret, hasMirrors: hasMirrors,
-        patience: .seconds(5))
+    do {
+        return try await RedisInspection(
+            cluster: "test", route: route, secret: secret, hasMirrors: hasMirrors, patience: .seconds(5))
+    } catch {
+        throw error.error
+    }
 }
 
 /// The `ACL SETUSER` line of the documentation for this user.

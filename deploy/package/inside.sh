@@ -22,6 +22,9 @@ fails systemctl is-active wxkeeper
 printf %032d 0 | wxkeeper init /etc/wxkeeper --appid wx1 --secret-file - --redis redis://127.0.0.1 --id a >/dev/null
 echo 'wechat: { base-url: "http://127.0.0.1:9100" }' >>$file
 sed -i '/^cluster:/a\  lease: { ttl: 10s }' $file
+chown root /etc/wxkeeper/appsecret
+fails wxkeeper check --config $file
+chown wxkeeper /etc/wxkeeper/appsecret
 systemctl enable --quiet --now wxkeeper
 soon token
 
@@ -40,12 +43,33 @@ sed -i '$d' $file
 systemctl reload wxkeeper
 token
 
+echo 'a secret that only root can read fails the check and the reload, and an upgrade leaves the node running'
+chown root /etc/wxkeeper/appsecret
+before=$(pid)
+fails wxkeeper check --config $file
+fails wxkeeper reload --config $file
+fails systemctl reload wxkeeper
+[[ $(wxkeeper status --key-file /etc/wxkeeper/admin.key) == *'reload failed'* ]]
+dpkg --install /package.deb >/dev/null 2>&1
+[[ $(pid) == "$before" ]]
+chown wxkeeper /etc/wxkeeper/appsecret
+wxkeeper reload --config $file >/dev/null
+fails setpriv --reuid nobody wxkeeper reload --config $file
+
 echo 'after a crash the lease is released and the node restarts'
 leads a
 SECONDS=0
 kill -KILL "$(pid)"
 soon leads b
 ((SECONDS < 5))
+soon token
+
+echo "systemd's credentials are still there after a reload"
+install -D -m 600 /etc/wxkeeper/app.key /etc/credstore/wxkeeper.secret
+sed -i '0,/key: { sha256: .*/s##key: { file: "${CREDENTIALS_DIRECTORY}/wxkeeper.secret" }#' $file
+systemctl restart wxkeeper
+systemctl reload wxkeeper
+systemctl reload wxkeeper
 soon token
 
 echo 'an upgrade restarts the node'

@@ -168,6 +168,14 @@ groups:
           description: Only the leader's apps are renewed. Give all nodes the same apps and reload them (SIGHUP).
           runbook: docs/operating.md#alarms
 
+      - alert: WxkeeperReloadFailed
+        expr: wxkeeper_alarms{kind="reload-failed"} > 0
+        labels: { severity: critical }
+        annotations:
+          summary: 'The node at {{ $labels.instance }} refused its new configuration'
+          description: It keeps the previous one, and may not start again. Its log lists the mistakes; correct them and reload.
+          runbook: docs/operating.md#a-reload-failed
+
       - alert: WxkeeperNameContested
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="name-contested"}) > 0
         for: 1m

@@ -255,7 +255,11 @@ function confirmOrder(verb, question, effect, order) {
 }
 
 async function refresh(appid) {
-  const left = duration((await request("operate/refresh", { appid })).expires_in);
+  const answer = await request("operate/refresh", { appid });
+  const left = duration(answer.expires_in);
+  if (!answer.refreshed) {
+    return t(`WeChat returned the same token. It is valid for ${left}.`, `微信返回的仍是原来的 token，有效期还剩 ${left}。`);
+  }
   return t(`Done. The token is valid for ${left}.`, `已完成，token 有效期还剩 ${left}。`);
 }
 

@@ -1,0 +1,28 @@
+import FoundationEssentials
+import KeeperCore
+import KeeperSupport
+
+/// One key of a mirror as it should stand in Redis.
+struct MirrorEntry {
+    let key: String
+    let value: String
+    /// In milliseconds.
+    let ttl: Int64
+
+    var write: RedisCommand { ["SET", key, value, "PX", "\(ttl)"] }
+
+    /// The keys of a mirror; none if its token has expired.
+    static func all(of mirror: TokenMirror) -> [MirrorEntry] {
+        let ttl = mirror.left.milliseconds
+        guard ttl > 0 else { return [] }
+        return mirror.keys.map { key in
+            let value =
+                switch key.content {
+                case .token: mirror.token.secret
+                case .quotedToken: JSON.quoted(mirror.token.secret)
+                case .end(let margin): "\(Int(Date.now.timeIntervalSince1970 + mirror.left.inSeconds) - margin)"
+                }
+            return MirrorEntry(key: key.name, value: value, ttl: ttl)
+        }
+    }
+}
