@@ -28,6 +28,8 @@ final class Access: Sendable {
 
     private static let maxKeyBytes = 2048
     /// The addresses of a client without `from`, for calls without a key.
+    ///
+    /// Unlike `IPAddress.isPrivate`, not 100.64.0.0/10, which carriers and clouds share among their customers.
     private static let nearbyNetworks = [
         "127.0.0.0/8", "::1", "10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "fc00::/7",
     ]
