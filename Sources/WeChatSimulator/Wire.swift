@@ -30,6 +30,7 @@ package enum SimulatedEndpoint: String, Sendable, CaseIterable {
             case "/cgi-bin/get_api_domain_ip", "/cgi-bin/getcallbackip": .domainIP
             case "/cgi-bin/media/upload", "/cgi-bin/material/add_material": .upload
             case "/cgi-bin/media/get", "/wxa/getwxacode", "/wxa/getwxacodeunlimit": .download
+            case "/cgi-bin/material/get_material": .download
             case "/sns/jscode2session": .session
             case "/sns/oauth2/access_token": .userToken
             case "/sns/oauth2/refresh_token": .userTokenRefresh

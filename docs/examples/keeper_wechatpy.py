@@ -1,5 +1,6 @@
 import threading
 
+from requests.utils import guess_filename
 from wechatpy import WeChatClient
 from wechatpy.exceptions import WeChatClientException
 
@@ -26,3 +27,18 @@ class KeeperClient(WeChatClient):
         self._sent.token = token
         self.session.set(self.access_token_key, token)
         return {"access_token": token, "expires_in": 60}
+
+    def _request(self, method, url_or_endpoint, **options):
+        if options.get("files"):
+            options["files"] = {field: in_memory(file, field) for field, file in options["files"].items()}
+        return super()._request(method, url_or_endpoint, **options)
+
+
+def in_memory(file, field):
+    """An entry of `files` that can be sent twice; an open file would be at its end the second time."""
+    if not isinstance(file, (tuple, list)):
+        file = (guess_filename(file) or field, file)
+    name, content, *rest = file
+    if hasattr(content, "read"):
+        content = content.read()
+    return (name, content, *rest)
