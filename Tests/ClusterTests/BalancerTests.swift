@@ -101,6 +101,30 @@ import WeChatSimulator
         }
     }
 
+    @Test func nodesLearnTheCallersAddressWhichItCannotForge() async throws {
+        let key = "a-key-that-works-from-one-address"
+        try await withCluster {
+            $0.balancers = Balancer.allCases
+            $0.nodes = 1
+            $0.clients = ["{ id: shop, key: { value: \(key) }, apps: all, can: [login], from: [127.0.0.7] }"]
+        } do: { cluster in
+            func logIn(at front: Endpoint, with options: [String]) async throws -> String {
+                let code = cluster.wechat.issueCode(for: stable)
+                let query = "appid=\(stable)&secret=\(key)&js_code=\(code)&grant_type=authorization_code"
+                return try await Finished(running: "curl", options + ["\(front.url)/sns/jscode2session?\(query)"])
+                    .checked()
+            }
+            for front in cluster.fronts {
+                let honest = try await logIn(at: front, with: ["--interface", "127.0.0.7"])
+                #expect(honest.contains("session_key"))
+                let forgery = ["--interface", "127.0.0.8", "--header", "X-Forwarded-For: 127.0.0.7"]
+                let forged = try await logIn(at: front, with: forgery)
+                #expect(forged.contains("127.0.0.8"))
+                #expect(!forged.contains("session_key"))
+            }
+        }
+    }
+
     @Test func largeBodiesStream() async throws {
         try await withCluster {
             ($0.balancers, $0.nodes) = (Balancer.allCases, 1)
