@@ -13,7 +13,7 @@ requirements=Tests/SDKTests/Programs/requirements.txt
 deploy/install.sh python3-venv
 
 # apt and pip run side by side.
-deploy/install.sh php-cli php-curl default-jdk-headless golang-go nodejs nginx chromium fonts-wqy-microhei &
+deploy/install.sh php-cli php-curl default-jdk-headless golang-go nodejs nginx iproute2 chromium fonts-wqy-microhei &
 if ! cmp -s "$requirements" "$folder/requirements.txt"; then
     python3 -m venv --clear "$folder"
     "$folder/bin/pip" install --quiet --disable-pip-version-check --no-compile -r "$requirements"

@@ -10,6 +10,10 @@ struct Caller {
         case tokens
         /// Sends "NAME 消息 ROUND" through the gateway.
         case messages
+        /// Logs "user" in to a Mini Program and to a web page, with a key for a secret, and prints the openid.
+        ///
+        /// That takes four calls, so a lone caller meets each of three nodes with each of them.
+        case logins
     }
 
     enum Language { case python, php, java, go, node }
@@ -41,8 +45,6 @@ struct Caller {
     }
 }
 
-private let examples = repositoryPath + "/docs/examples"
-
 extension Cluster {
     /// Starts each library behind each balancer, and waits for their first round.
     func start(_ job: Caller.Job, with libraries: [Caller.Language: [String]]) async throws -> [Caller] {
@@ -57,7 +59,7 @@ extension Cluster {
         for (language, names) in libraries {
             let (program, arguments): (String, [String]) =
                 switch language {
-                case .python: ("\(sdks ?? "")/bin/python3", [programs + "/client.py"])
+                case .python: (python, [programs + "/client.py"])
                 case .php: ("php", [programs + "/client.php"])
                 case .java: ("java", ["-XX:TieredStopAtLevel=1", "-cp", build, "Client"])
                 case .go: (build + "/client", [])

@@ -7,6 +7,8 @@ import WeChatSimulator
 /// The folder that `deploy/sdks.sh` has filled.
 let sdks = ProcessInfo.processInfo.environment["WXKEEPER_SDKS"]
 let programs = repositoryPath + "/Tests/SDKTests/Programs"
+let examples = repositoryPath + "/docs/examples"
+let python = "\(sdks ?? "")/bin/python3"
 
 /// Other people's programs, unmodified, against real nodes behind the shipped HAProxy and nginx configurations.
 @Suite(.serialized, .enabled(if: sdks != nil, "run deploy/sdks.sh FOLDER and set WXKEEPER_SDKS=FOLDER"))
@@ -41,6 +43,65 @@ struct SDKTests {
             let caller = try await cluster.start(.tokens, with: [.python: ["wechatpy-redis"]])[0]
             try await caller.process.waitFor("ok " + cluster.token(of: "wxshop"))
             try await caller.process.waitFor("ok " + cluster.replaceToken(of: "wxshop"))
+        }
+    }
+
+    // MARK: Login
+
+    private let loginClients: [Caller.Language: [String]] = [
+        .python: ["wechatpy"], .php: ["curl", "stream"], .java: ["HttpURLConnection", "HttpClient"],
+        .go: ["net/http"], .node: ["fetch"],
+    ]
+
+    /// The leader dies when WeChat has used up a code of every caller: a login is a GET, which many would resend.
+    @Test func usersLogInWhileRedisAndTheLeaderAreKilledAndNoCodeIsSentTwice() async throws {
+        try await Cluster.with(.init { $0.balancers = [.haproxy, .nginx] }) { cluster in
+            let callers = try await cluster.start(.logins, with: loginClients)
+            try await callers.advance(by: 3)
+            let leader = try await cluster.leader()
+            cluster.wechat.arm(SimulatedFault(.lostAnswer, endpoint: .session, node: leader.name))
+            cluster.wechat.arm(SimulatedFault(.lostAnswer, endpoint: .userToken, node: leader.name))
+            try await eventually("every caller waits for the leader", every: .milliseconds(50)) {
+                let waiting = cluster.wechat.calls.count { $0.fault != nil && $0.result != nil && $0.end == nil }
+                return waiting == callers.count
+            }
+            await cluster.redis.stop()
+            await leader.kill()
+            cluster.wechat.clearFaults()
+            try await callers.advance(by: 40)
+            try await cluster.stop(callers)
+
+            #expect(cluster.wechat.repeatedCodes == [])
+            for caller in callers {
+                // The login that was in flight, and perhaps one that was written to a connection of the dead node.
+                #expect((1...2).contains(caller.errors.count), "\(caller.name): \(caller.errors)")
+                #expect(caller.errors.allSatisfy(isBadGateway), "\(caller.name): \(caller.errors)")
+                #expect(Set(caller.rounds.suffix(30)) == ["ok user"], "\(caller.name)")
+            }
+            let rounds = callers.flatMap(\.rounds).count
+            let errors = callers.flatMap(\.errors).count
+            print("\(#function): \(callers.count) callers, \(rounds) rounds, \(errors) errors")
+        }
+    }
+
+    @Test func usersLogInThroughNodesThatHaveNeitherRedisNorAToken() async throws {
+        let plan = Cluster.Plan {
+            $0.balancers = [.haproxy, .nginx]
+            $0.startsNodes = false
+        }
+        try await Cluster.with(plan) { cluster in
+            await cluster.redis.stop()
+            cluster.wechat.arm(SimulatedFault(.status(500), endpoint: .stableToken))
+            for node in cluster.nodes { try await node.start() }
+            for front in cluster.fronts {
+                try await eventually("the balancer finds a node") { await front.isOK("/livez") }
+            }
+            let callers = try await cluster.start(.logins, with: loginClients)
+            try await callers.advance(by: 5)
+            try await cluster.stop(callers)
+
+            #expect(cluster.issued == 0)
+            for caller in callers { #expect(Set(caller.rounds) == ["ok user"], "\(caller.name)") }
         }
     }
 

@@ -16,15 +16,17 @@ public final class Client {
   // With its defaults it offers an upgrade to h2c on every request.
   static HttpClient client;
 
+  static String requestWithURLConnection(String url, String body) throws Exception {
+    // This class resends a POST if the connection closes without a response.
+    var connection = (HttpURLConnection) URI.create(url).toURL().openConnection();
+    connection.setDoOutput(body != null);
+    if (body != null) connection.getOutputStream().write(body.getBytes(UTF_8));
+    if (connection.getResponseCode() != 200) throw new IOException("HTTP " + connection.getResponseCode());
+    return new String(connection.getInputStream().readAllBytes(), UTF_8);
+  }
+
   static String request(String url, String body) throws Exception {
-    if (client == null) {
-      // This class resends a POST if the connection closes without a response.
-      var connection = (HttpURLConnection) URI.create(url).toURL().openConnection();
-      connection.setDoOutput(body != null);
-      if (body != null) connection.getOutputStream().write(body.getBytes(UTF_8));
-      if (connection.getResponseCode() != 200) throw new IOException("HTTP " + connection.getResponseCode());
-      return new String(connection.getInputStream().readAllBytes(), UTF_8);
-    }
+    if (client == null) return requestWithURLConnection(url, body);
     var request = HttpRequest.newBuilder(URI.create(url));
     if (url.startsWith(URL + "/token")) request.header("Authorization", "Bearer " + KEY);
     if (body != null) request.POST(HttpRequest.BodyPublishers.ofString(body));
@@ -35,13 +37,31 @@ public final class Client {
 
   /** Sends a body written with single quotes, and returns one field of the response. */
   static String field(String name, String path, String body) throws Exception {
-    var reply = request(URL + path, body == null ? null : body.replace('\'', '"'));
+    return field(name, request(URL + path, body == null ? null : body.replace('\'', '"')));
+  }
+
+  static String field(String name, String reply) throws Exception {
     var match = Pattern.compile('"' + name + "\":\"?([^\",}]+)").matcher(reply);
     if (!match.find()) throw new IOException(reply);
     return match.group(1);
   }
 
+  static String newCode() throws Exception {
+    var user = "{\"appid\":\"" + APPID + "\",\"openid\":\"user\"}";
+    // The simulator does not answer a POST that offers an upgrade.
+    return field("code", requestWithURLConnection(System.getenv("WECHAT") + "/simulator/code", user));
+  }
+
+  static String logIn() throws Exception {
+    var app = "?grant_type=authorization_code&appid=" + APPID + "&secret=" + KEY;
+    field("session_key", "/sns/jscode2session" + app + "&js_code=" + newCode(), null);
+    var token = field("access_token", "/sns/oauth2/access_token" + app + "&code=" + newCode(), null);
+    field("errmsg", "/sns/auth?openid=user&access_token=" + token, null);
+    return field("openid", "/sns/userinfo?openid=user&access_token=" + token, null);
+  }
+
   static String step(String job, String content) throws Exception {
+    if (job.equals("logins")) return logIn();
     var query = "?grant_type=client_credential&appid=" + APPID + "&secret=" + KEY;
     var first = field("access_token", "/cgi-bin/token" + query, null);
     if (job.equals("messages")) {

@@ -45,7 +45,24 @@ func token(method, path, body string) string {
 	return must(field("access_token", method, base+path, body))
 }
 
+func newCode() string {
+	user := fmt.Sprintf(`{"appid":%q,"openid":"user"}`, appid)
+	return must(field("code", "POST", os.Getenv("WECHAT")+"/simulator/code", user))
+}
+
+// net/http resends a GET if a kept connection closes without a response.
+func logIn() string {
+	app := "?grant_type=authorization_code&appid=" + appid + "&secret=" + key
+	must(field("session_key", "GET", base+"/sns/jscode2session"+app+"&js_code="+newCode(), ""))
+	user := "?openid=user&access_token=" + token("GET", "/sns/oauth2/access_token"+app+"&code="+newCode(), "")
+	must(field("errmsg", "GET", base+"/sns/auth"+user, ""))
+	return must(field("openid", "GET", base+"/sns/userinfo"+user, ""))
+}
+
 func step(content string) string {
+	if os.Args[1] == "logins" {
+		return logIn()
+	}
 	first := token("GET", "/cgi-bin/token?grant_type=client_credential&appid="+appid+"&secret="+key, "")
 	if os.Args[1] == "messages" {
 		message := fmt.Sprintf(`{"text":{"content":%q}}`, content)

@@ -35,7 +35,17 @@ async function read () {
   return field('access_token', `${URL}/token?appid=${APPID}`)
 }
 
+async function logIn () {
+  const newCode = () => field('code', `${WECHAT}/simulator/code`, { appid: APPID, openid: 'user' })
+  const app = `appid=${APPID}&secret=${KEY}&grant_type=authorization_code`
+  await field('session_key', `${URL}/sns/jscode2session?${app}&js_code=${await newCode()}`)
+  const token = await field('access_token', `${URL}/sns/oauth2/access_token?${app}&code=${await newCode()}`)
+  await field('errmsg', `${URL}/sns/auth?access_token=${token}&openid=user`)
+  return field('openid', `${URL}/sns/userinfo?access_token=${token}&openid=user`)
+}
+
 async function step (content) {
+  if (job === 'logins') return logIn()
   if (job === 'messages') {
     pass ??= await field('access_token', dropIn)
     return field('msgid', `${URL}/cgi-bin/message/custom/send?access_token=${pass}`, { text: { content } })

@@ -41,8 +41,25 @@ function field(string $name, string $url, ?array $json = null): string
     return $reply[$name];
 }
 
+function newCode(): string
+{
+    return field('code', WECHAT . '/simulator/code', ['appid' => APPID, 'openid' => 'user']);
+}
+
+function logIn(): string
+{
+    $app = http_build_query(['appid' => APPID, 'secret' => KEY, 'grant_type' => 'authorization_code']);
+    field('session_key', URL . "/sns/jscode2session?$app&js_code=" . newCode());
+    $token = field('access_token', URL . "/sns/oauth2/access_token?$app&code=" . newCode());
+    field('errmsg', URL . "/sns/auth?access_token=$token&openid=user");
+    return field('openid', URL . "/sns/userinfo?access_token=$token&openid=user");
+}
+
 function step(string $content): string
 {
+    if (JOB === 'logins') {
+        return logIn();
+    }
     $first = field('access_token', URL . '/cgi-bin/token?' . http_build_query(LOGIN));
     if (JOB === 'messages') {
         return field('msgid', URL . "/cgi-bin/message/custom/send?access_token=$first", ['text' => compact('content')]);

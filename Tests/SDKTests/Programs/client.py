@@ -62,15 +62,28 @@ def send_with_wechatpy(text):
     sdk.message.send_text("openid", text)
 
 
+def new_code():
+    """What a user's phone would send to the program."""
+    return request(WECHAT + "/simulator/code", {"appid": APPID, "openid": "user"})["code"]
+
+
+def log_in_with_wechatpy(_):
+    sdk.wxa.code_to_session(new_code())["session_key"]
+    oauth = via_gateway(URL, WeChatOAuth(APPID, KEY, "https://shop.example/"))
+    oauth.fetch_access_token(new_code())
+    assert oauth.check_access_token()
+    return oauth.get_user_info()["openid"]
+
+
 step = use_sdk
 if LIBRARY == "onepush":
     import onepush
     step = send_with_onepush
-elif JOB == "messages":
-    from wechatpy import WeChatClient
-    sdk, step = WeChatClient(APPID, "none", access_token=KEY), send_with_wechatpy
-    sdk.API_BASE_URL = URL + "/cgi-bin/"
-    sdk._http.params = {"from_appid": APPID}  # needed only because this key has two apps
+elif JOB in ("messages", "logins"):
+    from gateway_wechatpy import via_gateway
+    from wechatpy import WeChatClient, WeChatOAuth
+    sdk = via_gateway(URL, WeChatClient(APPID, KEY))
+    step = send_with_wechatpy if JOB == "messages" else log_in_with_wechatpy
 elif LIBRARY == "wechatpy":
     from keeper_wechatpy import KeeperClient
     sdk = KeeperClient(keeper)

@@ -1,0 +1,21 @@
+#!/bin/sh
+# Follows docs/hosts.md, whose code blocks RecipeTests has put into the current folder.
+# It must run in network and mount namespaces of its own.
+set -eu
+programs=$(dirname "$0")
+
+ip link set lo up
+ip address add 10.0.0.11/32 dev lo
+ip address add 10.0.0.21/32 dev lo
+# Connections to the node come from the program's address.
+ip route replace local 10.0.0.11 dev lo table local src 10.0.0.21
+
+sh -e certificate.sh
+wxkeeper-lab simulate --listen 127.0.0.1:2140 --app "$APPID:$APPSECRET" &
+until curl --silent --output /dev/null http://127.0.0.1:2140/simulator/apps; do sleep 0.1; done
+wxkeeper serve --config wxkeeper.yaml &
+until curl --silent --fail --output /dev/null --cacert ca.pem https://10.0.0.11/readyz; do sleep 0.1; done
+
+. ./trust.sh
+# Only the program sees the hosts entry.
+unshare --mount sh -ec 'mount --bind hosts /etc/hosts; exec "$@"' sh "$PYTHON" "$programs/unmodified.py"

@@ -1,0 +1,36 @@
+"""Two SDKs that know nothing of wxkeeper, with a client key for a secret: see hosts.sh."""
+import io
+import os
+
+import requests
+from wechatpy import WeChatClient, WeChatOAuth
+from werobot import WeRoBot
+
+APPID, KEY = os.environ["APPID"], os.environ["KEY"]
+SIMULATOR = "http://127.0.0.1:2140/simulator/"
+client = WeRoBot(app_id=APPID, app_secret=KEY, token="unused", enable_session=False).client
+
+
+def revoke():
+    requests.post(SIMULATOR + "revoke", json={"appid": APPID}).raise_for_status()
+
+
+def new_code():
+    return requests.post(SIMULATOR + "code", json={"appid": APPID, "openid": "user"}).json()["code"]
+
+
+client.send_text_message("openid", "before")
+assert client.token.startswith("wxp_"), "the program must get a pass"
+revoke()
+client.send_text_message("openid", "after")
+revoke()
+assert client.upload_media("image", io.BytesIO(bytes(50_000)))["bytes"] > 50_000
+revoke()
+assert len(client.download_media("5000").content) == 5000
+assert requests.get(SIMULATOR + "messages").json()["messages"] == {"before": 1, "after": 1}
+
+# WeRoBot has no login.
+assert WeChatClient(APPID, KEY).wxa.code_to_session(new_code())["openid"] == "user"
+oauth = WeChatOAuth(APPID, KEY, "https://shop.example/")
+oauth.fetch_access_token(new_code())
+assert oauth.get_user_info()["openid"] == "user"

@@ -1,0 +1,68 @@
+import TestSupport
+import Testing
+import WeChatSimulator
+
+/// What the guides tell users to copy.
+@Suite(.serialized, .enabled(if: sdks != nil, "run deploy/sdks.sh FOLDER and set WXKEEPER_SDKS=FOLDER"))
+struct RecipeTests {
+    @Test(arguments: ["wechatpy", "werobot"])
+    func aPythonHookRepeatsUploadsAndDownloads(library: String) async throws {
+        try await Cluster.with(.init { $0.nodes = 1 }) { cluster in
+            let environment = [
+                "URL": cluster.front.url, "KEY": cluster.plan.key, "APPID": cluster.plan.apps[0].id,
+                "WECHAT": cluster.wechat.url, "PYTHONPATH": examples, "PYTHONDONTWRITEBYTECODE": "1",
+            ]
+            try await Finished(running: python, [programs + "/media.py", library], environment: environment).checked()
+        }
+    }
+
+    @Test(.enabled("needs user, network and mount namespaces, which this machine forbids") { await hasNamespaces() })
+    func unmodifiedSDKsWorkWithAHostsEntryAndAPrivateCA() async throws {
+        let page = try readFile(repositoryPath + "/docs/hosts.md")
+        let commands = codeBlocks("sh", in: page)
+        let settings = try #require(codeBlocks("yaml", in: page).first)
+        let hosts = try #require(codeBlocks("text", in: page).first)
+        try #require(commands.count == 2)
+        let plan = Cluster.Plan { $0.apps = [.init("wx0123456789abcdef")] }
+        let app = plan.apps[0]
+
+        try await Sandbox.with { sandbox in
+            try sandbox.write(commands[0], to: "certificate.sh")
+            try sandbox.write(commands[1], to: "trust.sh")
+            try sandbox.write(hosts, to: "hosts")
+            try sandbox.write(plan.callerKey, to: "robot.key")
+            try sandbox.write("\(settings)apps: [\(app.yaml)]\n", to: "wxkeeper.yaml")
+            let environment = [
+                "APPID": app.id, "APPSECRET": app.secret, "KEY": plan.callerKey, "PYTHON": python,
+                "WXKEEPER_STATE": sandbox.path + "/state", "WXKEEPER_WECHAT_BASE_URL": "http://127.0.0.1:2140",
+            ]
+            let command = namespaces + ["sh", programs + "/hosts.sh"]
+            try await Finished(running: "unshare", command, environment: environment, in: sandbox.path).checked()
+        }
+    }
+
+    /// Only the English page is run.
+    @Test func theChinesePageOnHostsEntriesHasTheSameCommands() throws {
+        let english = try readFile(repositoryPath + "/docs/hosts.md")
+        let chinese = try readFile(repositoryPath + "/docs/zh/hosts.md")
+        for language in ["sh", "yaml", "text"] {
+            #expect(codeBlocks(language, in: chinese) == codeBlocks(language, in: english))
+        }
+    }
+
+    /// The contents of a Markdown page's code blocks in that language.
+    private func codeBlocks(_ language: String, in page: String) -> [String] {
+        let firstLine = language + "\n"
+        return page.split(separator: "```").filter { $0.hasPrefix(firstLine) }.map {
+            String($0.dropFirst(firstLine.count))
+        }
+    }
+}
+
+/// Options of `unshare` that give a program its own port 443 and its own `/etc/hosts`, without being root.
+private let namespaces = ["--map-root-user", "--net", "--mount"]
+
+private func hasNamespaces() async -> Bool {
+    let attempt = try? await Finished(running: "unshare", namespaces + ["mount", "--bind", "/dev/null", "/etc/hosts"])
+    return attempt?.ending == .exited(0)
+}
