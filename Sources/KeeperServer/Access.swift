@@ -27,13 +27,6 @@ final class Access: Sendable {
     }
 
     private static let maxKeyBytes = 2048
-    /// The addresses of a client without `from`, for calls without a key.
-    ///
-    /// Unlike `IPAddress.isPrivate`, not 100.64.0.0/10, which carriers and clouds share among their customers.
-    private static let nearbyNetworks = [
-        "127.0.0.0/8", "::1", "10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "fc00::/7",
-    ]
-    .compactMap { Network($0) }
 
     let configuration: Configuration
     private let holders: [[UInt8]: KeyHolder]
@@ -54,7 +47,7 @@ final class Access: Sendable {
         }
         var networks: [Client.Right: Set<Network>] = [:]
         for client in clients {
-            let own = client.networks.isEmpty ? Self.nearbyNetworks : client.networks
+            let own = client.networks.isEmpty ? Network.allPrivate : client.networks
             for right in client.rights { networks[right, default: []].formUnion(own) }
         }
         networksByRight = networks

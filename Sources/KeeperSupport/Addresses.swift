@@ -7,13 +7,8 @@ package struct IPAddress: Hashable, Sendable, CustomStringConvertible {
     /// `::`, for a connection whose peer is unknown.
     package static let unspecified = IPAddress(bits: 0)
 
-    private static let privateNetworks = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "fc00::/7"]
-        .compactMap { Network($0) }
-
     package var isIPv4: Bool { bits >> 32 == 0xFFFF }
     package var isLoopback: Bool { bits == 1 || bits >> 24 == 0xFF_FF7F }
-    /// Whether the internet does not route it: loopback, RFC 1918, RFC 6598 (used inside clouds) and `fc00::/7`.
-    package var isPrivate: Bool { isLoopback || Self.privateNetworks.contains { $0.contains(self) } }
     package var isUnspecified: Bool { bits == 0 || bits == 0xFFFF << 32 }
 
     package var description: String {
@@ -37,6 +32,10 @@ extension IPAddress {
 package struct Network: Hashable, Sendable {
     private let first: UInt128
     private let hostBits: Int
+
+    /// Loopback, RFC 1918 and RFC 4193; not 100.64.0.0/10, which carriers and clouds share among their customers.
+    package static let allPrivate = ["127.0.0.0/8", "::1", "10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "fc00::/7"]
+        .compactMap { Network($0) }
 
     /// Reads CIDR notation or a single address; nil also if bits are set after the prefix, as in `10.1.2.3/16`.
     package init?(_ text: String) {
@@ -75,7 +74,10 @@ package struct HostPort: Hashable, Sendable, CustomStringConvertible {
     /// Whether the host is this machine, judging by its spelling alone.
     package var isLoopback: Bool { host == "localhost" || IPAddress(host)?.isLoopback == true }
     /// Whether the host is this machine or a private address; a name may point anywhere, so it is neither.
-    package var isPrivate: Bool { isLoopback || IPAddress(host)?.isPrivate == true }
+    package var isPrivate: Bool {
+        guard let address = IPAddress(host) else { return isLoopback }
+        return Network.allPrivate.contains { $0.contains(address) }
+    }
     /// Whether the host names one machine, unlike `0.0.0.0` and `::`.
     package var isConcrete: Bool { host != "0" && IPAddress(host)?.isUnspecified != true }
 }
