@@ -89,6 +89,21 @@ package struct Cluster: Sendable {
         return try await token(of: app, after: old)
     }
 
+    /// Has WeChat revoke a stable or WeCom token, and reports it at every running node; returns the new one.
+    ///
+    /// Without Redis, a node that gets no report learns of the new token only at its next watch.
+    @discardableResult
+    package func replaceTokenWithoutRedis(of app: String) async throws -> String {
+        let old = wechat.token(of: app)
+        wechat.revoke(app)
+        try await nodes.filter(\.isRunning).concurrentMap { node in
+            try await eventually("node \(node.name) replaces the token of \(app)", every: .milliseconds(200)) {
+                try await wechat.isAlive(node.http.report(old, of: app)["access_token"] ?? "")
+            }
+        }
+        return try await token(of: app, after: old)
+    }
+
     /// Heals all relays, wakes or starts all nodes, and waits until they are ready and serve every token.
     package func mend() async throws {
         for node in nodes {

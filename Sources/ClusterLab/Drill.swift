@@ -32,7 +32,7 @@ package struct Drill: Sendable {
     /// Starts a cluster, applies the fault, mends it, and has a token rotated; throws if the cluster does not start.
     package func run(_ options: Options) async throws -> Recording {
         var plan = Cluster.Plan()
-        plan.apps = [.init(victim, .classic), .init(witness, .classic), .init("wxstable")]
+        plan.apps = [.init(victim, .classic), .init(witness, .classic), .init(stable)]
         (plan.hasTLS, plan.balancers, plan.latency) = (options.hasTLS, [options.balancer], .milliseconds(50))
         (plan.hasRelays, plan.hasSentinel, plan.isPatient) = (hasRelays, hasSentinel, options.isPatient)
         return try await Cluster.with(plan) { cluster in
@@ -59,6 +59,7 @@ package struct Drill: Sendable {
 /// Faults rotate one app and the final check another, because an app's unplanned rotations are a minute apart.
 private let victim = "wxvictim"
 private let witness = "wxwitness"
+private let stable = "wxstable"
 
 extension Drill {
     /// Every drill.
@@ -125,6 +126,24 @@ extension Drill {
             cluster, recorder in
             try await cluster.redis.run("SAVE")
             try await cluster.restartRedis(recorder)
+        },
+        Drill(
+            name: "redis-away", summary: "Redis stays away while a stable token dies, and then the last leader too.",
+            takeover: 5, rotations: 2
+        ) { cluster, recorder in
+            let leader = try await cluster.leader()
+            recorder.note("Redis: SIGKILL")
+            await cluster.redis.stop()
+            try await cluster.awaitNoLeader()
+            recorder.note("WeChat revokes the stable token")
+            try await cluster.replaceTokenWithoutRedis(of: stable)
+
+            recorder.note("last leader \(leader.name): SIGKILL; WeChat revokes the token again")
+            await leader.kill()
+            try await cluster.replaceTokenWithoutRedis(of: stable)
+
+            try await cluster.redis.start()
+            try await recorder.timeTakeover("Redis is back") { try await cluster.leader(after: leader) }
         },
         Drill(name: "redis-empty", summary: "Redis is emptied.", takeover: 5) { cluster, recorder in
             try await recorder.timeTakeover("FLUSHALL") {

@@ -6,6 +6,7 @@ import WeChatSimulator
 /// What callers and WeChat saw of a cluster under load; times are seconds from the start of the load.
 package struct Recording: Sendable {
     struct Read {
+        let app: String
         let start, end: Double
         /// Nil if the read failed.
         let token: String?
@@ -27,6 +28,9 @@ package struct Recording: Sendable {
 
     /// Reads that returned no token within ten seconds, or thirty if the plan is patient.
     package var failedReads: Int { reads.count { $0.token == nil } }
+
+    /// Reads that returned a token of this app which WeChat no longer accepted.
+    package func deadReads(of app: String) -> Int { reads.count { $0.app == app && $0.isDead } }
 
     /// Tokens that WeChat issued.
     package var rotations: Int { calls.count(where: \.didIssue) }
@@ -126,10 +130,10 @@ package final class Recorder: Sendable {
         let endpoint = cluster.fronts.first ?? cluster.nodes[round % cluster.nodes.count].http
         let start = now
         let timeout = Duration.seconds(cluster.plan.isPatient ? 30 : 10)
-        let token = try? await endpoint.get("/token?appid=\(cluster.plan.apps[index].id)", timeout: timeout)[
-            "access_token"]
+        let app = cluster.plan.apps[index].id
+        let token = try? await endpoint.get("/token?appid=\(app)", timeout: timeout)["access_token"]
         let isDead = token.map(cluster.wechat.isAlive) == false
-        recording.withLock { $0.reads.append(.init(start: start, end: now, token: token, isDead: isDead)) }
+        recording.withLock { $0.reads.append(.init(app: app, start: start, end: now, token: token, isDead: isDead)) }
     }
 
     private func sample(_ node: Cluster.Node) async {

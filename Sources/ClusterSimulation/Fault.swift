@@ -3,6 +3,7 @@ internal import KeeperCore
 /// Something that goes wrong in a world.
 enum Fault: CaseIterable {
     case freeze, freezeInCall, cutOff, loseReplies, stepDown, slowRedis, redisDown, restartRedis, reload
+    case cutFromRedis, cutFromPeers
     case kill, killAndRelease, terminate
     case wipe, rollBack, deleteLease, deleteRecord, garbleRecord, failOver
     case revoke, foreignFetch, forgeDoubt, jumpRedisClock, refuseProbes, weChatBusy, weChatUnreachable
@@ -25,6 +26,8 @@ extension World {
         case .freeze: node.frozenUntil = max(node.frozenUntil, now + between(0.2, pick([1, 5, 15])))
         case .freezeInCall: node.freezeAtNextAnnouncement = between(1, 12)
         case .cutOff: node.cutOffUntil = now + between(1, 12)
+        case .cutFromRedis: node.cutFromRedisUntil = now + between(1, 20)
+        case .cutFromPeers: node.cutFromPeersUntil = now + between(1, 20)
         case .loseReplies: node.deafUntil = now + between(1, 8)
         case .stepDown: node.deliver(.stepDown)
         case .slowRedis: redis.slowUntil = now + between(1, 8)

@@ -10,10 +10,13 @@ final class SimulatedNode {
     var freezeAtNextAnnouncement: Double?
     /// Until then it reaches neither Redis nor other nodes.
     var cutOffUntil = 0.0
+    var cutFromRedisUntil = 0.0
+    var cutFromPeersUntil = 0.0
     /// Until then its commands run, but their replies are lost.
     var deafUntil = 0.0
     /// What keeps its calls from WeChat, if anything does.
     var obstacle: Trouble?
+    var hasWrongSecret = false
 
     private unowned let world: World
     private let clockRate: Double
@@ -26,6 +29,8 @@ final class SimulatedNode {
     private var served: [AppState] = []
     private var callers: [WaiterID: (RefreshAnswer) -> Void] = [:]
     private var lastCaller: WaiterID = 0
+    /// The app whose announcement Redis has confirmed in the event that is being handled.
+    private var announced: AppID?
 
     init(_ name: NodeName, apps: [CredentialKey], schedule: Schedule, in world: World) {
         (self.name, self.apps, self.schedule, self.world) = (name, apps, schedule, world)
@@ -35,7 +40,8 @@ final class SimulatedNode {
 
     var now: Instant { .seconds((world.now - startedAt) * clockRate) }
     var isLeader: Bool { isRunning && core.state.isLeader(at: now) }
-    var isCutOff: Bool { world.now < cutOffUntil }
+    var reachesRedis: Bool { world.now >= max(cutOffUntil, cutFromRedisUntil) }
+    var reachesPeers: Bool { world.now >= max(cutOffUntil, cutFromPeersUntil) }
     var snapshot: Snapshot { Snapshot(node: core.state, apps: served) }
 
     var isWell: Bool {
@@ -49,8 +55,17 @@ final class SimulatedNode {
         served.first { $0.app.id == app }?.reading(staleAt: core.state.staleAt, at: now)
     }
 
+    /// Whether it serves a credential for `app` that WeChat accepts.
+    func serves(_ app: AppID) -> Bool {
+        guard let reading = read(app) else { return false }
+        return world.weChat.accepts(reading.credential.token, at: world.now)
+    }
+
     private func isNewest(_ state: AppState) -> Bool {
-        guard let token = state.credential?.token, state.promisedUntil == nil else { return false }
+        guard let credential = state.credential, !credential.isProvisional, state.promisedUntil == nil else {
+            return false
+        }
+        let token = credential.token
         return token == world.weChat.newest(state.app.id) && world.weChat.accepts(token, at: world.now)
     }
 
@@ -101,6 +116,13 @@ final class SimulatedNode {
     }
 
     func handle(_ event: Event) {
+        // A confirmation is good only for a call that follows it at once.
+        announced = nil
+        if case .replied(.begin(let app, let call, _, _, _, _), .success(let reply)) = event,
+            reply.records.first??.call == call
+        {
+            announced = app
+        }
         for action in core.handle(event, at: now) { perform(action) }
         if core.hasLeft {
             kill()
@@ -130,7 +152,9 @@ final class SimulatedNode {
                 } as Exchange<StoreReply>
             world.send(command, from: self, exchange)
             if case .begin = command, let length = freezeAtNextAnnouncement.take() { frozenUntil = world.now + length }
-        case .call(let app, let kind, let deadline): call(app, kind, deadline: deadline)
+        case .call(let app, let kind, let deadline):
+            world.expect(!kind.rotates || announced == app, "\(name) rotates \(app) without Redis")
+            call(app, kind, deadline: deadline)
         case .probe(let app, let token, _):
             after(world.between(0.01, 0.2)) { [self] in
                 let outcome = obstacle.map { .inconclusive($0) } ?? world.weChat.probe(token, at: world.now)
@@ -155,6 +179,7 @@ final class SimulatedNode {
             if let obstacle, obstacle.contact == .shutOut {
                 return handle(.called(app, .refused(Refusal(trouble: obstacle, reaction: .slowly))))
             }
+            if hasWrongSecret { return handle(.called(app, .refused(Refusal(errcode: 40125, .stop)))) }
             guard now < deadline, obstacle == nil else { return handle(.called(app, .notSent(.timeout))) }
             let exchange = Exchange(self, within: seconds(until: deadline)) { .called(app, $0 ?? .unknown(.timeout)) }
             world.call(app, kind, from: self, exchange)
@@ -162,11 +187,15 @@ final class SimulatedNode {
     }
 
     private func forward(_ forward: Forward) {
-        guard let leader = world.nodes.first(where: { $0.name == forward.leader.name }), leader.isRunning else {
+        guard let leader = world.nodes.first(where: { $0.name == forward.node.name }), leader.isRunning else {
             return deliver(.forwarded(forward, nil), after: world.latency())
         }
-        let exchange = Exchange(self, within: Schedule.longestWait.inSeconds) { .forwarded(forward, $0) }
-        guard !isCutOff, !leader.isCutOff else { return }
+        let exchange = Exchange(self, within: forward.timeout.inSeconds) { .forwarded(forward, $0) }
+        guard reachesPeers, leader.reachesPeers else { return }
+        // A request is sealed for one process.
+        guard leader.core.state.me.incarnation == forward.node.incarnation else {
+            return exchange.answer(nil, after: world.latency())
+        }
         leader.ask(forward.request, isForwarded: true) { [unowned world] answer in
             if !world.chance(world.loss) { exchange.answer(answer, after: world.latency()) }
         }
@@ -174,14 +203,22 @@ final class SimulatedNode {
 
     private func check(_ new: AppState, after old: AppState) {
         let (version, oldVersion) = (new.credential?.version ?? 0, old.credential?.version ?? 0)
-        world.expect(version >= oldVersion, "\(name) went back to an older \(new.app.id)")
+        let hasVersions = new.credential?.isProvisional != true && old.credential?.isProvisional != true
+        if hasVersions {
+            world.expect(version >= oldVersion, "\(name) went back to an older \(new.app.id)")
+        } else if let previous = old.credential, let next = new.credential, now < previous.expiresAt {
+            world.expect(
+                !world.weChat.hasIssued(next.token, before: previous.token),
+                "\(name) went back to an older \(new.app.id) without a version")
+        }
         if world.expects.noRotation, old.credential != nil {
             let works = new.reading(staleAt: .never, at: now).map {
                 world.weChat.accepts($0.credential.token, at: world.now)
             }
             world.expect(works == true, "\(name) stopped serving a working \(new.app.id)")
         }
-        guard version > oldVersion, world.expects.trueExpiry, let credential = new.credential else { return }
+        let isNew = hasVersions ? version > oldVersion : new.credential != old.credential
+        guard isNew, world.expects.trueExpiry, let credential = new.credential else { return }
         // Clocks drift, and a ticket of unknown age is trusted for a twelfth of its nominal life.
         let slack = 0.5 + world.weChat.life * (new.app.line.isTicket ? 0.1 : 0.01)
         world.expect(

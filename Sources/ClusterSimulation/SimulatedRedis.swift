@@ -12,6 +12,8 @@ struct SimulatedRedis {
     /// Earlier states, oldest first.
     var backups: [MemoryStore] = []
     var downUntil = 0.0
+    /// A long outage, which no other fault cuts short.
+    var isAway = false
     var slowUntil = 0.0
     var clockOffset = 1_800_000_000.0
     var omitsRule5 = false
@@ -29,15 +31,16 @@ struct SimulatedRedis {
 
 extension World {
     func send(_ command: StoreCommand, from node: SimulatedNode, _ exchange: SimulatedNode.Exchange<StoreReply>) {
-        guard !node.isCutOff, !chance(loss / 4) else { return }
+        guard node.reachesRedis, !chance(loss / 4) else { return }
         // A command can run long after its sender gave up on it.
         after(redisLatency() + (chance(min(loss, 0.02)) ? between(0, 5) : 0)) { [self] in
             func answer(_ reply: StoreReply, isReplicated: Bool = true) {
-                guard !node.isCutOff, now >= node.deafUntil, !chance(loss) else { return }
+                guard node.reachesRedis, now >= node.deafUntil, !chance(loss) else { return }
                 var reply = reply
                 if case .begin = command { reply.isReplicated = isReplicated }
                 exchange.answer(reply, after: redisLatency())
             }
+            guard !redis.isAway else { return }
             if redis.oldMastersClients.contains(node.name) {
                 let time = redisTime
                 return answer(redis.oldMaster.perform(command, at: time).reply, isReplicated: false)
@@ -53,6 +56,11 @@ extension World {
     @discardableResult
     func perform(_ command: StoreCommand) -> StoreReply {
         var command = command
+        switch command {
+        case .store(let app, _, let credential), .put(let app, let credential?, _, _, _, _):
+            expect(!credential.isProvisional, "a provisional \(app) was written to Redis")
+        default: break
+        }
         if redis.omitsRule5, case .store(let app, _, let credential) = command {
             command = .store(app, call: redis.master.records[app]?.call?.id ?? 0, credential)
         }
@@ -63,7 +71,7 @@ extension World {
         if let lag = redis.replicaLag {
             after(lag) { [self] in if redis.master.server == copy.server { redis.replica = copy } }
         }
-        for node in nodes where !node.isCutOff && !chance(loss) { node.deliver(.hinted, after: latency()) }
+        for node in nodes where node.reachesRedis && !chance(loss) { node.deliver(.hinted, after: latency()) }
         if case .store(let app, _, _) = command { expectNoSilentLoss(of: app) }
         if case .finish(let app, _) = command { expectNoSilentLoss(of: app) }
         return reply

@@ -23,6 +23,11 @@ struct SimulatedWeChat {
     func expiry(of token: Token) -> Double { Int(token.secret).map { tokens[$0].expiry } ?? 0 }
     func accepts(_ token: Token, at now: Double) -> Bool { now < Int(token.secret).map { tokens[$0].worksUntil } ?? 0 }
 
+    func hasIssued(_ token: Token, before other: Token) -> Bool {
+        guard let index = Int(token.secret), let otherIndex = Int(other.secret) else { return false }
+        return index < otherIndex
+    }
+
     mutating func revoke(_ app: AppID) { if let newest = lines[app]?.newest { tokens[newest].worksUntil = 0 } }
 
     func probe(_ token: Token, at now: Double) -> ProbeOutcome {

@@ -2,8 +2,9 @@ package import KeeperCore
 
 /// Draws a world from a seed, subjects it to faults and callers, and then expects it to recover.
 ///
-/// All the while it checks that rotating calls never overlap, no rotation is lost without a mark, no node goes back to
-/// an older token or promises one for too long, and every caller gets one answer in time.
+/// All the while it checks that rotating calls never overlap and are never made without Redis, no rotation is lost
+/// without a mark, nothing provisional is stored, no node goes back to an older token or promises one for too long, and
+/// every caller gets one answer in time.
 package struct Trial: Sendable {
     package enum Kind: String, CaseIterable, Sendable {
         /// A fault every three seconds; 1 % of replies are lost.
@@ -12,6 +13,8 @@ package struct Trial: Sendable {
         case replicas
         /// A fault every 0.7 s; 25 % of replies are lost.
         case harsh
+        /// Like `ordinary`, but Redis leaves for long, and all except classic tokens must recover without it.
+        case outage
     }
 
     package struct Outcome: Equatable, Sendable {
@@ -23,6 +26,10 @@ package struct Trial: Sendable {
     private static let stormLength = 30.0
     /// Enough for the longest fault to end, a lost token to die, and the watch to notice.
     private static let recoveryLimit = 90.0
+
+    /// What a world keeps beside one classic app.
+    private static let otherApps: [[CredentialKey]] = [[], [.stable], [.wecom], [.ticket], [.otherClassic, .stable]]
+    private static let appsForOutages: [[CredentialKey]] = [[.stable], [.wecom], [.stable, .stableTicket]]
 
     private let kind: Kind
     private let omittedRule: Rule?
@@ -46,7 +53,7 @@ package struct Trial: Sendable {
             schedule.omittedRule = omittedRule
             return schedule
         }
-        let others: [CredentialKey] = random.pick([[], [.stable], [.wecom], [.ticket], [.otherClassic, .stable]])
+        let others = random.pick(kind == .outage ? Self.appsForOutages : Self.otherApps)
         let apps = [.classic] + others.filter { life > 8 || !$0.line.isTicket }
         var faults = Fault.allCases.filter {
             $0 != .failOver && !spared.contains($0) && !(isQuiet && Fault.tokenLoss.contains($0))
@@ -68,9 +75,27 @@ package struct Trial: Sendable {
             world.run(for: 1)
             (world.expects.noRotation, world.redis.backups) = (true, [])
         }
+        if kind == .outage { planOutages(in: world, trace: trace) }
         let count = storm(world, with: faults, apps: apps, trace: trace)
+        if kind == .outage {
+            // WeChat may end a ticket at any time, and nothing watches tickets.
+            let renewable = apps.filter { $0.line != .classic && !$0.line.isTicket }
+            world.awaitService(of: renewable.map(\.id), within: Self.recoveryLimit)
+            trace?("\(world.now) Redis is back")
+            world.redis.isAway = false
+        }
         world.settle(within: Self.recoveryLimit)
         return Outcome(violation: world.violation, faults: count, rotations: world.weChat.rotations)
+    }
+
+    /// Lets Redis leave and return a few times during the storm, so that it is away at the end.
+    private func planOutages(in world: World, trace: ((String) -> Void)?) {
+        for _ in 0..<world.pick([1, 1, 3, 5]) {
+            world.after(world.between(0, Self.stormLength)) {
+                world.redis.isAway.toggle()
+                trace?("\(world.now) Redis is \(world.redis.isAway ? "away" : "back")")
+            }
+        }
     }
 
     private func storm(_ world: World, with faults: [Fault], apps: [CredentialKey], trace: ((String) -> Void)?) -> Int {
@@ -110,6 +135,7 @@ extension CredentialKey {
     static let stable = CredentialKey(id: AppID("stable"), line: .stable)
     static let wecom = CredentialKey(id: AppID("wecom"), line: .wecom)
     static let ticket = CredentialKey(ticket: .jsapi, of: classic.id)
+    static let stableTicket = CredentialKey(ticket: .jsapi, of: stable.id)
 }
 
 extension Action {
@@ -119,6 +145,7 @@ extension Action {
         case .send(.tick), .publishAll: nil
         case .publish(_, let state):
             "serves \(state.app.id) \(state.credential.map { "\($0.fingerprint), version \($0.version)" } ?? "nothing")"
+                + (state.credential?.isProvisional == true ? ", provisional" : "")
                 + (state.promisedUntil == nil ? "" : ", in doubt")
         default: "\(self)".replacing("KeeperCore.", with: "")
         }

@@ -65,6 +65,15 @@ package final class World {
         }
     }
 
+    /// Runs until every node serves a working credential for each of `apps`, which needs no leader.
+    func awaitService(of apps: [AppID], within limit: Double) {
+        let end = now + limit
+        while violation == nil, !nodes.allSatisfy({ apps.allSatisfy($0.serves) }) {
+            expect(now < end, "without Redis, the nodes did not recover within \(limit) s")
+            run(for: 0.1)
+        }
+    }
+
     func expect(_ holds: Bool, _ text: @autoclosure () -> String) {
         if !holds, violation == nil { violation = Violation(time: now, text: text()) }
     }

@@ -35,10 +35,18 @@ public struct App: Equatable, Sendable {
 
     /// Its token, then its tickets.
     func credentials(fingerprint: (Token) -> Fingerprint) -> [CredentialKey] {
-        let account = line == .wecom ? fingerprint(Token("\(corporation ?? "") \(secret.reveal())")) : nil
+        let account = accountIdentity.map { fingerprint(Token($0)) }
         var keys = [CredentialKey(id: id, line: line)] + tickets.map { CredentialKey(ticket: $0, of: id) }
         for index in keys.indices { keys[index].account = account }
         return keys
+    }
+
+    /// What selects the account besides the appid; nil if nothing does.
+    ///
+    /// A WeCom application has no id of its own: its corporation and its secret tell it from the others.
+    private var accountIdentity: String? {
+        guard line == .wecom else { return baseURL }
+        return "\(baseURL ?? "") \(corporation ?? "") \(secret.reveal())"
     }
 }
 

@@ -2,7 +2,8 @@
 ///
 /// A rotating call goes `begin`, WeChat, `store`, when `CallGuard` allows it. If its outcome is unknown, it simply stays
 /// open. An open call and the doubt flag are the record's *marks*: either puts the token in doubt, and the leader then
-/// fetches another. A *probe* is a harmless call that shows whether a token works.
+/// fetches another. A *probe* is a harmless call that shows whether a token works. `Duty` says which of this falls to this
+/// node, also while the store is away.
 struct AppToken {
     /// Something to do for this credential.
     enum Step {
@@ -11,6 +12,16 @@ struct AppToken {
         case put
         case fetch(Cause)
         case probe
+        /// Ask another node for the credential.
+        case ask(Member)
+    }
+
+    /// What callers and other nodes are waiting for.
+    struct Demand {
+        var hasReport = false
+        var hasOrder = false
+        /// Whether another node holds a credential that may be newer than ours.
+        var needsReconciling = false
     }
 
     private struct Call {
@@ -19,6 +30,7 @@ struct AppToken {
         var key: CredentialKey
         var epoch: Epoch
         var startedAt: Instant
+        /// Zero if the result will be provisional.
         var version: UInt64
         /// Nil for a call that needs no announcement.
         var id: OpenCall.ID?
@@ -29,6 +41,7 @@ struct AppToken {
         case calling(Call)
         case writing(sentAt: Instant, isResult: Bool)
         case probing(Fingerprint, isReported: Bool)
+        case asking(Forward)
     }
 
     /// What we keep of the record as it was last read.
@@ -44,8 +57,7 @@ struct AppToken {
     private(set) var credential: Credential?
     /// For a ticket, the token that fetches it.
     private var ownersToken: Token?
-    /// What callers are waiting for.
-    var demand = (hasReport: false, hasOrder: false)
+    var demand = Demand()
 
     private var activity: Activity?
     private var adoptedAt = Instant.origin
@@ -60,6 +72,10 @@ struct AppToken {
     private var closing: StoreCommand?
     private var wroteAt = Instant.origin
     private var nextWrite = Instant.origin
+    /// The highest version that a node of this cluster has given out, as far as we know.
+    private var highestVersion: UInt64 = 0
+    /// The way to the credential while the record is of no use.
+    private var inquiry = Inquiry()
 
     // Doubt and death.
     private var doubtSince: Instant?
@@ -75,6 +91,8 @@ struct AppToken {
     private var failures = 0
     private var backoff: (until: Instant, trouble: Trouble, reaction: Refusal.Reaction?)?
     private var calledAt: Instant?
+    /// When the last call began that brought a credential, be it the same one.
+    private var fetchedAt: Instant?
     /// When a call last ended that was as good as an operator's order.
     private var orderDoneAt = Instant.origin
 
@@ -101,11 +119,24 @@ struct AppToken {
     var isFetching: Bool {
         switch activity {
         case .announcing, .calling: true
-        case .writing, .probing, nil: isStoringResult
+        case .writing, .probing, .asking, nil: isStoringResult
         }
     }
 
+    /// Whether WeChat rejects this node's settings for the app's token, above all its AppSecret.
+    var isStopped: Bool { backoff?.reaction == .stop }
+    private var isProvisional: Bool { credential?.isProvisional == true }
+
     // MARK: What to do next
+
+    func duty(_ context: Context) -> Duty {
+        let situation = context.situation
+        let ordinary: Duty = situation.isLeader ? .lead : .follow
+        guard app.line != .classic else { return ordinary }
+        let awaitsLeadersResult = isProvisional && !situation.isLeader
+        guard situation.isWithoutStore || awaitsLeadersResult else { return ordinary }
+        return situation.canAskLeader && context.now >= inquiry.leaderUnableUntil ? .ask : .standIn
+    }
 
     /// The step that is due first; nil if there is none, or one is under way.
     func nextStep(_ context: Context) -> (step: Step, at: Instant)? {
@@ -117,11 +148,12 @@ struct AppToken {
         }
         if let fetch = nextFetch(context) { consider(.fetch(fetch.cause), at: fetch.at) }
         // If the repair has to wait, the other nodes must stop vouching for the token.
-        if needsRotation, context.situation.isLeader, stored?.isMarked == false {
+        if needsRotation, !isProvisional, context.situation.isLeader, stored?.isMarked == false {
             consider(.put, at: nextWrite)
         }
+        if let request = nextRequest(context) { consider(.ask(request.node), at: request.at) }
         guard !app.line.isTicket, usableCredential(at: now) != nil else { return next }
-        if context.situation.isLeader {
+        if duty(context).callsWeChat {
             if demand.hasReport { consider(.probe, at: now) }
             consider(.probe, at: nextCheck)
             let canFetch = watchesByFetching && backoff?.until ?? .origin <= nextWatch
@@ -135,6 +167,7 @@ struct AppToken {
     private func pendingWrite(_ context: Context) -> (step: Step, at: Instant)? {
         guard let stored, context.situation.isStoreReachable else { return nil }
         if let closing { return (.close(closing), nextWrite) }
+        guard !isProvisional else { return nil }
         if unstoredCallAt != nil, !stored.isMarked { return (.put, nextWrite) }
         if context.situation.isLeader {
             return !holdsOurCredential || stored.trouble != sharedTrouble ? (.put, nextWrite) : nil
@@ -144,10 +177,14 @@ struct AppToken {
         return (.put, max(nextWrite, behindSince + Schedule.restoreDelay))
     }
 
-    /// Why and when the leader will next ask WeChat for a credential.
+    /// Why and when this node will next ask WeChat for a credential.
     private func nextFetch(_ context: Context) -> (cause: Cause, at: Instant)? {
-        guard context.situation.isLeader, stored != nil, app.owner == nil || ownersToken != nil else { return nil }
-        let (now, canAnnounce) = (context.now, closing == nil && context.situation.isStoreReachable)
+        let duty = duty(context)
+        let hasReadRecord = stored != nil
+        guard duty == .standIn || duty == .lead && hasReadRecord else { return nil }
+        guard app.owner == nil || ownersToken != nil else { return nil }
+        let now = context.now
+        let canAnnounce = duty == .lead && closing == nil && context.situation.isStoreReachable
         let announcement = canAnnounce ? max(nextWrite, callGuard.earliestAnnouncement(context)) : .never
         var next: (cause: Cause, at: Instant)?
         func consider(_ cause: Cause, at wanted: Instant) {
@@ -160,11 +197,33 @@ struct AppToken {
             }
             if max(time, now) < max(next?.at ?? .never, now) { next = (cause, time) }
         }
-        if demand.hasOrder { consider(.ordered, at: .origin) }
+        if demand.hasOrder, duty == .lead { consider(.ordered, at: .origin) }
         consider(now < credential?.expiresAt ?? .origin ? .due : .missing, at: renewalTime(context.schedule))
         if let death { consider(death, at: app.line == .classic ? limiter.nextRepair(isDead: true) : .origin) }
         if doubtSince != nil { consider(.doubt, at: limiter.nextRepair(isDead: false)) }
+        if app.line != .classic {
+            if demand.needsReconciling || isProvisional && duty == .lead { consider(.reconcile, at: .origin) }
+            // The marks stay until the store is back, but a plain call shows what a forced refresh has left.
+            if let doubtSince, context.situation.isWithoutStore {
+                consider(.reconcile, at: doubtSince + context.situation.longestCallWindow)
+            }
+        }
         return next
+    }
+
+    /// Whom this node will next ask for the credential, and when.
+    private func nextRequest(_ context: Context) -> (node: Member, at: Instant)? {
+        if app.line == .classic {
+            // Perhaps only this node has lost the store, and the others have replaced the token.
+            guard context.situation.isIsolated, context.situation.isWithoutStore else { return nil }
+            let peers = context.members.filter { !$0.isMissing && $0.member.incarnation != context.incarnation }
+            guard !peers.isEmpty else { return nil }
+            return (peers[inquiry.turn % peers.count].member, inquiry.notBefore)
+        }
+        guard duty(context) == .ask, let leader = context.lastLeader else { return nil }
+        let trusted = trustedCredential(at: context.now)
+        let due = trusted.map { context.schedule.dueTime(of: $0, jitter: jitter) } ?? .origin
+        return (leader, inquiry.nextRequest(for: trusted, due: due, watch: nextWatch, context.schedule))
     }
 
     private func renewalTime(_ schedule: Schedule) -> Instant {
@@ -199,16 +258,17 @@ struct AppToken {
             guard let credential else { return }
             activity = .probing(credential.fingerprint, isReported: demand.hasReport)
             context.actions.append(.probe(app.id, credential.token, deadline: context.callDeadline))
+        case .ask(let node): ask(node, &context)
         }
     }
 
     // MARK: A call, from announcement to store
 
     private mutating func fetch(because cause: Cause, _ context: inout Context) {
-        guard let kind = kind(for: cause), let epoch = context.situation.term else { return }
-        var call = Call(
-            cause: cause, kind: kind, key: app, epoch: epoch, startedAt: context.now,
-            version: nextVersion(context))
+        guard let kind = kind(for: cause) else { return }
+        let epoch = context.situation.term ?? 0
+        let version = duty(context) == .lead ? nextVersion(context) : 0
+        var call = Call(cause: cause, kind: kind, key: app, epoch: epoch, startedAt: context.now, version: version)
         guard needsAnnouncement(cause) else { return make(call, &context) }
         let open = OpenCall(id: context.newCallID(), window: context.schedule.callWindow)
         call.id = open.id
@@ -258,18 +318,31 @@ struct AppToken {
         let new = makeCredential(for: token, life: life, from: call, context)
         (trouble, failures, backoff) = (nil, 0, nil)
         (nextWatch, nextCheck) = (context.nextWatch, .never)
+        fetchedAt = call.startedAt
         if let old, old.token == token {
             if death != nil { (death, verdict) = (nil, (now + Schedule.verdictLife, nil)) }
             let isNews = (new.expiresAt - old.expiresAt).isAbove(Schedule.expiryTolerance) || old.expiresAt <= now
-            guard isNews || !old.comes(from: call.key) || app.line.isTicket || call.id != nil else { return }
+            let settlesSomething = call.id != nil || call.cause == .reconcile
+            guard isNews || !old.comes(from: call.key) || app.line.isTicket || settlesSomething else { return }
         } else {
             if new.cause == .dead, death == nil { context.note(.diedEarly(app.id, errcode: nil)) }
             context.note(.fetched(app.id, new, took: now - call.startedAt))
         }
-        if new.version > old?.version ?? 0 { adopt(new, context) }
-        guard let id = call.id else { return write(put(&context), isResult: true, &context) }
+        if isNewest(new, from: call) { adopt(new, context) }
+        guard let id = call.id else {
+            if !isProvisional, !new.isProvisional { write(put(&context), isResult: true, &context) }
+            return
+        }
         if call.kind.rotates { rememberUnstored(call, at: now) }
         close(.store(app.id, call: id, new.shifted(by: context.storeOffset)), &context)
+    }
+
+    /// Whether the result of our own call is newer than the credential that we have.
+    private func isNewest(_ result: Credential, from call: Call) -> Bool {
+        guard let credential else { return true }
+        guard result.isProvisional || credential.isProvisional else { return result.version > credential.version }
+        // There are no versions to compare, and what reached us during the call may be newer.
+        return adoptedAt <= call.startedAt || result.token == credential.token
     }
 
     private func makeCredential(for token: Token, life: Duration, from call: Call, _ context: Context) -> Credential {
@@ -279,7 +352,7 @@ struct AppToken {
             account: call.key.account, cause: call.cause)
         // WeChat says 7200 s of a ticket of any age, so only seeing it replace another tells how old it is.
         if app.line.isTicket { new.expiresAt = call.startedAt + context.schedule.trust(in: new) }
-        guard let old = credential else { return new }
+        guard let old = credential, old.account == new.account else { return new }
         let isSame = old.token == token
         new.earlier = isSame ? old.earlier : [old.fingerprint] + old.earlier.prefix(Schedule.earlierTokens - 1)
         if app.line.isTicket, old.comes(from: call.key) {
@@ -325,7 +398,9 @@ struct AppToken {
     // MARK: The record
 
     private var holdsOurCredential: Bool {
-        stored?.revision?.version ?? 0 == credential?.version ?? 0 && stored?.isForeign == false
+        let storedVersion = stored?.revision?.version ?? 0
+        let ourVersion = credential?.version ?? 0
+        return storedVersion == ourVersion && stored?.isForeign == false && !isProvisional
     }
 
     /// The trouble as the record should have it: with the verdict, so that no node vouches for a dead token.
@@ -336,9 +411,9 @@ struct AppToken {
     }
 
     private func nextVersion(_ context: Context) -> UInt64 {
-        max(
-            UInt64(clamping: (context.now + context.storeOffset).sinceOrigin.milliseconds),
-            (credential?.version ?? 0) + 1)
+        let storeTime = UInt64(clamping: (context.now + context.storeOffset).sinceOrigin.milliseconds)
+        let previous = max(credential?.version ?? 0, highestVersion)
+        return max(storeTime, previous + 1)
     }
 
     private func put(_ context: inout Context) -> StoreCommand {
@@ -375,7 +450,7 @@ struct AppToken {
             let wasBehind = behindSince != nil
             observe(record, storeTime: reply.time, sentAt: sentAt, &context)
             if case .put = command, wasBehind, holdsOurCredential { context.note(.restored(app.id)) }
-        case .calling, .probing, nil: break
+        case .calling, .probing, .asking, nil: break
         }
     }
 
@@ -384,7 +459,7 @@ struct AppToken {
     mutating func read(_ record: Record?, storeTime: Instant, sentAt: Instant, _ context: inout Context) -> Bool {
         switch activity {
         case .announcing, .writing: false
-        case .calling, .probing, nil:
+        case .calling, .probing, .asking, nil:
             sentAt >= wroteAt && observe(record, storeTime: storeTime, sentAt: sentAt, &context)
         }
     }
@@ -400,7 +475,17 @@ struct AppToken {
         callGuard.observe(record, at: context.now)
 
         var isAdopted = false
-        if let theirs = record?.credential {
+        if let ours = credential, ours.isProvisional {
+            let theirs = record?.credential?.received(storeTime: storeTime, sentAt: sentAt)
+            highestVersion = max(highestVersion, theirs?.version ?? 0)
+            guard let theirs, canReplace(provisional: ours, with: theirs, context) else {
+                let hasNews = stored != old
+                if hasNews { inquiry.isUrgent = true }
+                return hasNews
+            }
+            adopt(theirs, context)
+            isAdopted = true
+        } else if let theirs = record?.credential {
             // After the store's clock was set back, two nodes can give out the same version; the store decides.
             let isTie = theirs.version == credential?.version && theirs.token != credential?.token
             // We may have read this version while that clock was far ahead, and taken it for expired.
@@ -432,9 +517,12 @@ struct AppToken {
         return isAdopted || stored != old || (behindSince, doubtSince, trouble, death) != before
     }
 
-    /// Takes in a credential that the leader sent in answer to a forward.
-    mutating func learn(_ new: Credential, _ context: Context) {
-        if new.version > credential?.version ?? 0 { adopt(new, context) }
+    /// Whether a record may replace a provisional credential, although it may date from before the outage.
+    private func canReplace(provisional ours: Credential, with theirs: Credential, _ context: Context) -> Bool {
+        guard ours.comes(from: app), context.now < ours.expiresAt else { return context.now < theirs.expiresAt }
+        // The leader fetches again. For the others, the very same value needs no comparing.
+        let livesAsLong = theirs.expiresAt + Schedule.expiryTolerance >= ours.expiresAt
+        return !context.situation.isLeader && theirs.token == ours.token && livesAsLong
     }
 
     private mutating func adopt(_ new: Credential, _ context: Context) {
@@ -451,6 +539,93 @@ struct AppToken {
         if let end = unstoredCallAt, new.fetchedAt >= end { (unstoredCallAt, closing) = (nil, nil) }
         if unstoredCallAt == nil { doubtSince = nil }
         (credential, isAwaited) = (new, false)
+        highestVersion = max(highestVersion, new.version)
+        if new.isProvisional { behindSince = nil }
+    }
+
+    // MARK: Asking another node
+
+    /// Sends a request about this credential to another node.
+    func forward(_ request: RefreshRequest, to node: Member, _ context: inout Context) -> Forward {
+        var request = request
+        if app.line != .classic { request.held = ownCredential?.fingerprint }
+        if duty(context) == .ask, request.reason != .order { context.awaitLeader() }
+        return context.forward(request, to: node)
+    }
+
+    private mutating func ask(_ node: Member, _ context: inout Context) {
+        let forward = forward(RefreshRequest(app: app.id, reason: .renewal), to: node, &context)
+        guard app.line == .classic else { return activity = .asking(forward) }
+        // Nothing waits for this answer, so a dead peer cannot take the places that renewals need.
+        inquiry.turn += 1
+        inquiry.notBefore = context.nextCloseWatch
+    }
+
+    /// Takes in another node's answer to a request of ours or of a caller; nil if there was none.
+    mutating func forwarded(_ forward: Forward, _ answer: RefreshAnswer?, _ context: Context) {
+        if case .asking(forward) = activity {
+            activity = nil
+            inquiry.notBefore = context.now + Schedule.retryPause
+        }
+        let reliesOnLeader = duty(context) == .ask && forward.request.reason != .order
+        if case .token(let theirs, let time, _, _) = answer {
+            learn(theirs.received(storeTime: time, sentAt: forward.sentAt), from: forward, context)
+        }
+        if reliesOnLeader, let answer { heardFromLeader(answer, to: forward.request, context) }
+    }
+
+    /// Does with the last leader's answer what a follower otherwise does with the record.
+    private mutating func heardFromLeader(_ answer: RefreshAnswer, to request: RefreshRequest, _ context: Context) {
+        let now = context.now
+        switch answer {
+        case .token(let theirs, _, _, _) where theirs.comes(from: app):
+            guard credential?.token == theirs.token else { return }
+            takeLeadersVerdict(nil, context)
+        case .token, .unknownApp:
+            inquiry.leaderUnableUntil = now + Schedule.answerWait
+        case .unreachable(_, let wait) where answer.showsInability:
+            inquiry.leaderUnableUntil = now + max(wait, Schedule.answerWait)
+        case .refused(let cause, _), .unreachable(let cause, _):
+            // A report may also fail because WeChat refuses to check, so only a renewal tells how the token stands.
+            guard request.reason == .renewal else { return inquiry.isUrgent = true }
+            takeLeadersVerdict(cause, context)
+        case .tooSoon, .noLeader, .timedOut, .tooManyWaiting: break
+        }
+    }
+
+    /// - Parameter failure: why the leader's last call failed; nil if it did not.
+    private mutating func takeLeadersVerdict(_ failure: Trouble?, _ context: Context) {
+        trouble = failure
+        death = failure?.leavesDeadToken == true ? .reported : nil
+        isAwaited = false
+        nextWatch = context.nextWatch
+        inquiry.answered(at: context.now)
+        // Without a credential to go by, we would ask four times a second for as long as the trouble lasts.
+        let pause = max(Schedule.answerWait, context.checkRound)
+        if trustedCredential(at: context.now) == nil { inquiry.notBefore = context.now + pause }
+    }
+
+    private func trustedCredential(at now: Instant) -> Credential? {
+        doubtSince == nil ? usableCredential(at: now) : nil
+    }
+
+    /// Takes in a credential that another node sent, unless ours is or may be newer.
+    private mutating func learn(_ theirs: Credential, from forward: Forward, _ context: Context) {
+        if theirs.isProvisional || isProvisional {
+            // See `RefreshRequest.held`.
+            let isComparable = app.line != .classic && forward.request.held == ownCredential?.fingerprint
+            if isComparable, theirs.comes(from: app) { adopt(theirs, context) }
+        } else if theirs.version > credential?.version ?? 0 {
+            adopt(theirs, context)
+        }
+    }
+
+    /// Whether the node that sent `request`, which has waited `since` then, may hold a newer credential than ours.
+    func mayBeBehind(_ request: RefreshRequest, since: Instant) -> Bool {
+        guard let held = request.held, app.line != .classic, request.reason != .order else { return false }
+        let isKnown = credential?.fingerprint == held || credential?.earlier.contains(held) == true
+        let hasAskedWeChat = fetchedAt.map { $0 >= since } ?? false
+        return !isKnown && !hasAskedWeChat
     }
 
     // MARK: Is the token dead?
@@ -464,6 +639,7 @@ struct AppToken {
     mutating func check(at time: Instant, _ schedule: Schedule) {
         nextCheck = min(nextCheck, max(time, probedAt.map { $0 + schedule.closeWatch } ?? .origin))
         (nextWatch, failedChecks.count) = (max(nextWatch, nextCheck), 0)
+        if app.line == .classic { inquiry.notBefore = time }
     }
 
     mutating func probed(_ outcome: ProbeOutcome, _ context: inout Context) {
@@ -472,14 +648,16 @@ struct AppToken {
         activity = nil
         guard let credential, credential.fingerprint == fingerprint else { return }
         (probedAt, nextWatch) = (now, context.nextWatch)
-        nextCheck = context.situation.isIsolated ? context.nextCloseWatch : .never
+        nextCheck = context.situation.isIsolated && app.line == .classic ? context.nextCloseWatch : .never
         var obstacle: Trouble?
         switch outcome {
         case .alive:
             // No fetch is coming that would clear the trouble of a failed order or check.
             if app.line != .stable, doubtSince == nil, now < renewalTime(context.schedule) { trouble = nil }
         case .dead(let errcode):
-            let isExplained = doubtSince != nil || !context.situation.isLeader || credential.expiresAt <= now
+            // Without the store, a node cannot know whether another one has replaced the token.
+            let isInformed = duty(context) == .lead && !credential.isProvisional
+            let isExplained = doubtSince != nil || !isInformed || credential.expiresAt <= now
             death = isExplained ? .reported : .dead
             if !isExplained {
                 earlyDeaths = (earlyDeaths.count + 1, now)
@@ -504,43 +682,79 @@ struct AppToken {
 
     // MARK: What callers and operators see
 
+    /// The credential, unless it belongs to another account than the one that is configured now.
+    ///
+    /// Such a one is kept only so that this node does not fight over the record with nodes that are configured otherwise.
+    private var ownCredential: Credential? { credential?.account == app.account ? credential : nil }
+
     private func usableCredential(at now: Instant) -> Credential? {
-        death == nil && now < credential?.expiresAt ?? .origin ? credential : nil
+        guard let ownCredential, death == nil, now < ownCredential.expiresAt else { return nil }
+        return ownCredential
+    }
+
+    /// Whether this node will find the answer itself, so that the request is not for another node.
+    func takesCare(of request: RefreshRequest, _ context: Context) -> Bool {
+        // A former leader finishes its call first, or its successor would carry out the same order again.
+        if isFetching { return true }
+        return request.reason == .order ? context.situation.isLeader : duty(context).callsWeChat
     }
 
     /// The answer for callers who have been waiting `since` then; nil if they have to wait on.
-    func answer(to reason: RefreshRequest.Reason, since: Instant, _ context: Context) -> RefreshAnswer? {
+    func answer(to request: RefreshRequest, since: Instant, _ context: Context) -> RefreshAnswer? {
         guard !isStoringResult else { return nil }
-        let (now, isLeader) = (context.now, context.situation.isLeader)
+        let now = context.now
+        let callsWeChat = duty(context).callsWeChat
+        // A ticket cannot be fetched without its app's token, which the node that asks may have.
+        if callsWeChat, app.owner != nil, ownersToken == nil { return .unknownApp }
+        if mayBeBehind(request, since: since) { return callsWeChat ? currentFailure(at: now) : nil }
         let (usable, isNew) = (usableCredential(at: now), adoptedAt > since)
         func token(stillValid: Bool = false) -> RefreshAnswer? {
             usable.map { .token($0, time: now, refreshed: isNew, stillValid: stillValid) }
         }
-        switch reason {
+        switch request.reason {
+        case .renewal where app.line == .classic:
+            return doubtSince == nil ? token() ?? .noLeader : .noLeader
+        case .renewal:
+            guard callsWeChat else { return nil }
+            if let usable, usable.fingerprint != request.held { return token() }
+            if isFetching { return nil }
+            guard trouble != nil else { return token() }
+            return failure(at: now, isDead: death != nil) ?? token()
         case .order:
             if orderDoneAt > since || isNew && usable?.cause == .ordered { return failure(at: now) ?? token() }
-            guard isLeader, let usable, usable.cause == .ordered, doubtSince == nil else { return nil }
+            guard context.situation.isLeader, let usable, usable.cause == .ordered, doubtSince == nil else {
+                return nil
+            }
             let wait = usable.fetchedAt + context.schedule.repairSpacing - now
             return wait > .zero ? .tooSoon(retryAfter: wait) : nil
         case .report(let reported):
             // A token that a follower does not know may be newer than its own.
-            if let usable, usable.fingerprint != reported, isLeader || usable.earlier.contains(reported) {
+            if let usable, usable.fingerprint != reported, callsWeChat || usable.earlier.contains(reported) {
                 return token()
             }
-            guard isLeader else { return nil }
+            guard callsWeChat else { return nil }
             if usable != nil {
                 guard let verdict, now < verdict.until else { return nil }
                 return verdict.trouble.map { .unreachable($0, retryAfter: verdict.until - now) }
                     ?? token(stillValid: true)
             }
-            if now < backoff?.until ?? .origin, let failure = failure(at: now) { return failure }
+            if let failure = currentFailure(at: now) { return failure }
             guard !isBusy, let next = nextFetch(context), next.at > now + Schedule.longestWait else { return nil }
             return .tooSoon(retryAfter: next.at - now)
         }
     }
 
-    private func failure(at now: Instant) -> RefreshAnswer? {
-        guard let (until, trouble, reaction) = backoff else { return nil }
+    /// Why the last call failed, until it is time for the next.
+    private func currentFailure(at now: Instant) -> RefreshAnswer? {
+        guard let backoff, now < backoff.until else { return nil }
+        return failure(at: now)
+    }
+
+    /// - Parameter isDead: tells the node that asks to stop vouching for its token.
+    private func failure(at now: Instant, isDead: Bool = false) -> RefreshAnswer? {
+        guard let (until, cause, reaction) = backoff else { return nil }
+        var trouble = cause
+        trouble.leavesDeadToken = isDead
         let wait = (until - now).atLeastZero
         return reaction == nil ? .unreachable(trouble, retryAfter: wait) : .refused(trouble, retryAfter: wait)
     }
@@ -556,8 +770,14 @@ struct AppToken {
 
     /// Takes over new settings, which may fix what WeChat refused.
     mutating func configure(_ app: CredentialKey) {
+        if app.account != self.app.account {
+            // What was true of the previous account says nothing about this one.
+            trouble = nil
+            failures = 0
+            backoff = nil
+        }
         self.app = app
-        if backoff?.reaction == .stop { backoff = nil }
+        if isStopped { backoff = nil }
     }
 
     /// The next fetch or, after trouble that the watch can clear, the next check.
@@ -569,14 +789,14 @@ struct AppToken {
     func state(_ context: Context) -> AppState {
         let schedule = context.schedule
         return AppState(
-            app: app, credential: credential,
+            app: app, credential: ownCredential, isOfAnotherAccount: credential != nil && ownCredential == nil,
             promisedUntil: death != nil ? .origin : doubtSince.map { $0 + schedule.usableOverlap },
             doubtShowsAt: death != nil ? .origin : doubtSince.map { $0 + schedule.callTimeout } ?? .never,
             trouble: trouble, nextAttempt: nextAttempt(context), rotationsToday: limiter.rotations,
-            earlyDeaths: earlyDeaths.count, lastEarlyDeath: earlyDeaths.last, isStopped: backoff?.reaction == .stop,
-            isAwaited: isAwaited,
-            isOutOfStep: context.situation.isIsolated
-                && (needsRotation || isUnwatched && !failedChecks.wasRefused))
+            earlyDeaths: earlyDeaths.count, lastEarlyDeath: earlyDeaths.last, isStopped: isStopped,
+            isAwaited: isAwaited, isWithoutStore: context.situation.isWithoutStore,
+            isWithheld: context.situation.isIsolated && needsRotation,
+            isOutOfStep: context.situation.isIsolated && isUnwatched && !failedChecks.wasRefused)
     }
 }
 

@@ -14,6 +14,10 @@ struct Context {
         var isStoreReachable = false
         /// Whether the node has been out of touch for so long that a replaced token may be about to die.
         var isIsolated = false
+        /// Whether ticks have been failing for `Schedule.outageAfter`.
+        var isWithoutStore = false
+        /// Whether another node led last, and has not left us without an answer for `Schedule.answerWait`.
+        var canAskLeader = false
 
         var isLeader: Bool { term != nil }
     }
@@ -29,6 +33,12 @@ struct Context {
     var storeOffset = Duration.zero
     /// The time it takes to check every app once.
     var checkRound = Duration.zero
+    /// The node that led last, whether or not its lease has ended.
+    var lastLeader: Member?
+    /// The nodes as the store last listed them.
+    var members: [SeenMember] = []
+    /// When we sent the first request that the last leader has not answered since; `.never` if there is none.
+    var unansweredSince = Instant.never
     var waiterCount = 0
     var actions: [Action] = []
 
@@ -39,6 +49,16 @@ struct Context {
     mutating func newCallID() -> OpenCall.ID { OpenCall.ID(random.next() >> 12) + 1 }
     mutating func send(_ command: StoreCommand) { actions.append(.send(command)) }
     mutating func note(_ notice: Notice) { actions.append(.note(notice)) }
+
+    /// Sends a request to another node.
+    mutating func forward(_ request: RefreshRequest, to node: Member) -> Forward {
+        let forward = Forward(request: request, node: node, sentAt: now)
+        actions.append(.forward(forward))
+        return forward
+    }
+
+    /// Starts the wait after which this node fetches for itself, unless it has begun already.
+    mutating func awaitLeader() { unansweredSince = min(unansweredSince, now) }
 
     mutating func answer(_ waiter: WaiterID, _ answer: RefreshAnswer) {
         waiterCount -= 1

@@ -6,7 +6,7 @@ public struct CredentialKey: Hashable, Sendable {
     public var line: CredentialLine
     /// The app whose token fetches the ticket; nil for a token.
     public var owner: AppID?
-    /// For WeCom, a fingerprint of the corpid and secret, which identify the application; nil for all others.
+    /// A fingerprint of the app's own server and, for WeCom, its corpid and secret; nil if the appid says it all.
     var account: Fingerprint?
 
     /// Describes a token.
@@ -55,6 +55,8 @@ public enum TicketType: String, Codable, Sendable, CaseIterable {
 /// The store seals this value as a whole. There and between nodes, its times are on the store's clock.
 public struct Credential: Hashable, Codable, Sendable {
     /// The store's time in milliseconds before the call, and always higher than the previous version.
+    ///
+    /// A provisional credential has none, which is written as zero.
     public var version: UInt64
     /// The term in which it was fetched.
     public var epoch: Epoch
@@ -76,6 +78,9 @@ public struct Credential: Hashable, Codable, Sendable {
     var account: Fingerprint?
     /// Why it was fetched.
     public var cause: Cause
+
+    /// Whether it was fetched without the store; see `Duty`.
+    public var isProvisional: Bool { version == 0 }
 
     /// Whether this credential still matches the configuration.
     func comes(from key: CredentialKey) -> Bool { line == key.line && account == key.account }
@@ -110,6 +115,8 @@ public enum Cause: String, Codable, Sendable, CaseIterable {
     case ordered
     /// The routine check of a stable token, which also shows whether another program sent `force_refresh`.
     case watch
+    /// After an outage of the store, only WeChat can say which of the nodes' credentials is the newest.
+    case reconcile
 }
 
 /// A request to WeChat for a credential.

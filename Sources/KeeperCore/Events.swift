@@ -15,6 +15,8 @@ public indirect enum Event: Sendable {
     case asked(WaiterID, RefreshRequest, isForwarded: Bool)
     /// The configuration was read again.
     case configured([App])
+    /// The shell has compared this node's `Inventory` with those of its peers.
+    case compared(Comparison)
     /// An operator wants another node to lead.
     case stepDown
     /// The process is shutting down; see `Node.hasLeft`.
@@ -29,7 +31,7 @@ public indirect enum Action: Sendable {
     case call(AppID, CallKind, deadline: Instant)
     /// Ask WeChat whether a token works.
     case probe(AppID, Token, deadline: Instant)
-    /// Pass a request on to the leader, and give up after `Schedule.longestWait`.
+    /// Pass a request on to the leader, and give up after `Forward.timeout`.
     case forward(Forward)
     case answer(WaiterID, RefreshAnswer)
     /// Replace one element of `Snapshot.apps`.
@@ -50,14 +52,23 @@ public struct RefreshRequest: Hashable, Codable, Sendable {
         case report(Fingerprint)
         /// An operator wants a new token even if the current one works.
         case order
+        /// A node that cannot get the credential from the store wants the newest one.
+        case renewal
+
+        var isReport: Bool { if case .report = self { true } else { false } }
     }
 
-    /// The app.
+    /// The app; for a renewal, it may also be a ticket.
     public var app: AppID
     /// Who is asking.
     public var reason: Reason
     /// The request's id in the audit log.
     public var trace: String?
+    /// What the forwarding node serves, unless that is a classic token.
+    ///
+    /// Provisional credentials have no versions to compare. So a node that knows this one neither as its own nor as an
+    /// earlier one asks WeChat before it answers, and its answer is never older than what the sender has.
+    var held: Fingerprint?
 
     /// Describes a request.
     public init(app: AppID, reason: Reason, trace: String? = nil) {
@@ -65,13 +76,16 @@ public struct RefreshRequest: Hashable, Codable, Sendable {
     }
 }
 
-/// A request on its way to the leader.
+/// A request on its way to another node.
 public struct Forward: Hashable, Sendable {
     /// What is asked.
     public var request: RefreshRequest
-    /// Who is asked.
-    public var leader: Member
+    /// Who is asked: the node that led last or, for the renewal of a classic token, any peer.
+    public var node: Member
     var sentAt: Instant
+
+    /// How long to wait for the answer.
+    public var timeout: Duration { request.reason == .renewal ? Schedule.answerWait : Schedule.longestWait }
 }
 
 /// The answer to a `RefreshRequest`, for a caller or for the node that forwarded it.
@@ -91,6 +105,17 @@ public enum RefreshAnswer: Hashable, Codable, Sendable {
     case tooManyWaiting
     /// This node, or the leader, does not keep the app.
     case unknownApp
+
+    /// Whether asking again, or asking another leader, would not help.
+    var isFinal: Bool { self != .noLeader && self != .timedOut }
+
+    /// Whether the node that answers is unable to fetch, so that another node may do better.
+    ///
+    /// A refusal is not such a case: it is WeChat's answer, and others would only use up its quota.
+    var showsInability: Bool {
+        if case .unreachable(let trouble, _) = self { return trouble.contact == .failed }
+        return self == .unknownApp
+    }
 }
 
 /// Something worth a line in the log, the history or the metrics.
@@ -98,7 +123,7 @@ public enum Notice: Hashable, Sendable {
     /// How the previous term ended.
     public enum TermEnd: String, Sendable, CaseIterable { case expired, released, unknown }
     /// Why a leader gives up the lease.
-    public enum Resignation: String, Sendable { case leaving, ordered, cannotReachWeChat }
+    public enum Resignation: String, Sendable { case leaving, ordered, cannotReachWeChat, secretRefused }
 
     case tookLease(Epoch, from: NodeName?, TermEnd)
     case resigned(Epoch, Resignation)

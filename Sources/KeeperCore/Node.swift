@@ -9,6 +9,7 @@ public struct Node: Sendable {
 
     private var context: Context
     private var lease = Lease()
+    private var handover = SecretHandover()
 
     // Credentials by name. Those from `appCount` on are no longer configured, and only finish what they began.
     private var tokens: [AppToken] = []
@@ -23,6 +24,8 @@ public struct Node: Sendable {
     private var tickSentAt: Instant?
     private var nextTick = Instant.origin
     private var hasSaidGoodbye = false
+    private var ticksFailSince: Instant?
+    private var nextCallOnLeader = Instant.origin
     private var server: UInt64?
     private var writeRefusal: (refusal: Trouble, until: Instant)?
     private var cursor: UInt64?
@@ -57,7 +60,9 @@ public struct Node: Sendable {
     /// When to send `woke` if nothing else happens; `.never` while only replies are awaited.
     public var nextWakeUp: Instant {
         let step = busyCount < Schedule.mostCalls ? steps.earliest : .never
-        return min(step, min(waiterTimers.earliest, tickSentAt == nil ? nextTick : .never))
+        let tick = tickSentAt == nil ? nextTick : .never
+        let endOfPatience = context.situation.canAskLeader ? context.unansweredSince + Schedule.answerWait : .never
+        return min(step, waiterTimers.earliest, tick, endOfPatience)
     }
 
     /// Whether, after `leave`, the node has tried once to release the lease and has closed its calls; may never hold.
@@ -92,22 +97,19 @@ public struct Node: Sendable {
         case .replied(let command, let result): replied(to: command, result)
         case .called(let app, let outcome):
             noteContact(outcome.contact, for: app)
+            // Before the callers hear of the refusal, so that their requests follow the lease instead.
+            if case .refused(let refusal) = outcome, refusal.reaction == .stop { handOver(ifOthersDifferIn: app) }
             update(indices[app]) { $0.called(outcome, &$1) }
         case .probed(let app, let outcome):
             // WeCom refuses probes from addresses that may fetch tokens, so a routine check is no reason to resign.
             let isReported = indices[app].map { tokens[$0].demand.hasReport && tokens[$0].app.line != .wecom } == true
             if outcome.contact != .shutOut || isReported { noteContact(outcome.contact, for: app) }
             update(indices[app]) { $0.probed(outcome, &$1) }
-        case .forwarded(let forward, let answer):
-            guard let index = indices[forward.request.app] else { return }
-            if case .token(let credential, let time, _, _) = answer {
-                update(index) { $0.learn(credential.received(storeTime: time, sentAt: forward.sentAt), $1) }
-            }
-            waiters[index].forwarded(forward, answer, &context)
-            settle(index)
+        case .forwarded(let forward, let answer): forwarded(forward, answer)
         case .asked(let waiter, let request, let isForwarded):
             context.waiterCount += 1
-            guard let index = indices[request.app], index < appCount, !request.app.isTicket else {
+            let isAllowed = !request.app.isTicket || request.reason == .renewal
+            guard let index = indices[request.app], index < appCount, isAllowed else {
                 return context.answer(waiter, .unknownApp)
             }
             waiters[index].add(waiter, request, isForwarded: isForwarded, &context)
@@ -115,6 +117,9 @@ public struct Node: Sendable {
         case .configured(let apps):
             configure(apps)
             settleAll()
+        case .compared(let comparison):
+            state.comparison = comparison
+            handover.otherSecrets = comparison.otherSecrets
         case .stepDown: resign(.ordered)
         case .leave:
             state.isDraining = true
@@ -139,7 +144,7 @@ public struct Node: Sendable {
             context.actions.append(.publish(index: index, tokens[index].state(context)))
         }
         if !waiters[index].isEmpty { waiters[index].advance(with: tokens[index], lease: lease, &context) }
-        tokens[index].demand = (waiters[index].hasReport, waiters[index].hasOrder)
+        tokens[index].demand = waiters[index].demand(on: tokens[index])
 
         let next = tokens[index].nextStep(context)?.at ?? .never
         // What callers are waiting for goes ahead of routine work, as soon as it is due.
@@ -186,13 +191,62 @@ public struct Node: Sendable {
         }
         indices = Dictionary(uniqueKeysWithValues: zip(tokens.map(\.app.id), 0...))
         appCount = keys.count
+        handover.configure(apps)
         context.checkRound = Schedule.checkSpacing * apps.count
         let empty = TimerQueue(count: tokens.count)
         (steps, waiterTimers, unread) = (empty, empty, empty)
         rereadAll()
     }
 
+    // MARK: The last leader
+
+    private mutating func forwarded(_ forward: Forward, _ answer: RefreshAnswer?) {
+        guard let index = indices[forward.request.app] else { return }
+        update(index) { $0.forwarded(forward, answer, $1) }
+
+        // If the leader cannot do it and this node can, the callers wait for our own attempt.
+        let takesOver = answer?.showsInability == true && tokens[index].duty(context) == .standIn
+        waiters[index].forwarded(forward, takesOver ? nil : answer, &context)
+        settle(index)
+
+        // Any node answers for a classic token, so that shows nothing about who looks after the others.
+        let isFromLeader = forward.node.incarnation == context.lastLeader?.incarnation
+        guard isFromLeader, answer?.isFinal == true, tokens[index].app.line != .classic else { return }
+        context.unansweredSince = .never
+        updateSituation()
+    }
+
+    /// Keeps asking a silent leader for one credential, so that this node stops fetching when it answers again.
+    private mutating func callOnSilentLeader() {
+        guard let leader = context.lastLeader, leader.incarnation != context.incarnation else { return }
+        guard !context.situation.canAskLeader, context.now >= nextCallOnLeader else { return }
+        nextCallOnLeader = context.now + Schedule.answerWait
+        guard let token = tokens.prefix(appCount).first(where: { $0.duty(context) == .standIn }) else { return }
+        _ = token.forward(RefreshRequest(app: token.app.id, reason: .renewal), to: leader, &context)
+    }
+
+    private mutating func observeLastLeader() {
+        let hasChanged = lease.holder?.incarnation != planned.holder
+        if hasChanged || context.situation.isWithoutStore != planned.isWithoutStore { context.unansweredSince = .never }
+        let isAnotherNode = lease.holder.map { $0.incarnation != context.incarnation } ?? false
+        let isSilent = context.now >= context.unansweredSince + Schedule.answerWait
+        context.lastLeader = lease.holder
+        context.situation.canAskLeader = isAnotherNode && !isSilent
+        state.isWithoutStore = context.situation.isWithoutStore
+    }
+
     // MARK: The lease
+
+    /// A refusal may be older than the other node's new secret, or date from an outage of the store.
+    private mutating func handOverIfAnySecretIsRefused() {
+        let refused = handover.otherSecrets.keys.filter { app in indices[app].map { tokens[$0].isStopped } ?? false }
+        for app in refused.sorted() { handOver(ifOthersDifferIn: app) }
+    }
+
+    private mutating func handOver(ifOthersDifferIn app: AppID) {
+        guard context.situation.isLeader, !context.situation.isWithoutStore else { return }
+        if handover.shouldResign(over: app, peers: state.peers) { resign(.secretRefused) }
+    }
 
     private mutating func resign(_ reason: Notice.Resignation) {
         lease.resign(reason, &context)
@@ -213,6 +267,7 @@ public struct Node: Sendable {
         context.situation.termStart = lease.termStart
         context.situation.holder = lease.holder?.incarnation
         context.situation.isIsolated = now - (state.confirmedAt ?? .origin) >= context.schedule.isolatedAfter
+        observeLastLeader()
         let (old, new) = (planned, context.situation)
         guard new != old else { return }
         planned = new
@@ -234,13 +289,14 @@ public struct Node: Sendable {
             (lease.needsRelease, nextTick) = (false, now + Schedule.retryPause)
             return context.send(.release(state.me.name))
         }
+        callOnSilentLeader()
         state.me.reachesWeChat = lease.reachesWeChat(at: now)
         if let time = storeTime(at: now), (time - state.me.tickedAt).isAbove(Schedule.stampPeriod) {
             state.me.tickedAt = time
         }
         var tick = Tick(member: state.me)
         (tick.isLeaving, tick.cursor) = (state.isDraining, cursor)
-        lease.bid(with: &tick, peers: state.peers, at: now)
+        lease.bid(with: &tick, peers: state.peers, defers: handover.defers(to: state.peers), at: now)
         if sweep.at <= now {
             for _ in 0..<min(appCount, Schedule.sweep.records) {
                 sweep = ((sweep.index + 1) % appCount, now + Schedule.sweep.period)
@@ -293,6 +349,14 @@ public struct Node: Sendable {
         if let until = writeRefusal?.until, until <= context.now { writeRefusal = nil }
         (state.tickError, state.storeRefusal) = (error, error?.refusal ?? writeRefusal?.refusal)
         (state.isStoreReachable, context.situation.isStoreReachable) = (error == nil, error == nil)
+        if error == nil {
+            ticksFailSince = nil
+            context.situation.isWithoutStore = false
+        } else {
+            let since = ticksFailSince ?? context.now
+            ticksFailSince = since
+            context.situation.isWithoutStore = context.now - since >= Schedule.outageAfter
+        }
     }
 
     private mutating func ticked(_ tick: Tick, _ reply: StoreReply, sentAt: Instant) {
@@ -321,6 +385,7 @@ public struct Node: Sendable {
         if isUpToDate, !isLeaseForeign { state.confirmedAt = sentAt }
         if !isUpToDate || lease.needsRelease { nextTick = now }
         if sentAt < lease.expiresAt { nextTick = min(nextTick, lease.expiresAt) }
+        handOverIfAnySecretIsRefused()
     }
 
     private mutating func observeMembers(_ reply: StoreReply) {
@@ -341,6 +406,7 @@ public struct Node: Sendable {
             state.members.insert(
                 SeenMember(state.me, silence: .zero), at: state.members.count { $0.member.name < name })
         }
+        context.members = state.members
         if let holder = reply.holder, holder.appsDigest != state.me.appsDigest { state.awaitsLeader = false }
     }
 

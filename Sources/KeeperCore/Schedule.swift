@@ -46,6 +46,8 @@ public struct Schedule: Equatable, Sendable {
     public static let stuckAfter = Duration.seconds(10)
     /// The longest that a caller waits for a refresh.
     public static let longestWait = Duration.seconds(10)
+    /// Without the store, a node fetches for itself once the last leader has not answered for this long.
+    public static let answerWait = Duration.seconds(3)
     /// The period of the daily limits, and how long a vanished node stays listed.
     public static let day = Duration.seconds(86_400)
     /// The most credentials that a node works on at once.
@@ -60,6 +62,8 @@ public struct Schedule: Equatable, Sendable {
         .callWindow
     /// Records are reread in turn, because eviction and tampering do not show up as changes.
     static let sweep = (records: 64, period: Duration.seconds(1))
+    /// The store counts as away when ticks have been failing for this long, which one lost tick never does.
+    static let outageAfter = Duration.milliseconds(500)
     /// The pause before a write or a forward is repeated.
     static let retryPause = Duration.milliseconds(250)
     /// Followers leave the leader this much time to restore a record before they do.

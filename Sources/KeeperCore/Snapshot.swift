@@ -36,7 +36,7 @@ public struct Snapshot: Sendable {
             apps: apps.map { $0.status(at: now) }, alarms: alarms(at: now))
     }
 
-    /// What a person should look at; only the leader reports on apps and missing nodes, so nothing is reported twice.
+    /// What a person should look at; see `NodeState.reportsOnApps` for who reports on apps and missing nodes.
     public func alarms(at now: Instant) -> [Alarm] {
         guard !node.isDraining else { return [] }
         var alarms = reasonsNotReady(at: now).prefix(1).map { Alarm(.notReady, $0.trouble) } + shellAlarms
@@ -52,11 +52,9 @@ public struct Snapshot: Sendable {
         if let namesake = node.namesake, now < namesake.until {
             alarms.append(Alarm(.nameContested, Trouble("name-contested", ["address": .text(namesake.address)])))
         }
-        if node.isLeader(at: now) { return alarms + clusterAlarms(at: now) }
-        if let leader = node.leader(at: now), leader.appsDigest != node.me.appsDigest {
-            let trouble = Trouble("apps-differ", ["node": "\(node.me.name)", "other": "\(leader.name)"])
-            alarms.append(Alarm(.appsDiffer, trouble))
-        }
+        if node.reportsOnApps(at: now) { alarms += clusterAlarms(at: now) }
+        // The leader is the yardstick: a node that differs from it says so.
+        if let leader = node.holder { alarms += node.comparison.alarmsByPeer[leader.name, default: []] }
         return alarms
     }
 
@@ -72,12 +70,17 @@ public struct Snapshot: Sendable {
     }
 
     private func reasonsNotReady(at now: Instant) -> [NodeHealth.ReasonNotReady] {
-        NodeHealth.ReasonNotReady.allCases.filter { reason in
+        // A node that starts during an outage of the store gets no classic token, but can serve all the others.
+        let hasGivenUpOnStore = node.isWithoutStore && now.sinceOrigin >= Schedule.staleAfter
+        func isAwaited(_ state: AppState) -> Bool {
+            state.isAwaited && !(hasGivenUpOnStore && state.app.line == .classic)
+        }
+        return NodeHealth.ReasonNotReady.allCases.filter { reason in
             switch reason {
             case .draining: node.isDraining
             case .stuck: now - node.lastEventAt >= Schedule.stuckAfter
-            case .starting: node.confirmedAt == nil && apps.contains(where: \.isAwaited)
-            case .appsNotAskedYet: node.awaitsLeader && apps.contains(where: \.isAwaited)
+            case .starting: node.confirmedAt == nil && apps.contains(where: isAwaited)
+            case .appsNotAskedYet: node.awaitsLeader && apps.contains(where: isAwaited)
             case .noValidToken: !apps.contains { $0.app.owner == nil && $0.isValid(at: now) }
             case .outOfStep: apps.contains(where: \.isOutOfStep)
             }
@@ -100,6 +103,11 @@ public struct NodeState: Sendable {
     /// When the loop last ran.
     public var lastEventAt = Instant.origin
 
+    /// How the other nodes' configurations differ from this node's.
+    public var comparison = Comparison()
+    /// Whether the store has been away for more than a moment.
+    public var isWithoutStore = false
+
     var holder: Member?
     var leaseEnd = Instant.origin
     var isStoreReachable = false
@@ -119,6 +127,10 @@ public struct NodeState: Sendable {
     public func leader(at now: Instant) -> Member? { now < leaseEnd ? holder : nil }
     /// Whether this node leads.
     public func isLeader(at now: Instant) -> Bool { now < leaseEnd && holder?.incarnation == me.incarnation }
+    /// Whether it falls to this node to raise the alarms about apps.
+    ///
+    /// Without the store every node does: none can be sure that another is alive, or serves the same.
+    public func reportsOnApps(at now: Instant) -> Bool { isLeader(at: now) || isWithoutStore }
 }
 
 /// One credential in a snapshot.
@@ -127,6 +139,8 @@ public struct AppState: Equatable, Sendable {
     public var app: CredentialKey
     /// The newest one known; it may have expired.
     public var credential: Credential?
+    /// Whether the only one known belongs to another account than the configured one, so that `credential` is nil.
+    public var isOfAnotherAccount = false
     /// While the token is in doubt, the moment until which it certainly works; `.origin` if it counts as dead.
     public var promisedUntil: Instant?
 
@@ -143,7 +157,12 @@ public struct AppState: Equatable, Sendable {
     var isStopped = false
     /// Whether the node has heard neither a token nor a failure for this app since it started.
     var isAwaited = false
-    /// Whether the node is isolated and could not confirm that the token works.
+    /// Whether the store has been away for more than a moment.
+    var isWithoutStore = false
+    /// Whether the token is dead and the node is isolated. Other nodes may have a new one, and a load balancer asks
+    /// them only if this node answers with an error.
+    var isWithheld = false
+    /// Whether the node is isolated and cannot reach WeChat to check the token.
     var isOutOfStep = false
 
     /// What to serve; nil if there is no valid credential.
@@ -160,7 +179,11 @@ public struct AppState: Equatable, Sendable {
     }
 
     private var servedUntil: Instant {
-        credential.map { app.line == .wecom ? $0.expiresAt + Schedule.weComGrace : $0.expiresAt } ?? .origin
+        guard let credential, !isWithheld else { return .origin }
+        guard app.line == .wecom else { return credential.expiresAt }
+        // If the last leader dies just as the token ends, we have to wait for its answer before we may fetch.
+        let wait = isWithoutStore ? Schedule.answerWait : .zero
+        return credential.expiresAt + Schedule.weComGrace + wait
     }
 
     func isValid(at now: Instant) -> Bool { now < servedUntil }
@@ -184,8 +207,14 @@ public struct AppState: Equatable, Sendable {
     func alarms(isSingleNode: Bool, at now: Instant) -> [Alarm] {
         var alarms: [Alarm] = []
         if !works(at: now) {
-            let trouble = Trouble("no-token", ["token": .text(app.id.noun), "cause": trouble.map { .trouble($0) }])
+            let needsStore = app.line == .classic && isWithoutStore && !isSingleNode
+            let cause = needsStore ? Trouble("classic-needs-redis") : trouble
+            let trouble = Trouble("no-token", ["token": .text(app.id.noun), "cause": cause.map { .trouble($0) }])
             alarms.append(Alarm(.noToken, trouble, app: app.id))
+        } else if let credential, app.line == .classic, isWithoutStore, !isSingleNode {
+            let left = min(promisedUntil ?? .never, credential.expiresAt) - now
+            let trouble = Trouble("classic-expiring", ["time": .duration(left.atLeastZero)])
+            alarms.append(Alarm(.classicExpiring, trouble, app: app.id))
         }
         if let trouble {
             let trouble = Trouble("failing", ["token": .text(app.id.noun), "cause": .trouble(trouble)])

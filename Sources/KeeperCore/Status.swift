@@ -14,7 +14,7 @@ public struct NodeHealth: Equatable, Sendable {
         /// The leader has not yet tried to fetch every token.
         case appsNotAskedYet
         case noValidToken
-        /// It has lost the store, and one of its classic tokens is dead or cannot be checked.
+        /// It has lost the store, and cannot reach WeChat to check its classic tokens.
         case outOfStep
 
         /// The reason for people.
@@ -124,7 +124,10 @@ public struct Alarm: Hashable, Codable, Sendable {
         case noToken = "no-token"
         /// The node runs on with its previous configuration, and may not start again.
         case reloadFailed = "reload-failed"
+        /// A classic token cannot be renewed while the store is away.
+        case classicExpiring = "classic-expiring"
         case nameContested = "name-contested"
+        case clientsDiffer = "clients-differ"
         case appsDiffer = "apps-differ"
         /// WeChat rejects the app's configuration.
         case stopped
@@ -141,6 +144,12 @@ public struct Alarm: Hashable, Codable, Sendable {
     public var kind: Kind
     /// What is wrong.
     public var trouble: Trouble
+
+    /// How long the token has left, if the alarm is `classicExpiring`.
+    public var timeLeft: Duration? {
+        guard kind == .classicExpiring, case .duration(let time) = trouble["time"] else { return nil }
+        return time
+    }
 
     /// Describes an alarm.
     public init(_ kind: Kind, _ trouble: Trouble, app: AppID? = nil) {

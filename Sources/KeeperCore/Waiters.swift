@@ -16,14 +16,22 @@ struct Waiters {
     private var questions: [Question] = []
 
     var isEmpty: Bool { questions.isEmpty }
-    var hasOrder: Bool { questions.contains { $0.request.reason == .order } }
-    var hasReport: Bool { questions.contains { $0.request.reason != .order } }
+
+    /// What the callers need `token` to do.
+    func demand(on token: AppToken) -> AppToken.Demand {
+        AppToken.Demand(
+            hasReport: questions.contains { $0.request.reason.isReport },
+            hasOrder: questions.contains { $0.request.reason == .order },
+            needsReconciling: questions.contains { token.mayBeBehind($0.request, since: $0.since) })
+    }
 
     /// When a caller's time runs out or a forward is to be repeated.
     var nextWakeUp: Instant { questions.reduce(.never) { min($0, $1.callers[0].deadline, $1.retry?.at ?? .never) } }
 
     mutating func add(_ id: WaiterID, _ request: RefreshRequest, isForwarded: Bool, _ context: inout Context) {
-        let same = questions.firstIndex { $0.request.reason == request.reason && $0.isForwarded == isForwarded }
+        let same = questions.firstIndex {
+            $0.request.reason == request.reason && $0.request.held == request.held && $0.isForwarded == isForwarded
+        }
         guard context.waiterCount <= Schedule.mostWaiters, same != nil || questions.count < Schedule.mostQuestions
         else { return context.answer(id, .tooManyWaiting) }
         if same == nil { questions.append(Question(request: request, isForwarded: isForwarded, since: context.now)) }
@@ -32,10 +40,9 @@ struct Waiters {
 
     /// Answers what `token` can answer, gives up on callers who have waited too long, and forwards the rest.
     mutating func advance(with token: AppToken, lease: Lease, _ context: inout Context) {
-        // A former leader finishes its call first, or its successor would carry out the same order again.
-        let answersHere = context.situation.isLeader || token.isFetching
         for index in questions.indices.reversed() {
-            if let answer = token.answer(to: questions[index].request.reason, since: questions[index].since, context) {
+            let answersHere = token.takesCare(of: questions[index].request, context)
+            if let answer = token.answer(to: questions[index].request, since: questions[index].since, context) {
                 close(index, with: answer, &context)
             } else if questions[index].isForwarded, !answersHere {
                 close(index, with: .noLeader, &context)
@@ -47,7 +54,7 @@ struct Waiters {
                 if questions[index].callers.isEmpty {
                     questions.remove(at: index)
                 } else {
-                    forward(index, to: answersHere ? nil : lease.holder, &context)
+                    forward(index, of: token, to: answersHere ? nil : lease.holder, &context)
                 }
             }
         }
@@ -56,9 +63,9 @@ struct Waiters {
     /// Takes in the leader's answer, or the lack of one.
     mutating func forwarded(_ forward: Forward, _ answer: RefreshAnswer?, _ context: inout Context) {
         guard let index = questions.firstIndex(where: { $0.forward == forward }) else { return }
-        if let answer, answer != .noLeader, answer != .timedOut { return close(index, with: answer, &context) }
+        if let answer, answer.isFinal { return close(index, with: answer, &context) }
         questions[index].forward = nil
-        questions[index].retry = (forward.leader.incarnation, context.now + Schedule.retryPause)
+        questions[index].retry = (forward.node.incarnation, context.now + Schedule.retryPause)
     }
 
     mutating func answerAll(_ answer: RefreshAnswer, _ context: inout Context) {
@@ -66,14 +73,12 @@ struct Waiters {
     }
 
     /// Asks each new leader at once, without waiting for the previous one, which may be frozen.
-    private mutating func forward(_ index: Int, to leader: Member?, _ context: inout Context) {
+    private mutating func forward(_ index: Int, of token: AppToken, to leader: Member?, _ context: inout Context) {
         if let retry = questions[index].retry, retry.at <= context.now { questions[index].retry = nil }
-        let asked = questions[index].forward?.leader.incarnation ?? questions[index].retry?.leader
+        let asked = questions[index].forward?.node.incarnation ?? questions[index].retry?.leader
         guard let leader, leader.incarnation != context.incarnation, leader.incarnation != asked
         else { return }
-        let forward = Forward(request: questions[index].request, leader: leader, sentAt: context.now)
-        questions[index].forward = forward
-        context.actions.append(.forward(forward))
+        questions[index].forward = token.forward(questions[index].request, to: leader, &context)
     }
 
     private mutating func close(_ index: Int, with answer: RefreshAnswer, _ context: inout Context) {

@@ -104,9 +104,16 @@ struct AlarmBook {
         return Alarm.Kind.allCases.flatMap { kind in
             Dictionary(grouping: sorted.filter { $0.kind == kind }) { alarm -> [AnyHashable] in
                 let cause = alarm.rootCause
-                return [cause.code, cause.errcode, cause["node"], cause["address"], alarm.app?.noun]
-            }.values.sorted { $0.count > $1.count }
+                let minutes = alarm.timeLeft.map { $0.wholeSeconds / 60 }
+                let names = [cause["node"], cause["name"], cause["address"]]
+                return [cause.code, cause.errcode, names, minutes, alarm.app?.noun]
+            }.values.sorted(by: isMoreUrgent)
         }
+    }
+
+    private static func isMoreUrgent(_ group: [Alarm], than other: [Alarm]) -> Bool {
+        guard let time = group[0].timeLeft, let otherTime = other[0].timeLeft else { return group.count > other.count }
+        return time < otherTime
     }
 
     private mutating func backOff(_ kind: Alarm.Kind?, at now: Instant) {
@@ -122,11 +129,13 @@ struct AlarmBook {
 struct Subject: Hashable {
     let app: AppID?
     let kind: Alarm.Kind
-    private var node: Trouble.Argument?
+    /// The node that is missing, or the app or client in which nodes differ.
+    private var name: Trouble.Argument?
 
     init(_ alarm: Alarm) {
         self.init(alarm.app, alarm.kind)
-        if kind == .nodeMissing { node = alarm.trouble["node"] }
+        if kind == .nodeMissing { name = alarm.trouble["node"] }
+        if kind == .appsDiffer || kind == .clientsDiffer { name = alarm.trouble["name"] }
     }
 
     init(_ app: AppID?, _ kind: Alarm.Kind) {
@@ -142,7 +151,8 @@ extension Alarm {
     fileprivate var hiddenSubjects: [Subject] {
         if Subject(self).kind == .storeUnreachable { return [Subject(nil, .noLeader)] }
         guard kind == .noToken, let app else { return [] }
-        return TicketType.allCases.map(app.ticket).flatMap { [Subject($0, .noToken), Subject($0, .failing)] }
+        let tickets = TicketType.allCases.map(app.ticket).flatMap { [Subject($0, .noToken), Subject($0, .failing)] }
+        return tickets + [Subject(app, .classicExpiring)]
     }
 
     /// Whether it calls for another remedy than the alarm that was sent.

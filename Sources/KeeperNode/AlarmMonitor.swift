@@ -9,7 +9,7 @@ struct AlarmMonitor {
     private static let period = Duration.seconds(2)
     /// For the other kinds, the `Reporter` has already logged the cause.
     private static let loggedKinds: Set<Alarm.Kind> = [
-        .appsDiffer, .nameContested, .foreignWriting, .nodeMissing, .addressRefused,
+        .appsDiffer, .clientsDiffer, .nameContested, .foreignWriting, .nodeMissing, .addressRefused,
     ]
 
     let table: ReadTable
@@ -50,6 +50,7 @@ struct AlarmMonitor {
     /// A function of its own, so that the snapshot is released before the webhook is called.
     private func current() -> ([Alarm], unowned: [Alarm], Instant) {
         let (snapshot, now) = (table.snapshot, clock.now)
-        return (snapshot.alarms(at: now), snapshot.node.isLeader(at: now) ? [] : snapshot.clusterAlarms(at: now), now)
+        let unowned = snapshot.node.reportsOnApps(at: now) ? [] : snapshot.clusterAlarms(at: now)
+        return (snapshot.alarms(at: now), unowned, now)
     }
 }

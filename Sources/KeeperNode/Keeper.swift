@@ -65,9 +65,11 @@ package final class Keeper: Sendable {
     package func reload(_ next: Configuration) async -> (summary: Trouble, unapplied: Trouble?) {
         var applied = settings
         (applied.apps, applied.clients, applied.node.tls) = (next.apps, next.clients, next.node.tls)
-        server.reload(applied)
-        if let tls = next.cluster?.redisTLS { settings.cluster?.redisTLS?.replace(by: tls) }
+        // The node first: if an app now names another account, callers must not get the previous one's token for it.
         await node.configure(next.apps)
+        server.reload(applied)
+        node.inventories.configure(applied)
+        if let tls = next.cluster?.redisTLS { settings.cluster?.redisTLS?.replace(by: tls) }
         node.table.setReloadFailure(nil)
         let summary = Trouble("reloaded", ["apps": "\(next.apps.count)", "clients": "\(next.clients.count)"])
         logger.log(summary, metadata: ["audit": .stringConvertible(true), "what": "reload"])

@@ -83,9 +83,10 @@ final class MirrorWriter: Sendable {
 
     /// Doubt does not shorten a mirror's life: a program that finds no token fetches its own, which is worse.
     private func mirror(of app: AppID) -> TokenMirror? {
-        guard case .token(let reading) = table.read(app), let keys = table.app(app)?.mirrors else {
-            return nil
-        }
+        guard let keys = table.app(app)?.mirrors else { return nil }
+        if table.hasTokenOfAnotherAccount(app) { return TokenMirror(token: nil, left: .zero, keys: keys) }
+        // Otherwise the keys stay as they are: they may still hold the token of a server that we are replacing.
+        guard case .token(let reading) = table.read(app) else { return nil }
         return TokenMirror(token: reading.credential.token, left: reading.credential.expiresAt - clock.now, keys: keys)
     }
 }

@@ -12,6 +12,8 @@ import WeChatClient
 /// Questions are answered from the `ReadTable` on the caller's thread. Only requests that change something reach the loop.
 final class NodeService: Sendable {
     private static let longestStepDown = Duration.seconds(8)
+    /// During an outage of the store, a node may ask a dead leader for a whole day.
+    private static let forwardWarningPause = Duration.seconds(60)
     private static let longestFlush = Duration.seconds(1)
 
     let clock = NodeClock()
@@ -20,6 +22,7 @@ final class NodeService: Sendable {
     let table: ReadTable
     let reporter: Reporter
     let mirrors: MirrorWriter
+    let inventories: InventoryMonitor
     let inputs = AsyncStream.makeStream(of: NodeLoop.Input.self)
 
     private let schedule: Schedule
@@ -51,6 +54,7 @@ final class NodeService: Sendable {
         history = HistoryLog(store: store, logger: logger)
         reporter = Reporter(table: table, history: history, logger: logger)
         mirrors = MirrorWriter(table: table, store: store, clock: clock, logger: logger)
+        inventories = InventoryMonitor(configuration, secret: secret, peers: peers, table: table)
         let webhook = configuration.alarms.map { [table] in
             Webhook(
                 settings: $0, proxy: configuration.wechat.proxy, cluster: configuration.cluster?.name, node: me.name,
@@ -67,6 +71,7 @@ final class NodeService: Sendable {
             group.addTask { await self.history.run() }
             group.addTask { await self.mirrors.run() }
             group.addTask { await self.alarms.run() }
+            group.addTask { await self.inventories.run { self.inputs.continuation.yield(.event(.compared($0))) } }
             group.addTask(executorPreference: thread) {
                 // One hint at a time; the store merges those that arrive meanwhile.
                 for await _ in self.store.hints { await self.send(.hinted) }
@@ -101,7 +106,7 @@ final class NodeService: Sendable {
         case .send(let command):
             do {
                 let deadline = clock[start + schedule.commandTimeout]
-                let reply = try await store.perform(addingShellAlarms(to: command), before: deadline)
+                let reply = try await store.perform(completing(command), before: deadline)
                 return .replied(to: command, .success(reply))
             } catch {
                 return .replied(to: command, .failure(error))
@@ -124,11 +129,11 @@ final class NodeService: Sendable {
             return .probed(id, .inconclusive(namingThisNode(trouble)))
         case .forward(let forward):
             do {
-                return .forwarded(forward, try await peers.forward(forward.request, to: forward.leader))
+                return .forwarded(forward, try await peers.send(forward))
             } catch {
                 nextForwardWarning.withLock { next in
                     guard now >= next, !Task.isCancelled else { return }
-                    next = now + Schedule.longestWait
+                    next = now + Self.forwardWarningPause
                     logger.log(error)
                 }
                 return .forwarded(forward, nil)
@@ -137,8 +142,10 @@ final class NodeService: Sendable {
         }
     }
 
-    private func addingShellAlarms(to command: StoreCommand) -> StoreCommand {
+    /// Adds to a tick what only the shell knows about this node.
+    private func completing(_ command: StoreCommand) -> StoreCommand {
         guard case .tick(var tick) = command else { return command }
+        tick.member.inventoryDigest = inventories.digest
         // Every heartbeat carries them, and ten thousand apps may have the same alarm.
         var kinds: Set<Alarm.Kind> = []
         tick.member.shellAlarms = table.shellAlarms.filter { kinds.insert($0.kind).inserted }
@@ -173,6 +180,7 @@ extension NodeService: Provider {
     var state: NodeState { table.node }
     var snapshot: Snapshot { table.snapshot }
     var isDraining: Bool { table.isDraining }
+    var inventory: Inventory { inventories.inventory }
     var measurements: Measurements { reporter.measurements.withLock { $0 } }
 
     func read(_ app: AppID) -> TokenReading { table.read(app) }

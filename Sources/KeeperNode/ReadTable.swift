@@ -60,6 +60,12 @@ final class ReadTable: Sendable {
         }
     }
 
+    /// See `AppState.isOfAnotherAccount`.
+    func hasTokenOfAnotherAccount(_ app: AppID) -> Bool {
+        content.withLock { content in content.indexByApp[app].map { content.snapshot.apps[$0].isOfAnotherAccount } }
+            ?? false
+    }
+
     /// The app that a token or ticket belongs to.
     func app(_ id: AppID) -> App? { configured.withLock { all in all.indices[id.app].map { all.apps[$0] } } }
 

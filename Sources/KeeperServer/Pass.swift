@@ -18,9 +18,11 @@ struct Pass {
     /// In Unix seconds.
     let expiry: Int
 
-    func signed(for key: Client.Key, with secret: ClusterSecret) -> String {
+    /// - Parameter account: see `App.accountName`.
+    func signed(for key: Client.Key, account: String = "", with secret: ClusterSecret) -> String {
         let claims = Array("\(app) \(client) \(expiry)".utf8)
-        let mac = Crypto.hmac(key.digest + claims, key: secret.passKey).prefix(Self.macSize)
+        let mac = Crypto.hmac(key.digest + Crypto.sha256(account.utf8) + claims, key: secret.passKey).prefix(
+            Self.macSize)
         return Self.prefix + (mac + claims).hex
     }
 }
@@ -43,7 +45,7 @@ extension KeeperServer {
     /// A pass that is tied to the client's first key, which must be the one it logged in with.
     func pass(for app: App, client: Client) -> String {
         Pass(app: app.id.rawValue, client: client.id, expiry: time(nil) + Pass.lifetimeInSeconds)
-            .signed(for: client.keys[0], with: provider.secret)
+            .signed(for: client.keys[0], account: app.accountName, with: provider.secret)
     }
 
     /// Checks a pass against the current configuration.
@@ -51,7 +53,7 @@ extension KeeperServer {
     /// One that cannot be verified gets 42001 like an expired one, because some programs fetch another on no other code.
     func holder(ofPass text: String, _ context: ServerContext) throws(Failure) -> Caller {
         guard let pass = Pass(unverified: text), let client = context.access.client(id: pass.client), client.can(.call),
-            let key = client.keys.first(where: { isGenuine(text, claiming: pass, for: $0) })
+            let key = client.keys.first(where: { isGenuine(text, claiming: pass, for: $0, context) })
         else { throw Failure(.unauthorized, Trouble("gateway.bad-pass"), errcode: 42_001) }
         guard time(nil) < min(pass.expiry, key.expiry ?? .max) else {
             throw Failure(.unauthorized, Trouble("gateway.expired-pass", ["client": .text(client.id)]), errcode: 42_001)
@@ -60,11 +62,17 @@ extension KeeperServer {
         return Caller(client: client, passApp: try context.access.app(pass.app, calledBy: client))
     }
 
-    private func isGenuine(_ text: String, claiming pass: Pass, for key: Client.Key) -> Bool {
+    private func isGenuine(_ text: String, claiming pass: Pass, for key: Client.Key, _ context: ServerContext) -> Bool {
+        let account = context.access.app(pass.app)?.accountName ?? ""
         var secrets = [provider.secret]
         if let formerSecret, pass.expiry <= formerSecret.lastExpiry { secrets.append(formerSecret.secret) }
-        return secrets.contains { Crypto.isEqual(pass.signed(for: key, with: $0).utf8, text.utf8) }
+        return secrets.contains { Crypto.isEqual(pass.signed(for: key, account: account, with: $0).utf8, text.utf8) }
     }
+}
+
+extension App {
+    /// Signed into a pass, so that it ends when the app's name comes to mean another corporation or server.
+    fileprivate var accountName: String { [corporation, baseURL].compactMap(\.self).joined(separator: " ") }
 }
 
 /// The secret that a node had before it joined a cluster, for the passes that it issued until then.

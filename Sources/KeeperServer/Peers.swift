@@ -32,17 +32,25 @@ package struct ClusterSecret: Sendable, CustomReflectable {
     package var customMirror: Mirror { Mirror(self, children: []) }
 }
 
-/// Both ends of `POST /internal/refresh`, by which a follower passes a refresh on to the leader.
+/// Both ends of `POST /internal/refresh`, by which a node passes a refresh on to the leader or asks for an inventory.
 ///
-/// Whatever else listens at the leader's address learns nothing and cannot answer: both directions are sealed, a reply
+/// Whatever else listens at the other node's address learns nothing and cannot answer: both directions are sealed, a reply
 /// is bound to its request, and a request is accepted once, by one process.
 package final class Peers: Sendable {
     package static let path = "/internal/refresh"
     /// In bytes.
     package static let longestRequest = 2048
 
+    enum Question: Codable {
+        case refresh(RefreshRequest)
+        case inventory
+
+        /// In bytes; an inventory takes up to 250 for each of 30 000 apps and clients.
+        var longestReply: Int { if case .inventory = self { 16 << 20 } else { 1 << 20 } }
+    }
+
     struct Message: Codable {
-        var request: RefreshRequest
+        var question: Question
         var recipient: Incarnation
         /// The sender's estimate of the recipient's clock.
         var time: Instant
@@ -51,13 +59,16 @@ package final class Peers: Sendable {
 
     enum Reply: Codable, Equatable {
         case answer(RefreshAnswer)
+        case inventory(Inventory)
         case wrongTime(now: Instant)
     }
 
     /// A message is valid this long before and after its time.
     private static let window = Duration.seconds(60)
     /// Beyond this many in a generation, messages are rejected rather than forgotten.
-    private static let mostNonces = 65_536
+    private static let mostNonces = 1 << 20
+    /// A difference must be on the page within ten seconds, even if all that can be said is that there is one.
+    private static let inventoryTimeout = Duration.seconds(5)
 
     private let seal: Seal
     private let caFile: String?
@@ -71,35 +82,49 @@ package final class Peers: Sendable {
     /// - Parameter caFile: the authorities for nodes reached by TLS; nil means the system's.
     package init(secret: ClusterSecret, caFile: String? = nil) { (seal, self.caFile) = (secret.seal, caFile) }
 
-    // MARK: The follower
+    // MARK: Asking
 
-    /// Asks the leader, and waits at most `Schedule.longestWait` for each of at most two replies.
-    package func forward(_ request: RefreshRequest, to leader: Member) async throws(Trouble) -> RefreshAnswer {
+    /// Sends the request, and waits at most `Forward.timeout` for each of at most two replies.
+    package func send(_ forward: Forward) async throws(Trouble) -> RefreshAnswer {
+        let reply = try await ask(.refresh(forward.request), of: forward.node, timeout: forward.timeout)
+        guard case .answer(let answer) = reply else { throw Self.trouble(asking: forward.node, "wrong reply") }
+        return answer
+    }
+
+    /// Asks a node for the hashes of its apps and clients.
+    package func inventory(of node: Member) async throws(Trouble) -> Inventory {
+        let reply = try await ask(.inventory, of: node, timeout: Self.inventoryTimeout)
+        guard case .inventory(let inventory) = reply else { throw Self.trouble(asking: node, "wrong reply") }
+        return inventory
+    }
+
+    private func ask(_ question: Question, of node: Member, timeout: Duration) async throws(Trouble) -> Reply {
         var (time, failure) = (now, "")
         do {
-            let url = try HTTPURL(leader.address + Self.path)
+            let url = try HTTPURL(node.address + Self.path)
             for _ in 1...2 {
-                let message = Message(request: request, recipient: leader.incarnation, time: time)
+                let message = Message(question: question, recipient: node.incarnation, time: time)
                 var post = CurlRequest(
                     url, method: "POST", headers: ["Content-Type": "application/octet-stream"],
                     body: Array(seal.seal(message, for: "request").utf8), caFile: caFile)
-                post.responseLimit = 1 << 20
-                let response = try await CurlClient.shared.send(post, timeout: Schedule.longestWait)
+                post.responseLimit = question.longestReply
+                let response = try await CurlClient.shared.send(post, timeout: timeout)
                 failure = "HTTP \(response.status)"
                 guard let reply: Reply = seal.open(response.text, for: "reply \(message.nonce)") else { break }
-                switch reply {
-                case .answer(let answer): return answer
-                case .wrongTime(let theirs): time = theirs
-                }
+                guard case .wrongTime(let theirs) = reply else { return reply }
+                time = theirs
             }
         } catch {
             failure = "\(error)"
         }
-        throw Trouble(
-            "forward-failed", ["node": "\(leader.name)", "address": .text(leader.address), "error": .text(failure)])
+        throw Self.trouble(asking: node, failure)
     }
 
-    // MARK: The leader
+    private static func trouble(asking node: Member, _ error: String) -> Trouble {
+        Trouble("forward-failed", ["node": "\(node.name)", "address": .text(node.address), "error": .text(error)])
+    }
+
+    // MARK: Answering
 
     /// The sealed reply; nil unless the body is a fresh request from a node of this cluster to this process.
     package func answer(_ body: [UInt8], provider: any Provider, logger: Logger) async -> [UInt8]? {
@@ -107,13 +132,17 @@ package final class Peers: Sendable {
             let message: Message = seal.open(String(utf8: body), for: "request"),
             message.recipient == provider.state.me.incarnation
         else { return nil }
-        let (now, request) = (now, message.request)
+        let now = now
         var reply = Reply.wrongTime(now: now)
         if (now - Self.window...now + Self.window).contains(message.time) {
             guard isNew(message.nonce, at: now) else { return nil }
-            logger.debug(
-                "forwarded refresh", metadata: ["app.id": "\(request.app)", "request": "\(request.trace ?? "")"])
-            reply = .answer(await provider.refresh(request, isForwarded: true))
+            switch message.question {
+            case .refresh(let request):
+                logger.debug(
+                    "forwarded refresh", metadata: ["app.id": "\(request.app)", "request": "\(request.trace ?? "")"])
+                reply = .answer(await provider.refresh(request, isForwarded: true))
+            case .inventory: reply = .inventory(provider.inventory)
+            }
         }
         return Array(seal.seal(reply, for: "reply \(message.nonce)").utf8)
     }

@@ -20,6 +20,8 @@ package protocol Provider: Sendable {
     var state: NodeState { get }
     /// Everything the node knows; drop it soon, because a write meanwhile copies all apps.
     var snapshot: Snapshot { get }
+    /// The hashes of its apps and clients; takes time in proportion to their number.
+    var inventory: Inventory { get }
     /// What the node has counted since it started.
     var measurements: Measurements { get }
 

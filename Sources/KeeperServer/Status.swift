@@ -31,11 +31,13 @@ struct StatusBuilder {
         let concerns = concerns(from: troubles(in: status) + warnings.map { ($0, nil) }, among: status.apps)
         let (apps, listing) = list(selection, of: status.apps)
         func peer(_ seen: SeenMember) -> StatusDocument.Peer {
-            StatusDocument.Peer(
+            let differences = snapshot.node.comparison.alarmsByPeer[seen.member.name, default: []]
+            return StatusDocument.Peer(
                 name: seen.member.name.rawValue, address: seen.member.address,
                 leader: seen.member.name == health.leader, lastSeenMs: seen.silence.milliseconds,
                 wechat: seen.member.reachesWeChat ? "fit" : "unfit",
-                appsDiffer: seen.member.appsDigest != status.me.appsDigest)
+                appsDiffer: differences.contains { $0.kind == .appsDiffer },
+                clientsDiffer: differences.contains { $0.kind == .clientsDiffer })
         }
         return StatusDocument(
             level: concerns.first?.level ?? .well,
@@ -59,7 +61,12 @@ struct StatusBuilder {
     /// Everything wrong in the cluster, whichever node answers, without what merely follows from something else.
     private func troubles(in status: NodeStatus) -> [(trouble: Trouble, app: AppID?)] {
         var alarms = status.alarms + snapshot.node.peers.flatMap(\.shellAlarms)
-        if status.health.role != .leader { alarms += snapshot.clusterAlarms(at: now) }
+        if !snapshot.node.reportsOnApps(at: now) { alarms += snapshot.clusterAlarms(at: now) }
+        // A node raises the alarm only about the leader, but its page compares it with every other node.
+        alarms.removeAll { $0.kind == .appsDiffer || $0.kind == .clientsDiffer }
+        alarms += snapshot.node.comparison.alarms
+        // A concern is worded after its first app, which should be the one with the least time.
+        alarms.sort { ($0.timeLeft ?? .zero) < ($1.timeLeft ?? .zero) }
         let tokenless = Set(alarms.lazy.filter { $0.kind == .noToken }.map(\.app))
         var troubles: [(trouble: Trouble, app: AppID?)] = alarms.compactMap { alarm in
             let isRepeated = (alarm.kind == .failing || alarm.kind == .stopped) && tokenless.contains(alarm.app)
@@ -72,11 +79,7 @@ struct StatusBuilder {
             let unfit = status.members.filter { !$0.isMissing && !$0.member.reachesWeChat }
             troubles += unfit.map { (Trouble("node-unfit", ["node": "\($0.member.name)"]), nil) }
         }
-        guard status.health.role == .leader else { return troubles }
         return troubles
-            + snapshot.node.peers.filter { $0.appsDigest != status.me.appsDigest }.map {
-                (Trouble("apps-differ", ["node": "\($0.name)", "other": "\(status.me.name)"]), nil)
-            }
     }
 
     /// Groups apps with the same trouble, since ten thousand may have it at once.

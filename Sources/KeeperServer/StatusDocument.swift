@@ -65,6 +65,8 @@ package struct StatusDocument: Codable, Sendable {
         package var wechat: String
         /// Whether its apps differ from those of the node that answers.
         package var appsDiffer: Bool
+        /// Whether its clients do.
+        package var clientsDiffer: Bool
     }
 
     /// An app's token, or its ticket as `APPID#TYPE`.

@@ -476,7 +476,7 @@ components:
         app_count: { type: integer }
     Peer:
       type: object
-      required: [name, address, leader, last_seen_ms, wechat, apps_differ]
+      required: [name, address, leader, last_seen_ms, wechat, apps_differ, clients_differ]
       properties:
         name: { type: string }
         address: { type: string }
@@ -484,6 +484,7 @@ components:
         last_seen_ms: { type: integer }
         wechat: { type: string, enum: [fit, unfit] }
         apps_differ: { type: boolean }
+        clients_differ: { type: boolean }
     Credential:
       type: object
       required: [appid, line, well, state, version, rotations_today]

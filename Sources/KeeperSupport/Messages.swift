@@ -28,8 +28,32 @@ let messageTable = """
       another node, at {address}, has the same name as this one | give each node its own node.id
       {address} 上的节点与本节点重名 | 请为每个节点设置不同的 node.id
     apps-differ warning
-      nodes {node} and {other} have different apps, and only the leader's are renewed | give all nodes the same apps and reload them (SIGHUP)
-      节点 {node} 和 {other} 的应用列表不一致，只会为 leader 上配置的应用刷新 token | 请统一各节点的 apps，然后重新加载配置（SIGHUP）
+      app {name} is configured on node {node}, but not on {other} | give all nodes the same apps, then run wxkeeper reload; only the leader's apps are renewed
+      节点 {node} 配置了应用 {name}，节点 {other} 没有 | 请统一各节点的 apps，然后执行 wxkeeper reload。只有 leader 上配置了的应用才会刷新 token
+    apps-differ.secret warning
+      app {name} has a different AppSecret on node {node} than on {other} | put the current AppSecret on every node, then run wxkeeper reload
+      应用 {name} 的 AppSecret 在节点 {node} 和 {other} 上不一致 | 请在所有节点上填写最新的 AppSecret，然后执行 wxkeeper reload
+    apps-differ.settings warning
+      app {name} has different settings on node {node} than on {other} | make its entry under apps the same on every node, then run wxkeeper reload
+      应用 {name} 的配置在节点 {node} 和 {other} 上不一致 | 请统一各节点 apps 中该应用的配置，然后执行 wxkeeper reload
+    clients-differ warning
+      client {name} is configured on node {node}, but not on {other} | give all nodes the same clients, then run wxkeeper reload; a removed client's key works as long as any node lists it
+      节点 {node} 配置了客户端 {name}，节点 {other} 没有 | 请统一各节点的 clients，然后执行 wxkeeper reload。只要还有节点没删除该客户端，它的密钥就仍然有效
+    clients-differ.keys warning
+      client {name} has different keys on node {node} than on {other} | give it the same keys on every node, then run wxkeeper reload; an old key works as long as any node lists it
+      客户端 {name} 的密钥在节点 {node} 和 {other} 上不一致 | 请在所有节点上配置相同的密钥，然后执行 wxkeeper reload。只要还有节点保留旧密钥，旧密钥就仍然有效
+    clients-differ.rights warning
+      client {name} has different rights on node {node} than on {other} | give it the same can, apps, calls and from on every node, then run wxkeeper reload
+      客户端 {name} 的权限在节点 {node} 和 {other} 上不一致 | 请统一各节点上该客户端的 can、apps、calls 和 from，然后执行 wxkeeper reload
+    clients-differ.limits warning
+      client {name} has different limits on node {node} than on {other} | give it the same limits on every node, then run wxkeeper reload
+      客户端 {name} 的限流配置在节点 {node} 和 {other} 上不一致 | 请统一各节点上该客户端的 limits，然后执行 wxkeeper reload
+    more-differences warning
+      the nodes' configurations have further differences ({count}) | copy apps and clients from one node to all the others, then run wxkeeper reload
+      各节点的配置另有 {count} 处不一致 | 请以一个节点为准，把 apps 和 clients 复制到其他节点，然后执行 wxkeeper reload
+    nodes-differ warning
+      node {node} has different apps or clients than {other}, and cannot reach it to compare them | compare their configuration files; also check node.advertise and the firewall between the nodes
+      节点 {node} 和 {other} 的应用或客户端配置不一致，且节点之间无法连通，查不出具体差异 | 请比对各节点的配置文件。另请检查 node.advertise 和节点之间的防火墙
     not-ready.draining warning
       this node is shutting down
       本节点正在停止
@@ -46,14 +70,14 @@ let messageTable = """
       no app has a valid token | the status page shows the reason for each app
       所有应用都没有可用的 token | 具体原因见状态页
     not-ready.outOfStep critical
-      this node is cut off from the cluster and cannot confirm that its tokens work | restore its connection to Redis
-      本节点已脱离集群，无法确认 token 是否有效 | 请恢复它与 Redis 的连接
+      this node reaches neither Redis nor WeChat, and cannot confirm that its tokens work | restore its connection to Redis
+      本节点连不上 Redis 和微信，无法确认 token 是否有效 | 请恢复它与 Redis 的连接
     app-removed
       the app is no longer configured
       该应用已从配置中移除
     forward-failed warning
-      cannot forward a refresh to the leader {node} at {address}: {error} | check the leader's node.advertise and the firewall
-      无法把刷新请求转发给 leader {node}（{address}）：{error} | 请检查 leader 的 node.advertise 和防火墙
+      cannot ask node {node} at {address} for a token: {error} | if that node is running, check its node.advertise and the firewall
+      向节点 {node}（{address}）请求 token 失败：{error} | 如果该节点仍在运行，请检查它的 node.advertise 和防火墙
     webhook-failed warning
       cannot send alarms: {error} | check alarms.webhook, alarms.format, alarms.secret and the robot's security settings
       告警发送失败：{error} | 请检查 alarms.webhook、alarms.format、alarms.secret 和机器人的安全设置
@@ -109,6 +133,9 @@ let messageTable = """
     cause.cannotReachWeChat
       the node cannot reach WeChat, or its address is refused
       该节点调用微信接口失败
+    cause.secretRefused
+      WeChat refuses its AppSecret, and another node has a different one
+      该节点的 AppSecret 被微信拒绝，而其他节点配置的 AppSecret 不同
     lost-lease warning
       lost the lease
       租约已失效，不再是 leader
@@ -157,6 +184,9 @@ let messageTable = """
     cause.watch
       routine check
       定时校验 token
+    cause.reconcile
+      confirming what was fetched without Redis
+      核对 Redis 故障期间获取的 token
 
     # Storage
     late-announcement warning
@@ -187,14 +217,20 @@ let messageTable = """
       the state file in {path} is damaged or sealed with another secret; starting without tokens
       {path} 中的状态文件已损坏或密钥不匹配，将重新获取 token
     renewal-halted
-      until this is fixed tokens are not renewed, so callers will start to fail within two hours
-      故障期间 token 暂停刷新，现有 token 两小时内就会过期，届时业务会受影响
+      until this is fixed, only apps with api: classic are not renewed; all other tokens and the tickets are
+      故障期间只有 api: classic 的应用暂停刷新，其他应用的 token 和 ticket 照常刷新
+    classic-expiring critical
+      the classic token ends in {time}, and cannot be renewed without Redis | bring Redis back before then, and do not restart wxkeeper meanwhile; a node that restarts has no classic token
+      普通版 token 还有 {time}过期，Redis 恢复前无法刷新 | 请在过期前恢复 Redis，在此之前不要重启 wxkeeper。节点重启后会丢失普通版 token
+    classic-needs-redis
+      a classic token cannot be fetched without Redis | bring Redis back, or switch the app to api: stable and run wxkeeper reload on every node
+      Redis 恢复前无法获取普通版 token | 请恢复 Redis，或把该应用改为 api: stable 并在所有节点上执行 wxkeeper reload
     redis-connected
       connected to Redis at {address}
       已连接 Redis {address}
     redis-unreachable halts critical
-      Redis is unreachable< ({cause})> | bring Redis back, and do not restart wxkeeper meanwhile; check the Redis process and the network
-      连不上 Redis<（{cause}）> | 请先恢复 Redis，恢复前不要重启 wxkeeper。重点检查 Redis 进程和网络
+      Redis is unreachable< ({cause})> | bring Redis back; check its process and the network
+      连不上 Redis<（{cause}）> | 请尽快恢复 Redis。重点检查 Redis 进程和网络
     redis-replaced warning
       Redis was restarted, emptied or replaced; lost tokens will be restored | if this keeps happening, set maxmemory-policy noeviction
       Redis 发生了重启、清空或切换，丢失的 token 会自动补写 | 如果反复出现，请把 maxmemory-policy 设为 noeviction

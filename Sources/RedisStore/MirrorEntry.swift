@@ -11,15 +11,15 @@ struct MirrorEntry {
 
     var write: RedisCommand { ["SET", key, value, "PX", "\(ttl)"] }
 
-    /// The keys of a mirror; none if its token has expired.
+    /// The keys of a mirror; none unless it has a token that has not expired.
     static func all(of mirror: TokenMirror) -> [MirrorEntry] {
         let ttl = mirror.left.milliseconds
-        guard ttl > 0 else { return [] }
+        guard let token = mirror.token, ttl > 0 else { return [] }
         return mirror.keys.map { key in
             let value =
                 switch key.content {
-                case .token: mirror.token.secret
-                case .quotedToken: JSON.quoted(mirror.token.secret)
+                case .token: token.secret
+                case .quotedToken: JSON.quoted(token.secret)
                 case .end(let margin): "\(Int(Date.now.timeIntervalSince1970 + mirror.left.inSeconds) - margin)"
                 }
             return MirrorEntry(key: key.name, value: value, ttl: ttl)

@@ -109,11 +109,12 @@ public final class RedisStore: Store {
     /// See `Store`.
     public func mirror(_ mirrors: [TokenMirror], before deadline: ContinuousClock.Instant) async throws(StoreError) {
         let entries = mirrors.flatMap(MirrorEntry.all)
-        guard !entries.isEmpty else { return }
+        let deletions = mirrors.filter { $0.token == nil }.flatMap(\.keys).map { ["UNLINK", $0.name] }
+        guard !entries.isEmpty || !deletions.isEmpty else { return }
         hasMirrors.store(true, ordering: .relaxed)
         let connection = try await chores.connection(before: deadline)
         let writes = try await damaged(among: entries, on: connection, before: deadline).map(\.write)
-        for reply in try await connection.pipeline(writes, before: deadline) { _ = try reply.get() }
+        for reply in try await connection.pipeline(deletions + writes, before: deadline) { _ = try reply.get() }
     }
 
     /// Lets Redis compare, so that mirrors which are in order cost neither a write nor a reply each.

@@ -45,15 +45,15 @@ public enum HistoryList: String, Codable, Sendable, CaseIterable {
 
 /// A plain copy of a token for programs that read it straight from Redis.
 public struct TokenMirror: Hashable, Sendable {
-    /// The token.
-    public var token: Token
+    /// The token; nil deletes the keys.
+    public var token: Token?
     /// What is left of its life, which becomes the TTL of each key; an expired token is not written.
     public var left: Duration
     /// Where it goes.
     public var keys: [MirrorKey]
 
     /// Describes a copy.
-    public init(token: Token, left: Duration, keys: [MirrorKey]) {
+    public init(token: Token?, left: Duration, keys: [MirrorKey]) {
         (self.token, self.left, self.keys) = (token, left, keys)
     }
 }

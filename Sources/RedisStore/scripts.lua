@@ -12,7 +12,7 @@ local now = clock[1] * 1000 + math.floor(clock[2] / 1000)
 
 local DAY = 86400 * 1000
 local MOST_NODES, MOST_CHANGES = 256, 200000
-local LONGEST_NAME, LONGEST_MEMBER, LONGEST_ENTRY, LONGEST_FIELD = 256, 2048, 6000, 32768
+local LONGEST_NAME, LONGEST_MEMBER, LONGEST_ENTRY, LONGEST_FIELD = 256, 8192, 6000, 32768
 
 -- Reading with distrust ----------------------------------------------------------------------------------------------
 

@@ -5,7 +5,7 @@ import WeChatClient
 import WeChatSimulator
 
 /// Judges all but the time to a new leader, which depends on the machine; `wxkeeper-lab drill` judges that too.
-private func rehearse(_ name: String, hasTLS: Bool = false) async throws {
+func rehearse(_ name: String, hasTLS: Bool = false) async throws {
     let drill = try #require(Drill.all.first { $0.name == name })
     var options = Drill.Options()
     (options.readsPerSecond, options.hasTLS, options.isPatient) = (20, hasTLS, true)

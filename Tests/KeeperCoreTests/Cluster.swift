@@ -7,7 +7,7 @@ import Testing
 final class Cluster {
     let world: World
     /// What the nodes have done since the cluster settled.
-    private(set) var calls: [(time: Double, kind: CallKind)] = []
+    private(set) var calls: [(time: Double, kind: CallKind, node: NodeName)] = []
     private(set) var probes = 0
     private(set) var notices: [Notice] = []
 
@@ -18,8 +18,8 @@ final class Cluster {
             world.settle(within: 10)
             world.run(for: 10)
         }
-        world.observer = { [unowned self] _, action in
-            if case .call(_, let kind, _) = action { calls.append((world.now, kind)) }
+        world.observer = { [unowned self] node, action in
+            if case .call(_, let kind, _) = action { calls.append((world.now, kind, node.name)) }
             if case .probe = action { probes += 1 }
             if case .note(let notice) = action { notices.append(notice) }
         }
@@ -49,7 +49,7 @@ final class Cluster {
 
     /// Whether every running node serves a credential that WeChat accepts.
     func serves(_ app: CredentialKey = .classic) -> Bool {
-        running.allSatisfy { $0.read(app.id).map { world.weChat.accepts($0.credential.token, at: world.now) } == true }
+        running.allSatisfy { $0.serves(app.id) }
     }
 
     /// The seconds until the condition holds; infinite if it does not within ten minutes.
@@ -70,10 +70,11 @@ final class Cluster {
         }
     }
 
-    /// Asks a follower and returns the gist of its answer.
-    func ask(_ reason: RefreshRequest.Reason, _ app: CredentialKey = .classic) -> String {
+    /// Asks a node, by default a follower, and returns the gist of its answer.
+    func ask(_ reason: RefreshRequest.Reason, _ app: CredentialKey = .classic, at node: SimulatedNode? = nil) -> String
+    {
         var gist = ""
-        follower.ask(RefreshRequest(app: app.id, reason: reason)) { gist = $0.gist }
+        (node ?? follower).ask(RefreshRequest(app: app.id, reason: reason)) { gist = $0.gist }
         time { !gist.isEmpty }
         world.run(for: 0.05)
         return gist

@@ -89,12 +89,12 @@ struct LeaseTests {
         #expect(cluster.terms == 3 && cluster.alarms.contains(.failing))
     }
 
-    @Test func aNodeWithOtherAppsSaysSoAndStaysReady() {
+    @Test func aNodeWithOtherAppsStaysReady() {
         let cluster = Cluster()
         let node = cluster.follower
         node.deliver(.configured([CredentialKey.classic, .stable].grouped))
         cluster.world.run(for: 1)
-        #expect(node.health.isReady && cluster.alarms == [.appsDiffer])
+        #expect(node.health.isReady)
         node.kill()
         node.apps = [.classic, .stable]
         node.start()

@@ -33,7 +33,7 @@ struct StoreTests {
         cluster.world.run(for: 400)
         #expect(node.health.isReady && node.read(CredentialKey.classic.id)?.isStale == true)
         cluster.world.weChat.revoke(CredentialKey.classic.id)
-        #expect(cluster.time { node.health.reasonsNotReady == [.outOfStep] } < 11)
+        #expect(cluster.time { !node.health.isReady } < 14)
         node.cutOffUntil = 0
         #expect(cluster.time { node.health.isReady } < 2)
     }

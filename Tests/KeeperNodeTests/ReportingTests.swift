@@ -110,9 +110,9 @@ import WeChatSimulator
             try await vanishing.credential()
             await vanishing.stop()
             try await eventually("both lines") {
-                leader.logCount("code=node-missing") > 0 && other.logCount("code=apps-differ") > 0
+                leader.logCount("code=node-missing") > 0 && other.logCount("code=nodes-differ") > 0
             }
-            #expect(other.logCount("code=apps-differ") == 1)
+            #expect(other.logCount("code=nodes-differ") == 1)
         }
     }
 }

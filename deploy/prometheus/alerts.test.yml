@@ -51,6 +51,7 @@ tests:
       - { series: 'wxkeeper_alarms{job="node-missing",kind="node-missing"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="apps-differ",kind="apps-differ"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="reload-failed",kind="reload-failed"}', values: '0x3 1x60' }
+      - { series: 'wxkeeper_alarms{job="clients-differ",kind="clients-differ"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="name-contested",kind="name-contested"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_certificate_left_seconds{job="certificate-ending"}', values: '700000x3 604000x60' }
       - { series: 'wxkeeper_alarms{job="address-refused",kind="address-refused"}', values: '0x3 1x60' }
@@ -62,6 +63,7 @@ tests:
         eval_time: 1m45s
         exp_samples:
           - { labels: '{job="apps-differ"}', value: 1 }
+          - { labels: '{job="clients-differ"}', value: 1 }
           - { labels: '{job="calls-failing"}', value: 1 }
           - { labels: '{job="certificate-ending"}', value: 1 }
           - { labels: '{job="name-contested"}', value: 1 }
@@ -90,6 +92,7 @@ tests:
           - { labels: '{alertname="WxkeeperNodeNotReady",job="node-not-ready",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperAppsDiffer",job="apps-differ",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperReloadFailed",job="reload-failed",severity="critical"}', value: 1 }
+          - { labels: '{alertname="WxkeeperClientsDiffer",job="clients-differ",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperNameContested",job="name-contested",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperCertificateEnding",job="certificate-ending",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperAddressRefused",job="address-refused",severity="critical"}', value: 1 }

@@ -77,7 +77,9 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'Nodes that cannot reach Redis: {{ $value }}'
-          description: They serve tokens from memory until these expire. Restore Redis, and do not restart the nodes.
+          description: >-
+            Classic tokens cannot be renewed until Redis is back, and a node that restarts loses them. All other tokens
+            and the tickets are still renewed.
           runbook: docs/operating.md#alarms
 
       - alert: WxkeeperRedisRefusing
@@ -165,7 +167,17 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The nodes have different apps
-          description: Only the leader's apps are renewed. Give all nodes the same apps and reload them (SIGHUP).
+          description: The status page names the node and the app. Make them the same, then run wxkeeper reload.
+          runbook: docs/operating.md#alarms
+
+      - alert: WxkeeperClientsDiffer
+        expr: sum by (namespace, job) (wxkeeper_alarms{kind="clients-differ"}) > 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: The nodes have different clients
+          description: >-
+            A key that was removed works as long as any node lists it. The status page names the node and the client.
           runbook: docs/operating.md#alarms
 
       - alert: WxkeeperReloadFailed

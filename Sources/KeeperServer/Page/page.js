@@ -70,7 +70,8 @@ function affected(app, code) {
     code.startsWith("external-rotation") && app.state === "well"
       && t("has a new token, but this can happen again.", "已重新获取 token，但随时可能再被顶掉。"),
     app.state === "missing" && t(`has no ${noun}, so its callers are failing.`, `没有可用的 ${noun}，业务已受影响。`),
-    app.state === "failing" && t(`still has a ${noun} for ${left}.`, `当前 ${noun} 还剩 ${left}。`),
+    (app.state === "failing" || code === "classic-expiring")
+      && t(`still has a ${noun} for ${left}.`, `当前 ${noun} 还剩 ${left}。`),
     app.trouble && app.next_attempt_seconds > 0 && t(` Next attempt in ${next}.`, `${next}后自动重试。`),
     app.trouble && !failure && refreshButton(app));
 }
@@ -88,13 +89,10 @@ function drawConcerns() {
       "Check your network and run systemctl status wxkeeper on the node, or open another node. This page keeps trying.",
       "请检查网络，并在节点上执行 systemctl status wxkeeper，或改用其他节点的地址。页面会自动重连。"),
   }] : status.concerns.length ? status.concerns : [{ level: status.level, summary: status.summary }];
-  const left = duration(status?.counters.seconds_left);
   const note = failure
     ? status && t(`The figures below are from ${clock(updatedAt)}.`, `以下是 ${clock(updatedAt)} 的数据，可能已过时。`)
     : status.ready && status.counters.seconds_left > 0 && (status.level === "well"
       ? t("Every app has a valid token.", "所有应用的 token 均有效。")
-      : status.level === "bad" && concerns[0].code.startsWith("redis-")
-      ? t(`Callers still get tokens, but the first one expires in ${left}.`, `业务暂未受影响，但最早到期的 token 只剩 ${left}。`)
       : t("Callers are still getting tokens.", "业务目前仍能正常获取 token。"));
   fill("#concerns", concerns.map(({ code, level, summary, advice, apps = [], app_count: count }, index) =>
     element(`article.${level}`, element(index ? "h2" : "h1", { "aria-live": "polite" }, prose(summary)),
@@ -157,6 +155,7 @@ function drawNodes() {
     const gone = duration(node.last_seen_ms / 1000);
     if (status.nodes_missing.includes(node)) return badge("bad", t(`Gone for ${gone}`, `已失联 ${gone}`));
     if (node.wechat === "unfit") return badge("attention", t("WeChat calls fail", "调用微信失败"));
+    if (node.clients_differ) return badge("attention", t("Clients differ", "客户端配置不一致"));
     return node.apps_differ ? badge("attention", t("Apps differ", "应用配置不一致")) : badge("well", t("Online", "在线"));
   }
   fillTable("#nodes", t(["Node", "Status", "Role", "Address", ""], ["节点", "状态", "角色", "地址", ""]),
