@@ -207,8 +207,10 @@ final class SimulatedNode {
         if hasVersions {
             world.expect(version >= oldVersion, "\(name) went back to an older \(new.app.id)")
         } else if let previous = old.credential, let next = new.credential, now < previous.expiresAt {
+            // Versions follow Redis's clock, so after it was set back an old record can outrank the leader's result.
+            let mayBeMisordered = !next.isProvisional && !world.expects.trueExpiry
             world.expect(
-                !world.weChat.hasIssued(next.token, before: previous.token),
+                mayBeMisordered || !world.weChat.hasIssued(next.token, before: previous.token),
                 "\(name) went back to an older \(new.app.id) without a version")
         }
         if world.expects.noRotation, old.credential != nil {

@@ -220,7 +220,11 @@ struct AppToken {
             guard !peers.isEmpty else { return nil }
             return (peers[inquiry.turn % peers.count].member, inquiry.notBefore)
         }
-        guard duty(context) == .ask, let leader = context.lastLeader else { return nil }
+        // A node that stands in only because the leader was unable asks again when that has had time to pass.
+        let duty = duty(context)
+        guard duty == .ask || duty == .standIn, context.situation.canAskLeader, let leader = context.lastLeader else {
+            return nil
+        }
         let trusted = trustedCredential(at: context.now)
         let due = trusted.map { context.schedule.dueTime(of: $0, jitter: jitter) } ?? .origin
         return (leader, inquiry.nextRequest(for: trusted, due: due, watch: nextWatch, context.schedule))

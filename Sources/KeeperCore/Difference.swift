@@ -27,7 +27,8 @@ public struct Difference: Hashable, Sendable {
 
 extension Difference.Kind {
     var alarmKind: Alarm.Kind {
-        if case .client = item { .clientsDiffer } else { .appsDiffer }
+        guard case .client = item else { return .appsDiffer }
+        return .clientsDiffer
     }
 
     /// The difference for people, with the names of the nodes and of the app or client.

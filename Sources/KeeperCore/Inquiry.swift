@@ -17,12 +17,13 @@ struct Inquiry {
     ///   - due: when the credential needs renewing.
     ///   - watch: when the next routine check is due.
     func nextRequest(for credential: Credential?, due: Instant, watch: Instant, _ schedule: Schedule) -> Instant {
-        guard let credential, !isUrgent else { return notBefore }
+        let earliest = max(notBefore, leaderUnableUntil)
+        guard let credential, !isUrgent else { return earliest }
         // The leader may answer with the same credential again and again. Asking more often as its end comes near
         // leaves time to wait in vain and then fetch it ourselves.
         let pause = min(schedule.pollPause(for: credential), (credential.expiresAt - answeredAt) / 4)
         let renewal = max(due, answeredAt + pause)
-        return max(notBefore, min(renewal, watch))
+        return max(earliest, min(renewal, watch))
     }
 
     mutating func answered(at now: Instant) {

@@ -43,7 +43,11 @@ struct OutageTests {
         let cluster = Cluster([.stable])
         let leader = cluster.startOutage()
         let other = cluster.node(otherThan: leader)
-        if isFrozen { leader.frozenUntil = .infinity } else { leader.kill() }
+        if isFrozen {
+            leader.frozenUntil = .infinity
+        } else {
+            leader.kill()
+        }
         cluster.world.weChat.revoke(CredentialKey.stable.id)
         let start = cluster.world.now
         #expect(cluster.report(.stable, at: other) == "refreshed")
@@ -154,7 +158,10 @@ struct OutageTests {
         cluster.world.weChat.isMute = false
         cluster.startOutage()
         cluster.world.run(for: 15)
-        #expect(cluster.running.allSatisfy { $0.read(CredentialKey.stable.id)?.expiresIn ?? 0 > 7000 })
+        for node in cluster.running {
+            let left = node.read(CredentialKey.stable.id)?.expiresIn ?? 0
+            #expect(left > 7000)
+        }
     }
 
     @Test func rotatingCallsWaitAndTheAlarmSaysHowLongClassicTokensLast() {
