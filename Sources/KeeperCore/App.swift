@@ -46,7 +46,7 @@ public struct App: Equatable, Sendable {
     /// A WeCom application has no id of its own: its corporation and its secret tell it from the others.
     private var accountIdentity: String? {
         guard line == .wecom else { return baseURL }
-        return "\(baseURL ?? "") \(corporation ?? "") \(secret.reveal())"
+        return [baseURL, corporation, secret.reveal()].compactMap(\.self).joined(separator: " ")
     }
 }
 

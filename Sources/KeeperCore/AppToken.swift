@@ -216,9 +216,9 @@ struct AppToken {
         if app.line == .classic {
             // Perhaps only this node has lost the store, and the others have replaced the token.
             guard context.situation.isIsolated, context.situation.isWithoutStore else { return nil }
-            let peers = context.members.filter { !$0.isMissing && $0.member.incarnation != context.incarnation }
+            let peers = context.peers
             guard !peers.isEmpty else { return nil }
-            return (peers[inquiry.turn % peers.count].member, inquiry.notBefore)
+            return (peers[inquiry.turn % peers.count], inquiry.notBefore)
         }
         // A node that stands in only because the leader was unable asks again when that has had time to pass.
         let duty = duty(context)
@@ -571,6 +571,9 @@ struct AppToken {
             activity = nil
             inquiry.notBefore = context.now + Schedule.retryPause
         }
+        if app.line == .classic, forward.request.reason == .renewal {
+            inquiry.unansweredTurns = answer == nil ? inquiry.unansweredTurns + 1 : 0
+        }
         let reliesOnLeader = duty(context) == .ask && forward.request.reason != .order
         if case .token(let theirs, let time, _, _) = answer {
             learn(theirs.received(storeTime: time, sentAt: forward.sentAt), from: forward, context)
@@ -643,7 +646,9 @@ struct AppToken {
     mutating func check(at time: Instant, _ schedule: Schedule) {
         nextCheck = min(nextCheck, max(time, probedAt.map { $0 + schedule.closeWatch } ?? .origin))
         (nextWatch, failedChecks.count) = (max(nextWatch, nextCheck), 0)
-        if app.line == .classic { inquiry.notBefore = time }
+        guard app.line == .classic else { return }
+        inquiry.notBefore = time
+        inquiry.unansweredTurns = 0
     }
 
     mutating func probed(_ outcome: ProbeOutcome, _ context: inout Context) {
@@ -790,6 +795,15 @@ struct AppToken {
         return nextFetch(context).map { min($0.at, isWatched ? max(nextWatch, backoff?.until ?? .origin) : .never) }
     }
 
+    /// Whether callers should go to other nodes because of this classic token.
+    private func isOutOfStep(_ context: Context) -> Bool {
+        guard context.situation.isIsolated else { return false }
+        if isUnwatched, !failedChecks.wasRefused { return true }
+        // A dead token alone is no reason, since without the store every node may have it. But if several peers are all
+        // silent, it is most likely this node that is cut off, and they have a new one.
+        return needsRotation && inquiry.unansweredTurns >= context.peers.count && context.peers.count > 1
+    }
+
     func state(_ context: Context) -> AppState {
         let schedule = context.schedule
         return AppState(
@@ -800,7 +814,7 @@ struct AppToken {
             earlyDeaths: earlyDeaths.count, lastEarlyDeath: earlyDeaths.last, isStopped: isStopped,
             isAwaited: isAwaited, isWithoutStore: context.situation.isWithoutStore,
             isWithheld: context.situation.isIsolated && needsRotation,
-            isOutOfStep: context.situation.isIsolated && isUnwatched && !failedChecks.wasRefused)
+            isOutOfStep: isOutOfStep(context))
     }
 }
 

@@ -42,6 +42,8 @@ struct Context {
     var waiterCount = 0
     var actions: [Action] = []
 
+    /// The other nodes that were alive when the store last answered.
+    var peers: [Member] { members.filter { !$0.isMissing && $0.member.incarnation != incarnation }.map(\.member) }
     var callDeadline: Instant { now + schedule.callTimeout }
     var nextWatch: Instant { schedule.watch == .zero ? .never : now + max(schedule.watch, checkRound) }
     var nextCloseWatch: Instant { now + max(schedule.closeWatch, checkRound) }

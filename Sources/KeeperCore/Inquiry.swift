@@ -10,6 +10,8 @@ struct Inquiry {
     private var answeredAt = Instant.origin
     /// Counts the requests for a classic token, which go to the peers in turn.
     var turn = 0
+    /// How many of those in a row got no answer at all.
+    var unansweredTurns = 0
 
     /// When to ask the last leader.
     /// - Parameters:

@@ -25,7 +25,7 @@ public struct Node: Sendable {
     private var nextTick = Instant.origin
     private var hasSaidGoodbye = false
     private var ticksFailSince: Instant?
-    private var nextCallOnLeader = Instant.origin
+    private var nextLeaderRetry = Instant.origin
     private var server: UInt64?
     private var writeRefusal: (refusal: Trouble, until: Instant)?
     private var cursor: UInt64?
@@ -217,10 +217,10 @@ public struct Node: Sendable {
     }
 
     /// Keeps asking a silent leader for one credential, so that this node stops fetching when it answers again.
-    private mutating func callOnSilentLeader() {
+    private mutating func retrySilentLeader() {
         guard let leader = context.lastLeader, leader.incarnation != context.incarnation else { return }
-        guard !context.situation.canAskLeader, context.now >= nextCallOnLeader else { return }
-        nextCallOnLeader = context.now + Schedule.answerWait
+        guard !context.situation.canAskLeader, context.now >= nextLeaderRetry else { return }
+        nextLeaderRetry = context.now + Schedule.answerWait
         guard let token = tokens.prefix(appCount).first(where: { $0.duty(context) == .standIn }) else { return }
         _ = token.forward(RefreshRequest(app: token.app.id, reason: .renewal), to: leader, &context)
     }
@@ -289,7 +289,7 @@ public struct Node: Sendable {
             (lease.needsRelease, nextTick) = (false, now + Schedule.retryPause)
             return context.send(.release(state.me.name))
         }
-        callOnSilentLeader()
+        retrySilentLeader()
         state.me.reachesWeChat = lease.reachesWeChat(at: now)
         if let time = storeTime(at: now), (time - state.me.tickedAt).isAbove(Schedule.stampPeriod) {
             state.me.tickedAt = time

@@ -64,6 +64,8 @@ public struct Schedule: Equatable, Sendable {
     static let sweep = (records: 64, period: Duration.seconds(1))
     /// The store counts as away when ticks have been failing for this long, which one lost tick never does.
     static let outageAfter = Duration.milliseconds(500)
+    /// WeChat's `expires_in` for a classic token.
+    static let classicLife = Duration.seconds(7200)
     /// The pause before a write or a forward is repeated.
     static let retryPause = Duration.milliseconds(250)
     /// Followers leave the leader this much time to restore a record before they do.

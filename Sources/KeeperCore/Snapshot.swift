@@ -70,8 +70,9 @@ public struct Snapshot: Sendable {
     }
 
     private func reasonsNotReady(at now: Instant) -> [NodeHealth.ReasonNotReady] {
-        // A node that starts during an outage of the store gets no classic token, but can serve all the others.
-        let hasGivenUpOnStore = node.isWithoutStore && now.sinceOrigin >= Schedule.staleAfter
+        // A node that starts during an outage of the store gets no classic token. Callers are better off at the other
+        // nodes until those have none either.
+        let hasGivenUpOnStore = node.isWithoutStore && now.sinceOrigin >= Schedule.classicLife
         func isAwaited(_ state: AppState) -> Bool {
             state.isAwaited && !(hasGivenUpOnStore && state.app.line == .classic)
         }
@@ -162,7 +163,7 @@ public struct AppState: Equatable, Sendable {
     /// Whether the token is dead and the node is isolated. Other nodes may have a new one, and a load balancer asks
     /// them only if this node answers with an error.
     var isWithheld = false
-    /// Whether the node is isolated and cannot reach WeChat to check the token.
+    /// Whether the node is isolated and cannot check the token, or has found it dead and hears from no other node.
     var isOutOfStep = false
 
     /// What to serve; nil if there is no valid credential.

@@ -14,7 +14,7 @@ public struct NodeHealth: Equatable, Sendable {
         /// The leader has not yet tried to fetch every token.
         case appsNotAskedYet
         case noValidToken
-        /// It has lost the store, and cannot reach WeChat to check its classic tokens.
+        /// It has lost the store, and cannot check its classic tokens, or has a dead one and reaches no peer.
         case outOfStep
 
         /// The reason for people.

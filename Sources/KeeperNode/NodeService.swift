@@ -106,7 +106,7 @@ final class NodeService: Sendable {
         case .send(let command):
             do {
                 let deadline = clock[start + schedule.commandTimeout]
-                let reply = try await store.perform(completing(command), before: deadline)
+                let reply = try await store.perform(addingShellState(to: command), before: deadline)
                 return .replied(to: command, .success(reply))
             } catch {
                 return .replied(to: command, .failure(error))
@@ -143,7 +143,7 @@ final class NodeService: Sendable {
     }
 
     /// Adds to a tick what only the shell knows about this node.
-    private func completing(_ command: StoreCommand) -> StoreCommand {
+    private func addingShellState(to command: StoreCommand) -> StoreCommand {
         guard case .tick(var tick) = command else { return command }
         tick.member.inventoryDigest = inventories.digest
         // Every heartbeat carries them, and ten thousand apps may have the same alarm.

@@ -72,6 +72,8 @@ extension KeeperServer {
 
 extension App {
     /// Signed into a pass, so that it ends when the app's name comes to mean another corporation or server.
+    ///
+    /// Unlike a token, a pass outlives a new secret: programs keep theirs for hours, and a reset should not stop them.
     fileprivate var accountName: String { [corporation, baseURL].compactMap(\.self).joined(separator: " ") }
 }
 

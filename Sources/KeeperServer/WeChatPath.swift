@@ -95,7 +95,7 @@ struct WeChatPath {
         pattern = row?.path
     }
 
-    /// The path that a program would have sent if its base URL had not lacked `/cgi-bin`, or had no part too many.
+    /// The path that was probably meant, if the base URL lacks `/cgi-bin` or has an extra segment.
     var likelyMeant: String? {
         if text.utf8.starts(with: "/cgi-bin/cgi-bin/".utf8), !Self.firstCalls.contains(where: ends(in:)) {
             return "/cgi-bin/…"

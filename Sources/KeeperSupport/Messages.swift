@@ -28,29 +28,29 @@ let messageTable = """
       another node, at {address}, has the same name as this one | give each node its own node.id
       {address} 上的节点与本节点重名 | 请为每个节点设置不同的 node.id
     apps-differ warning
-      app {name} is configured on node {node}, but not on {other} | give all nodes the same apps, then run wxkeeper reload; only the leader's apps are renewed
-      节点 {node} 配置了应用 {name}，节点 {other} 没有 | 请统一各节点的 apps，然后执行 wxkeeper reload。只有 leader 上配置了的应用才会刷新 token
+      app {name} is configured on node {node}, but not on {other} | give all nodes the same apps, then reload (systemctl reload wxkeeper); only the leader's apps are renewed
+      节点 {node} 配置了应用 {name}，节点 {other} 没有 | 请统一各节点的 apps，然后重新加载（systemctl reload wxkeeper）。只有 leader 上配置了的应用才会刷新 token
     apps-differ.secret warning
-      app {name} has a different AppSecret on node {node} than on {other} | put the current AppSecret on every node, then run wxkeeper reload
-      应用 {name} 的 AppSecret 在节点 {node} 和 {other} 上不一致 | 请在所有节点上填写最新的 AppSecret，然后执行 wxkeeper reload
+      app {name} has a different AppSecret on node {node} than on {other} | put the current AppSecret on every node, then reload (systemctl reload wxkeeper)
+      应用 {name} 的 AppSecret 在节点 {node} 和 {other} 上不一致 | 请在所有节点上填写最新的 AppSecret，然后重新加载（systemctl reload wxkeeper）
     apps-differ.settings warning
-      app {name} has different settings on node {node} than on {other} | make its entry under apps the same on every node, then run wxkeeper reload
-      应用 {name} 的配置在节点 {node} 和 {other} 上不一致 | 请统一各节点 apps 中该应用的配置，然后执行 wxkeeper reload
+      app {name} has different settings on node {node} than on {other} | make its entry under apps the same on every node, then reload (systemctl reload wxkeeper)
+      应用 {name} 的配置在节点 {node} 和 {other} 上不一致 | 请统一各节点 apps 中该应用的配置，然后重新加载（systemctl reload wxkeeper）
     clients-differ warning
-      client {name} is configured on node {node}, but not on {other} | give all nodes the same clients, then run wxkeeper reload; a removed client's key works as long as any node lists it
-      节点 {node} 配置了客户端 {name}，节点 {other} 没有 | 请统一各节点的 clients，然后执行 wxkeeper reload。只要还有节点没删除该客户端，它的密钥就仍然有效
+      client {name} is configured on node {node}, but not on {other} | give all nodes the same clients, then reload (systemctl reload wxkeeper); a removed client's key works as long as any node lists it
+      节点 {node} 配置了客户端 {name}，节点 {other} 没有 | 请统一各节点的 clients，然后重新加载（systemctl reload wxkeeper）。只要还有节点没删除该客户端，它的密钥就仍然有效
     clients-differ.keys warning
-      client {name} has different keys on node {node} than on {other} | give it the same keys on every node, then run wxkeeper reload; an old key works as long as any node lists it
-      客户端 {name} 的密钥在节点 {node} 和 {other} 上不一致 | 请在所有节点上配置相同的密钥，然后执行 wxkeeper reload。只要还有节点保留旧密钥，旧密钥就仍然有效
+      client {name} has different keys on node {node} than on {other} | give it the same keys on every node, then reload (systemctl reload wxkeeper); an old key works as long as any node lists it
+      客户端 {name} 的密钥在节点 {node} 和 {other} 上不一致 | 请在所有节点上配置相同的密钥，然后重新加载（systemctl reload wxkeeper）。只要还有节点保留旧密钥，旧密钥就仍然有效
     clients-differ.rights warning
-      client {name} has different rights on node {node} than on {other} | give it the same can, apps, calls and from on every node, then run wxkeeper reload
-      客户端 {name} 的权限在节点 {node} 和 {other} 上不一致 | 请统一各节点上该客户端的 can、apps、calls 和 from，然后执行 wxkeeper reload
+      client {name} has different rights on node {node} than on {other} | give it the same can, apps, calls and from on every node, then reload (systemctl reload wxkeeper)
+      客户端 {name} 的权限在节点 {node} 和 {other} 上不一致 | 请统一各节点上该客户端的 can、apps、calls 和 from，然后重新加载（systemctl reload wxkeeper）
     clients-differ.limits warning
-      client {name} has different limits on node {node} than on {other} | give it the same limits on every node, then run wxkeeper reload
-      客户端 {name} 的限流配置在节点 {node} 和 {other} 上不一致 | 请统一各节点上该客户端的 limits，然后执行 wxkeeper reload
+      client {name} has different limits on node {node} than on {other} | give it the same limits on every node, then reload (systemctl reload wxkeeper)
+      客户端 {name} 的限流配置在节点 {node} 和 {other} 上不一致 | 请统一各节点上该客户端的 limits，然后重新加载（systemctl reload wxkeeper）
     more-differences warning
-      the nodes' configurations have further differences ({count}) | copy apps and clients from one node to all the others, then run wxkeeper reload
-      各节点的配置另有 {count} 处不一致 | 请以一个节点为准，把 apps 和 clients 复制到其他节点，然后执行 wxkeeper reload
+      the nodes' configurations have further differences ({count}) | copy apps and clients from one node to all the others, then reload (systemctl reload wxkeeper)
+      各节点的配置另有 {count} 处不一致 | 请以一个节点为准，把 apps 和 clients 复制到其他节点，然后重新加载（systemctl reload wxkeeper）
     nodes-differ warning
       node {node} has different apps or clients than {other}, and cannot reach it to compare them | compare their configuration files; also check node.advertise and the firewall between the nodes
       节点 {node} 和 {other} 的应用或客户端配置不一致，且节点之间无法连通，查不出具体差异 | 请比对各节点的配置文件。另请检查 node.advertise 和节点之间的防火墙
@@ -70,8 +70,8 @@ let messageTable = """
       no app has a valid token | the status page shows the reason for each app
       所有应用都没有可用的 token | 具体原因见状态页
     not-ready.outOfStep critical
-      this node reaches neither Redis nor WeChat, and cannot confirm that its tokens work | restore its connection to Redis
-      本节点连不上 Redis 和微信，无法确认 token 是否有效 | 请恢复它与 Redis 的连接
+      this node is cut off from the cluster and cannot confirm that its tokens work | restore its connection to Redis
+      本节点已脱离集群，无法确认 token 是否有效 | 请恢复它与 Redis 的连接
     app-removed
       the app is no longer configured
       该应用已从配置中移除
@@ -217,14 +217,14 @@ let messageTable = """
       the state file in {path} is damaged or sealed with another secret; starting without tokens
       {path} 中的状态文件已损坏或密钥不匹配，将重新获取 token
     renewal-halted
-      until this is fixed, only apps with api: classic are not renewed; all other tokens and the tickets are
+      until this is fixed, classic tokens are not renewed; other tokens and tickets still are
       故障期间只有 api: classic 的应用暂停刷新，其他应用的 token 和 ticket 照常刷新
     classic-expiring critical
       the classic token ends in {time}, and cannot be renewed without Redis | bring Redis back before then, and do not restart wxkeeper meanwhile; a node that restarts has no classic token
       普通版 token 还有 {time}过期，Redis 恢复前无法刷新 | 请在过期前恢复 Redis，在此之前不要重启 wxkeeper。节点重启后会丢失普通版 token
     classic-needs-redis
-      a classic token cannot be fetched without Redis | bring Redis back, or switch the app to api: stable and run wxkeeper reload on every node
-      Redis 恢复前无法获取普通版 token | 请恢复 Redis，或把该应用改为 api: stable 并在所有节点上执行 wxkeeper reload
+      a classic token cannot be fetched without Redis | bring Redis back, or switch the app to api: stable and reload every node (systemctl reload wxkeeper)
+      Redis 恢复前无法获取普通版 token | 请恢复 Redis，或把该应用改为 api: stable 并重新加载所有节点（systemctl reload wxkeeper）
     redis-connected
       connected to Redis at {address}
       已连接 Redis {address}
@@ -390,11 +390,11 @@ let messageTable = """
       the account is restricted, disabled or closed | read the notices in WeChat's console; once it is restored, press "Retry now" on the status page (or run wxkeeper refresh {appid} with an operator's key)
       账号已受限、停用或注销 | 请登录微信后台查看通知，恢复后在状态页点击“立即重试”（或带上运维密钥执行 wxkeeper refresh {appid}）
     wrong-secret critical
-      the AppSecret is wrong or has been reset | update the AppSecret on every node, then run systemctl reload wxkeeper (or send SIGHUP); the app's secret in wxkeeper.yaml says where it is kept; if it comes from the environment, restart instead
-      AppSecret 不正确，或已被重置 | 请在每个节点上更新 AppSecret，然后执行 systemctl reload wxkeeper（或发送 SIGHUP）。AppSecret 的存放位置见 wxkeeper.yaml 中该应用的 secret 配置项；如果用的是环境变量，修改后需重启
+      the AppSecret is wrong or has been reset | update the AppSecret on every node, then run systemctl reload wxkeeper (or wxkeeper reload --config FILE); the app's secret in wxkeeper.yaml says where it is kept; if it comes from the environment, restart instead
+      AppSecret 不正确，或已被重置 | 请在每个节点上更新 AppSecret，然后执行 systemctl reload wxkeeper（或 wxkeeper reload --config 配置文件）。AppSecret 的存放位置见 wxkeeper.yaml 中该应用的 secret 配置项；如果用的是环境变量，修改后需重启
     wrong-appid critical
-      WeChat does not know this appid or corpid | copy it again from WeChat's console and reload (SIGHUP); or restart, if it comes from the environment
-      appid 或 corpid 不存在 | 请从微信后台重新复制，然后重新加载配置（SIGHUP）；如果来自环境变量，修改后需重启
+      WeChat does not know this appid or corpid | copy it again from WeChat's console and reload (systemctl reload wxkeeper); or restart, if it comes from the environment
+      appid 或 corpid 不存在 | 请从微信后台重新复制，然后重新加载（systemctl reload wxkeeper）；如果来自环境变量，修改后需重启
     api-forbidden critical
       the account may not use this API | check its permissions in WeChat's console, and remove any tickets that it cannot have
       账号没有这个接口的权限 | 请在微信后台查看接口权限，并从 tickets 中去掉不支持的类型
@@ -574,8 +574,8 @@ let messageTable = """
       {path} hands out a credential, and the calls list of client {client} does not name it | add the whole path to that list; a prefix is not enough
       {path} 会返回凭证，而客户端 {client} 的 calls 里没有单独列出它 | 请把完整路径加入 calls，只写前缀不够
     gateway.never.secret
-      {path} is never passed on<, for client {client} or any other>: it needs a secret or token that wxkeeper does not supply | call WeChat directly for this path
-      网关不转发 {path}<（客户端 {client}）>：wxkeeper 不提供该接口所需的密钥或 token | 这个接口请直接请求微信
+      this path ({path}…) is never passed on<, for client {client} or any other>: it needs a secret or token that wxkeeper does not supply | call WeChat directly for this path
+      网关不转发 {path} 下的这个接口<（客户端 {client}）>：wxkeeper 不提供该接口所需的密钥或 token | 这个接口请直接请求微信
     gateway.never.quota
       {path} is never passed on<, for client {client} or any other>: an account may reset its quotas only a few times a month | call WeChat directly for this path
       网关不转发 {path}<（客户端 {client}）>：每个账号每月只能重置几次额度 | 这个接口请直接请求微信
@@ -595,8 +595,8 @@ let messageTable = """
       WeChat or a proxy answered the login with HTTP {status} and not with WeChat's JSON; the code may have been used | let the user log in again; if this goes on, run wxkeeper check --live
       登录请求收到的不是微信的正常响应（HTTP {status}），code 可能已被使用 | 请让用户重新登录；如果持续出现，请执行 wxkeeper check --live
     keyless.redirected
-      a call without a key from {address} was redirected to WeChat | follow the redirect; or have it passed on: give a client the {right} permission and this address in its "from" list, and list any load balancer in node.trusted-proxies
-      来自 {address} 的请求不带密钥，已重定向到微信 | 请跟随重定向；如需由 wxkeeper 转发，请给某个客户端加上 {right} 权限并把该地址加入它的 from，负载均衡要加入 node.trusted-proxies
+      a call without a key from {address} was redirected to WeChat | follow the redirect; or have it passed on: give a client the {right} permission and this address in its "from" list, and list any load balancer in node.trusted-proxies; a request with a Forwarded header is always redirected
+      来自 {address} 的请求不带密钥，已重定向到微信 | 请跟随重定向；如需由 wxkeeper 转发，请给某个客户端加上 {right} 权限并把该地址加入它的 from，负载均衡要加入 node.trusted-proxies。带 Forwarded 头的请求一律重定向
     keyless.rate-limited warning
       {address} sends more than 100 calls a second without a key | slow down, or send these calls to WeChat directly
       {address} 不带密钥的请求超过每秒 100 次 | 请降低频率，或让这些请求直接访问微信
@@ -624,11 +624,11 @@ let messageTable = """
       node {node} recently could not reach WeChat, or its IP address was refused | run wxkeeper check --live on that node
       节点 {node} 刚才连不上微信，或出口 IP 被拒绝 | 请在该节点上运行 wxkeeper check --live
     certificate-expiring warning
-      this node's TLS certificate expires in {time} | replace the files under node.tls and reload (SIGHUP)
-      本节点的 TLS 证书将在 {time}后过期 | 请替换 node.tls 的证书和私钥，然后重新加载配置（SIGHUP）
+      this node's TLS certificate expires in {time} | replace the files under node.tls and reload (systemctl reload wxkeeper)
+      本节点的 TLS 证书将在 {time}后过期 | 请替换 node.tls 的证书和私钥，然后重新加载（systemctl reload wxkeeper）
     certificate-expired critical
-      this node's TLS certificate has expired | replace the files under node.tls and reload (SIGHUP)
-      本节点的 TLS 证书已过期 | 请替换 node.tls 的证书和私钥，然后重新加载配置（SIGHUP）
+      this node's TLS certificate has expired | replace the files under node.tls and reload (systemctl reload wxkeeper)
+      本节点的 TLS 证书已过期 | 请替换 node.tls 的证书和私钥，然后重新加载（systemctl reload wxkeeper）
     bad-choice
       {name} is "{found}" | use one of: {allowed}
       参数 {name} 不能是“{found}” | 可选值：{allowed}
@@ -668,8 +668,8 @@ let messageTable = """
       reload failed< on node {node}>, keeping the previous configuration: {cause}
       <节点 {node} >重新加载失败，继续使用原配置：{cause}
     reload-mistakes
-      a mistake at {place}< ({count} in all)> | correct it and reload again; sudo systemctl reload wxkeeper or wxkeeper reload does that, and the node's log lists every mistake; do not restart the node until then, because it would not start
-      {place} 有误<（共 {count} 处）> | 请改正后重新加载。可以执行 sudo systemctl reload wxkeeper 或 wxkeeper reload，全部错误见该节点的日志。改正之前不要重启节点，否则无法启动
+      a mistake at {place}< ({count} in all)> | correct it and reload again; sudo systemctl reload wxkeeper or wxkeeper reload --config FILE does that, and the node's log lists every mistake; do not restart the node until then, because it would not start
+      {place} 有误<（共 {count} 处）> | 请改正后重新加载。可以执行 sudo systemctl reload wxkeeper 或 wxkeeper reload --config 配置文件，全部错误见该节点的日志。改正之前不要重启节点，否则无法启动
     reload-stuck
       reading the files took more than {time} | check that none of them is a pipe or on a disk that hangs, and reload again
       读取文件超过 {time}仍未完成 | 请检查配置和密钥文件是不是管道、所在磁盘是否卡住，然后重新加载

@@ -4,7 +4,7 @@ import Glibc
 /// The certificates that one side of TLS connections shows and trusts.
 ///
 /// It uses the system's libssl, which libcurl loads anyway and the distribution keeps patched. Requires TLS 1.2 or later,
-/// and exchanges keys neither by DHE nor on other curves than X25519, P-256 and P-384. Within that, the system's policy
+/// and allows only X25519, P-256 and P-384 for key exchange, so no DHE. Within that, the system's policy
 /// chooses the ciphers.
 @safe public final class TLSContext: @unchecked Sendable, Equatable {
     /// Our own certificate, then its chain.

@@ -25,8 +25,7 @@ private let office = "office"
 
             await follower.kill()
             try await follower.start()
-            try await eventually("the restarted node is ready") { await follower.http.isOK("/readyz") }
-            #expect(await follower.http.token(of: stable) == stableToken)
+            try await eventually(follower.http, shows: stableToken, at: "/token?appid=\(stable)")
             try await eventually(follower.http, shows: #""ticket":"#, at: "/ticket?appid=\(stable)&type=jsapi")
             #expect(cluster.wechat.calls.count { $0.isRotating } == 1)
 

@@ -107,8 +107,10 @@ struct OutageTests {
         node.start()
         let apps = [CredentialKey.stable, .stableTicket, .wecom].map(\.id)
         #expect(cluster.time { apps.allSatisfy(node.serves) } < 2)
-        #expect(cluster.time { node.health.isReady } < 5)
         #expect(node.read(CredentialKey.classic.id) == nil)
+        cluster.world.run(for: 7100)
+        #expect(!node.health.isReady, "the other nodes may still have the classic token")
+        #expect(cluster.time { node.health.isReady } < 150)
     }
 
     /// WeCom's token ends 7200 s after the start, and its successor cannot be fetched any sooner.
@@ -178,12 +180,21 @@ struct OutageTests {
         #expect(alarms.first?.timeLeft == expiry - node.now)
     }
 
-    @Test func aDeadClassicTokenTakesNoNodeOutOfService() {
+    @Test func aNodeThatIsCutOffFromAllOthersLeavesServiceWhenItsClassicTokenDies() {
         let cluster = Cluster([.classic, .stable])
-        cluster.startOutage()
+        let node = cluster.follower
+        node.cutOffUntil = .infinity
+        #expect(cluster.ask(.order, at: cluster.leader) == "refreshed")
+        cluster.time { !node.serves(CredentialKey.classic.id) }
+        #expect(cluster.time { node.health.reasonsNotReady == [.outOfStep] } < 11)
+    }
+
+    @Test(arguments: [true, false]) func aDeadClassicTokenTakesNoNodeOutOfService(losesLeader: Bool) {
+        let cluster = Cluster([.classic, .stable])
+        let leader = cluster.startOutage()
+        if losesLeader { leader.kill() }
         cluster.world.weChat.revoke(CredentialKey.classic.id)
-        cluster.world.run(for: 230)
-        #expect(cluster.running.allSatisfy { $0.health.isReady })
+        cluster.run(for: 400, every: 1) { #expect(cluster.running.allSatisfy { $0.health.isReady }) }
         #expect(cluster.running.allSatisfy { $0.read(CredentialKey.classic.id) == nil })
     }
 

@@ -32,7 +32,7 @@ groups:
           runbook: docs/operating.md#alarms
 
       - alert: WxkeeperNoToken
-        # Only the leader has alarms about apps; without one, go by the node that lacks the fewest tokens.
+        # While nodes reach Redis but none leads, nobody has alarms about apps: go by the node that lacks the fewest.
         expr: >-
           sum by (namespace, job) (wxkeeper_alarms{kind="no-token"}) > 0
           or (
@@ -67,7 +67,7 @@ groups:
         annotations:
           summary: 'Apps whose appid or AppSecret WeChat rejects: {{ $value }}'
           description: >-
-            Correct the configuration on every node and reload (SIGHUP). Affected:
+            Correct the configuration on every node and reload. Affected:
             {{ range printf "topk(5, max by (app) (wxkeeper_credential_errcode{namespace=%q,job=%q} > 0))" $labels.namespace $labels.job | query }}{{ .Labels.app }} ({{ .Value }}) {{ end }}
           runbook: docs/operating.md#alarms
 
@@ -167,7 +167,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The nodes have different apps
-          description: The status page names the node and the app. Make them the same, then run wxkeeper reload.
+          description: The status page names the node and the app. Make them the same, then reload.
           runbook: docs/operating.md#alarms
 
       - alert: WxkeeperClientsDiffer
@@ -203,7 +203,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: A node's TLS certificate expires within a week
-          description: Replace the files under node.tls and reload (SIGHUP).
+          description: Replace the files under node.tls and reload.
           runbook: docs/operating.md#alarms
 
       - alert: WxkeeperAddressRefused
