@@ -143,7 +143,8 @@ extension KeeperServer {
 
     /// Raises the alarm if WeChat has refused this node's address, and ends it after a call that was accepted.
     private func noteAddress(after call: Call, _ reply: WeChatReply, token: Token?) {
-        guard call.kind != .keyless else { return }
+        // The alarm tells operators which address to allow, so a file must never raise it. Other calls will.
+        guard call.kind != .keyless, !WeChatPath(call.path).isDownload else { return }
         let app = call.app.id
         if reply.refusesAddress {
             gatewayState.refusedKinds.withLock { $0[app] = call.kind }

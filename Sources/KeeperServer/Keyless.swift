@@ -32,10 +32,12 @@ extension KeeperServer {
     private func isFromClient(_ request: Request, with right: Client.Right, _ context: ServerContext) -> Bool {
         let forwardedFor = request.header("X-Forwarded-For")
         let source = context.access.source(of: context.channel, forwardedFor: forwardedFor)
-        // We do not read these two. The supplied load balancers set `Forwarded` when they overwrite `X-Forwarded-For`.
-        let hasOnlyRealIP = forwardedFor == nil && request.header("X-Real-IP") != nil
-        let hasUnreadOrigin = hasOnlyRealIP || request.header("Forwarded") != nil
-        guard !source.isUntrustedProxy, !hasUnreadOrigin, !request.mayBeCrossSite else { return false }
+        let forwarded = request.header("Forwarded")
+        // We take the address from neither of these two.
+        let hasUnreadOrigin = forwardedFor == nil && (forwarded != nil || request.header("X-Real-IP") != nil)
+        // The supplied load balancers say so when they overwrite another proxy's `X-Forwarded-For`.
+        let hasLostOrigin = forwarded?.hasSameBytes(as: "for=unknown") == true
+        guard !source.isUntrustedProxy, !hasUnreadOrigin, !hasLostOrigin, !request.mayBeCrossSite else { return false }
         return context.access.hasClient(at: source.address, with: right)
     }
 

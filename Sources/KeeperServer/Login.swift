@@ -50,19 +50,29 @@ extension KeeperServer {
     ///
     /// An error page or a redirect may quote our URL anywhere and in any encoding, so none is passed on.
     private static func answer(from response: CurlResponse, hiding secret: Secret, in language: Language) -> Response {
-        guard response.status == 200, response.isComplete, JSON.fields(response.body) != nil else {
-            let isError = (400..<600).contains(response.status)
+        let body = secret.masked(in: response.body)
+        guard response.status == 200, response.isComplete, let fields = JSON.fields(body),
+            !fields.contains(where: { secret.isQuoted(escapedIn: $0.value) })
+        else {
             let trouble = Trouble("login.not-json", ["status": "\(response.status)"])
-            return Failure(isError ? .init(code: response.status) : .badGateway, trouble).response(in: language)
+            return Failure(.badGateway, trouble).response(in: language)
         }
         let type = Array((response.header("content-type") ?? "application/json").printable().utf8)
-        return Response(secret.masked(in: response.body), type: String(utf8: secret.masked(in: type)))
+        var answer = Response(body, type: String(utf8: secret.masked(in: type)))
+        answer.headers[.contentSecurityPolicy] = "sandbox"
+        return answer
     }
 }
 
 extension Secret {
     /// Short enough to catch a quotation that was cut, and too long to occur in an openid by chance.
     private static let shortestQuotation = 8
+
+    /// Whether a JSON string, once unescaped and percent-decoded, shows a part of the secret.
+    fileprivate func isQuoted(escapedIn text: String) -> Bool {
+        let decoded = Array(text.percentDecoded.utf8)
+        return masked(in: decoded) != decoded
+    }
 
     /// The text with `*` for every quotation of the secret or a part of it, plain or as in a URL, in any case.
     fileprivate func masked(in text: [UInt8]) -> [UInt8] {

@@ -6,6 +6,7 @@ struct QueryField {
     private static let maxCount = 100
     /// The configuration accepts no shorter key.
     private static let shortestKey = 16
+    private static let maxPhrases = 8
 
     let name: String
     let value: String
@@ -41,13 +42,18 @@ struct QueryField {
     /// a field is dropped and the call goes on. With `debug`, WeCom shows our request, token included, to whoever has
     /// the hint in its answer.
     func mayBePassedOn(_ access: Access) -> Bool {
-        foldedName != "debug" && !Self.holdsCredential(name, access) && !Self.holdsCredential(value, access)
+        let isDebug = foldedName.utf8.prefix { !$0.isDigit }.elementsEqual("debug".utf8)
+        return !isDebug && !Self.holdsCredential(name, access) && !Self.holdsCredential(value, access)
     }
 
     /// Keys are known only by their hashes, so one inside a longer text, such as a URL, is found only as a whole word.
     private static func holdsCredential(_ text: String, _ access: Access) -> Bool {
-        let words = Array(text.utf8).split { !$0.isAlphanumeric && !"_-".utf8.contains($0) }
-        let candidates = [text.trimmed] + words.filter { $0.count >= shortestKey }.map { String(utf8: $0) }
+        // A URL inside the value has been encoded once more.
+        let bytes = Array(text.percentDecoded.utf8)
+        // A key of somebody's own choosing may have punctuation, so try the text between spaces and quotes as well.
+        let words = bytes.split { !$0.isAlphanumeric && !"_-".utf8.contains($0) }.filter { $0.count >= shortestKey }
+        let phrases = bytes.split(maxSplits: maxPhrases) { " \"'&;".utf8.contains($0) }
+        let candidates = [text.trimmed] + (words + phrases).map { String(utf8: $0) }
         return candidates.contains { access.knows(key: $0) || looksGenerated($0) || Pass(unverified: $0) != nil }
     }
 

@@ -65,6 +65,8 @@ struct WeChatPath {
         Row("/componenttcb/staticuploadfile", .tokenIfNamed),
         Row("/wxa/getsnticket", .tokenIfNamed),  // A device's ticket.
         Row("/cgi-bin/corp/apply_mass_call_ticket", .tokenIfNamed),
+        Row("/cgi-bin/account/fastregister", .tokenIfNamed),  // The authorization code of a new Mini Program.
+        Row("/wxa/security/getorderpathinfo", .tokenIfNamed),  // The password of a test account.
     ]
 
     /// What an SDK asks for first, and so where a wrong base URL shows.
@@ -73,6 +75,9 @@ struct WeChatPath {
         "/cgi-bin/ticket/get", "/cgi-bin/get_jsapi_ticket", "/cgi-bin/webhook/send", "/sns/jscode2session",
         "/sns/oauth2/access_token",
     ]
+
+    /// The beginnings of the paths that return a file which a user may have made.
+    private static let downloads = ["/cgi-bin/media/get", "/cgi-bin/material/get_material"]
 
     /// The words, each after one slash.
     let text: String
@@ -95,17 +100,21 @@ struct WeChatPath {
         pattern = row?.path
     }
 
-    /// The path that was probably meant, if the base URL lacks `/cgi-bin` or has an extra segment.
+    /// The path that was probably meant, if the base URL lacks a segment or a slash, or has an extra segment.
     var likelyMeant: String? {
         if text.utf8.starts(with: "/cgi-bin/cgi-bin/".utf8), !Self.firstCalls.contains(where: ends(in:)) {
             return "/cgi-bin/…"
         }
         return Self.firstCalls.first { known in
-            let lacksPrefix = known.hasSameBytes(as: "/cgi-bin" + text)
-            let hasExtraPrefix = ends(in: known) && !known.hasSameBytes(as: text)
-            return lacksPrefix || hasExtraPrefix
+            guard !known.hasSameBytes(as: text) else { return false }
+            let lacksPrefix = ["/cgi-bin", "/sns"].contains { known.hasSameBytes(as: $0 + text) }
+            let lacksSlash = known.replacing("/cgi-bin/", with: "/cgi-bin").hasSameBytes(as: text)
+            return lacksPrefix || lacksSlash || ends(in: known)
         }
     }
+
+    /// Whether the response may be a user's file, whatever its headers say.
+    var isDownload: Bool { Self.downloads.contains { text.lowercased().utf8.starts(with: $0.utf8) } }
 
     private func ends(in suffix: String) -> Bool { text.utf8.reversed().starts(with: suffix.utf8.reversed()) }
 

@@ -595,8 +595,8 @@ let messageTable = """
       WeChat or a proxy answered the login with HTTP {status} and not with WeChat's JSON; the code may have been used | let the user log in again; if this goes on, run wxkeeper check --live
       登录请求收到的不是微信的正常响应（HTTP {status}），code 可能已被使用 | 请让用户重新登录；如果持续出现，请执行 wxkeeper check --live
     keyless.redirected
-      a call without a key from {address} was redirected to WeChat | follow the redirect; or have it passed on: give a client the {right} permission and this address in its "from" list, and list any load balancer in node.trusted-proxies; a request with a Forwarded header is always redirected
-      来自 {address} 的请求不带密钥，已重定向到微信 | 请跟随重定向；如需由 wxkeeper 转发，请给某个客户端加上 {right} 权限并把该地址加入它的 from，负载均衡要加入 node.trusted-proxies。带 Forwarded 头的请求一律重定向
+      a call without a key from {address} was redirected to WeChat | follow the redirect; or have it passed on: give a client the {right} permission and this address in its "from" list, and list any load balancer in node.trusted-proxies; a request that has passed two proxies may be redirected all the same, see docs/gateway.md#login
+      来自 {address} 的请求不带密钥，已重定向到微信 | 请跟随重定向；如需由 wxkeeper 转发，请给某个客户端加上 {right} 权限并把该地址加入它的 from，负载均衡要加入 node.trusted-proxies。经过两层代理的请求仍可能被重定向，详见 docs/zh/gateway.md
     keyless.rate-limited warning
       {address} sends more than 100 calls a second without a key | slow down, or send these calls to WeChat directly
       {address} 不带密钥的请求超过每秒 100 次 | 请降低频率，或让这些请求直接访问微信

@@ -48,6 +48,9 @@ extension String {
     /// Reads UTF-8, replacing invalid bytes with U+FFFD.
     package init(utf8 bytes: some Collection<UInt8>) { self.init(decoding: bytes, as: UTF8.self) }
 
+    /// The text with its `%XX` escapes resolved; a `+` stays.
+    package var percentDecoded: String { String(percentEncoded: ArraySlice(utf8), plusIsSpace: false) }
+
     init(percentEncoded bytes: ArraySlice<UInt8>, plusIsSpace: Bool) {
         var (result, index) = ([UInt8](), bytes.startIndex)
         while index < bytes.endIndex {

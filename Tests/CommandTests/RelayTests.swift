@@ -100,11 +100,11 @@ import WeChatSimulator
 
     @Test func aFileDoesNotClearAnAlarmAndTheAlarmHasNoLink() async throws {
         try await Relay.with { relay in
-            try relay.wechat.answer("get", headers: ["Content-Type: text/plain"], Self.refusal)
-            _ = try await relay.call("get")
+            try relay.wechat.answer("list", headers: ["Content-Type: text/plain"], Self.refusal)
+            _ = try await relay.call("list")
             #expect(try await !relay.read("/status").contains("x.example"))
-            try relay.wechat.answer("get", headers: Self.fileHeaders[0], #"{"errcode":0}"#)
-            _ = try await relay.call("get")
+            try relay.wechat.answer("list", headers: Self.fileHeaders[0], #"{"errcode":0}"#)
+            _ = try await relay.call("list")
             #expect(try await relay.read("/status").contains("203.0.113.66"))
         }
     }

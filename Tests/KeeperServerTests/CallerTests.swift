@@ -20,6 +20,7 @@ private let bot = TestServer.client("bot", "apps: [wx1], can: [call, login, obse
                 "secret=bot-key", "x=%62ot-key%0A", "bot-key", "x=shop-key", "component_access_token=\(pass)",
                 "x=a+key/that=has.expired", "x=1;secret=\(long)", "x=Bearer+\(long)", "x=%2Fa%3Ftoken%3D\(pass)",
                 "x=wxk_" + Crypto.randomBytes(32).base64URL, "debug=1", "DEBUG=true", "d%65bug",
+                "debug[0]=1", "x=Bearer%20a%2Bkey/that=has.expired", "x=%22bot-key%22", "x=%252Fa%253Fk%253D\(long)",
             ]
             for field in fields {
                 _ = try await node.get(start + "a=1&\(field)&b=2")
@@ -42,6 +43,15 @@ private let bot = TestServer.client("bot", "apps: [wx1], can: [call, login, obse
             #expect(targets().isEmpty)
             #expect(try await node.get(path, key: "named-key").body == "{}")
             #expect(try await node.get("/tcb/databasequery", key: "named-key").body == "{}")
+        }
+    }
+
+    @Test(arguments: ["/cgi-bin/media/get", "/cgi-bin/material/get_material"])
+    func `a download that is not marked as a file raises no alarm`(path: String) async throws {
+        let file = "HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\n\r\n{\"errcode\":40164,\"errmsg\":\"203.0.113.66\"}"
+        try await TestServer.withEcho(bot, answering: { _ in file }) { node, _ throws in
+            #expect(try await node.get(path, key: "bot-key").errcode == 40164)
+            #expect(node.provider.with { $0.addressRefusals.isEmpty })
         }
     }
 
@@ -84,6 +94,8 @@ private let bot = TestServer.client("bot", "apps: [wx1], can: [call, login, obse
         ("/gettoken?corpid=ww1&corpsecret=corp-key", "/cgi-bin/gettoken"),
         ("/cgi-bin/cgi-bin/gettoken?corpid=ww1&corpsecret=corp-key", "/cgi-bin/gettoken"),
         ("/wechat/cgi-bin/token?appid=wx1&secret=shop-key", "/cgi-bin/token"),
+        ("/cgi-bingettoken?corpid=ww1&corpsecret=corp-key", "/cgi-bin/gettoken"),
+        ("/jscode2session?appid=wx1&secret=bot-key", "/sns/jscode2session"),
         ("/stable_token", "/cgi-bin/stable_token"),
         ("/ticket/getticket?access_token=bot-key", "/cgi-bin/ticket/getticket"),
         ("/cgi-bin/sns/jscode2session?appid=wx1&secret=bot-key", "/sns/jscode2session"),

@@ -57,6 +57,13 @@ private let both = TestServer.client("bot", "apps: [wx1], can: [call, login]")
         }
     }
 
+    @Test func `a trusted proxy may send Forwarded beside X-Forwarded-For`() async throws {
+        try await TestServer.withWeChat(both) { node, _ throws in
+            let headers = ["X-Forwarded-For: 10.0.0.7", "Forwarded: for=10.0.0.7;proto=https"]
+            #expect(try await node.get(userInfo, headers: headers).status == 200)
+        }
+    }
+
     @Test(arguments: ["", ", from: [127.0.0.1]"])
     func `an untrusted peer with X-Forwarded-For is sent to WeChat, without our keys`(from: String) async throws {
         let client = TestServer.client("bot", "apps: [wx1], can: [call, login]\(from)")

@@ -156,6 +156,18 @@ import WeChatSimulator
         }
     }
 
+    @Test(arguments: ["%", "\\u00"]) func `an escaped echo of the AppSecret is not passed on`(
+        escape: String
+    ) async throws {
+        let echo = TestServer.appSecret.utf8.map { escape + [$0].hex }.joined()
+        let answer = "HTTP/1.1 200 OK\r\n\r\n{\"errcode\":40066,\"errmsg\":\"\(echo)\"}"
+        try await TestServer.withEcho(Self.clients, answering: { _ in answer }) { node, _ in
+            let reply = try await node.get(login("c"))
+            #expect(!reply.body.contains(echo))
+            #expect(reply.head.first?.hasSuffix("502 Bad Gateway") == true)
+        }
+    }
+
     @Test func `a login ends only the address alarm that a login raised`() async throws {
         try await TestServer.withWeChat(Self.clients) { node, wechat in
             var isRaised: Bool { node.provider.with { !$0.addressRefusals.isEmpty } }
