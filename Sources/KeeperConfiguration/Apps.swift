@@ -97,7 +97,7 @@ extension App {
 
 extension String {
     /// Whether this begins as WeCom's ids do; older corporations have `wx…`, which cannot be told from an appid.
-    package var looksLikeCorpID: Bool { utf8.starts(with: "ww".utf8) }
+    package var looksLikeCorpID: Bool { lowercased().utf8.starts(with: "ww".utf8) }
 }
 
 extension Value {

@@ -12,8 +12,10 @@ struct AppToken {
         case put
         case fetch(Cause)
         case probe
-        /// Ask another node for the credential.
+        /// Ask the last leader for the credential.
         case ask(Member)
+        /// Ask a peer what it has.
+        case lookUp(Member)
     }
 
     /// What callers and other nodes are waiting for.
@@ -125,7 +127,7 @@ struct AppToken {
 
     /// Whether WeChat rejects this node's settings for the app's token, above all its AppSecret.
     var isStopped: Bool { backoff?.reaction == .stop }
-    private var isProvisional: Bool { credential?.isProvisional == true }
+    var isProvisional: Bool { credential?.isProvisional == true }
 
     // MARK: What to do next
 
@@ -133,7 +135,7 @@ struct AppToken {
         let situation = context.situation
         let ordinary: Duty = situation.isLeader ? .lead : .follow
         guard app.line != .classic else { return ordinary }
-        let awaitsLeadersResult = isProvisional && !situation.isLeader
+        let awaitsLeadersResult = !situation.isLeader && (isProvisional || situation.leaderHasProvisional)
         guard situation.isWithoutStore || awaitsLeadersResult else { return ordinary }
         return situation.canAskLeader && context.now >= inquiry.leaderUnableUntil ? .ask : .standIn
     }
@@ -152,14 +154,19 @@ struct AppToken {
             consider(.put, at: nextWrite)
         }
         if let request = nextRequest(context) { consider(.ask(request.node), at: request.at) }
+        if let lookup = nextLookup(context) { consider(.lookUp(lookup.peer), at: lookup.at) }
         guard !app.line.isTicket, usableCredential(at: now) != nil else { return next }
         if duty(context).callsWeChat {
             if demand.hasReport { consider(.probe, at: now) }
             consider(.probe, at: nextCheck)
             let canFetch = watchesByFetching && backoff?.until ?? .origin <= nextWatch
             consider(canFetch ? .fetch(.watch) : .probe, at: nextWatch)
-        } else if context.situation.isIsolated, app.line == .classic {
-            consider(.probe, at: nextCheck)
+        } else if app.line == .classic {
+            if context.situation.isIsolated { consider(.probe, at: nextCheck) }
+            // Nobody can replace the token, but this node can stop vouching for it.
+            if context.situation.isWithoutStore, demand.hasReport {
+                consider(.probe, at: probedAt.map { $0 + Schedule.verdictLife } ?? now)
+            }
         }
         return next
     }
@@ -211,15 +218,19 @@ struct AppToken {
         return next
     }
 
-    /// Whom this node will next ask for the credential, and when.
+    /// When this node will next ask a peer for a credential that it cannot fetch itself, and which peer.
+    private func nextLookup(_ context: Context) -> (peer: Member, at: Instant)? {
+        guard context.situation.isWithoutStore else { return nil }
+        // Perhaps only this node has lost the store, and the others have replaced the classic token.
+        let mayMissRotation = app.line == .classic && context.situation.isIsolated
+        let cannotReachWeChat = duty(context) == .standIn && trouble?.contact == .failed
+        guard mayMissRotation || cannotReachWeChat else { return nil }
+        let peers = context.peers
+        return peers.isEmpty ? nil : (peers[inquiry.turn % peers.count], inquiry.notBefore)
+    }
+
+    /// When this node will next ask the last leader for the credential.
     private func nextRequest(_ context: Context) -> (node: Member, at: Instant)? {
-        if app.line == .classic {
-            // Perhaps only this node has lost the store, and the others have replaced the token.
-            guard context.situation.isIsolated, context.situation.isWithoutStore else { return nil }
-            let peers = context.peers
-            guard !peers.isEmpty else { return nil }
-            return (peers[inquiry.turn % peers.count], inquiry.notBefore)
-        }
         // A node that stands in only because the leader was unable asks again when that has had time to pass.
         let duty = duty(context)
         guard duty == .ask || duty == .standIn, context.situation.canAskLeader, let leader = context.lastLeader else {
@@ -262,7 +273,9 @@ struct AppToken {
             guard let credential else { return }
             activity = .probing(credential.fingerprint, isReported: demand.hasReport)
             context.actions.append(.probe(app.id, credential.token, deadline: context.callDeadline))
-        case .ask(let node): ask(node, &context)
+        case .ask(let leader):
+            activity = .asking(forward(RefreshRequest(app: app.id, reason: .renewal), to: leader, &context))
+        case .lookUp(let peer): lookUp(at: peer, &context)
         }
     }
 
@@ -512,7 +525,8 @@ struct AppToken {
         } else if record != nil, holdsOurCredential, unstoredCallAt == nil {
             doubtSince = nil
         }
-        if let record, holdsOurCredential, old == nil || !context.situation.isLeader { trouble = record.trouble }
+        let followsRecord = !isOfAnotherAccount && (old == nil || !context.situation.isLeader)
+        if let record, holdsOurCredential, followsRecord { trouble = record.trouble }
         if trouble != nil { isAwaited = false }
         // Whether the token works is for the leader to say.
         if old == nil || !context.situation.isLeader && !context.situation.isIsolated {
@@ -557,12 +571,12 @@ struct AppToken {
         return context.forward(request, to: node)
     }
 
-    private mutating func ask(_ node: Member, _ context: inout Context) {
-        let forward = forward(RefreshRequest(app: app.id, reason: .renewal), to: node, &context)
-        guard app.line == .classic else { return activity = .asking(forward) }
-        // Nothing waits for this answer, so a dead peer cannot take the places that renewals need.
+    /// Nothing waits for the answer, so a dead peer cannot take the places that renewals need.
+    private mutating func lookUp(at peer: Member, _ context: inout Context) {
+        _ = forward(RefreshRequest(app: app.id, reason: .lookup), to: peer, &context)
+        let pause = app.line == .classic ? context.schedule.closeWatch : Schedule.lookupPause
         inquiry.turn += 1
-        inquiry.notBefore = context.nextCloseWatch
+        inquiry.notBefore = context.now + max(pause, context.checkRound)
     }
 
     /// Takes in another node's answer to a request of ours or of a caller; nil if there was none.
@@ -571,14 +585,16 @@ struct AppToken {
             activity = nil
             inquiry.notBefore = context.now + Schedule.retryPause
         }
-        if app.line == .classic, forward.request.reason == .renewal {
+        if forward.request.reason == .lookup {
             inquiry.unansweredTurns = answer == nil ? inquiry.unansweredTurns + 1 : 0
         }
         let reliesOnLeader = duty(context) == .ask && forward.request.reason != .order
         if case .token(let theirs, let time, _, _) = answer {
             learn(theirs.received(storeTime: time, sentAt: forward.sentAt), from: forward, context)
         }
-        if reliesOnLeader, let answer { heardFromLeader(answer, to: forward.request, context) }
+        if reliesOnLeader, forward.request.reason != .lookup, let answer {
+            heardFromLeader(answer, to: forward.request, context)
+        }
     }
 
     /// Does with the last leader's answer what a follower otherwise does with the record.
@@ -621,10 +637,17 @@ struct AppToken {
         if theirs.isProvisional || isProvisional {
             // See `RefreshRequest.held`.
             let isComparable = app.line != .classic && forward.request.held == ownCredential?.fingerprint
-            if isComparable, theirs.comes(from: app) { adopt(theirs, context) }
+            // A peer may know less about a ticket's life than we do.
+            let addsNothing = forward.request.reason == .lookup && !isNews(theirs)
+            if isComparable, !addsNothing, theirs.comes(from: app) { adopt(theirs, context) }
         } else if theirs.version > credential?.version ?? 0 {
             adopt(theirs, context)
         }
+    }
+
+    private func isNews(_ theirs: Credential) -> Bool {
+        guard let credential, credential.token == theirs.token else { return true }
+        return theirs.expiresAt > credential.expiresAt
     }
 
     /// Whether the node that sent `request`, which has waited `since` then, may hold a newer credential than ours.
@@ -677,7 +700,7 @@ struct AppToken {
         case .refused(let refusal):
             // Take the caller's word, unless a rotation would end the previous token while callers still use it.
             let isHarmless = app.line != .classic || now - credential.fetchedAt >= context.schedule.overlap
-            if isReported, isHarmless { death = .reported }
+            if isReported, isHarmless, duty(context).callsWeChat { death = .reported }
             (obstacle, failedChecks.wasRefused) = (refusal.trouble, true)
         case .inconclusive(let trouble):
             // WeCom hands out tokens to addresses from which it refuses every other call.
@@ -695,6 +718,7 @@ struct AppToken {
     ///
     /// Such a one is kept only so that this node does not fight over the record with nodes that are configured otherwise.
     private var ownCredential: Credential? { credential?.account == app.account ? credential : nil }
+    private var isOfAnotherAccount: Bool { credential != nil && ownCredential == nil }
 
     private func usableCredential(at now: Instant) -> Credential? {
         guard let ownCredential, death == nil, now < ownCredential.expiresAt else { return nil }
@@ -721,7 +745,7 @@ struct AppToken {
             usable.map { .token($0, time: now, refreshed: isNew, stillValid: stillValid) }
         }
         switch request.reason {
-        case .renewal where app.line == .classic:
+        case .lookup:
             return doubtSince == nil ? token() ?? .noLeader : .noLeader
         case .renewal:
             guard callsWeChat else { return nil }
@@ -807,7 +831,7 @@ struct AppToken {
     func state(_ context: Context) -> AppState {
         let schedule = context.schedule
         return AppState(
-            app: app, credential: ownCredential, isOfAnotherAccount: credential != nil && ownCredential == nil,
+            app: app, credential: ownCredential, isOfAnotherAccount: isOfAnotherAccount,
             promisedUntil: death != nil ? .origin : doubtSince.map { $0 + schedule.usableOverlap },
             doubtShowsAt: death != nil ? .origin : doubtSince.map { $0 + schedule.callTimeout } ?? .never,
             trouble: trouble, nextAttempt: nextAttempt(context), rotationsToday: limiter.rotations,

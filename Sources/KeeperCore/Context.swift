@@ -18,6 +18,8 @@ struct Context {
         var isWithoutStore = false
         /// Whether another node led last, and has not left us without an answer for `Schedule.answerWait`.
         var canAskLeader = false
+        /// Whether the leader serves something that it has not yet fetched again, so that a record may be outdated.
+        var leaderHasProvisional = false
 
         var isLeader: Bool { term != nil }
     }

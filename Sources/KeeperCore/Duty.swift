@@ -12,7 +12,7 @@ enum Duty {
     case lead
     /// Take the results from the store.
     case follow
-    /// Ask the node that led last, because the store is away or cannot replace our provisional credential.
+    /// Ask the node that led last, because the store is away, or one of us still has something provisional.
     case ask
     /// Fetch provisionally, because this node led last or has nobody to ask.
     case standIn

@@ -52,13 +52,16 @@ public struct RefreshRequest: Hashable, Codable, Sendable {
         case report(Fingerprint)
         /// An operator wants a new token even if the current one works.
         case order
-        /// A node that cannot get the credential from the store wants the newest one.
+        /// A node that cannot get the credential from the store wants the newest one from the node that led last.
         case renewal
+        /// A node that can get it neither from the store nor from WeChat wants whatever a peer has.
+        case lookup
 
+        var isBetweenNodes: Bool { self == .renewal || self == .lookup }
         var isReport: Bool { if case .report = self { true } else { false } }
     }
 
-    /// The app; for a renewal, it may also be a ticket.
+    /// The app; between nodes, it may also be a ticket.
     public var app: AppID
     /// Who is asking.
     public var reason: Reason
@@ -80,12 +83,12 @@ public struct RefreshRequest: Hashable, Codable, Sendable {
 public struct Forward: Hashable, Sendable {
     /// What is asked.
     public var request: RefreshRequest
-    /// Who is asked: the node that led last or, for the renewal of a classic token, any peer.
+    /// Who is asked: the node that led last or, for a lookup, any peer.
     public var node: Member
     var sentAt: Instant
 
     /// How long to wait for the answer.
-    public var timeout: Duration { request.reason == .renewal ? Schedule.answerWait : Schedule.longestWait }
+    public var timeout: Duration { request.reason.isBetweenNodes ? Schedule.answerWait : Schedule.longestWait }
 }
 
 /// The answer to a `RefreshRequest`, for a caller or for the node that forwarded it.

@@ -4,11 +4,11 @@ struct Inquiry {
     var notBefore = Instant.origin
     /// Until then the last leader is of no help: it cannot reach WeChat, or does not keep this account.
     var leaderUnableUntil = Instant.origin
-    /// Whether to ask the last leader without waiting for the renewal or the watch.
-    var isUrgent = false
+    /// Whether to ask the last leader without waiting for the renewal or the watch, as a node does the first time.
+    var isUrgent = true
     /// When the last leader last sent its credential, or WeChat's refusal.
     private var answeredAt = Instant.origin
-    /// Counts the requests for a classic token, which go to the peers in turn.
+    /// Counts the lookups, which go to the peers in turn.
     var turn = 0
     /// How many of those in a row got no answer at all.
     var unansweredTurns = 0

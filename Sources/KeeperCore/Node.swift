@@ -108,7 +108,7 @@ public struct Node: Sendable {
         case .forwarded(let forward, let answer): forwarded(forward, answer)
         case .asked(let waiter, let request, let isForwarded):
             context.waiterCount += 1
-            let isAllowed = !request.app.isTicket || request.reason == .renewal
+            let isAllowed = !request.app.isTicket || request.reason.isBetweenNodes
             guard let index = indices[request.app], index < appCount, isAllowed else {
                 return context.answer(waiter, .unknownApp)
             }
@@ -209,9 +209,10 @@ public struct Node: Sendable {
         waiters[index].forwarded(forward, takesOver ? nil : answer, &context)
         settle(index)
 
-        // Any node answers for a classic token, so that shows nothing about who looks after the others.
+        // Any node answers a lookup, and some a report of a classic token. That shows nothing about who fetches.
         let isFromLeader = forward.node.incarnation == context.lastLeader?.incarnation
-        guard isFromLeader, answer?.isFinal == true, tokens[index].app.line != .classic else { return }
+        let showsDuty = forward.request.reason != .lookup && tokens[index].app.line != .classic
+        guard isFromLeader, showsDuty, answer?.isFinal == true else { return }
         context.unansweredSince = .never
         updateSituation()
     }
@@ -232,6 +233,7 @@ public struct Node: Sendable {
         let isSilent = context.now >= context.unansweredSince + Schedule.answerWait
         context.lastLeader = lease.holder
         context.situation.canAskLeader = isAnotherNode && !isSilent
+        context.situation.leaderHasProvisional = isAnotherNode && lease.holder?.hasProvisional == true
         state.isWithoutStore = context.situation.isWithoutStore
     }
 
@@ -245,7 +247,8 @@ public struct Node: Sendable {
 
     private mutating func handOver(ifOthersDifferIn app: AppID) {
         guard context.situation.isLeader, !context.situation.isWithoutStore else { return }
-        if handover.shouldResign(over: app, peers: state.peers) { resign(.secretRefused) }
+        let token = indices[app].flatMap { tokens[$0].credential?.fingerprint }
+        if handover.shouldResign(over: app, token: token, peers: state.peers) { resign(.secretRefused) }
     }
 
     private mutating func resign(_ reason: Notice.Resignation) {
@@ -290,6 +293,7 @@ public struct Node: Sendable {
             return context.send(.release(state.me.name))
         }
         retrySilentLeader()
+        state.me.hasProvisional = tokens.prefix(appCount).contains(where: \.isProvisional)
         state.me.reachesWeChat = lease.reachesWeChat(at: now)
         if let time = storeTime(at: now), (time - state.me.tickedAt).isAbove(Schedule.stampPeriod) {
             state.me.tickedAt = time

@@ -64,6 +64,8 @@ public struct Schedule: Equatable, Sendable {
     static let sweep = (records: 64, period: Duration.seconds(1))
     /// The store counts as away when ticks have been failing for this long, which one lost tick never does.
     static let outageAfter = Duration.milliseconds(500)
+    /// A node that stands in and cannot reach WeChat asks a peer this often; a WeCom token may be about to end.
+    static let lookupPause = Duration.seconds(1)
     /// WeChat's `expires_in` for a classic token.
     static let classicLife = Duration.seconds(7200)
     /// The pause before a write or a forward is repeated.

@@ -7,8 +7,8 @@ struct SecretHandover {
     var otherSecrets: [AppID: [NodeName: Fingerprint]] = [:]
 
     private var secrets: [AppID: Secret] = [:]
-    /// For each app whose current secret was refused, the other secrets that have had their turn.
-    private var tried: [AppID: Set<Fingerprint>] = [:]
+    /// For each app whose current secret was refused: the other secrets that have had their turn, and the token then.
+    private var tried: [AppID: (secrets: Set<Fingerprint>, token: Fingerprint?)] = [:]
 
     mutating func configure(_ apps: [App]) {
         let previous = secrets
@@ -17,11 +17,14 @@ struct SecretHandover {
     }
 
     /// Notes that WeChat refuses this node's AppSecret for `app`.
+    /// - Parameter token: the app's current one. A new token shows that the last handover worked, so it does not count.
     /// - Returns: whether the node should give up the lease now.
-    mutating func shouldResign(over app: AppID, peers: [Member]) -> Bool {
-        let untried = alternatives(for: app, among: peers).subtracting(tried[app] ?? [])
+    mutating func shouldResign(over app: AppID, token: Fingerprint?, peers: [Member]) -> Bool {
+        var failed: Set<Fingerprint> = []
+        if let last = tried[app], last.token == token { failed = last.secrets }
+        let untried = alternatives(for: app, among: peers).subtracting(failed)
         guard !untried.isEmpty else { return false }
-        tried[app, default: []].formUnion(untried)
+        tried[app] = (failed.union(untried), token)
         return true
     }
 

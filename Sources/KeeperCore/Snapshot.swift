@@ -208,8 +208,9 @@ public struct AppState: Equatable, Sendable {
     func alarms(isSingleNode: Bool, at now: Instant) -> [Alarm] {
         var alarms: [Alarm] = []
         if !works(at: now) {
-            let needsStore = app.line == .classic && isWithoutStore && !isSingleNode
-            let cause = needsStore ? Trouble("classic-needs-redis") : trouble
+            var cause = trouble
+            if trouble == nil, isOfAnotherAccount { cause = Trouble("other-account") }
+            if app.line == .classic, isWithoutStore, !isSingleNode { cause = Trouble("classic-needs-redis") }
             let trouble = Trouble("no-token", ["token": .text(app.id.noun), "cause": cause.map { .trouble($0) }])
             alarms.append(Alarm(.noToken, trouble, app: app.id))
         } else if let credential, app.line == .classic, isWithoutStore, !isSingleNode {

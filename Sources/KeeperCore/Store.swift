@@ -70,6 +70,8 @@ public struct Member: Hashable, Codable, Sendable {
     public var appsDigest: UInt64 = 0
     /// `Inventory.digest`; the shell fills it in.
     public var inventoryDigest: Fingerprint?
+    /// Whether it serves something that the store does not hold; see `Duty`.
+    var hasProvisional = false
     /// False for a while after it could not reach WeChat, or WeChat refused its address.
     public var reachesWeChat = true
     /// One of each kind of its `Snapshot.shellAlarms`, so that every node's page can show them; the shell fills it in.

@@ -6,7 +6,7 @@ import Synchronization
 /// Finds out where the other nodes' apps and clients differ from this node's.
 ///
 /// Every heartbeat carries a digest. Only when a peer's is not ours do we ask that peer for its whole `Inventory`,
-/// because that may list thirty thousand items. Without the store there are no heartbeats, so the last result stands.
+/// because that may list thirty thousand items. While the store is away, we ask the peers for their digests too.
 final class InventoryMonitor: Sendable {
     private static let period = Duration.seconds(1)
 
@@ -57,10 +57,8 @@ final class InventoryMonitor: Sendable {
         var reported: [Difference] = []
         while (try? await Task.sleep(for: Self.period)) != nil {
             let node = table.node
-            guard !node.isWithoutStore else { continue }
-            let differing = node.peers.filter { $0.inventoryDigest != nil && $0.inventoryDigest != digest }
-            findings = await compare(with: differing, previous: findings)
-            let differences = differing.flatMap { findings[$0.name]?.differences ?? [] }
+            findings = await compare(with: node.peers, previous: findings, hasHeartbeats: !node.isWithoutStore)
+            let differences = node.peers.flatMap { findings[$0.name]?.differences ?? [] }
             guard differences != reported else { continue }
             reported = differences
             report(Comparison(differences, on: node.me.name))
@@ -68,10 +66,15 @@ final class InventoryMonitor: Sendable {
     }
 
     /// Asks all at once, so that a peer that does not answer delays the result only once.
-    private func compare(with peers: [Member], previous: [NodeName: Finding]) async -> [NodeName: Finding] {
-        await withTaskGroup(of: (NodeName, Finding).self) { group in
+    private func compare(
+        with peers: [Member], previous: [NodeName: Finding], hasHeartbeats: Bool
+    ) async -> [NodeName: Finding] {
+        await withTaskGroup(of: (NodeName, Finding?).self) { group in
             for peer in peers {
-                group.addTask { (peer.name, await self.compare(with: peer, previous: previous[peer.name])) }
+                group.addTask {
+                    let theirs = hasHeartbeats ? peer.inventoryDigest : await self.peers.inventoryDigest(of: peer)
+                    return (peer.name, await self.compare(with: peer, digest: theirs, previous: previous[peer.name]))
+                }
             }
             var findings: [NodeName: Finding] = [:]
             for await (name, finding) in group { findings[name] = finding }
@@ -79,8 +82,10 @@ final class InventoryMonitor: Sendable {
         }
     }
 
-    private func compare(with peer: Member, previous: Finding?) async -> Finding {
-        if let previous, previous.ours == digest, previous.theirs == peer.inventoryDigest { return previous }
+    /// Nil if the peer's digest is ours, or unknown.
+    private func compare(with peer: Member, digest theirDigest: Fingerprint?, previous: Finding?) async -> Finding? {
+        guard let theirDigest, theirDigest != digest else { return nil }
+        if let previous, previous.ours == digest, previous.theirs == theirDigest { return previous }
         guard let theirs = try? await peers.inventory(of: peer) else {
             return Finding(ours: digest, theirs: nil, differences: [Difference(peer.name, .unknown)])
         }

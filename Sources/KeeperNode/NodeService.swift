@@ -181,6 +181,7 @@ extension NodeService: Provider {
     var snapshot: Snapshot { table.snapshot }
     var isDraining: Bool { table.isDraining }
     var inventory: Inventory { inventories.inventory }
+    var inventoryDigest: Fingerprint { inventories.digest }
     var measurements: Measurements { reporter.measurements.withLock { $0 } }
 
     func read(_ app: AppID) -> TokenReading { table.read(app) }

@@ -44,6 +44,7 @@ package final class Peers: Sendable {
     enum Question: Codable {
         case refresh(RefreshRequest)
         case inventory
+        case inventoryDigest
 
         /// In bytes; an inventory takes up to 250 for each of 30 000 apps and clients.
         var longestReply: Int { if case .inventory = self { 16 << 20 } else { 1 << 20 } }
@@ -60,6 +61,7 @@ package final class Peers: Sendable {
     enum Reply: Codable, Equatable {
         case answer(RefreshAnswer)
         case inventory(Inventory)
+        case inventoryDigest(Fingerprint)
         case wrongTime(now: Instant)
     }
 
@@ -96,6 +98,13 @@ package final class Peers: Sendable {
         let reply = try await ask(.inventory, of: node, timeout: Self.inventoryTimeout)
         guard case .inventory(let inventory) = reply else { throw Self.trouble(asking: node, "wrong reply") }
         return inventory
+    }
+
+    /// Asks a node for what its heartbeats would say about its inventory; nil if it does not answer.
+    package func inventoryDigest(of node: Member) async -> Fingerprint? {
+        let reply = try? await ask(.inventoryDigest, of: node, timeout: Schedule.answerWait)
+        guard case .inventoryDigest(let digest) = reply else { return nil }
+        return digest
     }
 
     private func ask(_ question: Question, of node: Member, timeout: Duration) async throws(Trouble) -> Reply {
@@ -142,6 +151,7 @@ package final class Peers: Sendable {
                     "forwarded refresh", metadata: ["app.id": "\(request.app)", "request": "\(request.trace ?? "")"])
                 reply = .answer(await provider.refresh(request, isForwarded: true))
             case .inventory: reply = .inventory(provider.inventory)
+            case .inventoryDigest: reply = .inventoryDigest(provider.inventoryDigest)
             }
         }
         return Array(seal.seal(reply, for: "reply \(message.nonce)").utf8)

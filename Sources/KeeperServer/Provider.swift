@@ -22,6 +22,8 @@ package protocol Provider: Sendable {
     var snapshot: Snapshot { get }
     /// The hashes of its apps and clients; takes time in proportion to their number.
     var inventory: Inventory { get }
+    /// The same as `inventory.digest`, at no cost.
+    var inventoryDigest: Fingerprint { get }
     /// What the node has counted since it started.
     var measurements: Measurements { get }
 

@@ -48,6 +48,9 @@ let messageTable = """
     clients-differ.limits warning
       client {name} has different limits on node {node} than on {other} | give it the same limits on every node, then reload (systemctl reload wxkeeper)
       客户端 {name} 的限流配置在节点 {node} 和 {other} 上不一致 | 请统一各节点上该客户端的 limits，然后重新加载（systemctl reload wxkeeper）
+    other-account
+      the only one known was fetched with another corpid, secret or base-url | give the app the same settings on every node, then reload (systemctl reload wxkeeper)
+      现有的是用另一组 corpid、secret 或 base-url 获取的 | 请统一各节点上该应用的配置，然后重新加载（systemctl reload wxkeeper）
     more-differences warning
       the nodes' configurations have further differences ({count}) | copy apps and clients from one node to all the others, then reload (systemctl reload wxkeeper)
       各节点的配置另有 {count} 处不一致 | 请以一个节点为准，把 apps 和 clients 复制到其他节点，然后重新加载（systemctl reload wxkeeper）
@@ -642,8 +645,8 @@ let messageTable = """
       cannot read the history: {cause} | check the status page
       无法读取历史记录：{cause} | 请查看状态页
     step-down.not-leader
-      this node is not the leader | ask the leader<, {node} at {address}>
-      本节点不是 leader | 请到 leader 上操作<：{node}（{address}）>
+      this node is not the leader | ask the leader<, {node} at {address}>; while Redis is away, there is none
+      本节点不是 leader | 请到 leader 上操作<：{node}（{address}）>。Redis 故障期间没有 leader
     step-down.no-peer
       no other node could take over | start another node first
       没有其他节点可以接管 | 请先启动另一个节点

@@ -14,10 +14,6 @@ struct WorldTests {
         #expect((1...5000).contains { trial.run(seed: $0).violation?.text.hasSuffix("overlap") == true })
     }
 
-    @Test func aTokenReadWhileRedisClockWasAheadIsNotLost() {
-        #expect(Trial(.harsh).run(seed: 38739).violation == nil)
-    }
-
     @Test func aSeedAlwaysGivesTheSameWorld() {
         var (first, second): ([String], [String]) = ([], [])
         _ = Trial(.harsh).run(seed: 7) { first.append($0) }

@@ -35,6 +35,20 @@ import WeChatSimulator
         }
     }
 
+    @Test func aKeyThatOneNodeKeepsIsNamedWithoutRedisToo() async throws {
+        try await withCluster {
+            $0.clients = [Self.shop]
+        } do: { cluster in
+            for node in cluster.nodes { try await eventually(node.http, shows: #""name":"c""#) }
+            await cluster.redis.stop()
+            for node in cluster.nodes.dropLast() {
+                try node.configure(replacing: "  - " + Self.shop, with: "")
+                node.send(.hangUp)
+            }
+            for node in cluster.nodes { try await eventually(node.http, shows: "client shop is configured on node c") }
+        }
+    }
+
     @Test func leaderWithAnOldSecretHandsOverAndTheDeadTokenIsReplaced() async throws {
         try await withCluster { cluster in
             let leader = try await cluster.leader()

@@ -38,6 +38,17 @@ struct DifferenceTests {
         #expect(cluster.alarms.contains(.stopped))
     }
 
+    @Test func aHandoverThatWorkedIsNotUsedUp() {
+        let cluster = Cluster([app])
+        let updated = cluster.follower
+        for _ in 1...3 {
+            resetSecret(in: cluster, updating: [updated])
+            #expect(cluster.ask(.report(cluster.token(app)), app) == "refreshed")
+            updated.frozenUntil = cluster.world.now + 10
+            cluster.world.run(for: 15)
+        }
+    }
+
     @Test func aSecretThatIsCorrectedGetsAnotherTurn() {
         let cluster = Cluster([app])
         resetSecret(in: cluster, updating: [cluster.follower], to: "typo")

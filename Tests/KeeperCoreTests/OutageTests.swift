@@ -139,6 +139,40 @@ struct OutageTests {
         #expect(cluster.world.redis.master.records[app.id]?.credential?.token == cluster.world.weChat.newest(app.id))
     }
 
+    @Test func followersKeepAskingALeaderThatCannotFetchAgain() {
+        let cluster = Cluster([.stable])
+        let leader = cluster.startOutage()
+        cluster.world.weChat.revoke(CredentialKey.stable.id)
+        #expect(cluster.report(.stable, at: leader) == "refreshed")
+        cluster.world.weChat.refusal = Refusal(errcode: -1, .backOff)
+        cluster.world.redis.isAway = false
+        #expect(cluster.time { cluster.serves(.stable) } < 61)
+
+        let restarted = cluster.follower
+        restarted.kill()
+        restarted.start()
+        #expect(cluster.time { cluster.serves(.stable) } < 1)
+        #expect(cluster.time { cluster.running.allSatisfy { $0.health.illCount == 1 } } < 61)
+    }
+
+    @Test func aLastLeaderThatCannotReachWeChatGetsEverythingFromItsPeers() {
+        let apps: [CredentialKey] = [.stable, .stableTicket, .wecom]
+        let cluster = Cluster(apps)
+        let leader = cluster.startOutage()
+        leader.obstacle = .timeout
+        var gaps = 0
+        cluster.run(for: 15_000, every: 0.5) { gaps += apps.count { leader.read($0.id) == nil } }
+        #expect(gaps == 0)
+    }
+
+    @Test func aReportStopsANodeFromVouchingForADeadClassicToken() {
+        let cluster = Cluster()
+        let node = cluster.node(otherThan: cluster.startOutage())
+        cluster.world.weChat.revoke(CredentialKey.classic.id)
+        #expect(cluster.report(.classic, at: node) == "noLeader")
+        #expect(node.read(CredentialKey.classic.id)?.expiresIn == 1)
+    }
+
     @Test func aLeaderThatMissedARepairLearnsOfItFromTheOthers() {
         let cluster = Cluster([.stable], schedules: Array(repeating: Schedule(watch: .zero), count: 3))
         let other = cluster.follower

@@ -102,6 +102,19 @@ struct StoreTests {
         #expect(Set(cluster.alarms) == [.foreignWriting])
     }
 
+    @Test func aTokenReadWhileRedisClockWasAheadIsNotLost() {
+        let cluster = Cluster()
+        let node = cluster.follower
+        // Otherwise the leader would notice the jump, and store the token again.
+        cluster.leader.frozenUntil = cluster.world.now + 1
+        cluster.world.redis.clockOffset += 10_000
+        node.kill()
+        node.start()
+        cluster.world.run(for: 0.5)
+        cluster.world.redis.clockOffset -= 10_000
+        #expect(cluster.time { cluster.serves() } < 3)
+    }
+
     @Test(arguments: [-10_000.0, 10_000]) func aJumpOfRedisClockMovesNoExpiry(jump: Double) {
         let cluster = Cluster()
         cluster.world.run(for: 200)

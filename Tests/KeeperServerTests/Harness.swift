@@ -176,6 +176,7 @@ final class Wire: Sendable {
 /// A leader whose clock stands still; each credential starts as `token-ID`, with an hour left.
 final class FakeProvider: Provider {
     let inventory = Inventory(items: [:], digest: Fingerprint("none"))
+    var inventoryDigest: Fingerprint { inventory.digest }
     struct State {
         var snapshot: Snapshot
         var now = Instant.seconds(100)
