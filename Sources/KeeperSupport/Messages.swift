@@ -223,8 +223,8 @@ let messageTable = """
       until this is fixed, classic tokens are not renewed; other tokens and tickets still are
       故障期间只有 api: classic 的应用暂停刷新，其他应用的 token 和 ticket 照常刷新
     classic-expiring critical
-      the classic token ends in {time}, and cannot be renewed without Redis | bring Redis back before then, and do not restart wxkeeper meanwhile; a node that restarts has no classic token
-      普通版 token 还有 {time}过期，Redis 恢复前无法刷新 | 请在过期前恢复 Redis，在此之前不要重启 wxkeeper。节点重启后会丢失普通版 token
+      the classic token ends in {time}, and cannot be renewed without Redis | bring Redis back before then, and do not restart wxkeeper meanwhile; a node that restarts has no classic token; if Redis will take longer, switch the app to api: stable and reload every node
+      普通版 token 还有 {time}过期，Redis 恢复前无法刷新 | 请在过期前恢复 Redis，在此之前不要重启 wxkeeper。节点重启后会丢失普通版 token。来不及恢复时，可把该应用改为 api: stable 并重新加载所有节点
     classic-needs-redis
       a classic token cannot be fetched without Redis | bring Redis back, or switch the app to api: stable and reload every node (systemctl reload wxkeeper)
       Redis 恢复前无法获取普通版 token | 请恢复 Redis，或把该应用改为 api: stable 并重新加载所有节点（systemctl reload wxkeeper）

@@ -114,7 +114,7 @@ function drawTiles() {
   const rate = rates.reduce((sum, node) => sum + node.rate, 0), names = rates.map(node => node.name).sort().join(", ");
   fill("#tiles",
     tile(t("Shortest token left", "token 最短剩余时间"), left ? duration(left) : t("No token", "无 token"),
-      t(`${apps - ill} of ${apps} apps healthy`, `共 ${apps} 个应用，${ill ? `${ill} 个异常` : "全部正常"}`), !left && "bad"),
+      t(`${apps - ill} of ${apps} apps healthy`, `共 ${apps} 个应用，${ill ? `${ill} 个异常` : "均有可用 token"}`), !left && "bad"),
     tile(t("Nodes online", "在线节点"), status.stale ? "–" : `${nodes.length} / ${nodes.length + missing.length}`,
       status.leader ? t("Leader: ", "leader：") + status.leader : t("No known leader", "leader 未知"),
       missing.length && "attention"),
