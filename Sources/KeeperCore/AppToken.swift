@@ -634,13 +634,14 @@ struct AppToken {
 
     /// Takes in a credential that another node sent, unless ours is or may be newer.
     private mutating func learn(_ theirs: Credential, from forward: Forward, _ context: Context) {
+        let ourVersion = credential?.version ?? 0
         if theirs.isProvisional || isProvisional {
             // See `RefreshRequest.held`.
             let isComparable = app.line != .classic && forward.request.held == ownCredential?.fingerprint
             // A peer may know less about a ticket's life than we do.
             let addsNothing = forward.request.reason == .lookup && !isNews(theirs)
             if isComparable, !addsNothing, theirs.comes(from: app) { adopt(theirs, context) }
-        } else if theirs.version > credential?.version ?? 0 {
+        } else if theirs.version > ourVersion {
             adopt(theirs, context)
         }
     }

@@ -58,7 +58,10 @@ public struct RefreshRequest: Hashable, Codable, Sendable {
         case lookup
 
         var isBetweenNodes: Bool { self == .renewal || self == .lookup }
-        var isReport: Bool { if case .report = self { true } else { false } }
+        var isReport: Bool {
+            guard case .report = self else { return false }
+            return true
+        }
     }
 
     /// The app; between nodes, it may also be a ticket.

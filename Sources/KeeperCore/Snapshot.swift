@@ -160,8 +160,9 @@ public struct AppState: Equatable, Sendable {
     var isAwaited = false
     /// Whether the store has been away for more than a moment.
     var isWithoutStore = false
-    /// Whether the token is dead and the node is isolated. Other nodes may have a new one, and a load balancer asks
-    /// them only if this node answers with an error.
+    /// Whether the token is dead and the node is isolated.
+    ///
+    /// Other nodes may have a new one, and a load balancer asks them only if this node answers with an error.
     var isWithheld = false
     /// Whether the node is isolated and cannot check the token, or has found it dead and hears from no other node.
     var isOutOfStep = false

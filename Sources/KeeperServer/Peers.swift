@@ -47,7 +47,10 @@ package final class Peers: Sendable {
         case inventoryDigest
 
         /// In bytes; an inventory takes up to 250 for each of 30 000 apps and clients.
-        var longestReply: Int { if case .inventory = self { 16 << 20 } else { 1 << 20 } }
+        var longestReply: Int {
+            guard case .inventory = self else { return 1 << 20 }
+            return 16 << 20
+        }
     }
 
     struct Message: Codable {
