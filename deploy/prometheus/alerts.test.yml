@@ -112,7 +112,7 @@ tests:
           - exp_labels: { job: credentials-refused, severity: critical }
             exp_annotations:
               summary: 'Apps whose appid or AppSecret WeChat rejects: 1'
-              description: "Correct the configuration on every node and reload (SIGHUP). Affected: wx1 (40125) "
+              description: "Correct the configuration on every node and reload. Affected: wx1 (40125) "
               runbook: docs/operating.md#alarms
 
   - name: without a leader, a token is missing only if no node has it
