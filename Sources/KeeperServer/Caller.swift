@@ -25,12 +25,21 @@ extension KeeperServer {
         guard hasTwoParts else { return nil }
         try context.checkAddress(of: client)
         guard client.can(.call) || path.text.utf8.starts(with: "/cgi-bin/".utf8) else { return nil }
-        // Once an operator has opened the status page, the browser adds its password to requests from any site. Over
-        // plain HTTP, such a request need not differ from a program's in any header.
-        guard String(header.prefix(6)).matches("bearer") else {
+        let isBearer = String(header.prefix(6)).matches("bearer")
+        guard isBearer || !mayBeBrowser(request, of: client) else {
             throw Failure(.forbidden, Trouble("gateway.basic", ["client": .text(client.id)]))
         }
         return Caller(client: client)
+    }
+
+    /// Whether a browser may have added the Basic credentials by itself.
+    ///
+    /// Once an operator has logged in to the status page, it adds them to requests from any site, and over plain HTTP
+    /// nothing says where such a request comes from. A browser also keeps a password that the page has refused.
+    private func mayBeBrowser(_ request: Request, of client: Client) -> Bool {
+        if client.can(.observe) || client.can(.operate) { return true }
+        let hasBrowserHeader = ["Sec-Fetch-Site", "Origin", "Referer"].contains { request.header($0) != nil }
+        return hasBrowserHeader || request.header("User-Agent")?.utf8.starts(with: "Mozilla/".utf8) == true
     }
 
     /// The client whose key or pass stands in place of a token.

@@ -7,7 +7,7 @@ info:
     Send `Accept-Language: zh` for messages in Chinese. On paths that need a key, an unknown parameter is an error.
 
     Clients with the right `call` can also use WeChat's other API paths here; WeChat's documentation describes those.
-    They send a pass or their key as `access_token`, or the key as `Bearer`; Basic authentication is refused there.
+    They send a pass or their key as `access_token`, or the key as `Bearer`; Basic from browsers and operators is refused.
 
     `/sns/userinfo`, `/sns/auth` and `/sns/oauth2/refresh_token` need no key, but an address of a client with `login`;
     `/cgi-bin/webhook/*` needs an address of a client with `call`. Anybody else gets a 307 to WeChat.

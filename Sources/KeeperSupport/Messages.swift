@@ -562,8 +562,8 @@ let messageTable = """
       client {client} may not call WeChat through wxkeeper | add call to its can list
       客户端 {client} 无权通过 wxkeeper 调用微信接口 | 请在它的 can 中加上 call
     gateway.basic
-      client {client} used Basic authentication, which the gateway refuses because browsers send it by themselves | send Authorization: Bearer KEY
-      客户端 {client} 使用了 Basic 认证；浏览器会自动带上这种认证，所以网关不接受 | 请改用 Authorization: Bearer KEY
+      client {client} used Basic authentication, which the gateway refuses where a browser may have sent it by itself | send Authorization: Bearer KEY
+      客户端 {client} 使用了 Basic 认证；该请求可能是浏览器自动发出的，所以网关不接受 | 请改用 Authorization: Bearer KEY
     gateway.which-app
       client {client} has several apps | add from_appid=APPID to the query
       客户端 {client} 可以使用多个应用 | 请在 URL 中加上 from_appid=APPID

@@ -92,7 +92,7 @@ struct Demo: AsyncParsableCommand {
                 curl -s -u lab:$KEY \#(front)/token/refresh -d '{"appid":"\#(app)","access_token":"'$TOKEN'"}'
 
                 # \#(words("Send a message without ever seeing a token.", "通过网关发消息，全程不接触 token"))
-                curl -s -u caller:\#(cluster.plan.callerKey) \
+                curl -s -H 'Authorization: Bearer \#(cluster.plan.callerKey)' \
                   '\#(front)/cgi-bin/message/custom/send?from_appid=\#(app)' \
                   -d '{"touser":"OPENID","msgtype":"text","text":{"content":"hello"}}'
 

@@ -68,6 +68,17 @@ private let bot = TestServer.client("bot", "apps: [wx1], can: [call, login, obse
         }
     }
 
+    @Test func `a program that cannot open the page may use Basic, but no browser in its name`() async throws {
+        let program = TestServer.client("bot", "apps: [wx1], can: [call]")
+        let login = "Authorization: Basic " + Data("bot:bot-key".utf8).base64EncodedString()
+        try await TestServer.withEcho(program, answering: ok) { node, _ throws in
+            #expect(try await node.get("/cgi-bin/menu/get", headers: [login, "User-Agent: curl/8"]).body == "{}")
+            for mark in ["User-Agent: Mozilla/5.0", "Sec-Fetch-Site: none", "Referer: http://keeper/", "Origin: null"] {
+                #expect(try await node.get("/cgi-bin/menu/get", headers: [login, mark]).errcode == 48001)
+            }
+        }
+    }
+
     @Test func `an address that keeps sending real tokens is told what to change`() async throws {
         try await TestServer.withEcho(bot, answering: ok) { node, _ in
             var replies: [Reply] = []
