@@ -93,7 +93,7 @@ struct AppToken {
     private var failures = 0
     private var backoff: (until: Instant, trouble: Trouble, reaction: Refusal.Reaction?)?
     private var calledAt: Instant?
-    /// When the last call began that brought a credential, be it the same one.
+    /// When the last call began that brought or confirmed our credential.
     private var fetchedAt: Instant?
     /// When a call last ended that was as good as an operator's order.
     private var orderDoneAt = Instant.origin
@@ -335,7 +335,8 @@ struct AppToken {
         let new = makeCredential(for: token, life: life, from: call, context)
         (trouble, failures, backoff) = (nil, 0, nil)
         (nextWatch, nextCheck) = (context.nextWatch, .never)
-        fetchedAt = call.startedAt
+        // A result that we do not take shows nothing about the credential that we keep.
+        defer { if credential?.token == token { fetchedAt = call.startedAt } }
         if let old, old.token == token {
             if death != nil { (death, verdict) = (nil, (now + Schedule.verdictLife, nil)) }
             let isNews = (new.expiresAt - old.expiresAt).isAbove(Schedule.expiryTolerance) || old.expiresAt <= now
@@ -653,7 +654,7 @@ struct AppToken {
 
     /// Whether the node that sent `request`, which has waited `since` then, may hold a newer credential than ours.
     func mayBeBehind(_ request: RefreshRequest, since: Instant) -> Bool {
-        guard let held = request.held, app.line != .classic, request.reason != .order else { return false }
+        guard let held = request.held, app.line != .classic else { return false }
         let isKnown = credential?.fingerprint == held || credential?.earlier.contains(held) == true
         let hasAskedWeChat = fetchedAt.map { $0 >= since } ?? false
         return !isKnown && !hasAskedWeChat

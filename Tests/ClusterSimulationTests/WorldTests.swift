@@ -14,6 +14,10 @@ struct WorldTests {
         #expect((1...5000).contains { trial.run(seed: $0).violation?.text.hasSuffix("overlap") == true })
     }
 
+    @Test(arguments: [77791, 109_174, 143_081]) func theAnswerToAnOrderTakesNoNodeBackToAnOlderToken(seed: UInt64) {
+        #expect(Trial(.harsh).run(seed: seed).violation == nil)
+    }
+
     @Test func aSeedAlwaysGivesTheSameWorld() {
         var (first, second): ([String], [String]) = ([], [])
         _ = Trial(.harsh).run(seed: 7) { first.append($0) }
