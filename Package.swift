@@ -25,102 +25,232 @@ let computing =
 let linking: [LinkerSetting] =
     Context.environment["WXKEEPER_LINKING"].map { [.unsafeFlags($0.split(separator: " ").map(String.init))] } ?? []
 
-func library(
-    _ name: String, _ dependencies: [Target.Dependency] = [], embedding files: [String] = [],
-    settings: [SwiftSetting] = settings
-) -> Target {
-    .target(name: name, dependencies: dependencies, resources: files.map { .embedInCode($0) }, swiftSettings: settings)
-}
-
-func tests(_ name: String, _ dependencies: [Target.Dependency], excluding: [String] = []) -> Target {
-    .testTarget(name: name, dependencies: dependencies, exclude: excluding, swiftSettings: settings)
-}
-
 extension Target.Dependency {
     static let argumentParser: Self = .product(name: "ArgumentParser", package: "swift-argument-parser")
+    static let httpTypes: Self = .product(name: "HTTPTypes", package: "swift-http-types")
+    static let hummingbird: Self = .product(name: "Hummingbird", package: "hummingbird")
     static let hummingbirdCore: Self = .product(name: "HummingbirdCore", package: "hummingbird")
-    static let lifecycle: Self = .product(name: "ServiceLifecycle", package: "swift-service-lifecycle")
     static let logging: Self = .product(name: "Logging", package: "swift-log")
     static let nioCore: Self = .product(name: "NIOCore", package: "swift-nio")
+    static let nioEmbedded: Self = .product(name: "NIOEmbedded", package: "swift-nio")
     static let nioHTTP1: Self = .product(name: "NIOHTTP1", package: "swift-nio")
+    static let nioHTTPTypes: Self = .product(name: "NIOHTTPTypes", package: "swift-nio-extras")
+    static let nioHTTPTypesHTTP1: Self = .product(name: "NIOHTTPTypesHTTP1", package: "swift-nio-extras")
     static let nioPosix: Self = .product(name: "NIOPosix", package: "swift-nio")
+    static let nioSSL: Self = .product(name: "NIOSSL", package: "swift-nio-ssl")
+    static let nioTLS: Self = .product(name: "NIOTLS", package: "swift-nio")
+    static let serviceLifecycle: Self = .product(name: "ServiceLifecycle", package: "swift-service-lifecycle")
     static let subprocess: Self = .product(name: "Subprocess", package: "swift-subprocess")
+    static let systemPackage: Self = .product(name: "SystemPackage", package: "swift-system")
+    static let unixSignals: Self = .product(name: "UnixSignals", package: "swift-service-lifecycle")
 }
 
 let package = Package(
     name: "wxkeeper",
-    platforms: [.macOS(.v15)],
     products: [
         .executable(name: "wxkeeper", targets: ["wxkeeper"]),
         .executable(name: "wxkeeper-lab", targets: ["wxkeeper-lab"]),
     ],
     dependencies: [
         .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
+        .package(url: "https://github.com/apple/swift-http-types", from: "1.8.0", traits: []),
         .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
         .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
+        .package(url: "https://github.com/apple/swift-nio-extras", from: "1.35.2"),
+        .package(url: "https://github.com/apple/swift-nio-ssl", from: "2.37.6"),
+        .package(url: "https://github.com/apple/swift-system", from: "1.8.1"),
         .package(url: "https://github.com/hummingbird-project/hummingbird", from: "2.28.1", traits: []),
         .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.13.0"),
         .package(url: "https://github.com/swiftlang/swift-subprocess", from: "1.0.2", traits: []),
     ],
+    // Each target lists exactly what it imports, and imports only targets that come before it.
     targets: [
-        .systemLibrary(name: "CCrypto", providers: [.apt(["libssl-dev"])]),
-        .systemLibrary(name: "CCurl", providers: [.apt(["libcurl4-openssl-dev"])]),
-        .systemLibrary(name: "CHiredis", providers: [.apt(["libhiredis-dev"])]),
-        .systemLibrary(name: "CLibYAML", providers: [.apt(["libyaml-dev"])]),
-        .systemLibrary(name: "CLinux"),
-        .systemLibrary(name: "CSSL", providers: [.apt(["libssl-dev"])]),
+        // Libraries, which know nothing of WeChat or tokens.
+        .systemLibrary(name: "CCrypto", path: "Sources/Libraries/CCrypto", providers: [.apt(["libssl-dev"])]),
+        .systemLibrary(name: "CCurl", path: "Sources/Libraries/CCurl", providers: [.apt(["libcurl4-openssl-dev"])]),
+        .systemLibrary(name: "CHiredis", path: "Sources/Libraries/CHiredis", providers: [.apt(["libhiredis-dev"])]),
+        .systemLibrary(name: "CLibYAML", path: "Sources/Libraries/CLibYAML", providers: [.apt(["libyaml-dev"])]),
+        .systemLibrary(name: "CLinux", path: "Sources/Libraries/CLinux"),
+        .systemLibrary(name: "CSSL", path: "Sources/Libraries/CSSL", providers: [.apt(["libssl-dev"])]),
+        .target(name: "Basics", dependencies: ["CCrypto"], path: "Sources/Libraries/Basics", swiftSettings: settings),
+        .target(
+            name: "KeeperTLS",
+            dependencies: ["CSSL", .nioCore],
+            path: "Sources/Libraries/KeeperTLS",
+            swiftSettings: settings
+        ),
+        .target(
+            name: "CurlClient",
+            dependencies: ["Basics", "CCurl"],
+            path: "Sources/Libraries/CurlClient",
+            swiftSettings: settings
+        ),
 
-        // The product. A module may use those above it, never one below.
-        library("KeeperCore", settings: computing),
-        library("KeeperSupport", ["KeeperCore", "CCrypto", .logging]),
-        library("KeeperTLS", ["CSSL", .nioCore]),
-        library(
-            "RedisStore", ["KeeperSupport", "KeeperTLS", "CHiredis", "CLinux", .nioCore, .nioPosix],
-            embedding: ["scripts.lua"]),
-        library("WeChatClient", ["KeeperSupport", "CCurl"]),
-        library("KeeperConfiguration", ["RedisStore", "CLibYAML"]),
-        library(
-            "KeeperServer", ["KeeperConfiguration", "WeChatClient", .hummingbirdCore, .nioHTTP1],
-            embedding: ["openapi.yaml", "Page/page.html", "Page/page.css", "Page/page.js"]),
-        library("KeeperNode", ["KeeperServer", .lifecycle]),
+        // The product.
+        .target(name: "KeeperCore", dependencies: ["Basics"], swiftSettings: computing),
+        .target(name: "KeeperMessages", dependencies: ["Basics", "KeeperCore", .logging], swiftSettings: settings),
+        .target(
+            name: "KeeperStore",
+            dependencies: [
+                "Basics", "CHiredis", "CLinux", "KeeperCore", "KeeperMessages", "KeeperTLS", .logging, .nioCore,
+                .nioPosix,
+            ],
+            resources: [.embedInCode("Redis/scripts.lua")],
+            swiftSettings: settings
+        ),
+        .target(
+            name: "KeeperConfiguration",
+            dependencies: ["Basics", "CLibYAML", "CLinux", "KeeperCore", "KeeperMessages", "KeeperStore", "KeeperTLS"],
+            swiftSettings: settings
+        ),
+        .target(name: "WeChatAPI", dependencies: ["Basics", "CurlClient", "KeeperCore"], swiftSettings: settings),
+        .target(
+            name: "KeeperNode",
+            dependencies: [
+                "Basics", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperMessages", "KeeperStore",
+                "WeChatAPI", .logging, .nioCore,
+            ],
+            swiftSettings: settings
+        ),
+        .target(
+            name: "KeeperServer",
+            dependencies: [
+                "Basics", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperMessages", "KeeperNode",
+                "KeeperTLS", "WeChatAPI", .httpTypes, .hummingbirdCore, .logging, .nioCore, .nioHTTP1, .nioHTTPTypes,
+                .nioPosix,
+            ],
+            resources: [
+                .embedInCode("openapi.yaml"), .embedInCode("Page/page.html"), .embedInCode("Page/page.css"),
+                .embedInCode("Page/page.js"),
+            ],
+            swiftSettings: settings
+        ),
         .executableTarget(
-            name: "wxkeeper", dependencies: ["KeeperNode", .argumentParser], swiftSettings: settings,
-            linkerSettings: linking, plugins: ["CommitPlugin"]),
+            name: "wxkeeper",
+            dependencies: [
+                "Basics", "CLinux", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperMessages", "KeeperNode",
+                "KeeperServer", "KeeperStore", "WeChatAPI", .argumentParser, .logging, .nioCore, .serviceLifecycle,
+            ],
+            swiftSettings: settings,
+            linkerSettings: linking,
+            plugins: ["CommitPlugin"]
+        ),
         .plugin(name: "CommitPlugin", capability: .buildTool(), path: "deploy/commit"),
 
         // The laboratory.
-        library("WeChatSimulator", ["KeeperSupport", "KeeperTLS", .hummingbirdCore]),
-        library(
-            "ClusterLab", ["WeChatSimulator", "WeChatClient", .subprocess],
-            embedding: ["report.html", "../../deploy/haproxy/haproxy.cfg", "../../deploy/nginx/nginx.conf"]),
-        library("ClusterSimulation", ["KeeperCore"], settings: computing),
+        .target(
+            name: "WeChatSimulator",
+            dependencies: [
+                "Basics", "KeeperCore", "KeeperTLS", .httpTypes, .hummingbirdCore, .logging, .nioCore, .nioPosix,
+                .serviceLifecycle,
+            ],
+            path: "Sources/Lab/WeChatSimulator",
+            swiftSettings: settings
+        ),
+        .target(
+            name: "ClusterLab",
+            dependencies: [
+                "Basics", "CurlClient", "KeeperCore", "WeChatSimulator", .nioCore, .nioPosix, .subprocess,
+                .systemPackage,
+            ],
+            path: "Sources/Lab/ClusterLab",
+            resources: [
+                .embedInCode("report.html"), .embedInCode("../../../deploy/haproxy/haproxy.cfg"),
+                .embedInCode("../../../deploy/nginx/nginx.conf"),
+            ],
+            swiftSettings: settings
+        ),
+        .target(
+            name: "ClusterSimulation",
+            dependencies: ["Basics", "KeeperCore"],
+            path: "Sources/Lab/ClusterSimulation",
+            swiftSettings: computing
+        ),
         .executableTarget(
-            name: "wxkeeper-lab", dependencies: ["ClusterLab", "ClusterSimulation", .argumentParser],
-            swiftSettings: settings),
+            name: "wxkeeper-lab",
+            dependencies: [
+                "Basics", "ClusterLab", "ClusterSimulation", "KeeperCore", "KeeperMessages", "WeChatSimulator",
+                .argumentParser, .unixSignals,
+            ],
+            path: "Sources/Lab/wxkeeper-lab",
+            swiftSettings: settings
+        ),
 
-        .target(name: "TestSupport", dependencies: ["ClusterLab"], path: "Tests/TestSupport", swiftSettings: settings),
-        tests("KeeperCoreTests", ["ClusterSimulation"]),
-        tests("KeeperSupportTests", ["KeeperSupport"]),
-        tests("RedisStoreTests", ["RedisStore", "TestSupport"]),
-        tests("WeChatClientTests", ["WeChatClient", "TestSupport"]),
-        tests("KeeperConfigurationTests", ["KeeperConfiguration", "TestSupport"]),
-        tests("KeeperServerTests", ["KeeperServer", "TestSupport"]),
-        tests("KeeperNodeTests", ["KeeperNode", "TestSupport"]),
-        tests("WeChatSimulatorTests", ["WeChatSimulator", "WeChatClient"]),
-        tests("ClusterSimulationTests", ["ClusterSimulation"]),
+        // Tests.
+        .target(
+            name: "TestSupport",
+            dependencies: ["ClusterLab", .logging],
+            path: "Tests/TestSupport",
+            swiftSettings: settings
+        ),
+        .testTarget(name: "BasicsTests", dependencies: ["Basics"], swiftSettings: settings),
+        .testTarget(
+            name: "KeeperCoreTests",
+            dependencies: ["Basics", "ClusterSimulation", "KeeperCore"],
+            swiftSettings: settings
+        ),
+        .testTarget(
+            name: "KeeperStoreTests",
+            dependencies: [
+                "Basics", "KeeperCore", "KeeperMessages", "KeeperStore", "KeeperTLS", "TestSupport", .nioCore,
+                .nioPosix,
+            ],
+            swiftSettings: settings
+        ),
+        .testTarget(
+            name: "WeChatAPITests",
+            dependencies: [
+                "Basics", "CurlClient", "KeeperCore", "KeeperMessages", "TestSupport", "WeChatAPI", "WeChatSimulator",
+            ],
+            swiftSettings: settings
+        ),
+        .testTarget(
+            name: "KeeperConfigurationTests",
+            dependencies: [
+                "Basics", "KeeperConfiguration", "KeeperCore", "KeeperMessages", "KeeperStore", "TestSupport",
+            ],
+            swiftSettings: settings
+        ),
+        .testTarget(
+            name: "KeeperNodeTests",
+            dependencies: [
+                "Basics", "KeeperConfiguration", "KeeperCore", "KeeperMessages", "KeeperNode", "KeeperServer",
+                "KeeperStore", "TestSupport", "WeChatSimulator",
+            ],
+            swiftSettings: settings
+        ),
+        .testTarget(
+            name: "KeeperServerTests",
+            dependencies: [
+                "Basics", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperMessages", "KeeperNode",
+                "KeeperServer", "KeeperTLS", "TestSupport", "WeChatAPI", "WeChatSimulator", .httpTypes,
+                .hummingbirdCore, .logging, .nioCore, .nioPosix, .serviceLifecycle,
+            ],
+            swiftSettings: settings
+        ),
+        .testTarget(
+            name: "WeChatSimulatorTests",
+            dependencies: ["Basics", "CurlClient", "KeeperCore", "WeChatSimulator"],
+            swiftSettings: settings
+        ),
+        .testTarget(
+            name: "ClusterSimulationTests",
+            dependencies: ["ClusterSimulation", "KeeperCore"],
+            swiftSettings: settings
+        ),
+        .testTarget(name: "TidyTests", dependencies: [], swiftSettings: settings),
         // These three run the built programs.
-        tests("CommandTests", ["TestSupport"]),
-        tests("ClusterTests", ["TestSupport"]),
-        tests("SDKTests", ["TestSupport"], excluding: ["Programs"]),
-        tests("TidyTests", []),
+        .testTarget(name: "CommandTests", dependencies: ["TestSupport", "WeChatSimulator"], swiftSettings: settings),
+        .testTarget(
+            name: "ClusterTests",
+            dependencies: ["Basics", "CurlClient", "KeeperCore", "TestSupport", "WeChatSimulator"],
+            swiftSettings: settings
+        ),
+        .testTarget(
+            name: "SDKTests",
+            dependencies: ["KeeperCore", "KeeperMessages", "TestSupport", "WeChatSimulator"],
+            exclude: ["Programs"],
+            swiftSettings: settings
+        ),
     ]
 )
-
-// SwiftPM recompiles a module only when a direct dependency changes, and would link stale code against the others.
-var reached: [String: Set<String>] = [:]
-for target in package.targets {
-    let direct = target.dependencies.compactMap { if case .byNameItem(let name, _) = $0 { name } else { nil } }
-    let indirect = Set(direct.flatMap { reached[$0] ?? [] }).subtracting(direct)
-    target.dependencies += indirect.sorted().map { .target(name: $0) }
-    reached[target.name] = indirect.union(direct)
-}

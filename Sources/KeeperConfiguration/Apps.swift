@@ -1,5 +1,5 @@
-internal import KeeperCore
-internal import KeeperSupport
+import Basics
+import KeeperCore
 
 extension App {
     static let limit = 20_000
@@ -36,7 +36,8 @@ extension App {
             if id.rawValue.looksLikeCorpID {
                 appid.warn(
                     "this looks like a WeCom corpid; such an app needs kind: wecom and corpid in the configuration file",
-                    "这看起来是企业微信的 corpid；企业微信应用要在配置文件里填写 kind: wecom 和 corpid")
+                    "这看起来是企业微信的 corpid；企业微信应用要在配置文件里填写 kind: wecom 和 corpid"
+                )
             }
         }
         baseURL = Configuration.WeChat.url(section["base-url"])
@@ -79,7 +80,8 @@ extension App {
     private static func customMirror(_ section: Value) -> [MirrorKey] {
         guard section.isMapping else {
             section.reject(
-                allowed: ("for WeCom only { key: …, expires-key: … }", "{ key: …, expires-key: … }（企业微信只支持这种写法）"))
+                allowed: ("for WeCom only { key: …, expires-key: … }", "{ key: …, expires-key: … }（企业微信只支持这种写法）")
+            )
             return []
         }
         func key(_ value: Value, _ content: MirrorKey.Content) -> MirrorKey? {
@@ -91,7 +93,8 @@ extension App {
             }
         }
         return [key(section["key"].required, .token), key(section["expires-key"], .end(lessSeconds: 0))].compactMap(
-            \.self)
+            \.self
+        )
     }
 }
 

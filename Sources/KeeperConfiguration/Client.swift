@@ -1,6 +1,6 @@
-internal import FoundationEssentials
+package import Basics
+import FoundationEssentials
 package import KeeperCore
-package import KeeperSupport
 
 /// A program or an operator with a key, and what it may do.
 package struct Client: Sendable, Equatable {

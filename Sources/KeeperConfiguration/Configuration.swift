@@ -1,7 +1,8 @@
+package import Basics
 package import KeeperCore
-package import KeeperSupport
+package import KeeperMessages
+package import KeeperStore
 package import KeeperTLS
-package import RedisStore
 
 /// Everything that an operator decides about one node; `docs/keys.md` describes each key.
 ///
@@ -59,7 +60,8 @@ package struct Configuration: Sendable {
     ///
     /// Other sections may be wrong, and no secret file is opened for them. The cluster's `secret` is left empty.
     package static func membership(
-        file: String?, environment: [String: String]
+        file: String?,
+        environment: [String: String]
     ) throws(ConfigurationError) -> (node: NodeName, cluster: Cluster)? {
         let reader = try Reader(file: file, environment: environment)
         let root = try reader.parse(only: ["cluster", "node"])
@@ -147,7 +149,8 @@ extension Configuration {
             if section["plaintext", or: "WXKEEPER_PLAINTEXT"].flag() != true, tls == nil, !listen.isLoopback {
                 address.warn(
                     "keys and tokens cross the network unencrypted; set node.tls, or node.plaintext: true if you trust it",
-                    "密钥和 token 会以明文传输；请配置 node.tls，内网可信时也可以设置 node.plaintext: true")
+                    "密钥和 token 会以明文传输；请配置 node.tls，内网可信时也可以设置 node.plaintext: true"
+                )
             }
         }
 
@@ -169,12 +172,15 @@ extension Configuration {
             let url = given ?? "\(scheme)://\(listen)"
             if !url.hasPrefix("\(scheme):") {
                 value.warn(
-                    "this node listens with \(scheme)://, but the URL does not", "本节点监听的是 \(scheme)://，与此 URL 不一致")
+                    "this node listens with \(scheme)://, but the URL does not",
+                    "本节点监听的是 \(scheme)://，与此 URL 不一致"
+                )
             }
             if (try? HTTPURL(url))?.address.isLoopback == true, cluster?.redis.isLocal == false {
                 value.warn(
                     "nodes on other machines cannot reach \(url); set node.listen and node.advertise",
-                    "其他机器上的节点访问不到 \(url)；请设置 node.listen 和 node.advertise")
+                    "其他机器上的节点访问不到 \(url)；请设置 node.listen 和 node.advertise"
+                )
             }
             return url
         }
@@ -197,7 +203,8 @@ extension Configuration {
             } else if let user = value.reader.serviceUser, user.isDenied(writingIn: folder) {
                 value.reject(
                     "the node runs as \(user.name), who cannot write there; create the folder and chown it to that user",
-                    "节点以 \(user.name) 用户运行，该用户无法写入这个目录；请创建目录，并用 chown 把属主改为该用户")
+                    "节点以 \(user.name) 用户运行，该用户无法写入这个目录；请创建目录，并用 chown 把属主改为该用户"
+                )
             }
             return folder
         }
@@ -240,7 +247,8 @@ extension Configuration {
             if let url = try? HTTPURL(text), !url.isTLS, !url.address.isLoopback {
                 value.warn(
                     "secrets and tokens cross the network to \(url) unencrypted; use https:// if that server offers it",
-                    "AppSecret 和 token 会以明文发往 \(url)；如果对方支持，请改用 https://")
+                    "AppSecret 和 token 会以明文发往 \(url)；如果对方支持，请改用 https://"
+                )
             }
             return text
         }
@@ -278,14 +286,16 @@ extension Schedule {
             ttl: lease["ttl"].duration(in: Self.allowedTTL) ?? usual.ttl,
             callTimeout: wechat["timeout"].duration(in: Self.allowedCallTimeout) ?? usual.callTimeout,
             overlap: wechat["overlap"].duration(in: range) ?? usual.overlap,
-            watch: wechat["watch"].duration(in: range, orZero: true) ?? usual.watch)
+            watch: wechat["watch"].duration(in: range, orZero: true) ?? usual.watch
+        )
         // If a leader dies during a call, the next one waits for the lease and for that call, then makes its own.
         let repair = ttl + callWindow + callTimeout
         if overlap < repair {
             wechat["overlap"].warn(
                 "\(overlap.text) is shorter than a takeover and a repair (\(repair.text)), so callers may get a dead "
                     + "token; lower cluster.lease.ttl or wechat.timeout",
-                "\(overlap.text) 不够完成接管和修复（\(repair.text)），调用方可能拿到失效的 token；请调小 cluster.lease.ttl 或 wechat.timeout")
+                "\(overlap.text) 不够完成接管和修复（\(repair.text)），调用方可能拿到失效的 token；请调小 cluster.lease.ttl 或 wechat.timeout"
+            )
         }
     }
 }

@@ -1,4 +1,5 @@
-package import KeeperSupport
+import Basics
+package import KeeperMessages
 
 /// The same phrase in both languages.
 typealias Words = (english: String, chinese: String)
@@ -82,7 +83,8 @@ extension Problem {
     }
 
     private static let halfWidth = Dictionary(
-        uniqueKeysWithValues: zip("：，、。．［］【】｛｝“”‘’－—／＃＠＄".unicodeScalars, ":,,..[][]{}\"\"''--/#@$"))
+        uniqueKeysWithValues: zip("：，、。．［］【】｛｝“”‘’－—／＃＠＄".unicodeScalars, ":,,..[][]{}\"\"''--/#@$")
+    )
 
     private static func lookalike(_ scalar: Unicode.Scalar) -> (found: Words, allowed: Words)? {
         guard !scalar.isASCII else { return nil }

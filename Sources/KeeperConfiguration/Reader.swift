@@ -1,6 +1,6 @@
-internal import FoundationEssentials
-internal import Glibc
-internal import KeeperSupport
+import Basics
+import FoundationEssentials
+import Glibc
 
 /// One pass over a configuration: its input, the keys that were asked for, and the problems found so far.
 final class Reader {

@@ -1,6 +1,6 @@
-internal import KeeperCore
-internal import KeeperSupport
-internal import RedisStore
+import Basics
+import KeeperCore
+import KeeperStore
 
 extension RedisRoute {
     /// Reads `cluster.redis` with the sections that belong to it.
@@ -15,8 +15,13 @@ extension RedisRoute {
         guard let url else { return nil }
         if !url.isTLS { tlsSection.forbid(without: "rediss://") }
         let server = RedisEndpoint(
-            host: url.hosts[0].host, port: url.hosts[0].port, user: url.user, password: url.password,
-            database: url.database, tls: tls)
+            host: url.hosts[0].host,
+            port: url.hosts[0].port,
+            user: url.user,
+            password: url.password,
+            database: url.database,
+            tls: tls
+        )
         if let master = url.master {
             let sentinels = url.hosts.map {
                 RedisEndpoint(host: $0.host, port: $0.port, user: user, password: password, tls: tls)
@@ -76,7 +81,8 @@ private struct RedisURL {
                     found: ("a login without a colon", "@ 前面缺少冒号"),
                     allowed: (
                         "redis://:password@host or redis://user:password@host", "redis://:密码@主机 或 redis://用户名:密码@主机"
-                    ))
+                    )
+                )
             }
             user = login[0].isEmpty ? nil : String(login[0]).percentDecoded
             password = user == nil && login[1].isEmpty ? nil : Secret(String(login[1]).percentDecoded)
@@ -117,7 +123,8 @@ private struct RedisURL {
                 allowed: (
                     "%25 for %, %2F for /, %23 for #, %3F for ?; or insert the password with ${NAME}",
                     "% 写成 %25，/ 写成 %2F，# 写成 %23，? 写成 %3F；也可以用 ${NAME} 引用密码"
-                ))
+                )
+            )
         }
         return url
     }

@@ -1,5 +1,5 @@
-internal import KeeperCore
-internal import KeeperSupport
+import Basics
+import KeeperCore
 
 /// A secret is written as `{ file: … }`, `{ env: … }` or `{ value: … }`, and no part of it reaches a message.
 extension Value {
@@ -22,7 +22,9 @@ extension Value {
             return Secret(text)
         }
         reject(
-            found: found, allowed: ("\(shortest) to 512 printable ASCII characters", "\(shortest) 到 512 个可见的 ASCII 字符"))
+            found: found,
+            allowed: ("\(shortest) to 512 printable ASCII characters", "\(shortest) 到 512 个可见的 ASCII 字符")
+        )
         return nil
     }
 
@@ -44,7 +46,8 @@ extension Value {
         if !url.isTLS, !url.address.isLoopback {
             warn(
                 "http:// reveals the webhook's key on the network; use https://",
-                "http:// 会明文传输 webhook 地址，建议改用 https://")
+                "http:// 会明文传输 webhook 地址，建议改用 https://"
+            )
         }
         return secret
     }
@@ -77,7 +80,8 @@ extension Value {
             if reader.isPublic, self["value"].written?.contains("${") == false {
                 warn(
                     "every user can read the secrets in this file; chown it to the user that runs wxkeeper, then chmod 600 it",
-                    "配置文件里有密钥，但所有用户都能读；请先用 chown 把属主改为运行 wxkeeper 的用户，再执行 chmod 600")
+                    "配置文件里有密钥，但所有用户都能读；请先用 chown 把属主改为运行 wxkeeper 的用户，再执行 chmod 600"
+                )
                 reader.isPublic = false  // One warning covers the file.
             }
             return self["value"].read(("text", "文本")) { $0 }

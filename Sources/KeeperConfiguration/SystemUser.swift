@@ -1,5 +1,5 @@
-internal import CLinux
-internal import Glibc
+import CLinux
+import Glibc
 
 /// A user of this machine, so that root can find out what a node that runs as this user may open.
 package struct SystemUser: Sendable {

@@ -1,6 +1,6 @@
-internal import FoundationEssentials
-internal import KeeperSupport
-internal import KeeperTLS
+import Basics
+import FoundationEssentials
+import KeeperTLS
 
 extension Value {
     /// The context for a server from `certificate` and `key` in this section.
@@ -18,7 +18,8 @@ extension Value {
             certificate.warn(
                 "the certificate comes without its chain, which most clients need; append the intermediate "
                     + "certificates (fullchain.pem)",
-                "缺少证书链，多数客户端会校验失败；请把中间证书追加到文件末尾（即 fullchain.pem）")
+                "缺少证书链，多数客户端会校验失败；请把中间证书追加到文件末尾（即 fullchain.pem）"
+            )
         }
         return context(trusting: [], showing: identity)
     }
@@ -43,7 +44,8 @@ extension Value {
         if let key = TLSKey.first(in: file.text) { return key }
         reject(
             found: ("a file without a usable key", "文件里没有可用的私钥"),
-            allowed: ("a key in PEM without a password", "不带密码的 PEM 私钥"))
+            allowed: ("a key in PEM without a password", "不带密码的 PEM 私钥")
+        )
         return nil
     }
 
@@ -53,7 +55,8 @@ extension Value {
         if chain[0].matches(key) { return (chain, key) }
         self["key"].reject(
             found: ("the key of another certificate", "私钥与证书不匹配"),
-            allowed: ("the key of the first certificate", "第一张证书的私钥"))
+            allowed: ("the key of the first certificate", "第一张证书的私钥")
+        )
         return nil
     }
 
@@ -63,7 +66,8 @@ extension Value {
                 found: ("a certificate that OpenSSL refuses (\(error))", "OpenSSL 不接受这张证书（\(error)）"),
                 allowed: (
                     "SHA-256 or better, and ECDSA or at least 2048 bits of RSA", "SHA-256 及以上签名，ECDSA 或 2048 位以上的 RSA"
-                ))
+                )
+            )
             return nil
         }
     }

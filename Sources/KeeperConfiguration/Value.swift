@@ -1,4 +1,4 @@
-internal import KeeperSupport
+import Basics
 
 /// A place in the configuration, such as `apps[1].api`, and whatever is written there.
 ///
@@ -66,7 +66,8 @@ struct Value {
                 reject(
                     allowed: (
                         "a list of \(least) to \(limit) items, such as [a, b]", "\(least) 到 \(limit) 项的列表，例如 [a, b]"
-                    ))
+                    )
+                )
             }
             return []
         }
@@ -75,7 +76,11 @@ struct Value {
 
     func item(_ index: Int, _ yaml: YAML?) -> Value {
         Value(
-            reader: reader, source: source, yaml: yaml, line: yaml?.line, path: "\(path)[\(index)]",
+            reader: reader,
+            source: source,
+            yaml: yaml,
+            line: yaml?.line,
+            path: "\(path)[\(index)]",
             pattern: pattern + "[]"
         ).required
     }
@@ -83,8 +88,13 @@ struct Value {
     private func child(_ key: String, _ yaml: YAML?) -> Value {
         let step = path.isEmpty ? key : "." + key
         return Value(
-            reader: reader, source: source, yaml: yaml, line: yaml?.line ?? line, path: path + step,
-            pattern: pattern + step)
+            reader: reader,
+            source: source,
+            yaml: yaml,
+            line: yaml?.line ?? line,
+            path: path + step,
+            pattern: pattern + step
+        )
     }
 
     // MARK: Plain values
@@ -147,7 +157,8 @@ struct Value {
             if isSecret, file.isPublic {
                 warn(
                     "every user can read this file; chown it to the user that runs wxkeeper, then chmod 400 it",
-                    "所有用户都能读这个文件；请先用 chown 把属主改为运行 wxkeeper 的用户，再执行 chmod 400")
+                    "所有用户都能读这个文件；请先用 chown 把属主改为运行 wxkeeper 的用户，再执行 chmod 400"
+                )
             }
             if let denial = reader.denial(ofReading: path) { reject(denial.english, denial.chinese) }
             return file
@@ -166,7 +177,8 @@ struct Value {
         let isName = name.isName(punctuation: "_") && name == name.uppercased()
         let shown = isName && name.split(separator: "_").allSatisfy { $0.count < Self.shortestSecret } ? name : "…"
         reject(
-            found: ("the unset variable \(shown)", "环境变量 \(shown) 未设置"), allowed: ("a variable that is set", "已设置的环境变量")
+            found: ("the unset variable \(shown)", "环境变量 \(shown) 未设置"),
+            allowed: ("a variable that is set", "已设置的环境变量")
         )
         return nil
     }
@@ -190,7 +202,8 @@ struct Value {
             guard let end = rest.firstIndex(of: "}") else {
                 reject(
                     found: ("${ without }", "${ 后面缺少 }"),
-                    allowed: ("${NAME}, or $${ for a literal ${", "${NAME}；要表示 ${ 本身请写 $${"))
+                    allowed: ("${NAME}, or $${ for a literal ${", "${NAME}；要表示 ${ 本身请写 $${")
+                )
                 return nil
             }
             guard let value = lookUp(String(rest[..<end])) else { return nil }
@@ -213,7 +226,8 @@ struct Value {
             allowed = ("\(allowed.english); or set \(variableName)", "\(allowed.chinese)；也可以设置 \(variableName)")
         }
         reader.problems.append(
-            Problem(source: source, line: line, keyPath: path, found: found ?? shown, allowed: allowed))
+            Problem(source: source, line: line, keyPath: path, found: found ?? shown, allowed: allowed)
+        )
     }
 
     /// Records a mistake that is not in the value as it is written.
@@ -230,7 +244,8 @@ struct Value {
         guard isGiven else { return }
         reject(
             found: ("a key that has no effect here", "该配置项在这里不起作用"),
-            allowed: ("only with \(setting)", "与 \(setting) 一起使用"))
+            allowed: ("only with \(setting)", "与 \(setting) 一起使用")
+        )
     }
 
     func requireUnique(_ text: String, among group: String) {
@@ -250,7 +265,8 @@ struct Value {
                 let shown = Problem.quoting(key)
                 child(key.isName(limit: Self.shortestSecret - 1) ? key : "…", yaml).reject(
                     found: ("an unknown key, \(shown.english)", "未知的配置项 \(shown.chinese)"),
-                    allowed: Problem.offering(known, for: key))
+                    allowed: Problem.offering(known, for: key)
+                )
             } else if seen.insert(key).inserted {
                 child(key, yaml).rejectUnknownKeys()
             } else {

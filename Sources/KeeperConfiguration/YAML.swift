@@ -1,4 +1,4 @@
-internal import CLibYAML
+import CLibYAML
 
 /// A part of a YAML document, with its line.
 struct YAML {
@@ -65,11 +65,13 @@ struct YAML {
     private func value(depth: Int, until keys: Set<String>? = nil) throws(Failure) -> YAML? {
         guard depth < Self.depthLimit, eventCount < Self.eventLimit else {
             throw Failure(
-                line: line, found: ("deep nesting or too many values", "嵌套过深或内容过多"),
+                line: line,
+                found: ("deep nesting or too many values", "嵌套过深或内容过多"),
                 allowed: (
                     "\(Self.depthLimit) levels and \(Self.eventLimit) values",
                     "最多 \(Self.depthLimit) 层、\(Self.eventLimit) 个值"
-                ))
+                )
+            )
         }
         let (event, start) = (try nextEvent(), line)
         switch event {
@@ -106,7 +108,9 @@ struct YAML {
         case YAML_SCALAR_EVENT:
             let scalar = unsafe event.data.scalar
             let text = unsafe String(
-                decoding: UnsafeBufferPointer(start: scalar.value, count: scalar.length), as: UTF8.self)
+                decoding: UnsafeBufferPointer(start: scalar.value, count: scalar.length),
+                as: UTF8.self
+            )
             return unsafe .scalar(text, isPlain: scalar.style == YAML_PLAIN_SCALAR_STYLE)
         case YAML_SEQUENCE_START_EVENT: return .list
         case YAML_MAPPING_START_EVENT: return .mapping

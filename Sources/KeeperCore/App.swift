@@ -1,29 +1,35 @@
+package import Basics
+
 /// An Official Account, a Mini Program or a WeCom application, as the configuration describes it.
-public struct App: Equatable, Sendable {
+package struct App: Equatable, Sendable {
     /// The appid; for WeCom, any name that the operator chose.
-    public var id: AppID
+    package var id: AppID
     /// What people call it; the appid if it has no other name.
-    public var name: String
+    package var name: String
     /// The AppSecret.
-    public var secret: Secret
+    package var secret: Secret
     /// The `corpid` of a WeCom application; nil for all others.
-    public var corporation: String?
+    package var corporation: String?
     /// The app's own server, such as a private WeCom, without a trailing slash; nil for that of the `wechat` section.
-    public var baseURL: String?
+    package var baseURL: String?
     /// The tickets to keep beside the token, each once.
-    public var tickets: [TicketType]
+    package var tickets: [TicketType]
     /// The Redis keys where other programs read the token.
-    public var mirrors: [MirrorKey] = []
+    package var mirrors: [MirrorKey] = []
     /// The hosts whose pages `/jssdk/config` signs; empty for any.
-    public var jsDomains: [String] = []
+    package var jsDomains: [String] = []
     /// Where its token comes from; never `ticket`.
-    public var line: CredentialLine
+    package var line: CredentialLine
     /// Whether the drop-in paths accept the AppSecret as well as client keys.
-    public var takesSecretAsKey = false
+    package var takesSecretAsKey = false
 
     /// Describes an app.
-    public init(
-        id: AppID, name: String? = nil, secret: Secret, line: CredentialLine = .stable, corporation: String? = nil,
+    package init(
+        id: AppID,
+        name: String? = nil,
+        secret: Secret,
+        line: CredentialLine = .stable,
+        corporation: String? = nil,
         tickets: [TicketType] = []
     ) {
         (self.id, self.name, self.secret) = (id, name ?? id.rawValue, secret)
@@ -31,7 +37,7 @@ public struct App: Equatable, Sendable {
     }
 
     /// `name (appid)`, or the appid alone.
-    public var label: String { name == id.rawValue ? name : "\(name) (\(id))" }
+    package var label: String { name == id.rawValue ? name : "\(name) (\(id))" }
 
     /// Its token, then its tickets.
     func credentials(fingerprint: (Token) -> Fingerprint) -> [CredentialKey] {
@@ -51,9 +57,9 @@ public struct App: Equatable, Sendable {
 }
 
 /// A Redis key that holds a plain copy of a token, or its expiry.
-public struct MirrorKey: Hashable, Sendable {
+package struct MirrorKey: Hashable, Sendable {
     /// What a key holds.
-    public enum Content: Hashable, Sendable {
+    package enum Content: Hashable, Sendable {
         case token
         /// The token as a JSON string.
         case quotedToken
@@ -62,24 +68,10 @@ public struct MirrorKey: Hashable, Sendable {
     }
 
     /// The full name; no prefix is added.
-    public var name: String
+    package var name: String
     /// What it holds.
-    public var content: Content
+    package var content: Content
 
     /// Describes a key.
-    public init(_ name: String, _ content: Content) { (self.name, self.content) = (name, content) }
-}
-
-/// An AppSecret, a password or a key; prints as `<redacted>`.
-public struct Secret: Hashable, Sendable, CustomStringConvertible, CustomReflectable {
-    private let text: String
-
-    /// Wraps the text.
-    public init(_ text: String) { self.text = text }
-    /// The text itself; never for a log or an error.
-    public func reveal() -> String { text }
-    /// Never the secret.
-    public var description: String { "<redacted>" }
-    /// Empty, so that `dump` shows nothing either.
-    public var customMirror: Mirror { Mirror(self, children: []) }
+    package init(_ name: String, _ content: Content) { (self.name, self.content) = (name, content) }
 }

@@ -1,7 +1,7 @@
 /// Something that happened to a node.
 ///
 /// The shell answers every `send`, `call`, `probe` and `forward` action with exactly one event, in any order.
-public indirect enum Event: Sendable {
+package indirect enum Event: Sendable {
     /// The node has started, or `Node.nextWakeUp` has come.
     case woke
     /// The store published that something has changed. Hints only save time, and may be lost.
@@ -24,7 +24,7 @@ public indirect enum Event: Sendable {
 }
 
 /// Something for the shell to do, in the order given.
-public indirect enum Action: Sendable {
+package indirect enum Action: Sendable {
     /// Send a command to the store, once, and give up after `Schedule.commandTimeout`.
     case send(StoreCommand)
     /// Ask WeChat for a credential, once. Nothing may be sent after the deadline (rule 1).
@@ -42,12 +42,12 @@ public indirect enum Action: Sendable {
 }
 
 /// Numbers the callers who wait for an answer.
-public typealias WaiterID = UInt64
+package typealias WaiterID = UInt64
 
 /// A request for another token; it contains no token, so it is safe to forward.
-public struct RefreshRequest: Hashable, Codable, Sendable {
+package struct RefreshRequest: Hashable, Codable, Sendable {
     /// Who is asking.
-    public enum Reason: Hashable, Codable, Sendable {
+    package enum Reason: Hashable, Codable, Sendable {
         /// A caller says that WeChat refused this token.
         case report(Fingerprint)
         /// An operator wants a new token even if the current one works.
@@ -65,11 +65,11 @@ public struct RefreshRequest: Hashable, Codable, Sendable {
     }
 
     /// The app; between nodes, it may also be a ticket.
-    public var app: AppID
+    package var app: AppID
     /// Who is asking.
-    public var reason: Reason
+    package var reason: Reason
     /// The request's id in the audit log.
-    public var trace: String?
+    package var trace: String?
     /// What the forwarding node serves, unless that is a classic token.
     ///
     /// Provisional credentials have no versions to compare. So a node that knows this one neither as its own nor as an
@@ -77,25 +77,25 @@ public struct RefreshRequest: Hashable, Codable, Sendable {
     var held: Fingerprint?
 
     /// Describes a request.
-    public init(app: AppID, reason: Reason, trace: String? = nil) {
+    package init(app: AppID, reason: Reason, trace: String? = nil) {
         (self.app, self.reason, self.trace) = (app, reason, trace)
     }
 }
 
 /// A request on its way to another node.
-public struct Forward: Hashable, Sendable {
+package struct Forward: Hashable, Sendable {
     /// What is asked.
-    public var request: RefreshRequest
+    package var request: RefreshRequest
     /// Who is asked: the node that led last or, for a lookup, any peer.
-    public var node: Member
+    package var node: Member
     var sentAt: Instant
 
     /// How long to wait for the answer.
-    public var timeout: Duration { request.reason.isBetweenNodes ? Schedule.answerWait : Schedule.longestWait }
+    package var timeout: Duration { request.reason.isBetweenNodes ? Schedule.answerWait : Schedule.longestWait }
 }
 
 /// The answer to a `RefreshRequest`, for a caller or for the node that forwarded it.
-public enum RefreshAnswer: Hashable, Codable, Sendable {
+package enum RefreshAnswer: Hashable, Codable, Sendable {
     /// The token to use, with its times on a clock that reads `time`. It has already been published.
     case token(Credential, time: Instant, refreshed: Bool, stillValid: Bool)
     /// The token was replaced too recently, or too often today.
@@ -125,11 +125,11 @@ public enum RefreshAnswer: Hashable, Codable, Sendable {
 }
 
 /// Something worth a line in the log, the history or the metrics.
-public enum Notice: Hashable, Sendable {
+package enum Notice: Hashable, Sendable {
     /// How the previous term ended.
-    public enum TermEnd: String, Sendable, CaseIterable { case expired, released, unknown }
+    package enum TermEnd: String, Sendable, CaseIterable { case expired, released, unknown }
     /// Why a leader gives up the lease.
-    public enum Resignation: String, Sendable { case leaving, ordered, cannotReachWeChat, secretRefused }
+    package enum Resignation: String, Sendable { case leaving, ordered, cannotReachWeChat, secretRefused }
 
     case tookLease(Epoch, from: NodeName?, TermEnd)
     case resigned(Epoch, Resignation)

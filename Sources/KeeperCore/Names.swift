@@ -1,64 +1,64 @@
 /// A string with a type of its own, so that an appid cannot be passed as a node's name.
-public protocol Name: RawRepresentable<String>, Hashable, Comparable, Codable, Sendable, CustomStringConvertible {
+package protocol Name: RawRepresentable<String>, Hashable, Comparable, Codable, Sendable, CustomStringConvertible {
     /// Wraps text that the caller has already checked.
     init(rawValue: String)
 }
 
 extension Name {
     /// Wraps text that the caller has already checked.
-    public init(_ rawValue: String) { self.init(rawValue: rawValue) }
+    package init(_ rawValue: String) { self.init(rawValue: rawValue) }
     /// The text itself.
-    public var description: String { rawValue }
+    package var description: String { rawValue }
     /// Alphabetical order.
-    public static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }
+    package static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }
 }
 
 /// Names a credential: an appid for a token, `APPID#TYPE` for a ticket.
-public struct AppID: Name {
+package struct AppID: Name {
     /// The name as WeChat spells it.
-    public let rawValue: String
+    package let rawValue: String
     /// Wraps a checked appid.
-    public init(rawValue: String) { self.rawValue = rawValue }
+    package init(rawValue: String) { self.rawValue = rawValue }
     /// The name of one of this app's tickets.
-    public func ticket(_ type: TicketType) -> AppID { AppID("\(rawValue)#\(type.rawValue)") }
+    package func ticket(_ type: TicketType) -> AppID { AppID("\(rawValue)#\(type.rawValue)") }
     /// Whether this names a ticket, which callers may not use as an appid.
-    public var isTicket: Bool { rawValue.utf8.contains(UInt8(ascii: "#")) }
+    package var isTicket: Bool { rawValue.utf8.contains(UInt8(ascii: "#")) }
     /// The app that this credential belongs to.
-    public var app: AppID { isTicket ? AppID(String(rawValue.prefix { $0 != "#" })) : self }
+    package var app: AppID { isTicket ? AppID(String(rawValue.prefix { $0 != "#" })) : self }
     /// `token`, or a ticket's type followed by `ticket`; Chinese uses the same words.
-    public var noun: String { isTicket ? "\(rawValue.drop { $0 != "#" }.dropFirst()) ticket" : "token" }
+    package var noun: String { isTicket ? "\(rawValue.drop { $0 != "#" }.dropFirst()) ticket" : "token" }
 }
 
 /// A node's name, which stays the same across restarts.
-public struct NodeName: Name {
+package struct NodeName: Name {
     /// The value of `node.id`.
-    public let rawValue: String
+    package let rawValue: String
     /// Wraps a checked name.
-    public init(rawValue: String) { self.rawValue = rawValue }
+    package init(rawValue: String) { self.rawValue = rawValue }
 }
 
 /// Identifies a token without revealing it.
-public struct Fingerprint: Name {
+package struct Fingerprint: Name {
     /// 16 hexadecimal digits of an HMAC-SHA256 under the cluster secret.
-    public let rawValue: String
+    package let rawValue: String
     /// Wraps digits that the shell computed.
-    public init(rawValue: String) { self.rawValue = rawValue }
+    package init(rawValue: String) { self.rawValue = rawValue }
 }
 
 /// An access token or a ticket; prints as `<redacted>`.
-public struct Token: Hashable, Codable, Sendable, CustomStringConvertible, CustomReflectable {
+package struct Token: Hashable, Codable, Sendable, CustomStringConvertible, CustomReflectable {
     /// The value itself.
-    public let secret: String
+    package let secret: String
     /// Wraps a value from WeChat, the store or a caller.
-    public init(_ secret: String) { self.secret = secret }
+    package init(_ secret: String) { self.secret = secret }
     /// Never the secret.
-    public var description: String { "<redacted>" }
+    package var description: String { "<redacted>" }
     /// Empty, so that `dump` shows nothing either.
-    public var customMirror: Mirror { Mirror(self, children: []) }
+    package var customMirror: Mirror { Mirror(self, children: []) }
 }
 
 /// The number of a term of leadership; zero before the first.
-public typealias Epoch = UInt64
+package typealias Epoch = UInt64
 
 /// A random number, never zero, that tells one start of a node from the next.
-public typealias Incarnation = UInt64
+package typealias Incarnation = UInt64

@@ -1,11 +1,13 @@
+import Basics
+
 /// Everything that one node decides, behind one gate: `handle(_:at:)` takes an event and returns actions.
 ///
 /// It ticks, follows the store's changes, and gives each credential its turn. `Lease` decides who leads, `AppToken` what
 /// to do for a credential, and `Waiters` who gets which answer. There is no I/O and no clock here, so the server and the
 /// simulation run the same code.
-public struct Node: Sendable {
+package struct Node: Sendable {
     /// The node's part of the snapshot, after the last event.
-    public private(set) var state: NodeState
+    package private(set) var state: NodeState
 
     private var context: Context
     private var lease = Lease()
@@ -41,24 +43,31 @@ public struct Node: Sendable {
     ///   - schedule: its times and limits.
     ///   - seed: random, and different for every start; call ids are drawn from it.
     ///   - fingerprint: the same function on every node of a cluster.
-    public init(
-        me: Member, apps: [App], schedule: Schedule, seed: UInt64,
+    package init(
+        me: Member,
+        apps: [App],
+        schedule: Schedule,
+        seed: UInt64,
         fingerprint: @escaping @Sendable (Token) -> Fingerprint
     ) {
         state = NodeState(me: me)
         state.me.callWindow = schedule.callWindow
         planned = Context.Situation(longestCallWindow: schedule.callWindow)
         context = Context(
-            schedule: schedule, incarnation: me.incarnation, fingerprint: fingerprint, random: SplitMix64(seed: seed),
-            situation: planned)
+            schedule: schedule,
+            incarnation: me.incarnation,
+            fingerprint: fingerprint,
+            random: SplitMix64(seed: seed),
+            situation: planned
+        )
         configure(apps)
     }
 
     /// A whole snapshot, which `state` and the `publish` actions then keep up to date.
-    public var snapshot: Snapshot { Snapshot(node: state, apps: tokens.prefix(appCount).map { $0.state(context) }) }
+    package var snapshot: Snapshot { Snapshot(node: state, apps: tokens.prefix(appCount).map { $0.state(context) }) }
 
     /// When to send `woke` if nothing else happens; `.never` while only replies are awaited.
-    public var nextWakeUp: Instant {
+    package var nextWakeUp: Instant {
         let step = busyCount < Schedule.mostCalls ? steps.earliest : .never
         let tick = tickSentAt == nil ? nextTick : .never
         let endOfPatience = context.situation.canAskLeader ? context.unansweredSince + Schedule.answerWait : .never
@@ -66,15 +75,15 @@ public struct Node: Sendable {
     }
 
     /// Whether, after `leave`, the node has tried once to release the lease and has closed its calls; may never hold.
-    public var hasLeft: Bool {
+    package var hasLeft: Bool {
         hasSaidGoodbye && busyCount == 0 && !tokens.prefix(appCount).contains(where: \.hasPendingClose)
     }
 
     /// What the store's clock reads at `now`; nil before its first answer.
-    public func storeTime(at now: Instant) -> Instant? { cursor == nil ? nil : now + context.storeOffset }
+    package func storeTime(at now: Instant) -> Instant? { cursor == nil ? nil : now + context.storeOffset }
 
     /// Takes in an event at `now`, which must never go backwards, and returns what to do.
-    public mutating func handle(_ event: Event, at now: Instant) -> [Action] {
+    package mutating func handle(_ event: Event, at now: Instant) -> [Action] {
         context.now = now
         updateSituation()
         apply(event)
@@ -408,7 +417,9 @@ public struct Node: Sendable {
         if !isListed {
             state.members.removeAll { $0.member.name == name }
             state.members.insert(
-                SeenMember(state.me, silence: .zero), at: state.members.count { $0.member.name < name })
+                SeenMember(state.me, silence: .zero),
+                at: state.members.count { $0.member.name < name }
+            )
         }
         context.members = state.members
         if let holder = reply.holder, holder.appsDigest != state.me.appsDigest { state.awaitsLeader = false }

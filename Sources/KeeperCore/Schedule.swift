@@ -1,28 +1,32 @@
+import Basics
+
 /// Every time and limit that the core uses: four are configured, the rest follow or are fixed.
 ///
 /// Figures in comments are for the defaults and tokens that live two hours. Most shrink with `overlap` or the token's
 /// life, so that a demo with two-minute tokens behaves like production.
-public struct Schedule: Equatable, Sendable {
+package struct Schedule: Equatable, Sendable {
     /// How long the lease must show the same heartbeat before another node takes it (`lease.ttl`).
-    public let ttl: Duration
+    package let ttl: Duration
     /// The time limit of a call to WeChat (`wechat.timeout`).
-    public let callTimeout: Duration
+    package let callTimeout: Duration
     /// How long WeChat keeps the previous token alive (`wechat.overlap`).
-    public let overlap: Duration
+    package let overlap: Duration
     /// How often the leader checks each token (`wechat.watch`); zero turns the routine check off.
-    public let watch: Duration
+    package let watch: Duration
     /// The time limit of a store command: 0.5 s, and up to 1 s with a long lease.
-    public let commandTimeout: Duration
+    package let commandTimeout: Duration
     /// W: a call is over this long after it was announced, on any node's clock (5.8 s).
-    public let callWindow: Duration
+    package let callWindow: Duration
     /// A node that has been out of touch with the store for this long checks its classic tokens itself (210 s).
-    public let isolatedAfter: Duration
+    package let isolatedAfter: Duration
     /// The simulation takes one rule out to show that worlds break without it.
     package var omittedRule: Rule?
 
     /// Derives all figures; `ttl` and `callTimeout` must be within their allowed ranges.
-    public init(
-        ttl: Duration = .seconds(3), callTimeout: Duration = .seconds(3), overlap: Duration = .seconds(300),
+    package init(
+        ttl: Duration = .seconds(3),
+        callTimeout: Duration = .seconds(3),
+        overlap: Duration = .seconds(300),
         watch: Duration = .seconds(60)
     ) {
         (self.ttl, self.callTimeout, self.overlap, self.watch) = (ttl, callTimeout, overlap, watch)
@@ -35,23 +39,23 @@ public struct Schedule: Equatable, Sendable {
     // MARK: The cluster
 
     /// The range of `lease.ttl`.
-    public static let allowedTTL = Duration.seconds(2)...(.seconds(300))
+    package static let allowedTTL = Duration.seconds(2)...(.seconds(300))
     /// The range of `wechat.timeout`.
-    public static let allowedCallTimeout = Duration.milliseconds(100)...(.seconds(60))
+    package static let allowedCallTimeout = Duration.milliseconds(100)...(.seconds(60))
     /// We assume that WeChat does not carry out a request later than this after we gave up on it.
-    public static let lateness = Duration.seconds(2)
+    package static let lateness = Duration.seconds(2)
     /// Answers say `stale` when the store has not confirmed them for this long.
-    public static let staleAfter = Duration.seconds(5)
+    package static let staleAfter = Duration.seconds(5)
     /// A node whose loop has not run for this long is stuck.
-    public static let stuckAfter = Duration.seconds(10)
+    package static let stuckAfter = Duration.seconds(10)
     /// The longest that a caller waits for a refresh.
-    public static let longestWait = Duration.seconds(10)
+    package static let longestWait = Duration.seconds(10)
     /// Without the store, a node fetches for itself once the last leader has not answered for this long.
-    public static let answerWait = Duration.seconds(3)
+    package static let answerWait = Duration.seconds(3)
     /// The period of the daily limits, and how long a vanished node stays listed.
-    public static let day = Duration.seconds(86_400)
+    package static let day = Duration.seconds(86_400)
     /// The most credentials that a node works on at once.
-    public static let mostCalls = 64
+    package static let mostCalls = 64
 
     /// The same for every `ttl`, so that a node with a long lease does not look dead to one with a short lease.
     static let tickPeriod = Duration.milliseconds(350)
@@ -145,7 +149,7 @@ public struct Schedule: Equatable, Sendable {
     static let dailyRepairs = (inDoubt: 200, dead: 1000)
 
     /// The least time between two unplanned rotations of an app, and between two ordered ones (60 s).
-    public var repairSpacing: Duration { min(.seconds(60), overlap.scaled(by: 0.2)) }
+    package var repairSpacing: Duration { min(.seconds(60), overlap.scaled(by: 0.2)) }
 
     /// The least time between checks after takeovers, and the period of an isolated node's checks (10 s).
     var closeWatch: Duration { max(overlap.scaled(by: 1 / 30), .seconds(1)) }

@@ -1,8 +1,8 @@
+import Basics
 import KeeperCore
-import KeeperServer
-import KeeperSupport
+import KeeperMessages
+import KeeperStore
 import Logging
-import RedisStore
 import Synchronization
 
 /// Writes this node's entries to the cluster's history in the background, and reads those of all nodes.

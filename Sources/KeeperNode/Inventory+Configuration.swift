@@ -1,7 +1,6 @@
+import Basics
 import KeeperConfiguration
 import KeeperCore
-import KeeperServer
-import KeeperSupport
 
 extension Inventory {
     /// Hashes what apps and clients do, whatever the order of the lists and wherever the secrets are kept.

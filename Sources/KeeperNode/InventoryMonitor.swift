@@ -1,6 +1,5 @@
 import KeeperConfiguration
 import KeeperCore
-import KeeperServer
 import Synchronization
 
 /// Finds out where the other nodes' apps and clients differ from this node's.
@@ -67,7 +66,9 @@ final class InventoryMonitor: Sendable {
 
     /// Asks all at once, so that a peer that does not answer delays the result only once.
     private func compare(
-        with peers: [Member], previous: [NodeName: Finding], hasHeartbeats: Bool
+        with peers: [Member],
+        previous: [NodeName: Finding],
+        hasHeartbeats: Bool
     ) async -> [NodeName: Finding] {
         await withTaskGroup(of: (NodeName, Finding?).self) { group in
             for peer in peers {
@@ -91,7 +92,10 @@ final class InventoryMonitor: Sendable {
         }
         let ours = inventory
         return Finding(
-            ours: ours.digest, theirs: theirs.digest, differences: ours.differences(from: theirs, of: peer.name))
+            ours: ours.digest,
+            theirs: theirs.digest,
+            differences: ours.differences(from: theirs, of: peer.name)
+        )
     }
 
     private static func source(from configuration: Configuration, secret: ClusterSecret) -> Source {

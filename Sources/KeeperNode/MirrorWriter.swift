@@ -1,8 +1,8 @@
+import Basics
 import KeeperCore
-import KeeperServer
-import KeeperSupport
+import KeeperMessages
+import KeeperStore
 import Logging
-import RedisStore
 import Synchronization
 
 /// While the node leads, copies tokens to the Redis keys where other programs read them.

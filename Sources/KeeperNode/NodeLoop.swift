@@ -1,7 +1,6 @@
 import KeeperCore
-import KeeperServer
+import KeeperStore
 import NIOCore
-import RedisStore
 import Synchronization
 
 /// Feeds events to the core and carries out its actions; it decides nothing.

@@ -1,16 +1,16 @@
-import KeeperConfiguration
-import KeeperCore
-import KeeperServer
-import KeeperSupport
-import Logging
-import RedisStore
+package import Basics
+package import KeeperConfiguration
+package import KeeperCore
+import KeeperMessages
+package import KeeperStore
+package import Logging
 import Synchronization
-import WeChatClient
+import WeChatAPI
 
 /// A running node: the loop around `Node`, and the background work for history, mirrors and alarms.
 ///
 /// Questions are answered from the `ReadTable` on the caller's thread. Only requests that change something reach the loop.
-final class NodeService: Sendable {
+package final class NodeService: Sendable {
     private static let longestStepDown = Duration.seconds(8)
     /// During an outage of the store, a node may ask a dead leader for a whole day.
     private static let forwardWarningPause = Duration.seconds(60)
@@ -18,7 +18,7 @@ final class NodeService: Sendable {
 
     let clock = NodeClock()
     let thread = TaskThread()
-    let secret: ClusterSecret
+    package let secret: ClusterSecret
     let table: ReadTable
     let reporter: Reporter
     let mirrors: MirrorWriter
@@ -37,14 +37,17 @@ final class NodeService: Sendable {
     private let unstarted: Mutex<Node?>
 
     /// Prepares a node; nothing happens until `run`.
-    init(_ configuration: Configuration, store: any Store, secret: Secret, logger: Logger) throws {
+    package init(_ configuration: Configuration, store: any Store, secret: Secret, logger: Logger) throws {
         let secret = ClusterSecret(secret, cluster: configuration.clusterName)
         (schedule, self.store, self.secret, self.logger) = (configuration.schedule, store, secret, logger)
         weChat = try WeChatAPI(WeChatRoute(configuration))
         peers = Peers(secret: secret, caFile: configuration.node.peersCA)
 
         let me = Member(
-            name: configuration.node.id, incarnation: .random(in: 1 ... .max), address: configuration.node.advertise)
+            name: configuration.node.id,
+            incarnation: .random(in: 1 ... .max),
+            address: configuration.node.advertise
+        )
         let node = Node(me: me, apps: configuration.apps, schedule: schedule, seed: .random(in: 0 ... .max)) {
             secret.fingerprint(of: $0)
         }
@@ -57,15 +60,19 @@ final class NodeService: Sendable {
         inventories = InventoryMonitor(configuration, secret: secret, peers: peers, table: table)
         let webhook = configuration.alarms.map { [table] in
             Webhook(
-                settings: $0, proxy: configuration.wechat.proxy, cluster: configuration.cluster?.name, node: me.name,
-                app: table.app)
+                settings: $0,
+                proxy: configuration.wechat.proxy,
+                cluster: configuration.cluster?.name,
+                node: me.name,
+                app: table.app
+            )
         }
         alarms = AlarmMonitor(table: table, clock: clock, webhook: webhook, logger: logger)
         unstarted = Mutex(node)
     }
 
     /// Runs the node and its store, once, until `stop` or cancellation; call `leave` before either.
-    func run() async {
+    package func run() async {
         await withDiscardingTaskGroup { group in
             group.addTask { await self.store.run() }
             group.addTask { await self.history.run() }
@@ -82,21 +89,21 @@ final class NodeService: Sendable {
         }
     }
 
-    func stop() { inputs.continuation.finish() }
+    package func stop() { inputs.continuation.finish() }
 
     /// Returns once the node knows what the store holds, or after `limit`.
-    func waitForFirstRead(within limit: Duration) async {
+    package func waitForFirstRead(within limit: Duration) async {
         await withTimeout(limit) { await self.send(.woke) { $0.state.confirmedAt != nil } }
     }
 
     /// Replaces the apps, and returns once reads show the change.
-    func configure(_ apps: [App]) async {
+    package func configure(_ apps: [App]) async {
         table.configure(apps)
         await send(.configured(apps))
     }
 
     /// Gives up the lease for good, and waits for open calls, at most `callWindow` plus 2 s; reads go on.
-    func leave() async {
+    package func leave() async {
         await withTimeout(schedule.callWindow + .seconds(2)) { await self.send(.leave) { $0.hasLeft } }
     }
 
@@ -175,21 +182,34 @@ final class NodeService: Sendable {
     }
 }
 
-extension NodeService: Provider {
-    var now: Instant { clock.now }
-    var state: NodeState { table.node }
-    var snapshot: Snapshot { table.snapshot }
-    var isDraining: Bool { table.isDraining }
-    var inventory: Inventory { inventories.inventory }
-    var inventoryDigest: Fingerprint { inventories.digest }
-    var measurements: Measurements { reporter.measurements.withLock { $0 } }
+extension NodeService {
+    /// Compares the other nodes with this configuration from now on, and clears the alarm about a failed reload.
+    package func noteReload(_ configuration: Configuration) {
+        inventories.configure(configuration)
+        table.setReloadFailure(nil)
+    }
 
-    func read(_ app: AppID) -> TokenReading { table.read(app) }
-    func owner(of token: Token) -> AppID? { table.owner(of: secret.fingerprint(of: token)) }
-    func noteAddressRefusal(_ trouble: Trouble?, app: AppID) { table.setRefusal(trouble.map(namingThisNode), of: app) }
+    /// Raises an alarm that lasts until the next `noteReload`.
+    package func noteFailedReload(_ trouble: Trouble) { table.setReloadFailure(trouble) }
+}
+
+extension NodeService: Provider {
+    package var now: Instant { clock.now }
+    package var state: NodeState { table.node }
+    package var snapshot: Snapshot { table.snapshot }
+    package var isDraining: Bool { table.isDraining }
+    package var inventory: Inventory { inventories.inventory }
+    package var inventoryDigest: Fingerprint { inventories.digest }
+    package var measurements: Measurements { reporter.measurements.withLock { $0 } }
+
+    package func read(_ app: AppID) -> TokenReading { table.read(app) }
+    package func owner(of token: Token) -> AppID? { table.owner(of: secret.fingerprint(of: token)) }
+    package func noteAddressRefusal(_ trouble: Trouble?, app: AppID) {
+        table.setRefusal(trouble.map(namingThisNode), of: app)
+    }
 
     /// Asks for another token; answers `noLeader` at once if the task is cancelled or the node has stopped.
-    func refresh(_ request: RefreshRequest, isForwarded: Bool) async -> RefreshAnswer {
+    package func refresh(_ request: RefreshRequest, isForwarded: Bool) async -> RefreshAnswer {
         let start = clock.now
         // A forwarded request is counted by the node where its caller waits.
         defer { if !isForwarded { reporter.measurements.withLock { $0.waits.note(clock.now - start) } } }
@@ -201,7 +221,7 @@ extension NodeService: Provider {
     }
 
     /// Gives up the lease, and waits up to eight seconds for another node to take it.
-    func stepDown() async -> StepDownOutcome {
+    package func stepDown() async -> StepDownOutcome {
         let (before, start) = (table.node, clock.now)
         guard before.isLeader(at: start) else { return .notLeader(before.leader(at: start), before.epoch) }
         guard !before.peers.isEmpty else { return .noPeer }
@@ -213,11 +233,11 @@ extension NodeService: Provider {
     }
 
     /// The cluster's history, at most a second old.
-    func history(of app: AppID?, most: Int) async throws(StoreError) -> History {
+    package func history(of app: AppID?, most: Int) async throws(StoreError) -> History {
         try await history.read(of: app, most: most)
     }
 
-    func noteOrder(by client: String, app: AppID?) {
+    package func noteOrder(by client: String, app: AppID?) {
         let order = Trouble(app == nil ? "ordered-step-down" : "ordered-refresh", ["client": .text(client)])
         var entry = HistoryEntry(.order, .begun, order)
         (entry.client, entry.app) = (client, app)

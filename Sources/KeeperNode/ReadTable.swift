@@ -1,6 +1,5 @@
 import FoundationEssentials
 import KeeperCore
-import KeeperServer
 import Synchronization
 
 /// The node's latest `Snapshot` behind one short lock: the loop writes it, and any thread may read it.

@@ -1,6 +1,6 @@
+import Basics
 import KeeperCore
-import KeeperServer
-import KeeperSupport
+import KeeperMessages
 import Logging
 import Synchronization
 
@@ -39,7 +39,9 @@ final class Reporter: Sendable {
 
         case .tookLease(let epoch, let previous, let end):
             let reason = Trouble(
-                end == .expired ? "lease-expired" : "lease-released", ["node": previous.map { "\($0)" }])
+                end == .expired ? "lease-expired" : "lease-released",
+                ["node": previous.map { "\($0)" }]
+            )
             entry = HistoryEntry(.takeover, .done, Trouble("took-lease"), reason: end == .unknown ? nil : reason)
             entry.epoch = epoch
         case .resigned(let epoch, let why):
@@ -57,7 +59,9 @@ final class Reporter: Sendable {
             errcodes.withLock { $0[app] = nil }
         case .fetchFailed(let app, let cause, let trouble, _, let failures, let wait):
             let event = Trouble(
-                "fetch-failed", ["token": .text(app.noun), "wait": .duration(wait), "cause": .trouble(trouble)])
+                "fetch-failed",
+                ["token": .text(app.noun), "wait": .duration(wait), "cause": .trouble(trouble)]
+            )
             entry = HistoryEntry(.rotation, .failed, event, reason: Trouble("cause.\(cause.rawValue)"))
             (entry.app, entry.errcode) = (app, trouble.errcode)
             // The history is short, so it leaves out a failure that only repeats the previous one.

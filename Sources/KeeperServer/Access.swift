@@ -1,8 +1,8 @@
+import Basics
 import FoundationEssentials
 import Glibc
 import KeeperConfiguration
 import KeeperCore
-import KeeperSupport
 import NIOCore
 
 /// The clients and apps of one configuration, indexed for requests; a reload replaces it as a whole.

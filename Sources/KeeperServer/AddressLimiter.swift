@@ -1,4 +1,4 @@
-import KeeperSupport
+import Basics
 import Synchronization
 
 /// Admits a number of events per address in a window of time, which begins with that address's first event.

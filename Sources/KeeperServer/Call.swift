@@ -1,9 +1,9 @@
+import Basics
+import CurlClient
 import HTTPTypes
 import HummingbirdCore
 import KeeperConfiguration
 import KeeperCore
-import KeeperSupport
-import WeChatClient
 
 /// A request that may go to WeChat, rebuilt from the parts that we have checked.
 struct Call {
@@ -29,7 +29,11 @@ struct Call {
 
     /// A call that gets the app's token; throws 403 for whatever the client may not send.
     init(
-        _ request: Request, to path: WeChatPath, by client: Client, passApp: App?, _ context: ServerContext
+        _ request: Request,
+        to path: WeChatPath,
+        by client: Client,
+        passApp: App?,
+        _ context: ServerContext
     ) throws(Failure) {
         func refusal(_ code: String) -> Failure {
             var trouble = Trouble(code, ["client": .text(client.id), "path": .text(path.text)])

@@ -1,8 +1,8 @@
+import Basics
 import HTTPTypes
 import HummingbirdCore
 import KeeperConfiguration
 import KeeperCore
-import KeeperSupport
 
 /// Who sends a call that needs the app's token.
 struct Caller {

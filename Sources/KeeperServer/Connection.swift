@@ -1,7 +1,9 @@
+import Basics
 import Glibc
 import HTTPTypes
 import KeeperCore
-import KeeperSupport
+import KeeperMessages
+import KeeperNode
 import KeeperTLS
 import NIOCore
 import NIOHTTP1

@@ -1,8 +1,9 @@
+import Basics
 import HTTPTypes
 import HummingbirdCore
 import KeeperConfiguration
 import KeeperCore
-import KeeperSupport
+import KeeperMessages
 import NIOCore
 
 /// What a handler knows about its request: who asks, from where, and for what.
@@ -43,7 +44,9 @@ struct ServerContext {
     func checkAddress(of client: Client) throws(Failure) {
         guard !client.mayConnect(from: address) else { return }
         throw Failure(
-            .forbidden, Trouble("address-not-allowed", ["client": .text(client.id), "address": "\(address)"]))
+            .forbidden,
+            Trouble("address-not-allowed", ["client": .text(client.id), "address": "\(address)"])
+        )
     }
 
     /// The app with this name, or the client's only one; only a client of all apps learns that one does not exist.

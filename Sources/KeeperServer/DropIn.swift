@@ -1,8 +1,9 @@
+import Basics
 import HTTPTypes
 import HummingbirdCore
 import KeeperConfiguration
 import KeeperCore
-import KeeperSupport
+import KeeperNode
 
 /// WeChat's own paths, for SDKs that only get another base URL: the same parameters, leniency and errcodes.
 ///
@@ -87,12 +88,19 @@ extension KeeperServer {
             throw .weChat(40_002, Trouble("grant-type"))
         }
         return try logIn(
-            to: app.map { [$0] } ?? [], fields.require("secret", errcode: 41_004), errcode: 40_125, context)
+            to: app.map { [$0] } ?? [],
+            fields.require("secret", errcode: 41_004),
+            errcode: 40_125,
+            context
+        )
     }
 
     /// The one of `apps` that the secret opens, and for whom; `errcode` is WeChat's for a wrong secret.
     private func logIn(
-        to apps: [App], _ secret: String, errcode: Int, _ context: ServerContext
+        to apps: [App],
+        _ secret: String,
+        errcode: Int,
+        _ context: ServerContext
     ) throws(Failure) -> (App, Client) {
         guard var client = context.access.client(key: secret) else {
             for app in apps {

@@ -1,7 +1,8 @@
+import Basics
 import HTTPTypes
 import HummingbirdCore
 import KeeperCore
-import KeeperSupport
+import KeeperMessages
 import NIOCore
 import NIOHTTP1
 
@@ -62,7 +63,8 @@ extension Failure {
 extension Response {
     /// A response with these bytes, which are JSON unless `type` says otherwise.
     init(
-        _ bytes: some Sequence<UInt8>, type: String = "application/json; charset=utf-8",
+        _ bytes: some Sequence<UInt8>,
+        type: String = "application/json; charset=utf-8",
         status: HTTPResponse.Status = .ok
     ) {
         self.init(status: status, headers: [.contentType: type], body: .init(byteBuffer: ByteBuffer(bytes: bytes)))

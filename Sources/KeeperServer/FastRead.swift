@@ -1,7 +1,8 @@
+import Basics
 import Glibc
 import KeeperConfiguration
 import KeeperCore
-import KeeperSupport
+import KeeperNode
 import NIOCore
 import Synchronization
 

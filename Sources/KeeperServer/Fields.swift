@@ -1,7 +1,7 @@
+import Basics
 import HTTPTypes
 import HummingbirdCore
 import KeeperCore
-import KeeperSupport
 import NIOCore
 
 /// The parameters of a query or a small body, parsed as bytes in linear time.

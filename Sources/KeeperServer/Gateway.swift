@@ -1,12 +1,15 @@
+import Basics
+import CurlClient
 import HTTPTypes
 import HummingbirdCore
 import KeeperConfiguration
 import KeeperCore
-import KeeperSupport
+import KeeperMessages
+import KeeperNode
 import Logging
 import NIOCore
 import Synchronization
-import WeChatClient
+import WeChatAPI
 
 /// WeChat's API through this node: the caller shows a pass or its key, and we put the token in its place.
 ///
@@ -47,7 +50,9 @@ extension KeeperServer {
     }
 
     private func passOnWithToken(
-        _ request: Request, to path: WeChatPath, _ context: ServerContext
+        _ request: Request,
+        to path: WeChatPath,
+        _ context: ServerContext
     ) async throws(Failure) -> Response? {
         guard let caller = try caller(of: request, to: path, context) else { return nil }
         var context = context
@@ -63,7 +68,9 @@ extension KeeperServer {
     }
 
     private func forward(
-        _ call: Call, _ upload: Upload, _ context: ServerContext
+        _ call: Call,
+        _ upload: Upload,
+        _ context: ServerContext
     ) async throws(Failure) -> (CurlResponse, CurlStream) {
         defer { if let trouble = upload.spoolTrouble { warn(trouble) } }
         let used = try await credential(for: call)
@@ -102,7 +109,9 @@ extension KeeperServer {
 
     /// Sends the call once, and reads enough of the response to recognise an error.
     func send(
-        _ call: Call, _ upload: Upload, with token: Token?
+        _ call: Call,
+        _ upload: Upload,
+        with token: Token?
     ) async throws(Failure) -> (response: CurlResponse, rest: CurlStream, reply: WeChatReply?) {
         let (gateway, peekSize) = (gatewayState, 64 << 10)
         func nextChunk(wasSent: Bool) async throws(CurlError) -> [UInt8] {
@@ -112,7 +121,10 @@ extension KeeperServer {
         do throws(CurlError) {
             let start = try await nextChunk(wasSent: false)
             let (response, rest) = try await gateway.route.call(
-                for: call.app, with: gateway.curl, before: .now + gateway.longestCall, isRelayed: true
+                for: call.app,
+                with: gateway.curl,
+                before: .now + gateway.longestCall,
+                isRelayed: true
             ) {
                 var request = call.request(to: $0, token: token, body: start, remainder: upload.remainder)
                 request.idleTimeout = gateway.timeout
@@ -135,7 +147,8 @@ extension KeeperServer {
                 let (client, app) = (call.client, call.app)
                 warn(
                     trouble,
-                    ["client": "\(client)", "app.id": "\(app.id)", "app.name": "\(app.name)", "path": "\(call.path)"])
+                    ["client": "\(client)", "app.id": "\(app.id)", "app.name": "\(app.name)", "path": "\(call.path)"]
+                )
             }
             throw Failure(error.wasSent ? .gatewayTimeout : .serviceUnavailable, trouble)
         }
@@ -255,7 +268,10 @@ extension Response {
 
     /// WeChat's response, as fast as the caller reads it; if WeChat breaks off, so does the caller's connection.
     init(
-        relaying first: CurlResponse, _ rest: CurlStream, holding slot: Places.Place, on loop: any EventLoop
+        relaying first: CurlResponse,
+        _ rest: CurlStream,
+        holding slot: Places.Place,
+        on loop: any EventLoop
     ) {
         // A file that somebody uploaded must not run as a script beside the status page.
         var headers: HTTPFields = [.contentSecurityPolicy: "sandbox"]

@@ -1,8 +1,8 @@
+import Basics
 import HTTPTypes
 import HummingbirdCore
 import KeeperConfiguration
 import KeeperCore
-import KeeperSupport
 import NIOCore
 
 /// Calls that name no client: those with a user's token, and those to a group robot.
@@ -11,7 +11,10 @@ import NIOCore
 /// passed on. Everybody else is sent to WeChat, where these calls need nothing of ours.
 extension KeeperServer {
     func passOnWithoutKey(
-        _ request: Request, to path: WeChatPath, at server: WeChatPath.Server, needing right: Client.Right,
+        _ request: Request,
+        to path: WeChatPath,
+        at server: WeChatPath.Server,
+        needing right: Client.Right,
         _ context: ServerContext
     ) async throws(Failure) -> Response {
         let call = try Call(keyless: request, to: path, at: server, context.access)
@@ -43,7 +46,10 @@ extension KeeperServer {
 
     /// The body is for programs that do not follow redirects.
     private func redirect(
-        _ call: Call, to server: WeChatPath.Server, lacking right: Client.Right, _ context: ServerContext
+        _ call: Call,
+        to server: WeChatPath.Server,
+        lacking right: Client.Right,
+        _ context: ServerContext
     ) -> Response {
         let trouble = Trouble("keyless.redirected", ["address": "\(context.address)", "right": .text(right.rawValue)])
         warn(trouble)

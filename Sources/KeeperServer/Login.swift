@@ -1,17 +1,20 @@
+import Basics
+import CurlClient
 import HTTPTypes
 import HummingbirdCore
 import KeeperConfiguration
 import KeeperCore
-import KeeperSupport
+import KeeperMessages
 import NIOCore
-import WeChatClient
 
 /// User login: a program exchanges a user's code with its key as the secret, and we put the AppSecret in its place.
 ///
 /// A code is good once, so the call is never repeated. It needs neither a token, a leader nor Redis.
 extension KeeperServer {
     func exchangeCode(
-        _ request: Request, at path: WeChatPath, _ context: ServerContext
+        _ request: Request,
+        at path: WeChatPath,
+        _ context: ServerContext
     ) async throws(Failure) -> Response {
         // A HEAD would use the code up and never show the answer.
         guard request.method != .head else {

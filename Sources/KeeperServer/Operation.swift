@@ -1,8 +1,10 @@
+import Basics
 import HTTPTypes
 import HummingbirdCore
 import KeeperConfiguration
 import KeeperCore
-import KeeperSupport
+import KeeperMessages
+import KeeperNode
 
 /// Operators' orders; the history records who gave them.
 extension KeeperServer {
@@ -19,8 +21,14 @@ extension KeeperServer {
         let token = context.client?.can(.read) == true ? reading.credential.token.secret : nil
         return Response(
             json: Body(
-                appid: app, name: context.name(of: app), accessToken: token,
-                fingerprint: reading.credential.fingerprint, expiresIn: reading.expiresIn, refreshed: refreshed))
+                appid: app,
+                name: context.name(of: app),
+                accessToken: token,
+                fingerprint: reading.credential.fingerprint,
+                expiresIn: reading.expiresIn,
+                refreshed: refreshed
+            )
+        )
     }
 
     /// `POST /operate/step-down`: answers once another node leads.
@@ -38,13 +46,19 @@ extension KeeperServer {
         case .handedOver(let leader, let epoch, let gap):
             let took = provider.now - start
             return Response(
-                json: HandedOver(leader: leader, epoch: epoch, gapMs: gap.milliseconds, tookMs: took.milliseconds))
+                json: HandedOver(leader: leader, epoch: epoch, gapMs: gap.milliseconds, tookMs: took.milliseconds)
+            )
         case .notLeader(let leader, let epoch):
             let trouble = Trouble(
-                "step-down.not-leader", leader.map { ["node": "\($0.name)", "address": "\($0.address)"] } ?? [:])
+                "step-down.not-leader",
+                leader.map { ["node": "\($0.name)", "address": "\($0.address)"] } ?? [:]
+            )
             let body = NotLeader(
-                errmsg: trouble.sentence(in: context.language), leader: leader?.name, address: leader?.address,
-                epoch: epoch)
+                errmsg: trouble.sentence(in: context.language),
+                leader: leader?.name,
+                address: leader?.address,
+                epoch: epoch
+            )
             return Response(json: body, status: .misdirectedRequest)
         case .noPeer: throw Failure(.conflict, Trouble("step-down.no-peer"))
         case .timedOut: throw Failure(.gatewayTimeout, Trouble("step-down.timed-out"))

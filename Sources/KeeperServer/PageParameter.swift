@@ -1,4 +1,4 @@
-import KeeperSupport
+import Basics
 
 /// The parameter `url` of `/jssdk/config` as it was sent, before it is decoded.
 ///

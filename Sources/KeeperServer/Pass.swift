@@ -1,8 +1,9 @@
+import Basics
 import Glibc
 import HTTPTypes
 import KeeperConfiguration
 import KeeperCore
-import KeeperSupport
+import KeeperNode
 
 /// What a client that can `call` gets instead of a token: `wxp_`, then an HMAC and its claims in hexadecimal.
 ///
@@ -22,7 +23,8 @@ struct Pass {
     func signed(for key: Client.Key, account: String = "", with secret: ClusterSecret) -> String {
         let claims = Array("\(app) \(client) \(expiry)".utf8)
         let mac = Crypto.hmac(key.digest + Crypto.sha256(account.utf8) + claims, key: secret.passKey).prefix(
-            Self.macSize)
+            Self.macSize
+        )
         return Self.prefix + (mac + claims).hex
     }
 }

@@ -1,4 +1,4 @@
-import KeeperSupport
+import Basics
 
 /// One `name=value` of a caller's query, on its way to WeChat.
 struct QueryField {

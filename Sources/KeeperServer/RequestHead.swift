@@ -1,6 +1,6 @@
+import Basics
 import HTTPTypes
 import KeeperCore
-import KeeperSupport
 import NIOHTTP1
 
 /// What the connection needs from a request's head, checked in one pass over its bytes.
@@ -88,7 +88,8 @@ extension RequestHead {
         for _ in 0..<maxHeaderCount {
             if skip("\r\n") { return hosts == 1 ? (text(target), head, index) : nil }
             let name = bytes.extracting(
-                take { 0x61...0x7A ~= $0 | 0x20 || 0x30...0x39 ~= $0 || $0 == UInt8(ascii: "-") })
+                take { 0x61...0x7A ~= $0 | 0x20 || 0x30...0x39 ~= $0 || $0 == UInt8(ascii: "-") }
+            )
             guard !name.isEmpty, skip(": ") else { return nil }
             let value = take { 0x20...0x7E ~= $0 }
             guard skip("\r\n") else { return nil }

@@ -1,8 +1,9 @@
+import Basics
 import HTTPTypes
 import HummingbirdCore
 import KeeperConfiguration
 import KeeperCore
-import KeeperSupport
+import KeeperNode
 import Logging
 import NIOCore
 
@@ -101,7 +102,9 @@ extension KeeperServer {
     }
 
     private func inWeChatStyle(
-        _ handler: Route.Handler, _ request: Request, _ context: ServerContext
+        _ handler: Route.Handler,
+        _ request: Request,
+        _ context: ServerContext
     ) async throws -> Response {
         do { return try await handler(request, context) } catch let failure as Failure { throw failure.inWeChatStyle }
     }
@@ -150,7 +153,10 @@ struct Route: Sendable {
     let handler: Handler
 
     init(
-        _ method: HTTPRequest.Method, _ path: String, _ audience: Audience, _ parameters: [String],
+        _ method: HTTPRequest.Method,
+        _ path: String,
+        _ audience: Audience,
+        _ parameters: [String],
         _ handler: @escaping Handler
     ) {
         (self.method, self.path, self.audience) = (method, path, audience)

@@ -1,9 +1,11 @@
+package import Basics
 import FoundationEssentials
 import HTTPTypes
 import HummingbirdCore
 package import KeeperConfiguration
-package import KeeperCore
-import KeeperSupport
+import KeeperCore
+import KeeperMessages
+package import KeeperNode
 import KeeperTLS
 package import Logging
 import NIOCore
@@ -39,8 +41,11 @@ package final class KeeperServer: Sendable {
     /// Prepares a server; throws if an address of WeChat is not a URL.
     /// - Parameter formerSecret: what this node had as a single node; passes signed with it work until they expire.
     package init(
-        _ configuration: Configuration, provider: any Provider, limits: ConnectionLimits = ConnectionLimits(),
-        formerSecret: Secret? = nil, logger: Logger
+        _ configuration: Configuration,
+        provider: any Provider,
+        limits: ConnectionLimits = ConnectionLimits(),
+        formerSecret: Secret? = nil,
+        logger: Logger
     ) throws {
         (self.provider, self.logger, node) = (provider, logger, configuration.node)
         connections = ConnectionTable(limits)
@@ -72,14 +77,18 @@ package final class KeeperServer: Sendable {
         // The table makes room for new connections; this only stops accepting while it catches up.
         let brake = MaximumAvailableConnections(connections.limits.count + 8, logger: logger)
         let configuration = ServerConfiguration(
-            address: .hostname(node.listen.host, port: node.listen.port), backlog: 4096,
-            availableConnectionsDelegate: brake)
+            address: .hostname(node.listen.host, port: node.listen.port),
+            backlog: 4096,
+            availableConnectionsDelegate: brake
+        )
         var quiet = logger
         quiet.logLevel = .error
         try await Server(
-            childChannelSetup: channels, configuration: configuration,
+            childChannelSetup: channels,
+            configuration: configuration,
             onServerRunning: { await onListening($0.localAddress?.port ?? 0) },
-            eventLoopGroup: MultiThreadedEventLoopGroup.singleton, logger: quiet
+            eventLoopGroup: MultiThreadedEventLoopGroup.singleton,
+            logger: quiet
         ).run()
     }
 

@@ -1,9 +1,11 @@
+import Basics
 import Glibc
 import HTTPTypes
 import HummingbirdCore
 import KeeperConfiguration
 import KeeperCore
-import KeeperSupport
+import KeeperMessages
+import KeeperNode
 import Logging
 import NIOCore
 import Synchronization
@@ -79,7 +81,9 @@ extension KeeperServer {
 
     /// Like `serve`; throws 400 if there is no such type, and 404 if the app's `tickets` do not list it.
     func serveTicket(
-        _ name: String?, of app: App, among types: [TicketType] = TicketType.allCases
+        _ name: String?,
+        of app: App,
+        among types: [TicketType] = TicketType.allCases
     ) throws(Failure) -> Reading {
         guard let type = types.first(where: { $0.rawValue.hasSameBytes(as: name ?? "") }) else {
             let known = types.map(\.rawValue).joined(separator: ", ")
@@ -87,14 +91,18 @@ extension KeeperServer {
         }
         guard app.tickets.contains(type) else {
             throw Failure(
-                .notFound, Trouble("ticket-not-kept", ["app": .text(app.label), "type": .text(type.rawValue)]))
+                .notFound,
+                Trouble("ticket-not-kept", ["app": .text(app.label), "type": .text(type.rawValue)])
+            )
         }
         return try serve(app.id.ticket(type))
     }
 
     /// Asks the leader for another token, and waits for it for at most `Schedule.longestWait`.
     func refresh(
-        _ app: AppID, _ reason: RefreshRequest.Reason, _ context: ServerContext
+        _ app: AppID,
+        _ reason: RefreshRequest.Reason,
+        _ context: ServerContext
     ) async throws(Failure) -> (reading: Reading, refreshed: Bool, stillValid: Bool) {
         func busy(_ trouble: Trouble) -> Failure { Failure(.serviceUnavailable, trouble, retryAfter: .seconds(1)) }
         let trace = Crypto.randomBytes(8).hex
@@ -122,7 +130,9 @@ extension KeeperServer {
     private func unavailable(_ id: AppID, _ cause: Trouble?, _ wait: Duration, _ status: HTTPResponse.Status) -> Failure
     {
         var trouble = Trouble(
-            "token-unavailable", ["token": id.isTicket ? "ticket" : "access_token", "wait": .duration(wait)])
+            "token-unavailable",
+            ["token": id.isTicket ? "ticket" : "access_token", "wait": .duration(wait)]
+        )
         trouble["app"] = .text(access.app(id.app.rawValue)?.label ?? id.rawValue)
         trouble["cause"] = cause.map { .trouble($0) }
         return Failure(status, trouble, errcode: cause?.errcode, retryAfter: wait)

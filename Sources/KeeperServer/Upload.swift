@@ -1,7 +1,7 @@
+import CurlClient
 import HummingbirdCore
 import KeeperCore
 import NIOCore
-import WeChatClient
 
 /// A request's body on its way to WeChat, with a copy so that the call can be repeated.
 ///

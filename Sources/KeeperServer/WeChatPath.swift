@@ -1,6 +1,6 @@
+import Basics
 import KeeperConfiguration
 import KeeperCore
-import KeeperSupport
 
 /// One of WeChat's paths, and what the gateway does with it.
 ///

@@ -1,25 +1,32 @@
 import ArgumentParser
+import Basics
+import CurlClient
 import FoundationEssentials
 import Glibc
 import KeeperConfiguration
 import KeeperCore
+import KeeperMessages
+import KeeperNode
 import KeeperServer
-import KeeperSupport
-import RedisStore
-import WeChatClient
+import KeeperStore
+import WeChatAPI
 
 struct Check: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         abstract: localized("Report every mistake in a configuration.", "检查配置，一次列出所有错误。"),
         discussion: localized(
             "Exits with 78 for a mistake, 69 if Redis or WeChat is unreachable, and 1 if one of them refuses.",
-            "退出码：78 配置有误，69 连不上 Redis 或微信，1 被 Redis 或微信拒绝。"))
+            "退出码：78 配置有误，69 连不上 Redis 或微信，1 被 Redis 或微信拒绝。"
+        )
+    )
 
     @OptionGroup var config: ConfigOption
     @Flag(
         help: .text(
             "Also try the port, Redis and the AppSecrets. Tokens in use stay valid.",
-            "同时实测端口、Redis 和 AppSecret，不影响正在使用的 token。"))
+            "同时实测端口、Redis 和 AppSecret，不影响正在使用的 token。"
+        )
+    )
     var live = false
 
     func run() async throws {
@@ -119,7 +126,8 @@ private struct LiveCheck {
         else { throw failure }
         return localized(
             "node \(node.id) is already running on \(address); if it uses a different configuration, stop it first",
-            "节点 \(node.id) 已在 \(address) 上运行；如果它用的不是这份配置，请先停掉")
+            "节点 \(node.id) 已在 \(address) 上运行；如果它用的不是这份配置，请先停掉"
+        )
     }
 
     private func checkAdvertisedAddress() {
@@ -130,7 +138,9 @@ private struct LiveCheck {
         Console.warn(
             localized(
                 "node.advertise: \(host) is not an address of this machine; correct it unless it is forwarded here",
-                "node.advertise：\(host) 不是本机地址；如果没有做端口映射，请更正"))
+                "node.advertise：\(host) 不是本机地址；如果没有做端口映射，请更正"
+            )
+        )
     }
 
     private func checkRedis(_ cluster: Configuration.Cluster) async throws -> String {
@@ -140,7 +150,8 @@ private struct LiveCheck {
             cluster.otherSecretMessage
             + localized(
                 " Copy cluster.secret from one of its nodes, or change cluster.name.",
-                "请从该集群的节点复制 cluster.secret，或修改 cluster.name。")
+                "请从该集群的节点复制 cluster.secret，或修改 cluster.name。"
+            )
         if redis.otherSecret == .running { throw CommandError(.configuration, conflict) }
         // Stopping all nodes is how the secret is changed.
         if redis.otherSecret == .stopped { Console.warn(conflict) }
@@ -184,8 +195,12 @@ extension SystemUser {
 extension RedisInspection {
     init(_ cluster: Configuration.Cluster, hasMirrors: Bool) async throws(Failure) {
         try await self.init(
-            cluster: cluster.name, route: cluster.redis, secret: cluster.secret, hasMirrors: hasMirrors,
-            patience: .seconds(5))
+            cluster: cluster.name,
+            route: cluster.redis,
+            secret: cluster.secret,
+            hasMirrors: hasMirrors,
+            patience: .seconds(5)
+        )
     }
 }
 

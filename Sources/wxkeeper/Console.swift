@@ -1,8 +1,9 @@
 import ArgumentParser
+import Basics
 import FoundationEssentials
 import Glibc
 import KeeperConfiguration
-import KeeperSupport
+import KeeperMessages
 
 let environment = ProcessInfo.processInfo.environment
 

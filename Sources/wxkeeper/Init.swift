@@ -1,16 +1,20 @@
 import ArgumentParser
+import Basics
 import FoundationEssentials
 import Glibc
 import KeeperConfiguration
 import KeeperCore
-import KeeperSupport
-import RedisStore
+import KeeperMessages
+import KeeperStore
 
 struct Init: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         abstract: localized("Write a working configuration with fresh secrets.", "生成可直接使用的配置文件和密钥。"),
         discussion: localized(
-            "Asks for whatever the options leave open. Never overwrites a file.", "没有用参数指定的内容会逐项询问。不会覆盖已有文件。"))
+            "Asks for whatever the options leave open. Never overwrites a file.",
+            "没有用参数指定的内容会逐项询问。不会覆盖已有文件。"
+        )
+    )
 
     @Argument(help: .text("The folder to write to.", "输出目录。"), completion: .directory)
     var folder = "wxkeeper"
@@ -19,7 +23,9 @@ struct Init: AsyncParsableCommand {
     @Option(
         help: .text(
             "official-account, mini-program or wecom; an id that begins with ww is wecom.",
-            "official-account（公众号）、mini-program（小程序）或 wecom（企业微信）；ww 开头的 ID 按企业微信处理。"))
+            "official-account（公众号）、mini-program（小程序）或 wecom（企业微信）；ww 开头的 ID 按企业微信处理。"
+        )
+    )
     var kind: String?
     @Option(help: .text("What people call that app.", "该应用的名称。"))
     var name: String?
@@ -44,20 +50,26 @@ struct Init: AsyncParsableCommand {
     func validate() throws {
         guard join == nil || [appid, kind, name, secretFile, redis].allSatisfy({ $0 == nil }) else {
             throw ValidationError(
-                localized("--join takes the apps and Redis from the other node", "使用 --join 时，应用和 Redis 沿用已有节点的配置"))
+                localized("--join takes the apps and Redis from the other node", "使用 --join 时，应用和 Redis 沿用已有节点的配置")
+            )
         }
         if let login = redis.flatMap(URLParts.init)?.userInfo, !login.contains("${") {
             throw ValidationError(
                 localized(
                     "--redis: other users can see a password here; write it as ${NAME}, or omit --redis to be asked",
-                    "--redis：命令行里的密码会被其他用户看到；请写成 ${NAME}，或去掉 --redis 按提示输入"))
+                    "--redis：命令行里的密码会被其他用户看到；请写成 ${NAME}，或去掉 --redis 按提示输入"
+                )
+            )
         }
     }
 
     func run() async throws {
         guard !FileManager.default.fileExists(atPath: file) else {
             throw CommandError(
-                .usage, "\(file) already exists; edit it, or choose another folder", "\(file) 已存在；请直接修改，或换一个目录")
+                .usage,
+                "\(file) already exists; edit it, or choose another folder",
+                "\(file) 已存在；请直接修改，或换一个目录"
+            )
         }
         let files = try join.map(filesOfFurtherNode) ?? filesOfFirstNode()
         var written = FileManager.default.fileExists(atPath: folder) ? [] : [folder]
@@ -95,16 +107,20 @@ struct Init: AsyncParsableCommand {
         guard !appid.looksLikeCorpID else {
             guard kind == nil || kind == "wecom" else {
                 throw CommandError(
-                    .usage, "--kind: an id that begins with ww is a WeCom corpid; use wecom",
-                    "--kind：ww 开头的是企业微信的企业 ID，请填 wecom")
+                    .usage,
+                    "--kind: an id that begins with ww is a WeCom corpid; use wecom",
+                    "--kind：ww 开头的是企业微信的企业 ID，请填 wecom"
+                )
             }
             return "wecom"
         }
         return try Question(
             localized(
                 "Kind (official-account, mini-program or wecom)",
-                "应用类型（公众号填 official-account，小程序填 mini-program，企业微信填 wecom）"),
-            option: "--kind", default: "official-account",
+                "应用类型（公众号填 official-account，小程序填 mini-program，企业微信填 wecom）"
+            ),
+            option: "--kind",
+            default: "official-account",
             rule: localized("use official-account, mini-program or wecom", "请填 official-account、mini-program 或 wecom")
         ).answer(kind) { ["official-account", "mini-program", "wecom"].contains($0) }
     }
@@ -117,22 +133,30 @@ struct Init: AsyncParsableCommand {
         }
         let kind = try kindOfApp(appid)
         let secret = try Question(
-            localized("AppSecret (hidden)", "AppSecret（输入时不显示）"), option: "--secret-file",
+            localized("AppSecret (hidden)", "AppSecret（输入时不显示）"),
+            option: "--secret-file",
             rule: localized(
-                "expected 16 to 512 ASCII characters, without spaces or quotes", "应为 16 到 512 个 ASCII 字符，不带空格和引号"),
+                "expected 16 to 512 ASCII characters, without spaces or quotes",
+                "应为 16 到 512 个 ASCII 字符，不带空格和引号"
+            ),
             isHidden: true
         ).answer(secretFile.map { try Secret(file: $0, source: "--secret-file").reveal() }) {
             accepts("apps[0].secret", in: "apps: [{ secret: { env: ANSWER } }]", variables: ["ANSWER": $0])
         }
         let name = try Question(
-            localized("App name (optional)", "应用名称（可不填）"), option: "--name", default: "",
+            localized("App name (optional)", "应用名称（可不填）"),
+            option: "--name",
+            default: "",
             rule: localized("use up to 64 printable characters", "最多 64 个可见字符")
         ).answer(name) { $0.isEmpty || accepts("apps[0].name", in: "apps: [{ name: \(JSON.quoted($0)) }]") }
         let redis = try Question(
-            localized("Redis URL (empty for a single node)", "Redis URL（单节点直接回车）"), option: "--redis", default: "",
+            localized("Redis URL (empty for a single node)", "Redis URL（单节点直接回车）"),
+            option: "--redis",
+            default: "",
             rule: localized(
                 "use redis://[user:password@]host[:port][/db]; percent-encode the password, and set any ${NAME} first",
-                "格式为 redis://[用户:密码@]主机[:端口][/库]；密码要做 URL 编码，${NAME} 要先设置")
+                "格式为 redis://[用户:密码@]主机[:端口][/库]；密码要做 URL 编码，${NAME} 要先设置"
+            )
         ).answer(redis) {
             // A mistake in the option is explained in more detail when the file is read.
             self.redis != nil || $0.isEmpty || accepts("cluster.redis", in: "cluster: { redis: \(JSON.quoted($0)) }")
@@ -172,8 +196,10 @@ struct Init: AsyncParsableCommand {
         guard let other = try Configuration.membership(file: "\(source)/\(Self.fileName)", environment: environment)
         else {
             throw CommandError(
-                .usage, "--join: that is a single node; give it a cluster: section first",
-                "--join：该节点是单节点，请先给它加上 cluster: 配置")
+                .usage,
+                "--join: that is a single node; give it a cluster: section first",
+                "--join：该节点是单节点，请先给它加上 cluster: 配置"
+            )
         }
         var files: [String: String] = [:]
         for name in try FileManager.default.subpathsOfDirectory(atPath: source)
@@ -182,12 +208,16 @@ struct Init: AsyncParsableCommand {
             files[name] = try? SmallFile(path: "\(source)/\(name)", limit: 1 << 24).text
         }
         var lines = files[Self.fileName, default: ""].split(
-            omittingEmptySubsequences: false, whereSeparator: \.isNewline
+            omittingEmptySubsequences: false,
+            whereSeparator: \.isNewline
         ).map(String.init)
         if !lines.contains(where: { $0.hasPrefix("node:") }) { lines.append("node:") }
         guard let head = lines.firstIndex(where: { $0.contains(/^node: *(#.*)?$/) }) else {
             throw CommandError(
-                .usage, "--join: write the node: section with one key per line", "--join：请把 node: 改成每行一个配置项的写法")
+                .usage,
+                "--join: write the node: section with one key per line",
+                "--join：请把 node: 改成每行一个配置项的写法"
+            )
         }
         let section = lines[(head + 1)...].prefix { !$0.contains(/^[^ #]/) }
         let indent = section.first { $0.contains(/^ +[^ #]/) }?.prefix { $0 == " " } ?? "  "
@@ -200,12 +230,18 @@ struct Init: AsyncParsableCommand {
 
     private func nodeIdentity(indent: Substring, takenID: String? = nil) throws -> [String] {
         let listen = try Question(
-            localized("Address of this node", "本节点的地址"), option: "--listen", default: "127.0.0.1:2130",
+            localized("Address of this node", "本节点的地址"),
+            option: "--listen",
+            default: "127.0.0.1:2130",
             rule: localized(
-                "use one of this machine's addresses, such as 10.0.0.11:2130", "请填写本机的具体地址，例如 10.0.0.11:2130")
+                "use one of this machine's addresses, such as 10.0.0.11:2130",
+                "请填写本机的具体地址，例如 10.0.0.11:2130"
+            )
         ).answer(listen) { HostPort($0)?.isConcrete == true }
         let id = try Question(
-            localized("Name of this node", "本节点的名称"), option: "--id", default: ProcessInfo.processInfo.hostName,
+            localized("Name of this node", "本节点的名称"),
+            option: "--id",
+            default: ProcessInfo.processInfo.hostName,
             rule: localized("each node needs its own name; ", "节点不能重名；") + nameRule
         ).answer(id) { $0.isName() && $0 != takenID }
         return ["\(indent)id: \(id)", "\(indent)listen: \"\(listen)\""]
@@ -220,7 +256,8 @@ struct Init: AsyncParsableCommand {
         }
         let hint = localized(
             " Did you mean --join? For a separate cluster, use --cluster NAME.",
-            "要加入该集群请用 --join，要另建集群请用 --cluster 指定其他名称。")
+            "要加入该集群请用 --join，要另建集群请用 --cluster 指定其他名称。"
+        )
         throw CommandError(.configuration, cluster.otherSecretMessage + (join == nil ? hint : ""))
     }
 
@@ -230,7 +267,9 @@ struct Init: AsyncParsableCommand {
         let url = configuration.node.localURL.shellQuoted
         var paragraphs = [
             localized(
-                "Wrote \(names) to \(folder). Check the setup and start the node:", "已在 \(folder) 生成 \(names)。检查并启动节点："),
+                "Wrote \(names) to \(folder). Check the setup and start the node:",
+                "已在 \(folder) 生成 \(names)。检查并启动节点："
+            ),
             """
               \(program) check --live --config \(file.shellQuoted)
               \(isForService ? "sudo systemctl enable --now wxkeeper" : "wxkeeper serve --config \(file.shellQuoted)")
@@ -253,7 +292,8 @@ struct Init: AsyncParsableCommand {
             paragraphs += [
                 localized(
                     "To add a node, copy the folder to its machine as ./first and run:",
-                    "添加节点时，把该目录复制到新机器的 ./first，再执行："),
+                    "添加节点时，把该目录复制到新机器的 ./first，再执行："
+                ),
                 "  \(program) init \(path) --join first",
             ]
         }

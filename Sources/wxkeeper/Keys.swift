@@ -1,13 +1,14 @@
 import ArgumentParser
+import Basics
 import FoundationEssentials
 import Glibc
 import KeeperConfiguration
 import KeeperCore
-import KeeperSupport
 
 struct Keygen: ParsableCommand {
     static let configuration = CommandConfiguration(
-        abstract: localized("Generate a client key and its configuration entry.", "生成客户端密钥和对应的配置。"))
+        abstract: localized("Generate a client key and its configuration entry.", "生成客户端密钥和对应的配置。")
+    )
 
     @Option(help: .text("The client's name.", "客户端名称。"))
     var id = "client"
@@ -52,7 +53,10 @@ extension Secret {
     init(word: String, source: String) throws(CommandError) {
         guard !word.isEmpty, word.utf8.allSatisfy(\.isVisible) else {
             throw CommandError(
-                .usage, "\(source): expected one line of ASCII without spaces", "\(source)：内容应为一行不含空格的 ASCII 字符")
+                .usage,
+                "\(source): expected one line of ASCII without spaces",
+                "\(source)：内容应为一行不含空格的 ASCII 字符"
+            )
         }
         self.init(word)
     }
@@ -88,8 +92,10 @@ struct DefaultKey {
 /// Creates a file with mode 600, and its folder; the file appears complete or not at all, and never replaces another.
 func createPrivateFile(_ path: String, line: String) throws(CommandError) {
     try? FileManager.default.createDirectory(
-        at: URL(filePath: path).deletingLastPathComponent(), withIntermediateDirectories: true,
-        attributes: [.posixPermissions: 0o700])
+        at: URL(filePath: path).deletingLastPathComponent(),
+        withIntermediateDirectories: true,
+        attributes: [.posixPermissions: 0o700]
+    )
     let draft = "\(path).\(Crypto.randomBytes(4).hex)"
     let file = unsafe open(draft, O_WRONLY | O_CREAT | O_EXCL, 0o600)
     guard file >= 0 else { throw .cannotWrite(path) }

@@ -1,8 +1,8 @@
 import ArgumentParser
+import Basics
 import Dispatch
 import FoundationEssentials
 import Glibc
-import KeeperSupport
 import Logging
 import Synchronization
 

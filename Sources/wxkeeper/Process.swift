@@ -1,6 +1,6 @@
+import Basics
 import CLinux
 import Glibc
-import KeeperSupport
 import Synchronization
 
 /// The signals of `serve`, which are blocked before `main` (see CLinux) and received by the main thread.

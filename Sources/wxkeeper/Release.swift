@@ -1,12 +1,13 @@
 import ArgumentParser
 import KeeperConfiguration
 import KeeperCore
+import KeeperStore
 import Logging
-import RedisStore
 
 struct Release: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        abstract: localized("Give up the lease of a node that has died.", "释放已退出节点的租约，让其他节点立即接管。"))
+        abstract: localized("Give up the lease of a node that has died.", "释放已退出节点的租约，让其他节点立即接管。")
+    )
 
     @OptionGroup var config: ConfigOption
 

@@ -1,9 +1,10 @@
+import Basics
 import CLinux
 import Dispatch
 import FoundationEssentials
 import Glibc
 import KeeperConfiguration
-import KeeperSupport
+import KeeperMessages
 
 /// The socket through which `wxkeeper reload` reaches a node: it sends a language's tag, and gets a `ReloadVerdict`.
 ///

@@ -1,7 +1,8 @@
+import Basics
 import KeeperConfiguration
 import KeeperCore
+import KeeperMessages
 import KeeperNode
-import KeeperSupport
 import Logging
 
 /// Reads a running node's configuration again, for SIGHUP and `wxkeeper reload`, one request at a time.

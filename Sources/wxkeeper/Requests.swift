@@ -1,8 +1,9 @@
 import ArgumentParser
+import Basics
+import CurlClient
 import KeeperConfiguration
 import KeeperCore
-import KeeperSupport
-import WeChatClient
+import KeeperMessages
 
 /// How a command reaches a running node; the key is never an argument, which other users could see.
 struct NodeOptions: ParsableArguments {
@@ -16,7 +17,10 @@ struct NodeOptions: ParsableArguments {
 
     /// Sends a GET, or a POST if there is a `body`; nil parameters are left out.
     func send(
-        _ path: String, query: [String: String?] = [:], body: [String: String]? = nil, needsKey: Bool = true
+        _ path: String,
+        query: [String: String?] = [:],
+        body: [String: String]? = nil,
+        needsKey: Bool = true
     ) async throws -> CurlResponse {
         let node: HTTPURL
         do { node = try HTTPURL(url) } catch { throw CommandError(.usage, "--url: \(error)") }
@@ -24,14 +28,19 @@ struct NodeOptions: ParsableArguments {
         if needsKey { headers["Authorization"] = "Bearer \(try key(for: node).reveal())" }
         let request = CurlRequest(
             node.appending(path: path, query: query.compactMapValues(\.self).map { ($0, $1) }),
-            method: body == nil ? "GET" : "POST", headers: headers, body: body.map { JSON.encode($0) } ?? [],
-            caFile: caFile)
+            method: body == nil ? "GET" : "POST",
+            headers: headers,
+            body: body.map { JSON.encode($0) } ?? [],
+            caFile: caFile
+        )
         do {
             return try await CurlClient.shared.send(request, timeout: .seconds(body == nil ? 10 : 70))
         } catch {
             throw CommandError(
-                .unreachable, "cannot reach \(node): \(error); start the node, or correct --url",
-                "无法连接 \(node)：\(error)；请确认节点已启动、--url 正确")
+                .unreachable,
+                "cannot reach \(node): \(error); start the node, or correct --url",
+                "无法连接 \(node)：\(error)；请确认节点已启动、--url 正确"
+            )
         }
     }
 
@@ -53,7 +62,10 @@ struct NodeOptions: ParsableArguments {
         let own = DefaultKey(state: variable("WXKEEPER_STATE") ?? Configuration.Node.defaultState(environment))
         if node.address.isLoopback, own.exists { return try own.load() }
         throw CommandError(
-            .usage, "no client key: use --key-file or set WXKEEPER_KEY", "缺少客户端密钥：请使用 --key-file 或设置 WXKEEPER_KEY")
+            .usage,
+            "no client key: use --key-file or set WXKEEPER_KEY",
+            "缺少客户端密钥：请使用 --key-file 或设置 WXKEEPER_KEY"
+        )
     }
 }
 
@@ -70,7 +82,9 @@ extension ArgumentHelp {
 
 struct GetToken: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "token", abstract: localized("Print an app's access token.", "输出应用的 access_token。"))
+        commandName: "token",
+        abstract: localized("Print an app's access token.", "输出应用的 access_token。")
+    )
 
     @Argument(help: .appid) var appid: String?
     @OptionGroup var node: NodeOptions
@@ -82,7 +96,9 @@ struct GetToken: AsyncParsableCommand {
 
 struct GetTicket: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "ticket", abstract: localized("Print an app's ticket.", "输出应用的 ticket。"))
+        commandName: "ticket",
+        abstract: localized("Print an app's ticket.", "输出应用的 ticket。")
+    )
 
     @Argument(help: .appid) var appid: String?
     @Option(help: "jsapi, wx_card, agent_config") var type = "jsapi"
@@ -95,13 +111,17 @@ struct GetTicket: AsyncParsableCommand {
 
 struct Refresh: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        abstract: localized("Fetch a new token from WeChat now.", "立即向微信获取新的 token。"))
+        abstract: localized("Fetch a new token from WeChat now.", "立即向微信获取新的 token。")
+    )
 
     @Argument var appid: String
     @Option(
         help: .text(
             "Only report the token in this file (- for standard input) as refused by WeChat.",
-            "只上报被微信拒绝的 token，从该文件读取（- 表示标准输入）。", value: "file"))
+            "只上报被微信拒绝的 token，从该文件读取（- 表示标准输入）。",
+            value: "file"
+        )
+    )
     var stale: String?
     @OptionGroup var node: NodeOptions
 
@@ -126,7 +146,8 @@ struct Refresh: AsyncParsableCommand {
 
 struct StepDown: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        abstract: localized("Make the leader hand over to another node.", "把 leader 切换到其他节点。"))
+        abstract: localized("Make the leader hand over to another node.", "把 leader 切换到其他节点。")
+    )
 
     @OptionGroup var node: NodeOptions
 
@@ -140,7 +161,8 @@ struct StepDown: AsyncParsableCommand {
 
 struct Health: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        abstract: localized("Exit with 0 if a node is ready; needs no key.", "节点就绪时返回 0，不需要密钥。"))
+        abstract: localized("Exit with 0 if a node is ready; needs no key.", "节点就绪时返回 0，不需要密钥。")
+    )
 
     @Flag(help: .text("Only check that it is not stuck; use this to decide on restarts.", "只检查节点是否卡死，用于判断是否需要重启。"))
     var live = false

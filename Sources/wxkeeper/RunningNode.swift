@@ -1,7 +1,8 @@
+import Basics
 import CLinux
 import Glibc
 import KeeperConfiguration
-import KeeperSupport
+import KeeperMessages
 
 /// A process on this machine that listens on the `ReloadSocket` of a configuration.
 struct RunningNode {

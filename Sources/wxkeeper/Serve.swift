@@ -1,10 +1,11 @@
 public import ArgumentParser
+import Basics
 import CLinux
 import Glibc
 import KeeperConfiguration
 import KeeperCore
+import KeeperMessages
 import KeeperNode
-import KeeperSupport
 public import Logging
 import NIOCore
 import Synchronization
@@ -14,7 +15,9 @@ struct Serve: AsyncParsableCommand {
         abstract: localized("Run one node in the foreground.", "在前台运行一个节点。"),
         discussion: localized(
             "SIGHUP reloads apps, clients and certificates. SIGTERM hands over and exits; a second one exits at once.",
-            "SIGHUP：重新加载应用、客户端和证书。SIGTERM：交接后退出；再发一次则立即退出。"))
+            "SIGHUP：重新加载应用、客户端和证书。SIGTERM：交接后退出；再发一次则立即退出。"
+        )
+    )
 
     @OptionGroup var config: ConfigOption
     @Option(help: .text("Threads that serve requests, 1 to 64.", "处理请求的线程数，1 到 64。"))
@@ -63,7 +66,10 @@ struct Serve: AsyncParsableCommand {
         let descriptors = Int(clinux_raise_descriptor_limit())
         if descriptors < 1024 { logger.log(Trouble("few-descriptors", ["count": "\(descriptors)"])) }
         let keeper = try Keeper(
-            configuration.prepared(defaultClient: defaultClient, logger), descriptorLimit: descriptors, logger: logger)
+            configuration.prepared(defaultClient: defaultClient, logger),
+            descriptorLimit: descriptors,
+            logger: logger
+        )
         let reloader = Reloader(config: config, keeper: keeper, defaultClient: defaultClient, logger: logger)
         if !ReloadSocket.listen(for: config.file, reloader: reloader) { logger.log(Trouble("no-reload-socket")) }
 
@@ -88,7 +94,8 @@ struct Serve: AsyncParsableCommand {
         try await keeper.run { [address = configuration.node.listen] _ in
             logger.log(
                 Trouble("listening", ["address": "\(address)"]),
-                metadata: ["version": "\(Wxkeeper.configuration.version)"])
+                metadata: ["version": "\(Wxkeeper.configuration.version)"]
+            )
             Systemd.notify("READY=1")
             if let greeting { _ = startThread { try? Console.print(greeting) } }
             Task { await reloader.run(hasClients: hasClients) }

@@ -1,13 +1,15 @@
 import ArgumentParser
+import Basics
 import FoundationEssentials
 import Glibc
 import KeeperCore
+import KeeperMessages
 import KeeperServer
-import KeeperSupport
 
 struct Status: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        abstract: localized("Show what is wrong, the nodes and the tokens.", "查看当前故障、节点和 token 状态。"))
+        abstract: localized("Show what is wrong, the nodes and the tokens.", "查看当前故障、节点和 token 状态。")
+    )
 
     @Argument(help: .text("Show only apps whose appid or name contains this.", "按 AppID 或名称筛选应用。"))
     var search: String?
@@ -74,7 +76,8 @@ struct Status: AsyncParsableCommand {
 
 struct History: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        abstract: localized("Show changes of leader and of tokens.", "查看 leader 切换和 token 刷新记录。"))
+        abstract: localized("Show changes of leader and of tokens.", "查看 leader 切换和 token 刷新记录。")
+    )
 
     @Argument(help: .text("Show only this app's tokens.", "只显示该应用的 token 记录。"))
     var appid: String?

@@ -1,10 +1,11 @@
 import ArgumentParser
+import Basics
 import CLinux
 import Glibc
 import KeeperConfiguration
 import KeeperCore
-import KeeperSupport
-import RedisStore
+import KeeperMessages
+import KeeperStore
 
 struct Wxkeeper: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -15,7 +16,8 @@ struct Wxkeeper: AsyncParsableCommand {
             Serve.self, Init.self, Check.self, Reload.self, Keygen.self, Status.self, History.self, Health.self,
             GetToken.self,
             GetTicket.self, Refresh.self, StepDown.self, Release.self, Version.self,
-        ])
+        ]
+    )
 }
 
 @main
@@ -30,7 +32,9 @@ enum Main {
                 with: CommandError(
                     .failed,
                     "cannot start a thread: upgrade Docker to 20.10.10 or later (older ones block clone3), or raise the process limit",
-                    "无法创建线程：请把 Docker 升级到 20.10.10 或更高版本（旧版本会拦截 clone3），或调高进程数上限"))
+                    "无法创建线程：请把 Docker 升级到 20.10.10 或更高版本（旧版本会拦截 clone3），或调高进程数上限"
+                )
+            )
         }
         Task.detached { await runCommand() }
         while true { if CommandLine.arguments.dropFirst().first == "serve" { Signals.receive() } else { pause() } }
@@ -105,9 +109,12 @@ struct ConfigOption: ParsableArguments {
     @Option(
         name: .customLong("config"),
         help: .text(
-            "The configuration file; without it, only WXKEEPER_… variables are read.", "配置文件；不指定则只读取 WXKEEPER_… 环境变量。",
-            value: "file"),
-        completion: .file())
+            "The configuration file; without it, only WXKEEPER_… variables are read.",
+            "配置文件；不指定则只读取 WXKEEPER_… 环境变量。",
+            value: "file"
+        ),
+        completion: .file()
+    )
     var file: String?
 
     func load(for user: SystemUser? = nil) throws(ConfigurationError) -> Configuration {
@@ -122,7 +129,8 @@ struct OutputOption: ParsableArguments {
 
 struct Version: ParsableCommand {
     static let configuration = CommandConfiguration(
-        abstract: localized("Print the version and the commit.", "显示版本号和提交号。"))
+        abstract: localized("Print the version and the commit.", "显示版本号和提交号。")
+    )
 
     @OptionGroup var output: OutputOption
 

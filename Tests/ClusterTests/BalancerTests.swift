@@ -1,7 +1,7 @@
+import CurlClient
 import KeeperCore
 import TestSupport
 import Testing
-import WeChatClient
 import WeChatSimulator
 
 /// The configurations in `deploy/haproxy` and `deploy/nginx`.
@@ -48,7 +48,9 @@ import WeChatSimulator
             cluster.wechat.arm(SimulatedFault(.lostAnswer, endpoint: .echo, times: 1))
             let urls = ["/livez", cluster.call("echo")].map { cluster.front.url + $0 }
             async let curl = Finished(
-                running: "curl", ["-s", "-X", method, "-w", "%{http_code} %{num_connects}"] + urls)
+                running: "curl",
+                ["-s", "-X", method, "-w", "%{http_code} %{num_connects}"] + urls
+            )
             var calls: [SimulatedCall] { cluster.wechat.calls.filter { $0.endpoint == .echo } }
             try await eventually("the call arrives") { !calls.isEmpty }
             try await #require(cluster.nodes.first { $0.name == calls[0].node }).kill()
@@ -132,10 +134,13 @@ import WeChatSimulator
             let (size, file) = (24_000_000, cluster.sandbox.path + "/media")
             for front in cluster.fronts {
                 try await Finished(
-                    running: "curl", ["-sSo", file, front.url + cluster.call("media/get") + "&media_id=\(size)"]
+                    running: "curl",
+                    ["-sSo", file, front.url + cluster.call("media/get") + "&media_id=\(size)"]
                 ).checked()
                 let upload = try await Finished(
-                    running: "curl", ["--data-binary", "@\(file)", front.url + cluster.call("media/upload")])
+                    running: "curl",
+                    ["--data-binary", "@\(file)", front.url + cluster.call("media/upload")]
+                )
                 #expect(upload.output.contains("\"bytes\":\(size)"))
 
                 // A balancer that buffers would wait for the rest, and the node could not refuse the key.

@@ -1,7 +1,7 @@
+import CurlClient
 import KeeperCore
 import TestSupport
 import Testing
-import WeChatClient
 import WeChatSimulator
 
 /// The nodes' configurations are not the same.

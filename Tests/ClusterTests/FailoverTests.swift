@@ -1,7 +1,7 @@
+import CurlClient
 import KeeperCore
 import TestSupport
 import Testing
-import WeChatClient
 import WeChatSimulator
 
 /// Judges all but the time to a new leader, which depends on the machine; `wxkeeper-lab drill` judges that too.
@@ -10,7 +10,9 @@ func rehearse(_ name: String, hasTLS: Bool = false) async throws {
     var options = Drill.Options()
     (options.readsPerSecond, options.hasTLS, options.isPatient) = (20, hasTLS, true)
     let violations = try await drill.run(options).violations(
-        rotations: drill.neededRotations, allowedDeadTime: allowedDeadTime)
+        rotations: drill.neededRotations,
+        allowedDeadTime: allowedDeadTime
+    )
     #expect(violations == [])
 }
 

@@ -1,7 +1,7 @@
+import CurlClient
 import KeeperCore
 import TestSupport
 import Testing
-import WeChatClient
 import WeChatSimulator
 
 /// The laboratory itself.
@@ -31,7 +31,10 @@ import WeChatSimulator
     @Test func demoCommandsWorkAndKillingTheDemoLeavesNoProcess() async throws {
         try await Sandbox.with { sandbox in
             let demo = try await sandbox.start(
-                "wxkeeper-lab", ["demo", "--port", "0"], environment: ["TMPDIR": sandbox.path])
+                "wxkeeper-lab",
+                ["demo", "--port", "0"],
+                environment: ["TMPDIR": sandbox.path]
+            )
             try await demo.waitFor("Ctrl-C")
             let commands = demo.output.split(separator: "\n").filter { $0.hasPrefix("    ") }.joined(separator: "\n")
             let output = try await Finished(running: "sh", ["-e"], input: commands).checked()
@@ -55,7 +58,8 @@ import WeChatSimulator
             let report = sandbox.path + "/report.html"
             let drill = try await Finished(
                 running: "wxkeeper-lab",
-                ["drill", "rolling-restart", "--rate", "20", "--patient", "--json", "--report", report])
+                ["drill", "rolling-restart", "--rate", "20", "--patient", "--json", "--report", report]
+            )
             #expect(try drill.checked().contains(#""failed_reads":0"#))
             #expect(try readFile(report).contains("<svg"))
         }

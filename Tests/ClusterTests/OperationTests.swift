@@ -1,7 +1,8 @@
+import Basics
+import CurlClient
 import KeeperCore
 import TestSupport
 import Testing
-import WeChatClient
 import WeChatSimulator
 
 @Suite(.serialized) struct OperationTests {
@@ -86,7 +87,9 @@ import WeChatSimulator
             let stranger = try await cluster.follower()
             try await stranger.stop()
             try stranger.configure(
-                replacing: cluster.plan.clusterSecret, with: String(cluster.plan.clusterSecret.reversed()))
+                replacing: cluster.plan.clusterSecret,
+                with: String(cluster.plan.clusterSecret.reversed())
+            )
             try await stranger.start()
             try await eventually(stranger.http, shows: "cluster.secret")
             #expect(try await stranger.http.get("/readyz").status == 503)

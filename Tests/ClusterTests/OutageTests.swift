@@ -1,7 +1,7 @@
+import CurlClient
 import KeeperCore
 import TestSupport
 import Testing
-import WeChatClient
 import WeChatSimulator
 
 private let office = "office"

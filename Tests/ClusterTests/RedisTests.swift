@@ -1,7 +1,7 @@
+import CurlClient
 import KeeperCore
 import TestSupport
 import Testing
-import WeChatClient
 import WeChatSimulator
 
 /// Redis is set up badly, or somebody without the cluster secret writes to it.
@@ -24,7 +24,8 @@ import WeChatSimulator
             ($0.apps, $0.overlap) = (forgeries.keys.map { .init("wx\($0)", .classic) }, .seconds(20))
         } do: { cluster in
             cluster.wechat.arm(
-                SimulatedFault(.delay, endpoint: .token, times: forgeries.count, delayAfter: .seconds(1.5)))
+                SimulatedFault(.delay, endpoint: .token, times: forgeries.count, delayAfter: .seconds(1.5))
+            )
             try await forgeries.concurrentMap { field, value in
                 let app = "wx\(field)"
                 let old = cluster.wechat.token(of: app)

@@ -1,8 +1,9 @@
+import Basics
+import CurlClient
 import FoundationEssentials
 import KeeperCore
 import TestSupport
 import Testing
-import WeChatClient
 import WeChatSimulator
 
 /// Measurements, which need a quiet machine and a release build: name its `wxkeeper` in `WXKEEPER_PROGRAM`.
@@ -55,7 +56,9 @@ import WeChatSimulator
                 let process = try #require(node.process)
                 let atRest = try await process.megabytes()
                 let wrk = try await Finished(
-                    running: "wrk", load + ["-H", "Authorization: Bearer \(cluster.plan.key)", node.http.url])
+                    running: "wrk",
+                    load + ["-H", "Authorization: Bearer \(cluster.plan.key)", node.http.url]
+                )
                 #expect(try !wrk.checked().contains("Non-2xx"))
                 let (busy, heap) = try await (process.megabytes(), process.megabytes("RssAnon"))
                 print(

@@ -1,7 +1,7 @@
+import CurlClient
 import KeeperCore
 import TestSupport
 import Testing
-import WeChatClient
 import WeChatSimulator
 
 // Suites run side by side, and the tests of each in turn, which bounds the number of clusters at once.
@@ -13,7 +13,8 @@ let allowedDeadTime = isLongRun ? 5.0 : 30
 
 /// Runs `body` with a cluster that logs all it can; no test may cause overlapping calls or a secret in any log.
 func withCluster(
-    _ change: (inout Cluster.Plan) -> Void = { _ in }, sourceLocation: SourceLocation = #_sourceLocation,
+    _ change: (inout Cluster.Plan) -> Void = { _ in },
+    sourceLocation: SourceLocation = #_sourceLocation,
     do body: (Cluster) async throws -> Void
 ) async throws {
     var plan = Cluster.Plan(change)
@@ -54,7 +55,9 @@ extension Cluster {
 
     /// Expects that readers notice nothing of `body`, and that it costs at most that many rotations.
     func expectUnnoticed(
-        rotations: Int = 0, sourceLocation: SourceLocation = #_sourceLocation, _ body: () async throws -> Void
+        rotations: Int = 0,
+        sourceLocation: SourceLocation = #_sourceLocation,
+        _ body: () async throws -> Void
     ) async {
         let recording = await Recorder.record(self, readsPerSecond: 10) { _ in try await body() }
         let violations = recording.violations(rotations: rotations, allowedDeadTime: allowedDeadTime)

@@ -1,7 +1,7 @@
+import CurlClient
 import KeeperCore
 import TestSupport
 import Testing
-import WeChatClient
 import WeChatSimulator
 
 @Suite(.serialized) struct TokenTests {
@@ -12,7 +12,8 @@ import WeChatSimulator
                 Set(
                     try await (0..<30).concurrentMap {
                         try await cluster.nodes[$0 % 3].http.report(old, of: stable)["access_token"]
-                    })
+                    }
+                )
             }
             try await eventually("all keep the live token", every: .milliseconds(500)) {
                 try await reportEverywhere() == [old]
@@ -67,8 +68,10 @@ import WeChatSimulator
                 try await eventually("there is a ticket") { cluster.wechat.ticket(of: stable) != nil }
                 for node in cluster.nodes where node.isRunning {
                     try await eventually(
-                        node.http, shows: cluster.wechat.ticket(of: stable) ?? "",
-                        at: "/ticket?appid=\(stable)&type=jsapi")
+                        node.http,
+                        shows: cluster.wechat.ticket(of: stable) ?? "",
+                        at: "/ticket?appid=\(stable)&type=jsapi"
+                    )
                     try await eventually(node.http, shows: stable, at: "/history")
                 }
                 try await eventually("the mirror is current", every: .milliseconds(200)) {

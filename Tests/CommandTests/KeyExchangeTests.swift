@@ -52,7 +52,8 @@ import Testing
             try await machine.run(Self.makeCertificate).checked()
             let address = "127.0.0.1:\(try machine.sandbox.port())"
             let server = try await machine.start(
-                "\(Self.stock) stdbuf -oL openssl s_server -rev -accept \(address) -cert pem -key key \(demand)")
+                "\(Self.stock) stdbuf -oL openssl s_server -rev -accept \(address) -cert pem -key key \(demand)"
+            )
             try await server.waitFor("ACCEPT")
             let redis = "redis: 'rediss://\(address)', redis-tls: { ca: pem }, secret: { value: \(appSecret) }"
             try machine.configure(scheme == "rediss" ? "cluster: { \(redis) }" : "wechat: { ca: pem }")

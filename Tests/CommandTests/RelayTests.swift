@@ -69,7 +69,8 @@ import WeChatSimulator
             let key = "a" + hostileMarks
             try relay.wechat.answer("stable_token", #"{"\#(key)":1,"access_token":"second","expires_in":7200}"#)
             let check = try await relay.machine.run(
-                "\(relay.variables) prlimit --cpu=3 wxkeeper check --live --config a.yaml")
+                "\(relay.variables) prlimit --cpu=3 wxkeeper check --live --config a.yaml"
+            )
             #expect(check.ending == .exited(0))
         }
     }
@@ -78,7 +79,8 @@ import WeChatSimulator
         try await Relay.with { relay in
             try relay.wechat.answer("token", #"{"a\#(hostileMarks)":1}"#)
             let token = try await relay.machine.run(
-                "WXKEEPER_KEY=\(clientKey) prlimit --cpu=3 wxkeeper token --url \(relay.wechat.url)")
+                "WXKEEPER_KEY=\(clientKey) prlimit --cpu=3 wxkeeper token --url \(relay.wechat.url)"
+            )
             #expect(token.errors.contains("unexpected response"))
         }
     }
@@ -228,7 +230,8 @@ private struct Relay {
             let wechat = try await ScriptedWeChat(in: machine.sandbox)
             try machine.configure(clients + "wechat: { watch: 0s, \(keys) }")
             let node = try await machine.serve(
-                "WXKEEPER_WECHAT_BASE_URL=\(wechat.url) \(launcher) wxkeeper serve --inspectable --config a.yaml")
+                "WXKEEPER_WECHAT_BASE_URL=\(wechat.url) \(launcher) wxkeeper serve --inspectable --config a.yaml"
+            )
             try await body(Relay(machine: machine, wechat: wechat, node: node))
         }
     }

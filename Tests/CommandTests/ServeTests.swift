@@ -69,7 +69,8 @@ import WeChatSimulator
             try await machine.run("umask 077 && \(makingTheSecret)").checked()
             let redis = try await RedisServer(in: machine.sandbox)
             try machine.configure(
-                client + "cluster: { name: prod, redis: '\(redis.url)', secret: { file: cluster-secret } }")
+                client + "cluster: { name: prod, redis: '\(redis.url)', secret: { file: cluster-secret } }"
+            )
             try await machine.serve(serve)
             let call = try await machine.run("curl -s '\(url)/get_api_domain_ip?access_token=\(pass)'")
             #expect(call.output.contains("ip_list"))
@@ -115,7 +116,8 @@ import WeChatSimulator
                     BPF_STMT(BPF_RET, SECCOMP_RET_ERRNO | EPERM), BPF_STMT(BPF_RET, SECCOMP_RET_ALLOW)};
                 prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
                 prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &(struct sock_fprog){5, rules});
-                """)
+                """
+            )
             let result = try await machine.run("LD_PRELOAD=./early.so wxkeeper version")
             #expect(result.ending == .exited(1))
             #expect(result.errors.wholeMatch(of: /.*Docker.*20\.10\.10.*\n/) != nil)
@@ -211,7 +213,8 @@ import WeChatSimulator
             let systemd = try await machine.start("python3 -uc '\(script)'")
             try await systemd.waitFor("bound")
             let node = try await machine.start(
-                "NOTIFY_SOCKET=notify WATCHDOG_USEC=3000000 wxkeeper serve --config a.yaml")
+                "NOTIFY_SOCKET=notify WATCHDOG_USEC=3000000 wxkeeper serve --config a.yaml"
+            )
             for message in ["READY=1", "WATCHDOG=1"] { try await systemd.waitFor(message) }
             node.send(.terminate)
             try await systemd.waitFor("STOPPING=1")

@@ -23,7 +23,8 @@ import WeChatSimulator
             machine.wechat.put(SimulatedApp(id: appid, secret: "another-secret"))
             machine.wechat.put(SimulatedApp(id: "wxlisted", secret: appSecret, allowList: ["192.0.2.1"]))
             try machine.configure(
-                ["wxunknown", "wxlisted"].map { "  - { appid: \($0), secret: { value: \(appSecret) } }\n" }.joined())
+                ["wxunknown", "wxlisted"].map { "  - { appid: \($0), secret: { value: \(appSecret) } }\n" }.joined()
+            )
             let result = try await machine.run(check)
             #expect(result.ending == .exited(1))
             #expect(result.errors.contains(/商城 \(wx.*40125/))
@@ -156,7 +157,8 @@ import WeChatSimulator
             let written = try await machine.run("\(initialize) a --kind mini-program && cat a/wxkeeper.yaml")
             #expect(written.output.contains("kind: mini-program"))
             #expect(
-                try await machine.run("wxkeeper init b --appid ww1 --kind mini-program").errors.contains("use wecom"))
+                try await machine.run("wxkeeper init b --appid ww1 --kind mini-program").errors.contains("use wecom")
+            )
             let variables = "WXKEEPER_APPID=ww0123456789abcdef WXKEEPER_APPSECRET=\(appSecret)"
             #expect(try await machine.run("\(variables) wxkeeper check").errors.contains("kind: wecom"))
         }
@@ -190,7 +192,8 @@ import WeChatSimulator
 
             let refused = try await machine.run("\(initialize) b --redis \(redis.url)")
             #expect(
-                refused.errors.contains("Redis already has a cluster `prod` with another secret. Did you mean --join?"))
+                refused.errors.contains("Redis already has a cluster `prod` with another secret. Did you mean --join?")
+            )
             #expect(try await machine.run("wxkeeper init b --join a --id a").ending == .exited(64))
             try await machine.run("wxkeeper init b --join a --id b --listen 127.0.0.1:\(port)").checked()
             #expect(try await machine.run("ls b").output == "appsecret\ncluster-secret\nwxkeeper.yaml\n")
@@ -200,7 +203,8 @@ import WeChatSimulator
             try await eventually("the leader hands over") {
                 let command = "wxkeeper step-down --key-file a/admin.key"
                 return try await machine.run("\(command) || \(command) --url http://127.0.0.1:\(port)").output.contains(
-                    "took over")
+                    "took over"
+                )
             }
         }
     }

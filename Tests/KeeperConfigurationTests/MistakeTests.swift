@@ -1,5 +1,6 @@
+import Basics
 import KeeperConfiguration
-import KeeperSupport
+import KeeperMessages
 import Testing
 
 @Suite struct MistakeTests {
@@ -13,11 +14,14 @@ import Testing
               lisen: 127.0.0.1:1
               drain: 5
               drain: 5s
-            """, ["WXKEEPER_LISTEN": "2130"])
+            """,
+            ["WXKEEPER_LISTEN": "2130"]
+        )
         try #require(found.map(\.line) == [2, 3, 5, 6, 7, nil])
         #expect(
             found[1].description
-                == #"wxkeeper.yaml:3: apps[0].api: found "stabel"; allowed: stable, classic; did you mean stable?"#)
+                == #"wxkeeper.yaml:3: apps[0].api: found "stabel"; allowed: stable, classic; did you mean stable?"#
+        )
         #expect(found[2].text(in: .chinese).hasSuffix("是不是想写 listen？") && found[5].source == "WXKEEPER_LISTEN")
     }
 
@@ -26,7 +30,8 @@ import Testing
         #expect(
             error?.problems.map(\.source) == [
                 "WXKEEPER_APPID", "WXKEEPER_APPSECRET",
-            ])
+            ]
+        )
     }
 
     @Test func anEmptyClusterIsNotASingleNode() {

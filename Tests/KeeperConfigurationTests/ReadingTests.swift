@@ -1,8 +1,9 @@
+import Basics
 import FoundationEssentials
 import KeeperConfiguration
 import KeeperCore
-import KeeperSupport
-import RedisStore
+import KeeperMessages
+import KeeperStore
 import TestSupport
 import Testing
 
@@ -38,7 +39,9 @@ import Testing
             apps:
               - { appid: wx1, name: 商城：测试, api: classic, publish: [wxjava-mp, { key: '$${k}' }], drop-in: appsecret }
               - { appid: hr, kind: wecom, corpid: ww1, secret: { env: S }, tickets: [agent_config] }
-            """, ["P": "a@&"])
+            """,
+            ["P": "a@&"]
+        )
         #expect(all.warnings.isEmpty && all.clusterName == "prod" && all.node.advertise == "http://a:2")
         #expect(all.schedule == Schedule(ttl: .milliseconds(4500), watch: .zero))
         #expect(all.wechat.proxy == Secret("http://u:a%40%26@p:3128") && all.wechat.wecomURL == "https://localhost:9")
@@ -80,7 +83,9 @@ import Testing
             clients: [{ id: default, key: { file: missing }, apps: [], can: [observe] }]
             """
         let changed = try read(
-            yaml, ["WXKEEPER_NODE_ID": "b", "WXKEEPER_API": "classic", "WXKEEPER_CLIENT_KEY": secret])
+            yaml,
+            ["WXKEEPER_NODE_ID": "b", "WXKEEPER_API": "classic", "WXKEEPER_CLIENT_KEY": secret]
+        )
         #expect(changed.node.id == NodeName("b") && changed.apps.map(\.line) == [.stable, .classic])
         #expect(changed.clients.map(\.rights) == [[.observe]])
         #expect(try read("", ["WXKEEPER_CLIENT_KEY": secret]).clients == [Client(defaultKey: Secret(secret))])
@@ -141,7 +146,9 @@ import Testing
     @Test func membershipReadsNeitherAppsNorSecrets() async throws {
         try await Sandbox.with { sandbox in
             let file = try sandbox.write(
-                cluster("redis://h") + "node: { id: a, tls: 1 }\napps:\n- [broken", to: "a.yaml")
+                cluster("redis://h") + "node: { id: a, tls: 1 }\napps:\n- [broken",
+                to: "a.yaml"
+            )
             let membership = try #require(try Configuration.membership(file: file, environment: [:]))
             #expect(membership.node == NodeName("a") && membership.cluster.redis.description == "h:6379")
             #expect(try Configuration.membership(file: nil, environment: [:]) == nil)

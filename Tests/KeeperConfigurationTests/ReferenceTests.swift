@@ -44,7 +44,8 @@ func yaml(setting key: String, to value: String) -> String {
             let found = mistakes(String(block.dropFirst(5)), ["REDIS_PASSWORD": "p"])
             #expect(
                 found.allSatisfy { $0.keyPath.hasSuffix(".sha256") || $0.description.contains("cannot be read") },
-                "\(found)")
+                "\(found)"
+            )
         }
     }
 }

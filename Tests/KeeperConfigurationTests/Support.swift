@@ -5,7 +5,9 @@ let secret = "k3b9x7q2m5w8r4t6"
 let oneApp = ["WXKEEPER_APPID": "wx1", "WXKEEPER_APPSECRET": secret, "S": secret]
 
 func read(
-    _ yaml: String, _ variables: [String: String] = [:], in folder: String = "."
+    _ yaml: String,
+    _ variables: [String: String] = [:],
+    in folder: String = "."
 ) throws(ConfigurationError) -> Configuration {
     try Configuration(yaml: yaml, environment: oneApp.merging(variables) { $1 }, folder: folder)
 }

@@ -1,3 +1,4 @@
+import Basics
 import Testing
 
 @testable import ClusterSimulation
@@ -78,7 +79,8 @@ struct DifferenceTests {
         arguments: [
             { $0.corporation = "another" }, { $0.secret = Secret("another application's") },
             { $0.baseURL = "https://wecom.example" }, { $0.line = .stable },
-        ] as [@Sendable (inout App) -> Void])
+        ] as [@Sendable (inout App) -> Void]
+    )
     func nothingOfThePreviousAccountIsServed(change: @Sendable (inout App) -> Void) {
         let keys = [.wecom, CredentialKey(ticket: .jsapi, of: CredentialKey.wecom.id)]
         let cluster = Cluster(keys)

@@ -11,7 +11,10 @@ import Testing
 
     /// Checks every five seconds, and returns one line per group sent.
     private func lines(
-        until end: Int = 600, follows: Range<Int> = 0..<0, failsBefore: Int = 0, _ alarms: (Int) -> [Alarm]
+        until end: Int = 600,
+        follows: Range<Int> = 0..<0,
+        failsBefore: Int = 0,
+        _ alarms: (Int) -> [Alarm]
     ) -> [String] {
         var book = AlarmBook()
         return stride(from: 0, to: end, by: 5).flatMap { second -> [String] in

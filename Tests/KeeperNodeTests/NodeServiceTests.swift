@@ -1,6 +1,6 @@
+import Basics
 import KeeperCore
-import KeeperSupport
-import RedisStore
+import KeeperStore
 import Synchronization
 import TestSupport
 import Testing
@@ -60,7 +60,11 @@ import WeChatSimulator
             func send(_ nonce: UInt64, in name: String = "prod", to: Incarnation, age: Int = 0) async -> Peers.Reply? {
                 let (seal, request) = (Seal(secret: secret, cluster: name), RefreshRequest(app: blog, reason: .order))
                 let message = Peers.Message(
-                    question: .refresh(request), recipient: to, time: peers.now - .seconds(age), nonce: nonce)
+                    question: .refresh(request),
+                    recipient: to,
+                    time: peers.now - .seconds(age),
+                    nonce: nonce
+                )
                 let body = Array(seal.seal(message, for: "request").utf8)
                 let reply = await peers.answer(body, provider: node.service, logger: node.log.logger)
                 return reply.flatMap { seal.open(String(utf8: $0), for: "reply \(nonce)") }

@@ -1,7 +1,7 @@
+import Basics
 import KeeperCore
-import KeeperServer
-import KeeperSupport
-import RedisStore
+import KeeperMessages
+import KeeperStore
 import Synchronization
 import TestSupport
 import Testing
@@ -56,7 +56,9 @@ import WeChatSimulator
             let token = try #require(cluster.weChat.token(of: blog.rawValue))
             let url = "\(cluster.weChat.url)/cgi-bin/message/custom/send?access_token=\(token)"
             let node = try cluster.start(
-                "n7", yaml: "alarms: { webhook: { value: '\(url)' }, format: wecom, language: zh }")
+                "n7",
+                yaml: "alarms: { webhook: { value: '\(url)' }, format: wecom, language: zh }"
+            )
             let refusal = Trouble("address-refused", ["address": "203.0.113.9"], errcode: 40164, contact: .shutOut)
             node.service.noteAddressRefusal(refusal, app: shop)
             try await eventually("the message") { !cluster.weChat.messages.isEmpty }

@@ -1,7 +1,7 @@
+import Basics
 import KeeperConfiguration
 import KeeperCore
-import KeeperServer
-import RedisStore
+import KeeperStore
 import Synchronization
 import TestSupport
 import WeChatSimulator
@@ -45,8 +45,12 @@ final class TestCluster {
     }
 
     func start(
-        _ name: String = "a", apps: [App] = [app()], overlap: Duration = .seconds(300), yaml: String = "",
-        hints: AsyncStream<Void> = AsyncStream { _ in }, isStoreDown: Bool = false
+        _ name: String = "a",
+        apps: [App] = [app()],
+        overlap: Duration = .seconds(300),
+        yaml: String = "",
+        hints: AsyncStream<Void> = AsyncStream { _ in },
+        isStoreDown: Bool = false
     ) throws -> TestNode {
         let (log, spy) = (LogBook(), Spy(file, hints: hints))
         spy.state.withLock { $0.isDown = isStoreDown }
@@ -134,7 +138,9 @@ final class Spy: Store {
     }
 
     func history(
-        _ list: HistoryList, limit: Int, before end: ContinuousClock.Instant
+        _ list: HistoryList,
+        limit: Int,
+        before end: ContinuousClock.Instant
     ) async throws(StoreError)
         -> [[UInt8]]
     {

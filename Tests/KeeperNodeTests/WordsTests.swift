@@ -4,14 +4,17 @@ import KeeperCore
 import TestSupport
 import Testing
 
+@testable import Basics
+@testable import KeeperMessages
 @testable import KeeperNode
-@testable import KeeperSupport
-@testable import RedisStore
+@testable import KeeperStore
 
 /// The message table, and alarms as robots get them.
 @Suite struct WordsTests {
     private func webhook(
-        _ settings: String, url: String = "https://robot.example/x?key=1", proxy: Secret? = nil
+        _ settings: String,
+        url: String = "https://robot.example/x?key=1",
+        proxy: Secret? = nil
     ) throws -> Webhook {
         let alarms = try configuration("alarms: { webhook: { value: '\(url)' }, \(settings) }")
             .alarms
@@ -21,7 +24,9 @@ import Testing
     private func group(_ state: AlarmGroup.State = .raised, apps: Int = 1) -> AlarmGroup {
         let trouble = Trouble("external-rotation")
         return AlarmGroup(
-            state: state, alarms: (1...apps).map { Alarm(.externalRotation, trouble, app: AppID("wx\($0)")) })
+            state: state,
+            alarms: (1...apps).map { Alarm(.externalRotation, trouble, app: AppID("wx\($0)")) }
+        )
     }
 
     @Test func everyTroubleHasARow() async throws {
@@ -46,7 +51,9 @@ import Testing
 
     @Test func argumentsAreBoundedData() {
         let hostile = Trouble(
-            "follows", ["node": "{address}\n<商城>", "address": .text(String(repeating: "x", count: 999))])
+            "follows",
+            ["node": "{address}\n<商城>", "address": .text(String(repeating: "x", count: 999))]
+        )
         #expect(hostile.text() == "follows {address} <商城> at " + String(repeating: "x", count: 300))
         #expect(Trouble("no-token", ["token": "token"]).text() == "no valid token")
     }
@@ -69,11 +76,14 @@ import Testing
         try await Sandbox.with { sandbox in
             let (port, closed) = try (sandbox.port(), sandbox.port())
             let server = try await sandbox.start(
-                "python3", ["-um", "http.server", "-b", "127.0.0.1", "-d", sandbox.path, "\(port)"])
+                "python3",
+                ["-um", "http.server", "-b", "127.0.0.1", "-d", sandbox.path, "\(port)"]
+            )
             try await server.waitFor("Serving")
             for format in ["json", "dingtalk", "feishu", "wecom"] {
                 try? await webhook(
-                    "format: \(format)", url: "http://127.0.0.1:\(closed)/\(format)",
+                    "format: \(format)",
+                    url: "http://127.0.0.1:\(closed)/\(format)",
                     proxy: Secret("http://127.0.0.1:\(port)")
                 ).post([group()], more: 0)
             }
@@ -87,7 +97,8 @@ import Testing
         let date = Date(timeIntervalSince1970: 1_700_000_000)
         let dingTalk = try webhook("format: dingtalk, secret: { value: SEC1 }").message([group()], more: 0, at: date)
         #expect(
-            dingTalk.url.query == "key=1&timestamp=1700000000000&sign=ukR4%2BWoOOBTGaOauYqugxVrMSFyr92q4hPxJxuOkiio%3D")
+            dingTalk.url.query == "key=1&timestamp=1700000000000&sign=ukR4%2BWoOOBTGaOauYqugxVrMSFyr92q4hPxJxuOkiio%3D"
+        )
         let feishu = try webhook("format: feishu, secret: { value: SEC1 }").message([group()], more: 0, at: date)
         let proof = #"{"timestamp":"1700000000","sign":"s3Va4ru9IQUY6HTJcYx7OEVyXl0V0S/y32v4ZbfOHCI=","#
         #expect(String(utf8: feishu.body).hasPrefix(proof))

@@ -1,7 +1,7 @@
+import Basics
 import FoundationEssentials
 import KeeperConfiguration
 import KeeperCore
-import KeeperSupport
 import NIOCore
 import TestSupport
 import Testing
@@ -55,9 +55,11 @@ import Testing
                 #expect(try await s.get("/", headers: [login, mark]).status == 200)
             }
             #expect(
-                try await s.post("/operate/refresh", body, headers: [login, "Content-Type: text/plain"]).status == 403)
+                try await s.post("/operate/refresh", body, headers: [login, "Content-Type: text/plain"]).status == 403
+            )
             #expect(
-                try await s.post("/operate/refresh", body, headers: [login, "Origin: http://keeper"]).status == 200)
+                try await s.post("/operate/refresh", body, headers: [login, "Origin: http://keeper"]).status == 200
+            )
         }
     }
 
@@ -90,13 +92,17 @@ import Testing
         ) { s in
             // Use up the next hour, so that the test does not depend on the machine's speed.
             _ = s.server.limiter.wait(
-                for: try #require(s.server.access.client(id: "slow")), .reads, at: .now() + .hours(1))
+                for: try #require(s.server.access.client(id: "slow")),
+                .reads,
+                at: .now() + .hours(1)
+            )
             for target in own { #expect(try await s.get(target, key: "slow-key").status == 429) }
             for target in dropIn { #expect(try await s.get(target).errcode == 45_011) }
             #expect(try await s.post("/cgi-bin/stable_token", json).errcode == 45_011)
             #expect(
                 try await s.post("/token/refresh", #"{"appid":"wx1","access_token":"x"}"#, key: "slow-key").status
-                    == 429)
+                    == 429
+            )
         }
     }
 

@@ -1,5 +1,6 @@
+import Basics
 import FoundationEssentials
-import KeeperSupport
+import KeeperNode
 import TestSupport
 import Testing
 
@@ -86,7 +87,9 @@ private let bot = TestServer.client("bot", "apps: [wx1], can: [call, login, obse
             #expect(replies.map(\.errcode) == [40001, 40001, 40001, 48001, 48001])
             #expect(replies[3].errmsg.contains("token URL"))
             let other = try await node.get(
-                "/cgi-bin/menu/get?access_token=real", headers: ["X-Forwarded-For: 10.0.0.2"])
+                "/cgi-bin/menu/get?access_token=real",
+                headers: ["X-Forwarded-For: 10.0.0.2"]
+            )
             #expect(other.errcode == 40001)
         }
     }

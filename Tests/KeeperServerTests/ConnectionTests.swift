@@ -1,5 +1,6 @@
 import KeeperConfiguration
 import KeeperCore
+import KeeperNode
 import NIOCore
 import ServiceLifecycle
 import TestSupport
@@ -69,7 +70,8 @@ import Testing
             s.provider.with { $0.isHolding = true }
             let wire = try await s.connect()
             wire.write(
-                Self.report + String(repeating: http("GET /token", key: "corp-key") + http("GET /token"), count: 50))
+                Self.report + String(repeating: http("GET /token", key: "corp-key") + http("GET /token"), count: 50)
+            )
             try await eventually("the report") { s.provider.with { !$0.requests.isEmpty } }
             try await wire.channel.close(mode: .output)
             s.provider.with { $0.isHolding = false }

@@ -1,4 +1,5 @@
 import Glibc
+import KeeperMessages
 import NIOCore
 import TestSupport
 import Testing
@@ -43,7 +44,8 @@ import Testing
                 }
                 _ = try await s.get("/token")
                 let keyCheck = try await cost(
-                    of: String(repeating: http("GET /token", key: CostTests.fill("k", 64)), count: 50))
+                    of: String(repeating: http("GET /token", key: CostTests.fill("k", 64)), count: 50)
+                )
                 for shape in CostTests.shapes {
                     // A debug build is slow enough to hide quadratic work, so marks are also compared with letters.
                     let plain = String(decoding: shape.utf8.map { $0 < 0x80 ? $0 : UInt8(ascii: "a") }, as: UTF8.self)
@@ -51,7 +53,8 @@ import Testing
                     var least = Double.infinity
                     for _ in 0..<10 where least > limit { least = min(least, try await cost(of: shape)) }
                     #expect(
-                        least <= limit, "\(String(decoding: shape.utf8.prefix(120), as: UTF8.self).debugDescription)"
+                        least <= limit,
+                        "\(String(decoding: shape.utf8.prefix(120), as: UTF8.self).debugDescription)"
                     )
                 }
             }

@@ -1,4 +1,5 @@
 import KeeperCore
+import KeeperNode
 import Testing
 
 @Suite struct DropInTests {
@@ -63,7 +64,8 @@ import Testing
                 #expect(reply.body == answer, "\(line)")
                 #expect(reply.header("Content-Type")?.hasPrefix("application/json") == true)
                 let refused = try await s.send(
-                    request.replacing("-key", with: "-kez").replacing("token-", with: "other-"))
+                    request.replacing("-key", with: "-kez").replacing("token-", with: "other-")
+                )
                 #expect([refused.status, refused.errcode] == [200, answer.contains("errcode") ? 40_001 : 40_125])
             }
             #expect(s.provider.with { $0.requests.isEmpty })

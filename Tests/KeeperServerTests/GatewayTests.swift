@@ -1,11 +1,13 @@
+import Basics
+import CurlClient
 import KeeperConfiguration
 import KeeperCore
-import KeeperSupport
+import KeeperNode
 import NIOCore
 import NIOPosix
 import TestSupport
 import Testing
-import WeChatClient
+import WeChatAPI
 import WeChatSimulator
 
 @testable import KeeperServer
@@ -18,7 +20,11 @@ private let hello = #"{"touser":"u","msgtype":"text","text":{"content":"hello"}}
         try await withSimulator { node, wechat in
             let headers = ["Cookie: private", "Wechatmp-Signature: signed"]
             let reply = try await node.post(
-                "//cgi-bin/echo?a=%2B+&access_token=\(node.pass())", "body", key: "bot-key", headers: headers)
+                "//cgi-bin/echo?a=%2B+&access_token=\(node.pass())",
+                "body",
+                key: "bot-key",
+                headers: headers
+            )
             #expect(reply["target"] == "/cgi-bin/echo?access_token=\(String(repeating: "*", count: 136))&a=%2B+")
             #expect(reply["body"] == "body" && reply.body.contains("signed") && reply.header("X-Wxkeeper-Node") == "a")
             for word in ["private", "bot-key", "content-type"] { #expect(!reply.body.contains(word)) }
@@ -36,7 +42,9 @@ private let hello = #"{"touser":"u","msgtype":"text","text":{"content":"hello"}}
             let key = try #require(node.server.access.client(id: "bot")?.keys.first)
             let expired = Pass(app: "wx1", client: "bot", expiry: 1).signed(for: key, with: node.provider.secret)
             let foreign = Pass(app: "wx1", client: "bot", expiry: .max).signed(
-                for: key, with: ClusterSecret(Secret("other"), cluster: "test"))
+                for: key,
+                with: ClusterSecret(Secret("other"), cluster: "test")
+            )
             let credentials: [String: Int] = try await [
                 wechat.token(of: "wx1") ?? "": 40001, expired: 42001, foreign: 42001, "shop-key": 48001,
                 "far-key": 48001,
@@ -237,7 +245,11 @@ private let hello = #"{"touser":"u","msgtype":"text","text":{"content":"hello"}}
         try await withSimulator { node, wechat in
             wechat.arm(
                 SimulatedFault(
-                    .body(#"{"errcode":60020,"errmsg":"from ip: 203.0.113.7, more"}"#), endpoint: .message, times: 1))
+                    .body(#"{"errcode":60020,"errmsg":"from ip: 203.0.113.7, more"}"#),
+                    endpoint: .message,
+                    times: 1
+                )
+            )
             #expect(try await node.post(message, hello).errcode == 60020)
             #expect(node.provider.with { $0.addressRefusals[AppID("wx1")]?["address"] } == "203.0.113.7")
             _ = try await node.post(message, hello)
@@ -306,7 +318,9 @@ private let hello = #"{"touser":"u","msgtype":"text","text":{"content":"hello"}}
             let seen = reply.body.split(separator: " ").map(String.init)
             try #require(seen.count == 3 && target.percentDecoded.contains(pass), "\(target)")
             try #require(
-                isWide ? !never.contains(seen[1].lowercased()) : seen[1].hasPrefix("/cgi-bin/message/"), "\(target)")
+                isWide ? !never.contains(seen[1].lowercased()) : seen[1].hasPrefix("/cgi-bin/message/"),
+                "\(target)"
+            )
             let fields = seen[2].split { "&;".contains($0) }.map { $0.percentDecoded.lowercased() }
             try #require(fields.filter { $0.hasPrefix("access_token=") } == ["access_token=*********"], "\(target)")
             passed += 1
@@ -328,7 +342,10 @@ private let hello = #"{"touser":"u","msgtype":"text","text":{"content":"hello"}}
             try await TestServer.with(yaml("base-url: '\(wechat.url)'")) { node in
                 let configuration = node.server.access.configuration
                 _ = try await WeChatAPI(WeChatRoute(configuration)).fetch(
-                    configuration.apps[0], .stable, before: .now + .seconds(60))
+                    configuration.apps[0],
+                    .stable,
+                    before: .now + .seconds(60)
+                )
                 node.provider.setToken(try #require(wechat.token(of: "wx1")), of: "wx1")
                 try await body(node, wechat)
             }
@@ -337,7 +354,9 @@ private let hello = #"{"touser":"u","msgtype":"text","text":{"content":"hello"}}
 
     /// WeChat as a server that sends `response` on every connection, and never reads.
     private func withRawWeChat(
-        _ response: String, fallback: String = "http://127.0.0.1:1", limits: ConnectionLimits = ConnectionLimits(),
+        _ response: String,
+        fallback: String = "http://127.0.0.1:1",
+        limits: ConnectionLimits = ConnectionLimits(),
         _ body: (TestServer) async throws -> Void
     ) async throws {
         let listener = try await ServerBootstrap(group: .singletonMultiThreadedEventLoopGroup)
@@ -378,7 +397,8 @@ extension TestServer {
     /// The key ends in a newline, as it does when read from a file.
     fileprivate func pass(_ client: String = "bot") async throws -> String {
         try #require(
-            await get("/cgi-bin/token?grant_type=client_credential&appid=wx1&secret=\(client)-key%0A")["access_token"])
+            await get("/cgi-bin/token?grant_type=client_credential&appid=wx1&secret=\(client)-key%0A")["access_token"]
+        )
     }
 
     fileprivate func request(_ target: String) throws -> CurlRequest {

@@ -1,5 +1,6 @@
+import Basics
 import KeeperConfiguration
-import KeeperSupport
+import KeeperNode
 import KeeperTLS
 import Logging
 import NIOCore
@@ -44,7 +45,9 @@ struct TestServer: Sendable {
     }
 
     static func with(
-        _ yaml: String = yaml, limits: ConnectionLimits = ConnectionLimits(), _ body: (TestServer) async throws -> Void
+        _ yaml: String = yaml,
+        limits: ConnectionLimits = ConnectionLimits(),
+        _ body: (TestServer) async throws -> Void
     ) async throws {
         var configuration = try Configuration(yaml: yaml)
         configuration.node.listen.port = 0
@@ -221,9 +224,17 @@ final class FakeProvider: Provider {
     func setToken(_ token: String, of id: String) {
         change(id) {
             $0.credential = Credential(
-                version: 1, epoch: 7, token: Token(token), fingerprint: secret.fingerprint(of: Token(token)),
+                version: 1,
+                epoch: 7,
+                token: Token(token),
+                fingerprint: secret.fingerprint(of: Token(token)),
                 earlier: [],
-                life: .seconds(7200), fetchedAt: .origin, expiresAt: .seconds(3700), line: $0.app.line, cause: .due)
+                life: .seconds(7200),
+                fetchedAt: .origin,
+                expiresAt: .seconds(3700),
+                line: $0.app.line,
+                cause: .due
+            )
         }
     }
 

@@ -1,4 +1,5 @@
-import KeeperSupport
+import Basics
+import KeeperNode
 import TestSupport
 import Testing
 import WeChatSimulator

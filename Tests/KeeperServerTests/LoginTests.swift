@@ -1,6 +1,7 @@
+import Basics
 import KeeperConfiguration
 import KeeperCore
-import KeeperSupport
+import KeeperNode
 import TestSupport
 import Testing
 import WeChatSimulator
@@ -45,7 +46,8 @@ import WeChatSimulator
         try await TestServer.withWeChat(Self.clients) { node, wechat throws in
             let secret = TestServer.appSecret
             #expect(
-                try await node.get(login(wechat.issueCode(for: "wxK"), appid: "wxK", secret: secret)).errcode == nil)
+                try await node.get(login(wechat.issueCode(for: "wxK"), appid: "wxK", secret: secret)).errcode == nil
+            )
             #expect(try await node.get(login(wechat.issueCode(for: "wx1"), secret: secret)).errcode == 40125)
         }
     }

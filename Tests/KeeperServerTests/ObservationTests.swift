@@ -1,7 +1,9 @@
+import Basics
 import Dispatch
 import HTTPTypes
 import HummingbirdCore
-import KeeperSupport
+import KeeperMessages
+import KeeperNode
 import TestSupport
 import Testing
 
@@ -141,7 +143,8 @@ struct ObservationTests {
             let order = #"{"appid":"wx1"}"#
             #expect(try await server.post("/operate/refresh", order, key: "watcher-key").status == 403)
             #expect(
-                try await server.post("/operate/refresh", order, key: "admin-key")["access_token"] == "token-wx1-new")
+                try await server.post("/operate/refresh", order, key: "admin-key")["access_token"] == "token-wx1-new"
+            )
             let reply = try await server.post("/operate/refresh", order, key: "ops-key")
             #expect(reply["refreshed"] == "true" && reply["access_token"] == nil)
             #expect(server.provider.with { $0.orders } == ["admin", "ops"])

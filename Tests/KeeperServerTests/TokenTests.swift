@@ -1,4 +1,6 @@
-import KeeperSupport
+import Basics
+import KeeperMessages
+import KeeperNode
 import TestSupport
 import Testing
 
@@ -15,7 +17,8 @@ import Testing
             #expect(routed.body == fast.body)
             #expect(Set(fast.head).symmetricDifference(routed.head).allSatisfy { $0.hasPrefix("Date: ") })
             #expect(
-                ["X-Wxkeeper-Node", "X-Wxkeeper-Epoch", "Cache-Control"].map(fast.header) == ["a", "7", "no-store"])
+                ["X-Wxkeeper-Node", "X-Wxkeeper-Epoch", "Cache-Control"].map(fast.header) == ["a", "7", "no-store"]
+            )
             #expect(s.server.readCount == 2)
         }
     }
@@ -44,7 +47,8 @@ import Testing
                 for part in [cause.text(), "5 min", "商城 (wx1)"] { #expect(reply.errmsg.contains(part)) }
             }
             #expect(
-                try await s.get("/token", key: "shop-key", headers: ["Accept-Language: zh"]).errmsg.contains("5 分钟"))
+                try await s.get("/token", key: "shop-key", headers: ["Accept-Language: zh"]).errmsg.contains("5 分钟")
+            )
         }
     }
 
@@ -60,7 +64,8 @@ import Testing
             let current = try #require(s.provider.snapshot.apps[0].credential)
             s.provider.with { $0.answer = .token(current, time: .origin, refreshed: false, stillValid: true) }
             #expect(
-                try await s.post("/token/refresh", #"{"access_token":"x"}"#, key: "shop-key")["still_valid"] == "true")
+                try await s.post("/token/refresh", #"{"access_token":"x"}"#, key: "shop-key")["still_valid"] == "true"
+            )
         }
     }
 
@@ -115,7 +120,9 @@ import Testing
 
             let url = "https://hr.example/页?a=1+2&b=%20"
             let page = try await s.get(
-                "/jssdk/config?type=agent_config&url=\(url.percentEncoded())%23top", key: "corp-key")
+                "/jssdk/config?type=agent_config&url=\(url.percentEncoded())%23top",
+                key: "corp-key"
+            )
             let (nonce, time) = (try #require(page["nonceStr"]), try #require(page["timestamp"]))
             let signed = "jsapi_ticket=token-hr#agent_config&noncestr=\(nonce)&timestamp=\(time)&url=\(url)"
             #expect([page["appId"], page["signature"]] == ["ww1", Crypto.sha1(signed.utf8).hex])
@@ -160,7 +167,8 @@ import Testing
             for (url, status) in cases {
                 #expect(
                     try await s.get("/jssdk/config?url=\(url.percentEncoded())", key: "shop-key").status == status,
-                    "\(url)")
+                    "\(url)"
+                )
             }
         }
     }

@@ -1,4 +1,4 @@
-import KeeperSupport
+import Basics
 import NIOCore
 import NIOPosix
 import Synchronization
@@ -16,7 +16,8 @@ extension TestServer {
 
     /// A server that answers each request's target with raw text and closes; `targets` returns what it has seen.
     static func withEcho(
-        _ clients: String, answering answer: @escaping @Sendable (_ target: String) -> String,
+        _ clients: String,
+        answering answer: @escaping @Sendable (_ target: String) -> String,
         _ body: (TestServer, _ targets: () -> [String]) async throws -> Void
     ) async throws {
         let echo = Echo(answer)

@@ -13,7 +13,8 @@ extension SDKTests {
             _ = try await Finished(
                 running: "\(sdks ?? "")/bin/python3",
                 ["\(programs)/browser.py", cluster.leader().http.url, cluster.wechat.url],
-                environment: ["KEEPER_KEY": plan.key, "HOME": cluster.sandbox.path], within: .seconds(300)
+                environment: ["KEEPER_KEY": plan.key, "HOME": cluster.sandbox.path],
+                within: .seconds(300)
             ).checked()
         }
     }

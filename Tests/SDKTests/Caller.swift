@@ -1,3 +1,4 @@
+import KeeperMessages
 import TestSupport
 import WeChatSimulator
 
@@ -72,7 +73,8 @@ extension Cluster {
                     // Starting this many runtimes at once must not starve the nodes.
                     let command = ["-n", "5", program] + arguments + [job.rawValue, library]
                     callers.append(
-                        Caller(name: name, process: try await sandbox.start("nice", command, environment: environment)))
+                        Caller(name: name, process: try await sandbox.start("nice", command, environment: environment))
+                    )
                 }
             }
         }
@@ -92,7 +94,8 @@ extension [Caller] {
     func advance(by count: Int) async throws {
         for (caller, goal) in map({ ($0, $0.rounds.count + count) }) {
             try await eventually(
-                "\(caller.name) reaches round \(goal)", within: .seconds(isLongRun ? 600 : 120),
+                "\(caller.name) reaches round \(goal)",
+                within: .seconds(isLongRun ? 600 : 120),
                 every: .milliseconds(200)
             ) {
                 if let ending = caller.process.ending {

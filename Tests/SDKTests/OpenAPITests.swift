@@ -13,8 +13,10 @@ extension SDKTests {
             let run = try await Finished(
                 running: "\(sdks ?? "")/bin/schemathesis",
                 ["--config-file", "\(programs)/schemathesis.toml", "run", url],
-                environment: ["KEEPER_KEY": plan.key, "HOME": cluster.sandbox.path], in: cluster.sandbox.path,
-                within: .seconds(600))
+                environment: ["KEEPER_KEY": plan.key, "HOME": cluster.sandbox.path],
+                in: cluster.sandbox.path,
+                within: .seconds(600)
+            )
             #expect(run.ending == .exited(0), "\(run.output)\(run.errors)")
             #expect(cluster.nodes.allSatisfy { $0.isRunning })
         }

@@ -1,5 +1,6 @@
 import FoundationEssentials
 import KeeperCore
+import KeeperMessages
 import TestSupport
 import Testing
 import WeChatSimulator
@@ -145,7 +146,8 @@ struct SDKTests {
     /// Expects that a confirmed message arrived exactly once and any other at most once. In a long run each sender
     /// sends at least 1000, without a pause.
     private func sendMessages(
-        in test: String = #function, while endLeader: (Cluster, [Caller]) async throws -> Void
+        in test: String = #function,
+        while endLeader: (Cluster, [Caller]) async throws -> Void
     ) async throws -> [String: [String]] {
         let plan = Cluster.Plan {
             ($0.apps, $0.balancers) = ([.init("wxshop"), .init("desk", .wecom)], [.haproxy, .nginx])

@@ -12,7 +12,9 @@ package let repositoryPath = "/" + #filePath.split(separator: "/").dropLast(3).j
 
 /// Runs `body` with a server of its own, started with the given command-line arguments.
 package func withRedisServer<Value>(
-    _ arguments: [String] = [], program: String = "redis-server", _ body: (RedisServer) async throws -> Value
+    _ arguments: [String] = [],
+    program: String = "redis-server",
+    _ body: (RedisServer) async throws -> Value
 ) async throws -> Value {
     try await Sandbox.with { try await body(RedisServer(arguments, program: program, in: $0)) }
 }

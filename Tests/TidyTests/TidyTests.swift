@@ -17,7 +17,9 @@ import Testing
     @Test(arguments: ["Sources/KeeperCore", "Sources/ClusterSimulation"])
     func timeAndRandomnessComeFromOutside(folder: String) throws {
         try forbid(
-            #"(Continuous|Suspending)Clock|SystemRandom|\.(random|randomElement|shuffled?)\((?!.*using:)"#, in: folder)
+            #"(Continuous|Suspending)Clock|SystemRandom|\.(random|randomElement|shuffled?)\((?!.*using:)"#,
+            in: folder
+        )
     }
 
     /// It can crash a program with many threads; use `Finished` or `Sandbox`.

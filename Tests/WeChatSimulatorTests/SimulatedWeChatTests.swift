@@ -1,5 +1,5 @@
+import Basics
 import KeeperCore
-import KeeperSupport
 import Testing
 
 @testable import WeChatSimulator

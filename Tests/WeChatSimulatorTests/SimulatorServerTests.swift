@@ -1,6 +1,6 @@
-import KeeperSupport
+import Basics
+import CurlClient
 import Testing
-import WeChatClient
 import WeChatSimulator
 
 @Suite(.timeLimit(.minutes(3)))
@@ -34,7 +34,8 @@ struct SimulatorServerTests {
             let picture = try await wechat.send("/cgi-bin/media/get" + query).body
             let digest = Crypto.sha256(SimulatedWeChat.picture(bytes: 200_000)).hex
             #expect(
-                try await fields(of: wechat.send("/cgi-bin/media/upload" + query, picture).text)["sha256"] == digest)
+                try await fields(of: wechat.send("/cgi-bin/media/upload" + query, picture).text)["sha256"] == digest
+            )
         }
     }
 

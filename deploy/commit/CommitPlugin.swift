@@ -13,7 +13,8 @@ import PackagePlugin
                 executable: URL(filePath: "/bin/sh"),
                 arguments: [root.appending(path: "deploy/commit.sh").path, root.path, output.path],
                 environment: ProcessInfo.processInfo.environment.filter { known.contains($0.key) },
-                outputFilesDirectory: output)
+                outputFilesDirectory: output
+            )
         ]
     }
 }
