@@ -21,7 +21,7 @@ let computing =
     settings
     + (Context.environment["WXKEEPER_STRICT"] == nil ? [] : [.unsafeFlags(["-O"], .when(configuration: .debug))])
 
-/// Extra linker flags from `deploy/package.sh`; passing them this way recompiles nothing.
+/// Extra linker flags from `deploy/scripts/package.sh`; passing them this way recompiles nothing.
 let linking: [LinkerSetting] =
     Context.environment["WXKEEPER_LINKING"].map { [.unsafeFlags($0.split(separator: " ").map(String.init))] } ?? []
 
@@ -135,7 +135,7 @@ let package = Package(
             linkerSettings: linking,
             plugins: ["CommitPlugin"]
         ),
-        .plugin(name: "CommitPlugin", capability: .buildTool(), path: "deploy/commit"),
+        .plugin(name: "CommitPlugin", capability: .buildTool(), path: "deploy/scripts/CommitPlugin"),
 
         // The laboratory.
         .target(

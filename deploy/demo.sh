@@ -8,7 +8,7 @@ echo "Building the demo. The first time takes three to four minutes on two cores
 # Fetching the Swift packages keeps only one core busy. If it fails, the build says why.
 swift package resolve &>/dev/null &
 trap 'jobs -pr | xargs -r kill' EXIT
-deploy/install.sh
+deploy/scripts/install.sh
 wait
-deploy/build.sh --disable-index-store
+deploy/scripts/build.sh --disable-index-store
 exec .build/debug/wxkeeper-lab demo "$@"

@@ -12,15 +12,15 @@ case "${1:-}" in
 esac
 export WXKEEPER_STRICT=1 WXKEEPER_SDKS="$PWD/.build/sdks"
 
-deploy/install.sh
-deploy/subjects.sh
+deploy/scripts/install.sh
+deploy/scripts/lint-commits.sh
 # These mostly wait for downloads, so they run beside the build.
 {
     swift format lint --strict --recursive Package.swift Sources Tests deploy
-    deploy/recipes.sh
-    deploy/sdks.sh "$WXKEEPER_SDKS"
+    deploy/scripts/lint-deployment.sh
+    deploy/scripts/install-sdks.sh "$WXKEEPER_SDKS"
 } &
-deploy/build.sh --build-tests
+deploy/scripts/build.sh --build-tests
 wait $!
 
 # Line by line, so that the output of a group that hangs shows where; SIGKILL, because Swift may block SIGTERM.

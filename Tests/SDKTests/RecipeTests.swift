@@ -3,7 +3,7 @@ import Testing
 import WeChatSimulator
 
 /// What the guides tell users to copy.
-@Suite(.serialized, .enabled(if: sdks != nil, "run deploy/sdks.sh FOLDER and set WXKEEPER_SDKS=FOLDER"))
+@Suite(.serialized, .enabled(if: sdks != nil, "run deploy/scripts/install-sdks.sh FOLDER and set WXKEEPER_SDKS=FOLDER"))
 struct RecipeTests {
     @Test(arguments: ["wechatpy", "werobot"])
     func aPythonHookRepeatsUploadsAndDownloads(library: String) async throws {

@@ -5,14 +5,14 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-/// The folder that `deploy/sdks.sh` has filled.
+/// The folder that `deploy/scripts/install-sdks.sh` has filled.
 let sdks = ProcessInfo.processInfo.environment["WXKEEPER_SDKS"]
 let programs = repositoryPath + "/Tests/SDKTests/Programs"
 let examples = repositoryPath + "/docs/examples"
 let python = "\(sdks ?? "")/bin/python3"
 
 /// Other people's programs, unmodified, against real nodes behind the shipped HAProxy and nginx configurations.
-@Suite(.serialized, .enabled(if: sdks != nil, "run deploy/sdks.sh FOLDER and set WXKEEPER_SDKS=FOLDER"))
+@Suite(.serialized, .enabled(if: sdks != nil, "run deploy/scripts/install-sdks.sh FOLDER and set WXKEEPER_SDKS=FOLDER"))
 struct SDKTests {
     @Test func everyClientGetsTokensWhileTheLeaderIsKilledAndTheTokenDies() async throws {
         try await Cluster.with(.init { $0.balancers = [.haproxy, .nginx] }) { cluster in

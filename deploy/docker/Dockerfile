@@ -12,7 +12,7 @@ FROM swift:6.3-bookworm AS build
 WORKDIR /source
 COPY . .
 ARG WXKEEPER_COMMIT
-RUN deploy/package.sh && deploy/docker/tree.sh .build/packages/wxkeeper_*.deb /tree && mkdir /state
+RUN deploy/scripts/package.sh && deploy/scripts/image-tree.sh .build/packages/wxkeeper_*.deb /tree && mkdir /state
 
 FROM scratch
 COPY --from=build /tree /

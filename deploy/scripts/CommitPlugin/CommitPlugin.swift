@@ -11,7 +11,7 @@ import PackagePlugin
             .prebuildCommand(
                 displayName: "Record the commit",
                 executable: URL(filePath: "/bin/sh"),
-                arguments: [root.appending(path: "deploy/commit.sh").path, root.path, output.path],
+                arguments: [root.appending(path: "deploy/scripts/record-commit.sh").path, root.path, output.path],
                 environment: ProcessInfo.processInfo.environment.filter { known.contains($0.key) },
                 outputFilesDirectory: output
             )

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # Lints the systemd unit, the Dockerfile, the manifests, the alert rules and the dashboard.
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 
-deploy/install.sh systemd python3-venv
+deploy/scripts/install.sh systemd python3-venv
 tools=.build/recipes
 if [[ ! -x $tools/bin/kubernetes-validate ]]; then
     python3 -m venv "$tools"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The part of deploy/package-test.sh that runs in the container, where /package.deb has just been installed.
+# The part of deploy/scripts/package-test.sh that runs in the container, where /package.deb has just been installed.
 set -euo pipefail
 trap 'journalctl --no-pager --unit wxkeeper --unit image --lines 40; echo "failed at line $LINENO"' ERR
 file=/etc/wxkeeper/wxkeeper.yaml
@@ -29,7 +29,7 @@ systemctl enable --quiet --now wxkeeper
 soon token
 
 echo "a second node joins from the image's files, read-only and without root"
-/tree.sh /package.deb /image
+/image-tree.sh /package.deb /image
 wxkeeper init /image/node --join /etc/wxkeeper --listen 127.0.0.1:2131 --id b >/dev/null
 chown -R nobody /image/node
 systemd-run --quiet --unit image --uid nobody -p RootDirectory=/image -p MountAPIVFS=yes -p ProtectSystem=strict \

@@ -3,7 +3,7 @@
 #
 # Prints each violation and exits with 1. Skips commits that predate the rule, and does nothing outside a Git repository.
 set -euo pipefail
-cd "${1:-"$(dirname "$0")/.."}"
+cd "${1:-"$(dirname "$0")/../.."}"
 [[ -e .git ]] && command -v git >/dev/null || exit 0
 
 export LC_ALL=C.UTF-8

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # Runs the in-process tests under a sanitizer. Each needs a full build: about ten minutes and several gigabytes.
 #
-#   deploy/sanitizers.sh [thread|address|leaks]...     Default: all three.
+#   deploy/scripts/sanitizers.sh [thread|address|leaks]...     Default: all three.
 set -euo pipefail
-cd "$(dirname "$0")/.."
-deploy/install.sh
+cd "$(dirname "$0")/../.."
+deploy/scripts/install.sh
 export WXKEEPER_STRICT=1 SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=4
 
 # check SANITIZER MODULES [PRELOAD]. XCTest is disabled because it leaks.
@@ -20,7 +20,7 @@ for sanitizer; do
     case $sanitizer in
     thread)
         mkdir -p .build
-        clang -O1 -Wall -Werror -shared -fPIC -o .build/mutex.so deploy/mutex-for-tsan.c
+        clang -O1 -Wall -Werror -shared -fPIC -o .build/mutex.so deploy/scripts/mutex-for-tsan.c
         TSAN_OPTIONS=halt_on_error=1 check thread 'KeeperNode|KeeperServer|WeChatClient' "$PWD/.build/mutex.so"
         ;;
     address) ASAN_OPTIONS=detect_leaks=0 check address 'KeeperNode|KeeperServer|KeeperConfiguration' ;;

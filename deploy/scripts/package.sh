@@ -2,14 +2,14 @@
 # Builds a Debian package and a tar.gz in .build/packages. Both need glibc 2.36 (Debian 12, Ubuntu 24.04), libcurl and
 # OpenSSL 3, but not Swift.
 #
-#   deploy/package.sh [PROGRAM]     With PROGRAM, packages that file instead of building one.
+#   deploy/scripts/package.sh [PROGRAM]     With PROGRAM, packages that file instead of building one.
 #
 # WXKEEPER_VERSION overrides the package's version.
 set -euo pipefail
 given=${1:+$(realpath "$1")}
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 
-deploy/install.sh dpkg-dev binutils
+deploy/scripts/install.sh dpkg-dev binutils
 packages=$PWD/.build/packages
 work=$packages/work
 program=$work/wxkeeper
@@ -59,9 +59,9 @@ make_debian_package() {
     local root=$work/root libraries
     put() { install -D --mode=644 /dev/stdin "$root/usr/$1"; }
     install -D "$program" "$root/usr/bin/wxkeeper"
-    install -D --target-directory "$root/DEBIAN" deploy/package/debian/*
+    install -D --target-directory "$root/DEBIAN" deploy/scripts/package/debian/*
     copy_documents "$root/usr/share/doc/wxkeeper"
-    put share/doc/wxkeeper/copyright <deploy/package/copyright
+    put share/doc/wxkeeper/copyright <deploy/scripts/package/copyright
     put lib/systemd/system/wxkeeper.service <deploy/systemd/wxkeeper.service
     "$program" --generate-completion-script bash | put share/bash-completion/completions/wxkeeper
     "$program" --generate-completion-script zsh | put share/zsh/vendor-completions/_wxkeeper

@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
 # Tests the Debian package and the image's files on a minimal Debian 12 with systemd, in a container. Needs root.
 #
-#   deploy/package-test.sh [PACKAGE]     Default: what deploy/package.sh built.
+#   deploy/scripts/package-test.sh [PACKAGE]     Default: what deploy/scripts/package.sh built.
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 package=$(realpath "${1:-$(ls .build/packages/wxkeeper_*.deb)}")
 
-deploy/install.sh debootstrap systemd-container
+deploy/scripts/install.sh debootstrap systemd-container
 debian=.build/debian-12
 if [[ ! -e $debian/complete ]]; then
     rm -rf "$debian" && mkdir -p "$debian"
@@ -16,7 +16,7 @@ fi
 
 root=$(mktemp -d) machine=
 trap '[[ -z $machine ]] || kill "$machine"; wait; rm -rf "$root"' EXIT
-cp -a "$debian/." deploy/package/inside.sh deploy/docker/tree.sh "$root"
+cp -a "$debian/." deploy/scripts/package-test-inside.sh deploy/scripts/image-tree.sh "$root"
 cp "$package" "$root/package.deb"
 container=(systemd-nspawn --quiet --directory "$root" --register=no --keep-unit --console=pipe)
 "${container[@]}" sh -c 'apt-get update -qq && apt-get install -y -qq /package.deb' >/dev/null
@@ -27,4 +27,4 @@ for _ in {1..300}; do
     [[ $(inside systemctl is-system-running 2>/dev/null || true) =~ running|degraded ]] && break
     sleep 0.2
 done
-inside /inside.sh
+inside /package-test-inside.sh
