@@ -71,12 +71,11 @@ let package = Package(
         .systemLibrary(name: "CHiredis", path: "Sources/Libraries/CHiredis", providers: [.apt(["libhiredis-dev"])]),
         .systemLibrary(name: "CLibYAML", path: "Sources/Libraries/CLibYAML", providers: [.apt(["libyaml-dev"])]),
         .systemLibrary(name: "CLinux", path: "Sources/Libraries/CLinux"),
-        .systemLibrary(name: "CSSL", path: "Sources/Libraries/CSSL", providers: [.apt(["libssl-dev"])]),
         .target(name: "Basics", dependencies: ["CCrypto"], path: "Sources/Libraries/Basics", swiftSettings: settings),
         .target(
-            name: "KeeperTLS",
-            dependencies: ["CSSL", .nioCore],
-            path: "Sources/Libraries/KeeperTLS",
+            name: "Certificates",
+            dependencies: ["Basics", "CCrypto", .nioCore, .nioSSL],
+            path: "Sources/Libraries/Certificates",
             swiftSettings: settings
         ),
         .target(
@@ -92,15 +91,17 @@ let package = Package(
         .target(
             name: "KeeperStore",
             dependencies: [
-                "Basics", "CHiredis", "CLinux", "KeeperCore", "KeeperMessages", "KeeperTLS", .logging, .nioCore,
-                .nioPosix,
+                "Basics", "Certificates", "CHiredis", "CLinux", "KeeperCore", "KeeperMessages", .logging, .nioCore,
+                .nioPosix, .nioSSL,
             ],
             resources: [.embedInCode("Redis/scripts.lua")],
             swiftSettings: settings
         ),
         .target(
             name: "KeeperConfiguration",
-            dependencies: ["Basics", "CLibYAML", "CLinux", "KeeperCore", "KeeperMessages", "KeeperStore", "KeeperTLS"],
+            dependencies: [
+                "Basics", "Certificates", "CLibYAML", "CLinux", "KeeperCore", "KeeperMessages", "KeeperStore",
+            ],
             swiftSettings: settings
         ),
         .target(name: "WeChatAPI", dependencies: ["Basics", "CurlClient", "KeeperCore"], swiftSettings: settings),
@@ -115,9 +116,9 @@ let package = Package(
         .target(
             name: "KeeperServer",
             dependencies: [
-                "Basics", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperMessages", "KeeperNode",
-                "KeeperTLS", "WeChatAPI", .httpTypes, .hummingbirdCore, .logging, .nioCore, .nioHTTP1, .nioHTTPTypes,
-                .nioPosix,
+                "Basics", "Certificates", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperMessages",
+                "KeeperNode", "WeChatAPI", .httpTypes, .hummingbirdCore, .logging, .nioCore, .nioHTTP1, .nioHTTPTypes,
+                .nioPosix, .nioSSL,
             ],
             resources: [
                 .embedInCode("openapi.yaml"), .embedInCode("Page/page.html"), .embedInCode("Page/page.css"),
@@ -141,8 +142,8 @@ let package = Package(
         .target(
             name: "WeChatSimulator",
             dependencies: [
-                "Basics", "KeeperCore", "KeeperTLS", .httpTypes, .hummingbirdCore, .logging, .nioCore, .nioPosix,
-                .serviceLifecycle,
+                "Basics", "Certificates", "KeeperCore", .httpTypes, .hummingbirdCore, .logging, .nioCore, .nioPosix,
+                .nioSSL, .serviceLifecycle,
             ],
             path: "Sources/Lab/WeChatSimulator",
             swiftSettings: settings
@@ -192,7 +193,7 @@ let package = Package(
         .testTarget(
             name: "KeeperStoreTests",
             dependencies: [
-                "Basics", "KeeperCore", "KeeperMessages", "KeeperStore", "KeeperTLS", "TestSupport", .nioCore,
+                "Basics", "Certificates", "KeeperCore", "KeeperMessages", "KeeperStore", "TestSupport", .nioCore,
                 .nioPosix,
             ],
             swiftSettings: settings
@@ -222,9 +223,9 @@ let package = Package(
         .testTarget(
             name: "KeeperServerTests",
             dependencies: [
-                "Basics", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperMessages", "KeeperNode",
-                "KeeperServer", "KeeperTLS", "TestSupport", "WeChatAPI", "WeChatSimulator", .httpTypes,
-                .hummingbirdCore, .logging, .nioCore, .nioPosix, .serviceLifecycle,
+                "Basics", "Certificates", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperMessages",
+                "KeeperNode", "KeeperServer", "TestSupport", "WeChatAPI", "WeChatSimulator", .httpTypes,
+                .hummingbirdCore, .logging, .nioCore, .nioPosix, .nioSSL, .serviceLifecycle,
             ],
             swiftSettings: settings
         ),

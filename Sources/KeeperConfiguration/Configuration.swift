@@ -1,8 +1,8 @@
 package import Basics
+package import Certificates
 package import KeeperCore
 package import KeeperMessages
 package import KeeperStore
-package import KeeperTLS
 
 /// Everything that an operator decides about one node; `docs/keys.md` describes each key.
 ///
@@ -94,8 +94,6 @@ extension Configuration {
         package var redis: RedisRoute
         /// Authenticates nodes to each other and seals the tokens in Redis.
         package var secret: Secret
-        /// The certificates that all endpoints of `redis` share.
-        package var redisTLS: RedisTLS? { redis.endpoints.first?.tls }
 
         init?(_ section: Value, needsSecret: Bool = true) {
             let url = section["redis", or: "WXKEEPER_REDIS"]
@@ -112,7 +110,7 @@ extension Configuration {
         /// Everything but the certificates, which a reload renews.
         fileprivate var identity: [AnyHashable] {
             let logins = redis.endpoints.flatMap { [$0.user, $0.password, $0.database] as [AnyHashable] }
-            return [name, secret, redis.description, redisTLS == nil, logins]
+            return [name, secret, redis.description, redis.tls == nil, logins]
         }
     }
 
@@ -125,7 +123,7 @@ extension Configuration {
         package var advertise: String
         /// How long HTTP goes on after SIGTERM.
         package var drain: Duration
-        package var tls: TLSContext?
+        package var tls: TLSIdentity?
         /// The path of the authorities for other nodes' certificates; nil means the system's.
         package var peersCA: String?
         /// The load balancers whose `X-Forwarded-For` is trusted.
@@ -135,15 +133,15 @@ extension Configuration {
 
         init(_ section: Value, in cluster: Cluster?) {
             let address = section["listen", or: "WXKEEPER_LISTEN"]
-            let authorities = section["peers-ca"].certificates()
+            let authorities = section["peers-ca"].certificateFile()
             id = Self.id(in: section)
             listen =
                 address.read(("host:port, such as 0.0.0.0:2130", "主机:端口，例如 0.0.0.0:2130")) { HostPort($0) }
                 ?? HostPort(host: "127.0.0.1", port: 2130)
             advertise = Self.advertise(in: section, listen: listen, cluster: cluster)
             drain = section["drain"].duration(in: .zero ... .seconds(300)) ?? (cluster == nil ? .zero : .seconds(6))
-            tls = section["tls"].serverTLS(privateAuthorities: authorities?.all ?? [])
-            peersCA = authorities?.file.path
+            tls = section["tls"].serverTLS(privateAuthorities: authorities?.certificates ?? [])
+            peersCA = authorities?.path
             trustedProxies = section["trusted-proxies"].networks()
             state = Self.state(section["state", or: "WXKEEPER_STATE"], isUsed: cluster == nil)
             if section["plaintext", or: "WXKEEPER_PLAINTEXT"].flag() != true, tls == nil, !listen.isLoopback {
@@ -232,7 +230,7 @@ extension Configuration {
             wecomURL = Self.url(section["wecom-url"]) ?? (isSimulator ? baseURL : "https://qyapi.weixin.qq.com")
             fallbackURLs = section["fallback-urls"].list(limit: 4).compactMap(Self.url)
             proxy = section["proxy", or: "WXKEEPER_WECHAT_PROXY"].proxyURL()
-            ca = section["ca"].certificates()?.file.path
+            ca = section["ca"].certificateFile()?.path
             // Just below the 60 s after which many load balancers give up, so that the caller gets our 504.
             gatewayTimeout = section["call-timeout"].duration(in: .milliseconds(100) ... .seconds(600)) ?? .seconds(55)
         }

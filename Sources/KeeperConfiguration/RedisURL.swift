@@ -1,4 +1,5 @@
 import Basics
+import Certificates
 import KeeperCore
 import KeeperStore
 
@@ -11,7 +12,7 @@ extension RedisRoute {
         if let text = value.urlWithPassword(RedisURL.forms) {
             do { url = try RedisURL(text) } catch { value.reject(found: error.found, allowed: error.allowed) }
         }
-        let tls = url?.isTLS == true || tlsSection.isGiven ? tlsSection.clientTLS().map(RedisTLS.init) : nil
+        let tls = url?.isTLS == true || tlsSection.isGiven ? tlsSection.clientTLS() : nil
         guard let url else { return nil }
         if !url.isTLS { tlsSection.forbid(without: "rediss://") }
         let server = RedisEndpoint(

@@ -308,7 +308,7 @@ let messageTable = """
       Redis 的响应无法识别 | 请查看 Redis 日志，并核对 cluster.redis 的地址和端口
     redis-tls
       TLS failed: {detail} | check Redis's certificate and cluster.redis-tls
-      TLS 连接失败，OpenSSL 报错：{detail} | 请检查 Redis 的证书和 cluster.redis-tls 配置
+      TLS 连接失败：{detail} | 请检查 Redis 的证书和 cluster.redis-tls 配置
     redis-tls-version
       this port does not offer TLS 1.2 or later | use the TLS port, or redis://
       该端口不支持 TLS 1.2 及以上版本 | 请改用 TLS 端口，或改用 redis://

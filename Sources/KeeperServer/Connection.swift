@@ -4,10 +4,10 @@ import HTTPTypes
 import KeeperCore
 import KeeperMessages
 import KeeperNode
-import KeeperTLS
 import NIOCore
 import NIOHTTP1
 import NIOHTTPTypes
+import NIOSSL
 
 /// One caller's connection, between NIO's decoder and the router.
 ///
@@ -75,12 +75,12 @@ final class Connection: ChannelDuplexHandler {
     }
 
     /// Builds the pipeline of a new channel, up to the router.
-    static func install(on channel: any Channel, server: KeeperServer, tls: TLSContext?) throws {
+    static func install(on channel: any Channel, server: KeeperServer, tls: NIOSSLContext?) throws {
         let connection = Connection(server: server, channel: channel, isTLS: tls != nil)
         let check = ProtocolCheck(expectsTLS: tls != nil) { server.warn($0) }
         let pipeline = channel.pipeline.syncOperations
         try pipeline.addHandlers(connection.socket, check)
-        if let tls { try pipeline.addHandler(TLSHandler(accepting: tls)) }
+        if let tls { try pipeline.addHandler(NIOSSLServerHandler(context: tls)) }
         try pipeline.addHandlers(connection.decoder, connection)
     }
 

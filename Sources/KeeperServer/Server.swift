@@ -1,4 +1,5 @@
 package import Basics
+import Certificates
 import FoundationEssentials
 import HTTPTypes
 import HummingbirdCore
@@ -6,11 +7,11 @@ package import KeeperConfiguration
 import KeeperCore
 import KeeperMessages
 package import KeeperNode
-import KeeperTLS
 package import Logging
 import NIOCore
 import NIOHTTPTypes
 import NIOPosix
+import NIOSSL
 import Synchronization
 
 /// A node's HTTP interface: for callers, SDKs, operators and other nodes, all on one port.
@@ -33,7 +34,7 @@ package final class KeeperServer: Sendable {
 
     private let node: Configuration.Node
     private let currentAccess: Mutex<Access>
-    private let tls: Mutex<TLSContext?>
+    private let tls: Mutex<ServerTLS?>
     private let headerLines = Mutex((second: 0, text: ""))
     private let refused = Mutex([401: 0, 403: 0, 429: 0])
     private let warnings = Mutex<[String: (next: NIODeadline, suppressed: Int)]>([:])
@@ -53,14 +54,14 @@ package final class KeeperServer: Sendable {
         gatewayState = try Gateway(configuration)
         self.formerSecret = formerSecret.map { FormerSecret($0) }
         currentAccess = Mutex(Access(configuration))
-        tls = Mutex(node.tls)
+        tls = Mutex(try node.tls.map(ServerTLS.init))
     }
 
     /// Takes clients and apps from the next request on, and the certificate from the next connection on.
     ///
     /// Turning TLS on or off needs a restart.
     package func reload(_ configuration: Configuration) {
-        if node.tls != nil, let next = configuration.node.tls { tls.withLock { $0 = next } }
+        if node.tls != nil, let next = try? configuration.node.tls.map(ServerTLS.init) { tls.withLock { $0 = next } }
         let access = Access(configuration)
         currentAccess.withLock { $0 = access }
         accessVersion.add(1, ordering: .releasing)
@@ -110,7 +111,7 @@ package final class KeeperServer: Sendable {
     /// Requests refused for their key, rights or rate, by HTTP status.
     var refusals: [Int: Int] { refused.withLock { $0 } }
     /// In Unix seconds; nil without TLS.
-    var certificateExpiry: Int? { tls.withLock { $0?.certificates.first?.expiry } }
+    var certificateExpiry: Int? { tls.withLock { $0?.identity.expiry } }
 
     /// Counts a request against the client's `limits`; throws 429 if it is one too many.
     func admit(_ client: Client, _ kind: RateLimiter.Kind) throws(Failure) {
@@ -165,7 +166,7 @@ package final class KeeperServer: Sendable {
 
         func setup(channel: any Channel, logger: Logger) -> EventLoopFuture<Value> {
             channel.eventLoop.makeCompletedFuture {
-                try Connection.install(on: channel, server: server, tls: server.tls.withLock { $0 })
+                try Connection.install(on: channel, server: server, tls: server.tls.withLock { $0?.context })
                 let buffering = Value.Configuration(backPressureStrategy: .init(lowWatermark: 2, highWatermark: 4))
                 let value = try Value(wrappingChannelSynchronously: channel, configuration: buffering)
                 // A connection accepted during shutdown is never handled, and NIO traps if it is released while open.

@@ -15,6 +15,8 @@ final class Keeper: Sendable {
 
     let node: NodeService
     private let server: KeeperServer
+    /// Nil on a single node.
+    private let redisStore: RedisStore?
     /// The configuration at the start, without its apps and clients.
     private let settings: Configuration
     private let drained = AsyncStream<Void>.makeStream()
@@ -26,7 +28,9 @@ final class Keeper: Sendable {
         if let cluster = configuration.cluster {
             let store = RedisStore(cluster: cluster.name, route: cluster.redis, secret: cluster.secret, logger: logger)
             node = try NodeService(configuration, store: store, secret: cluster.secret, logger: logger)
+            redisStore = store
         } else {
+            redisStore = nil
             let store: FileStore
             do { store = try FileStore(folder: configuration.node.state, logger: logger) } catch { throw error.trouble }
             node = try NodeService(configuration, store: store, secret: store.secret, logger: logger)
@@ -76,7 +80,7 @@ final class Keeper: Sendable {
         await node.configure(next.apps)
         server.reload(applied)
         node.noteReload(applied)
-        if let tls = next.cluster?.redisTLS { settings.cluster?.redisTLS?.replace(by: tls) }
+        if let tls = next.cluster?.redis.tls { redisStore?.renewTLS(tls) }
         let summary = Trouble("reloaded", ["apps": "\(next.apps.count)", "clients": "\(next.clients.count)"])
         logger.log(summary, metadata: ["audit": .stringConvertible(true), "what": "reload"])
         let sections = settings.sectionsNeedingRestart(for: next).joined(separator: ", ")

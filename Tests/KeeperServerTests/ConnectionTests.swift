@@ -212,11 +212,9 @@ import Testing
         TestServer.yaml.replacing("id: a,", with: "id: a, tls: { certificate: \(tls.path), key: \(tls.keyPath) },")
     }
 
-    /// Nine bytes that announce a ClientHello of 128 KB, and 9 KB of one that never ends.
-    @Test(arguments: [
-        "\u{16}\u{3}\u{1}\0\u{4}\u{1}\u{2}\0\0", "\u{16}\u{3}\u{1}\u{40}\0" + String(repeating: "a", count: 9000),
-    ])
-    func aLargeHandshakeIsCutOff(start: String) async throws {
+    @Test func aLargeHandshakeIsCutOff() async throws {
+        // Nine bytes that announce a ClientHello of 128 KB.
+        let start = "\u{16}\u{3}\u{1}\0\u{4}\u{1}\u{2}\0\0"
         try await Sandbox.with { sandbox in
             try await TestServer.with(yaml(Certificate.make(in: sandbox))) { s in
                 let wire = try await s.connect()

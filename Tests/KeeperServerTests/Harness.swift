@@ -1,10 +1,11 @@
 import Basics
+import Certificates
 import KeeperConfiguration
 import KeeperNode
-import KeeperTLS
 import Logging
 import NIOCore
 import NIOPosix
+import NIOSSL
 import ServiceLifecycle
 import Synchronization
 import TestSupport
@@ -120,8 +121,9 @@ final class Wire: Sendable {
             .channelInitializer { [inbox] channel in
                 channel.eventLoop.makeCompletedFuture {
                     if let certificate {
-                        let tls = try TLSContext(trusting: TLSCertificate.all(in: readFile(certificate)))
-                        try channel.pipeline.syncOperations.addHandler(TLSHandler(connecting: tls, to: "127.0.0.1"))
+                        let authorities = try X509Certificate.all(inPEM: readFile(certificate))
+                        let tls = try TLSClientContext(TLSClientSettings(authorities: authorities))
+                        try channel.pipeline.syncOperations.addHandler(tls.makeHandler(host: "127.0.0.1"))
                     }
                     try channel.pipeline.syncOperations.addHandler(inbox)
                 }

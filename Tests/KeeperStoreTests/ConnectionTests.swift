@@ -49,7 +49,7 @@ extension StoreTests {
             // A busy machine may stall for longer than the connection's patience, hence the attempts.
             try await withFakeServer(["", "+late\r\n+next\r\n"]) { endpoint in
                 try await eventually("the next command gets its own reply") {
-                    let connection = try await RedisConnection(to: endpoint)
+                    let connection = try await RedisConnection(to: endpoint, tls: nil)
                     _ = try? await connection.send(["FIRST"], before: .now + .milliseconds(20))
                     let reply = try? await connection.send(["SECOND"])
                     await connection.close()
@@ -90,7 +90,7 @@ extension StoreTests {
         @Test(arguments: ["HTTP/1.1 400 Bad Request\r\n", "*2147483647\r\n", "+one\r\n+two\r\n"])
         func garbageEndsTheConnection(answer: String) async throws {
             try await withFakeServer([answer]) { endpoint in
-                let connection = try await RedisConnection(to: endpoint)
+                let connection = try await RedisConnection(to: endpoint, tls: nil)
                 let deadline = Deadline.soon
                 _ = try? await connection.send(["GET", "key"], before: deadline)
                 #expect(await connection.isUsable == false)

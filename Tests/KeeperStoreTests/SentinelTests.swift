@@ -80,7 +80,7 @@ extension StoreTests {
         @Test func sentinelThatIsBehindDoesNotLeadBackToTheOldMaster() async throws {
             func answer(epoch: Int) -> String { "*2\r\n+config-epoch\r\n+\(epoch)\r\n*2\r\n+host\(epoch)\r\n+1\r\n" }
             try await withFakeServer([1, 2, 1].map(answer)) { endpoint in
-                let sentinels = Sentinels([endpoint], name: "m", server: endpoint)
+                let sentinels = Sentinels([endpoint], name: "m", server: endpoint, tls: nil)
                 for expected in ["host1", "host2", "host2"] {
                     let master = try await sentinels.master()
                     #expect(master.host == expected)

@@ -90,7 +90,7 @@ extension RedisServer {
 
     @discardableResult
     func send(_ command: [String]) async throws -> RedisReply {
-        let connection = try await RedisConnection(to: endpoint)
+        let connection = try await RedisConnection(to: endpoint, tls: nil)
         let replies = try await connection.pipeline([command], before: .soon)
         await connection.close()
         return try replies[0].get()

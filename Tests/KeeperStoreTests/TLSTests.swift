@@ -1,101 +1,144 @@
 import Basics
+import Certificates
 import Foundation
 import KeeperCore
 import KeeperMessages
-import KeeperTLS
 import TestSupport
 import Testing
 
 @testable import KeeperStore
 
-extension Certificate {
-    fileprivate func trusted(isShown: Bool = false) throws -> RedisTLS {
-        let (all, key) = try (TLSCertificate.all(in: readFile(path)), #require(TLSKey.first(in: readFile(keyPath))))
-        return try RedisTLS(TLSContext(trusting: all, showing: isShown ? (all, key) : nil))
+/// A Redis whose certificate is its own authority.
+private struct TLSServer {
+    let port: Int
+    let identity: TLSIdentity
+
+    /// Settings that trust the server.
+    var trusted: TLSClientSettings { TLSClientSettings(authorities: identity.chain) }
+
+    static func run(
+        for names: String = "IP:127.0.0.1",
+        isExpired: Bool = false,
+        wantsClientCertificate: Bool = false,
+        protocols: String = "TLSv1.2 TLSv1.3",
+        _ body: (TLSServer) async throws -> Void
+    ) async throws {
+        try await Sandbox.with { sandbox in
+            let certificate = try await Certificate.make(for: names, in: sandbox, isOver: isExpired)
+            let files = TLSIdentity.Files(certificate: certificate.path, key: certificate.keyPath)
+            let server = try TLSServer(port: sandbox.port(), identity: TLSIdentity(reading: files))
+            let arguments = [
+                "--tls-port", "\(server.port)",
+                "--tls-cert-file", files.certificate,
+                "--tls-key-file", files.key,
+                "--tls-ca-cert-file", files.certificate,
+                "--tls-auth-clients", wantsClientCertificate ? "yes" : "no",
+                "--tls-protocols", protocols,
+            ]
+            try await withRedisServer(arguments) { _ in try await body(server) }
+        }
+    }
+
+    /// Connects to 127.0.0.1 under the name `host`, and returns what an operator would read; nil if all went well.
+    func complaint(host: String = "127.0.0.1", using settings: TLSClientSettings) async -> String? {
+        let endpoint = RedisEndpoint(host: host, port: port)
+        do throws(StoreError) {
+            let connection = try await RedisConnection(to: endpoint, tls: RedisTLS(settings)) { _ in ["127.0.0.1"] }
+            await connection.close()
+            return nil
+        } catch {
+            return error.trouble.text()
+        }
     }
 }
 
 extension StoreTests {
     /// `rediss://` against a real server.
     @Suite struct TLS {
-        /// Runs `body` with a server whose certificate is its own authority.
-        private func withServer(
-            for names: String,
-            isOver: Bool = false,
-            wantsOurs: Bool = false,
-            _ body: (RedisEndpoint, Certificate) async throws -> Void
-        ) async throws {
-            try await Sandbox.with { folder in
-                let certificate = try await Certificate.make(for: names, in: folder, isOver: isOver)
-                let port = try folder.port()
-                let arguments = [
-                    "--tls-port", "\(port)", "--tls-cert-file", certificate.path, "--tls-key-file", certificate.keyPath,
-                    "--tls-ca-cert-file", certificate.path, "--tls-auth-clients", wantsOurs ? "yes" : "no",
-                ]
-                try await withRedisServer(arguments) { _ in
-                    try await body(RedisEndpoint(host: "127.0.0.1", port: port), certificate)
+        @Test(arguments: ["localhost", "127.0.0.1"])
+        func serverIsVerifiedByNameOrAddress(host: String) async throws {
+            try await TLSServer.run(for: "DNS:localhost,IP:127.0.0.1") { server in
+                let endpoint = RedisEndpoint(host: host, port: server.port, tls: server.trusted)
+                try await withStore(.address(endpoint)) { store in
+                    try await store.append([1], to: .terms, before: .soon)
                 }
             }
         }
 
-        private func complaint(of endpoint: RedisEndpoint) async -> String {
-            do throws(StoreError) {
-                let redis = try await RedisConnection(to: endpoint)
-                await redis.close()
-                return "none"
-            } catch {
-                return error.trouble.text()
+        @Test(arguments: ["redis_1", "redis.example.", "REDIS.example", "a.pool.example"])
+        func unusualNamesAreAccepted(host: String) async throws {
+            try await TLSServer.run(for: "DNS:redis_1,DNS:redis.example,DNS:*.pool.example") { server in
+                #expect(await server.complaint(host: host, using: server.trusted) == nil)
             }
         }
 
-        @Test func serverIsVerifiedByNameOrAddressAndAuthoritiesCanBeReloaded() async throws {
-            try await withServer(for: "DNS:localhost,IP:127.0.0.1") { endpoint, certificate in
-                for host in ["localhost", "127.0.0.1"] {
-                    var endpoint = endpoint
-                    (endpoint.host, endpoint.tls) = (host, try certificate.trusted())
-                    try await withStore(.address(endpoint)) { store in
+        /// The first case matters because whoever controls DNS could point a name at an address of their own.
+        @Test(arguments: [
+            ("localhost", "DNS:redis.example,IP:127.0.0.1,IP:::1"),
+            ("127.0.0.1", "DNS:redis.example,IP:127.0.0.2"),
+            ("redis.pool.example", "DNS:r*.pool.example"),
+            (".pool.example", "DNS:redis.pool.example"),
+        ])
+        func certificateForAnotherHostIsExplained(host: String, names: String) async throws {
+            try await TLSServer.run(for: names) { server in
+                let complaint = try #require(await server.complaint(host: host, using: server.trusted))
+                #expect(complaint.contains("for another name or address"))
+                #expect(complaint.contains("\(host):\(server.port)"))
+            }
+        }
+
+        @Test func expiredCertificateIsExplained() async throws {
+            try await TLSServer.run(isExpired: true) { server in
+                let complaint = try #require(await server.complaint(using: server.trusted))
+                #expect(complaint.contains("its certificate has expired"))
+                #expect(complaint.contains("127.0.0.1:\(server.port)"))
+            }
+        }
+
+        @Test func authorityThatTheSystemDoesNotKnowIsExplained() async throws {
+            try await TLSServer.run { server in
+                let complaint = try #require(await server.complaint(using: TLSClientSettings()))
+                #expect(complaint.contains("unknown authority"))
+            }
+        }
+
+        @Test func oldVersionIsExplained() async throws {
+            try await TLSServer.run(protocols: "TLSv1.1") { server in
+                let complaint = try #require(await server.complaint(using: server.trusted))
+                #expect(complaint.contains("does not offer TLS 1.2"))
+            }
+        }
+
+        @Test func renewedAuthoritiesApplyToTheNextConnection() async throws {
+            try await TLSServer.run { server in
+                let endpoint = RedisEndpoint(host: "127.0.0.1", port: server.port, tls: TLSClientSettings())
+                try await withStore(.address(endpoint)) { store in
+                    await #expect(throws: StoreError.self) {
                         try await store.append([1], to: .terms, before: .soon)
                     }
+
+                    store.renewTLS(server.trusted)
+
+                    try await eventually("the store connects") {
+                        (try? await store.append([1], to: .terms, before: .soon)) != nil
+                    }
                 }
-                var stranger = endpoint
-                stranger.tls = try RedisTLS(TLSContext(trusting: nil))
-                #expect(await complaint(of: stranger).contains("unknown authority"))
-                // A reload replaces the authorities through a copy.
-                let copy = stranger.tls
-                copy?.replace(by: try certificate.trusted())
-                #expect(await complaint(of: stranger) == "none")
             }
         }
 
-        @Test(arguments: [
-            ("DNS:redis.example,IP:127.0.0.2", false, "for another name or address"),
-            ("IP:127.0.0.1", true, "its certificate has expired"),
-        ])
-        func wrongCertificateIsExplained(names: String, isOver: Bool, words: String) async throws {
-            try await withServer(for: names, isOver: isOver) { endpoint, certificate in
-                var endpoint = endpoint
-                endpoint.tls = try certificate.trusted()
-                let complaint = await complaint(of: endpoint)
-                #expect(complaint.contains(words) && complaint.contains(endpoint.address), "\(complaint)")
-            }
-        }
-
-        /// Whoever controls DNS could point the name at an address that they have a certificate for.
-        @Test func certificateForTheAddressDoesNotProveTheName() async throws {
-            try await withServer(for: "DNS:redis.example,IP:127.0.0.1,IP:::1") { endpoint, certificate in
-                var endpoint = endpoint
-                (endpoint.host, endpoint.tls) = ("localhost", try certificate.trusted())
-                #expect(await complaint(of: endpoint).contains("for another name or address"))
+        @Test(arguments: ["TLSv1.2", "TLSv1.3"])
+        func missingClientCertificateIsExplained(version: String) async throws {
+            try await TLSServer.run(wantsClientCertificate: true, protocols: version) { server in
+                let complaint = try #require(await server.complaint(using: server.trusted))
+                #expect(complaint.contains("client certificate is missing"))
             }
         }
 
         @Test func clientCertificateIsPresented() async throws {
-            try await withServer(for: "IP:127.0.0.1", wantsOurs: true) { endpoint, certificate in
-                var endpoint = endpoint
-                endpoint.tls = try certificate.trusted()
-                #expect(await complaint(of: endpoint).contains("client certificate is missing"))
-                endpoint.tls = try certificate.trusted(isShown: true)
-                #expect(await complaint(of: endpoint) == "none")
+            try await TLSServer.run(wantsClientCertificate: true) { server in
+                var settings = server.trusted
+                settings.identity = server.identity
+                #expect(await server.complaint(using: settings) == nil)
             }
         }
     }

@@ -1,5 +1,5 @@
+import Certificates
 import KeeperCore
-import KeeperTLS
 import NIOCore
 
 /// The end of a connection's pipeline: the queue of requests that wait for replies.
@@ -94,12 +94,8 @@ final class RedisChannelHandler: ChannelInboundHandler {
     func handlerRemoved(context: ChannelHandlerContext) { close() }
     func channelInactive(context: ChannelHandlerContext) { close() }
 
-    /// A TLS proxy may end TLS and leave the socket open.
-    func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
-        if event as? ChannelEvent == .inputClosed { close() }
-    }
-
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
-        close(because: (error as? TLSError)?.redisTrouble ?? Trouble(unexpected: error))
+        let tlsFailure = TLSFailure(error, in: context.pipeline)
+        close(because: tlsFailure?.redisTrouble ?? Trouble(unexpected: error))
     }
 }

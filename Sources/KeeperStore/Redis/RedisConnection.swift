@@ -1,9 +1,10 @@
 import Basics
+import Certificates
 import Glibc
 import KeeperCore
-import KeeperTLS
 import NIOCore
 import NIOPosix
+import NIOSSL
 
 /// One connection to one server.
 ///
@@ -18,6 +19,8 @@ import NIOPosix
 
     nonisolated let id = UInt64.random(in: 0 ... .max)
     nonisolated let endpoint: RedisEndpoint
+    /// Nil means plain TCP.
+    nonisolated let tls: RedisTLS?
     /// The IP address that the endpoint's host led to.
     nonisolated let ip: String
     private let handler: NIOLoopBound<RedisChannelHandler>
@@ -27,11 +30,12 @@ import NIOPosix
     var isUsable: Bool { !isRetired && handler.value.end == nil }
 
     /// Connects and logs in.
-    init(to endpoint: RedisEndpoint, lookup: Lookup = dns) async throws(StoreError) {
+    init(to endpoint: RedisEndpoint, tls: RedisTLS?, lookup: Lookup = dns) async throws(StoreError) {
         self.endpoint = endpoint
+        self.tls = tls
         do {
             let addresses = endpoint.hasHostName ? try await lookup(endpoint.host) : [endpoint.host]
-            let (channel, handler) = try await Self.connect(to: endpoint, at: addresses)
+            let (channel, handler) = try await Self.connect(to: endpoint, at: addresses, tls: tls?.context())
             (ip, self.handler) = (channel.remoteAddress?.ipAddress ?? endpoint.host, handler)
         } catch {
             throw endpoint.unreachable(Self.reason(error))
@@ -92,7 +96,8 @@ import NIOPosix
 
     private nonisolated static func connect(
         to endpoint: RedisEndpoint,
-        at addresses: [String]
+        at addresses: [String],
+        tls: TLSClientContext?
     ) async throws -> (any Channel, NIOLoopBound<RedisChannelHandler>) {
         try await ClientBootstrap(group: StoreActor.loop)
             .channelOption(.tcpOption(.tcp_nodelay), value: 1)
@@ -104,8 +109,8 @@ import NIOPosix
             .connect(host: endpoint.host, port: endpoint.port) { channel in
                 channel.eventLoop.makeCompletedFuture {
                     let (pipeline, handler) = (channel.pipeline.syncOperations, RedisChannelHandler())
-                    if let tls = endpoint.tls {
-                        try pipeline.addHandler(TLSHandler(connecting: tls.context, to: endpoint.host))
+                    if let tls {
+                        try pipeline.addHandler(tls.makeHandler(host: endpoint.host))
                     }
                     try pipeline.addHandler(handler)
                     return (channel, NIOLoopBound(handler, eventLoop: channel.eventLoop))
@@ -116,6 +121,7 @@ import NIOPosix
     private static func reason(_ error: any Error) -> Trouble {
         switch error {
         case is HostNames.Failure: Trouble("host-unknown")
+        case let failure as TLSFailure: failure.redisTrouble
         case let error as NIOConnectionError:
             error.connectionErrors.last.map { reason($0.error) } ?? Trouble("host-unknown")
         case let error as IOError where error.errnoCode == ECONNREFUSED: Trouble("connection-refused")

@@ -24,7 +24,7 @@ import KeeperCore
         self.parent = parent
         connect = { () throws(StoreError) in
             guard let main = parent.current else { throw .closed }
-            return try await RedisConnection(to: main.endpoint) { _ in [main.ip] }
+            return try await RedisConnection(to: main.endpoint, tls: main.tls) { _ in [main.ip] }
         }
     }
 

@@ -1,4 +1,5 @@
 package import Basics
+package import Certificates
 import KeeperCore
 
 /// How to find the Redis that takes our writes.
@@ -7,6 +8,13 @@ package enum RedisRoute: Sendable, CustomStringConvertible {
     case address(RedisEndpoint)
     /// The master that the sentinels name. `server` says how to log in there; its host and port are ignored.
     case sentinel(master: String, sentinels: [RedisEndpoint], server: RedisEndpoint)
+
+    /// The certificates for the server and for all sentinels; nil means plain TCP.
+    package var tls: TLSClientSettings? {
+        switch self {
+        case .address(let server), .sentinel(_, _, let server): server.tls
+        }
+    }
 
     /// The addresses, without passwords.
     package var description: String {
@@ -30,7 +38,7 @@ package struct RedisEndpoint: Sendable, Hashable {
     /// The number for `SELECT`.
     package var database: Int
     /// Nil means plain TCP.
-    package var tls: RedisTLS?
+    package var tls: TLSClientSettings?
     /// `host:port`, with brackets for IPv6.
     package var address: String { host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }
 
@@ -41,7 +49,7 @@ package struct RedisEndpoint: Sendable, Hashable {
         user: String? = nil,
         password: Secret? = nil,
         database: Int = 0,
-        tls: RedisTLS? = nil
+        tls: TLSClientSettings? = nil
     ) {
         (self.host, self.port, self.user) = (host, port, user)
         (self.password, self.database, self.tls) = (password, database, tls)

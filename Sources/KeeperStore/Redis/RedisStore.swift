@@ -1,4 +1,5 @@
 package import Basics
+package import Certificates
 package import KeeperCore
 import KeeperMessages
 package import Logging
@@ -22,6 +23,7 @@ package final class RedisStore: Store {
     private let hint: AsyncStream<Void>.Continuation
     private let lookup: RedisConnection.Lookup
     private let reviewPeriod: Duration
+    private let tls: RedisTLS?
     private let logger: Logger
     private let hasMirrors = Atomic(false)
     /// The last line on each topic, so that none is repeated.
@@ -43,18 +45,29 @@ package final class RedisStore: Store {
     ) {
         (self.scripts, self.logger, self.reviewPeriod, self.lookup) = (scripts, logger, reviewPeriod, lookup)
         (hints, hint) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
+        let tls = route.tls.map(RedisTLS.init)
+        self.tls = tls
         switch route {
         case .address(let endpoint):
-            commands = RedisLink { () throws(StoreError) in try await RedisConnection(to: endpoint, lookup: lookup) }
+            commands = RedisLink { () throws(StoreError) in
+                try await RedisConnection(to: endpoint, tls: tls, lookup: lookup)
+            }
             (sentinels, replicas) = (nil, nil)
         case .sentinel(let name, let endpoints, let server):
-            let sentinels = Sentinels(endpoints, name: name, server: server)
+            let sentinels = Sentinels(endpoints, name: name, server: server, tls: tls)
             commands = RedisLink { () throws(StoreError) in
-                try await RedisConnection(to: sentinels.master(), lookup: lookup)
+                try await RedisConnection(to: sentinels.master(), tls: tls, lookup: lookup)
             }
             (self.sentinels, replicas) = (sentinels, ReplicaWait(beside: commands))
         }
         (chores, subscription) = (RedisLink(beside: commands), RedisLink(beside: commands))
+    }
+
+    /// Uses these certificates from the next connection on, to the server and to every sentinel.
+    ///
+    /// A store that was made without TLS stays without it.
+    package func renewTLS(_ settings: TLSClientSettings) {
+        tls?.renew(settings)
     }
 
     // MARK: Commands

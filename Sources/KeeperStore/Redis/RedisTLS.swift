@@ -1,41 +1,46 @@
+import Certificates
 import KeeperCore
-package import KeeperTLS
 import Synchronization
 
-/// The authorities that we trust for Redis, and our own certificate if it asks for one.
-///
-/// A reference, so that a reload reaches every endpoint.
-package final class RedisTLS: Sendable, Hashable {
-    private let current: Mutex<TLSContext>
-    var context: TLSContext { current.withLock { $0 } }
-
-    /// Wraps a context for clients.
-    package init(_ context: TLSContext) { current = Mutex(context) }
-
-    /// Uses the certificates of `other` from the next connection on.
-    package func replace(by other: RedisTLS) {
-        let next = other.context
-        current.withLock { $0 = next }
+/// The TLS context that all connections of a store share, so that a reload reaches the server and every sentinel.
+final class RedisTLS: Sendable {
+    private struct State {
+        let settings: TLSClientSettings
+        /// Made when a connection first needs it, so that a failure is reported like any other failure to connect.
+        var context: TLSClientContext?
     }
 
-    /// Whether both have the same certificates.
-    package static func == (left: RedisTLS, right: RedisTLS) -> Bool { left.context == right.context }
-    /// Hashes nothing, because the certificates may be replaced.
-    package func hash(into hasher: inout Hasher) {}
+    private let state: Mutex<State>
+
+    init(_ settings: TLSClientSettings) {
+        state = Mutex(State(settings: settings))
+    }
+
+    /// The context for a new connection.
+    func context() throws -> TLSClientContext {
+        try state.withLock { state in
+            let context = try state.context ?? TLSClientContext(state.settings)
+            state.context = context
+            return context
+        }
+    }
+
+    /// Uses `settings` from the next connection on.
+    func renew(_ settings: TLSClientSettings) {
+        state.withLock { $0 = State(settings: settings) }
+    }
 }
 
-extension TLSError {
-    /// Parts of OpenSSL's words, and what they mean here.
-    private static let meanings = [
-        ("redis-tls-version", ["version", "unsupported protocol"]),
-        ("redis-tls-client", ["alert certificate", "bad certificate", "alert unknown ca", "alert handshake failure"]),
-        ("redis-tls-name", ["mismatch"]),
-        ("redis-tls-date", ["has expired", "not yet valid"]),
-        ("redis-tls-authority", ["issuer", "self-signed", "signature failure"]),
-    ]
-
+extension TLSFailure {
     var redisTrouble: Trouble {
-        let code = Self.meanings.first { $0.1.contains { description.contains($0) } }?.0
-        return Trouble(code ?? "redis-tls", ["detail": .text(description)])
+        switch self {
+        case .unsupportedVersion: Trouble("redis-tls-version")
+        case .clientCertificateRejected: Trouble("redis-tls-client")
+        case .wrongHost: Trouble("redis-tls-name")
+        case .outOfDate: Trouble("redis-tls-date")
+        case .unknownAuthority: Trouble("redis-tls-authority")
+        case .closed: Trouble("connection-closed")
+        case .other(let detail): Trouble("redis-tls", ["detail": .text(detail)])
+        }
     }
 }

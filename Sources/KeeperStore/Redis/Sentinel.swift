@@ -18,10 +18,10 @@ import KeeperCore
     private var known: Answer?
     private var disputedSince: ContinuousClock.Instant?
 
-    nonisolated init(_ sentinels: [RedisEndpoint], name: String, server: RedisEndpoint) {
+    nonisolated init(_ sentinels: [RedisEndpoint], name: String, server: RedisEndpoint, tls: RedisTLS?) {
         (self.name, self.server) = (name, server)
         links = sentinels.map { sentinel in
-            RedisLink { () throws(StoreError) in try await RedisConnection(to: sentinel) }
+            RedisLink { () throws(StoreError) in try await RedisConnection(to: sentinel, tls: tls) }
         }
     }
 

@@ -1,12 +1,13 @@
+import Certificates
 import FoundationEssentials
 import Glibc
 import HTTPTypes
 import HummingbirdCore
 package import KeeperCore
-import KeeperTLS
 import Logging
 import NIOCore
 import NIOPosix
+import NIOSSL
 import ServiceLifecycle
 import Synchronization
 
@@ -57,12 +58,7 @@ package final class SimulatorServer: Sendable {
         let simulator = SimulatorServer(machine, host: host, latency: latency, hasTLS: tls != nil)
 
         let context = try tls.map { files in
-            let (chain, key) = try (
-                String(contentsOfFile: files.certificate, encoding: .utf8),
-                String(contentsOfFile: files.key, encoding: .utf8)
-            )
-            guard let key = TLSKey.first(in: key) else { throw CocoaError(.fileReadCorruptFile) }
-            return try TLSContext(trusting: [], showing: (TLSCertificate.all(in: chain), key))
+            try TLSIdentity(reading: .init(certificate: files.certificate, key: files.key)).makeServerContext()
         }
         let builder = HTTPServerBuilder { ChannelSetup(tls: context, responder: $0) }
         let (ports, listening) = AsyncThrowingStream.makeStream(of: Int.self)
@@ -314,12 +310,12 @@ private final class CloseOnEndOfInput: ChannelInboundHandler, RemovableChannelHa
 
 /// Holds each connection until it closes, because NIO traps if one accepted during shutdown is released while open.
 private struct ChannelSetup: HTTPChannelHandler {
-    let tls: TLSContext?
+    let tls: NIOSSLContext?
     let responder: Responder
 
     func setup(channel: any Channel, logger: Logger) -> EventLoopFuture<HTTP1Channel.Value> {
         do {
-            if let tls { try channel.pipeline.syncOperations.addHandler(TLSHandler(accepting: tls)) }
+            if let tls { try channel.pipeline.syncOperations.addHandler(NIOSSLServerHandler(context: tls)) }
         } catch { return channel.eventLoop.makeFailedFuture(error) }
         return HTTP1Channel(
             responder: responder,

@@ -1,0 +1,17 @@
+import Basics
+import NIOSSL
+
+/// A private key, as a plain value that neither `print` nor `dump` reveals.
+package struct PrivateKey: Hashable, Sendable {
+    private let pem: Secret
+
+    /// Reads the first key in PEM text; nil if there is none, or if it needs a password.
+    package init?(pem text: String) {
+        pem = Secret(text)
+        guard (try? makeNIOSSLKey()) != nil else { return nil }
+    }
+
+    func makeNIOSSLKey() throws -> NIOSSLPrivateKey {
+        try NIOSSLPrivateKey(bytes: Array(pem.reveal().utf8), format: .pem)
+    }
+}

@@ -1,0 +1,97 @@
+import FoundationEssentials
+import NIOCore
+package import NIOSSL
+
+/// Makes the TLS handlers for connections to servers.
+package struct TLSClientContext: Sendable {
+    private let context: NIOSSLContext
+
+    /// Makes a context, which is worth keeping: it may have to read all the authorities of the system.
+    ///
+    /// - Throws: `TLSFailure.other` if the system's authorities are needed and cannot be read.
+    package init(_ settings: TLSClientSettings) throws {
+        var configuration = TLSConfiguration.makeClientConfiguration()
+        configuration.applyPolicy()
+
+        // NIOSSL verifies the chain, and `makeHandler` the host.
+        configuration.certificateVerification = .noHostnameVerification
+
+        if let authorities = settings.authorities {
+            configuration.trustRoots = try .certificates(authorities.map { try $0.makeNIOSSLCertificate() })
+        } else {
+            configuration.trustRoots = Self.systemAuthorities
+        }
+
+        if let identity = settings.identity {
+            configuration.certificateChain = try identity.makeCertificateSources()
+            configuration.privateKey = try .privateKey(identity.key.makeNIOSSLKey())
+        }
+
+        do {
+            context = try NIOSSLContext(configuration: configuration)
+        } catch {
+            // Everything else in the settings was checked when it was read.
+            throw TLSFailure.other("cannot read the system's certificate authorities")
+        }
+    }
+
+    /// Makes the handler for one connection to `host`, which is a name or an IP address without brackets.
+    ///
+    /// The handler sends no data until the server has shown a trusted certificate for exactly that host. NIOSSL's own
+    /// check of the host does not do here. For a name, it also accepts a certificate for the address that the name led
+    /// to, which whoever controls DNS can choose. And it refuses names with an underscore, which containers often have.
+    package func makeHandler(host: String) throws -> NIOSSLClientHandler {
+        let server = Server(host: host)
+        return try NIOSSLClientHandler._makeSSLClientHandler(
+            context: context,
+            serverHostname: server.nameIndication
+        ) { certificate, channel in
+            channel.eventLoop.makeCompletedFuture {
+                try server.verify(X509Certificate(certificate))
+            }
+        }
+    }
+
+    /// NIOSSL knows where distributions keep their authorities, but not the variables with which OpenSSL overrides that.
+    private static var systemAuthorities: NIOSSLTrustRoots {
+        let environment = ProcessInfo.processInfo.environment
+        guard let path = environment["SSL_CERT_FILE"] ?? environment["SSL_CERT_DIR"] else { return .default }
+        return .file(path)
+    }
+}
+
+/// The server that a client means to reach.
+private enum Server {
+    case address(String)
+    case name(String)
+
+    init(host: String) {
+        let isAddress = (try? SocketAddress(ipAddress: host, port: 0)) != nil
+        if isAddress {
+            self = .address(host)
+        } else if host.hasSuffix(".") {
+            // Neither SNI nor certificates have the final dot of a fully qualified name.
+            self = .name(String(host.dropLast()))
+        } else {
+            self = .name(host)
+        }
+    }
+
+    /// The value for SNI, which cannot carry an address.
+    var nameIndication: String? {
+        switch self {
+        case .address: nil
+        case .name(let name): name
+        }
+    }
+
+    func verify(_ certificate: X509Certificate) throws(TLSFailure) {
+        let isForThisServer =
+            switch self {
+            case .address(let address): certificate.isValid(forAddress: address)
+            case .name(let name): certificate.isValid(forName: name)
+            }
+        guard isForThisServer else { throw .wrongHost }
+        guard certificate.isStrong else { throw .other("the certificate has a weak key or signature") }
+    }
+}

@@ -1,0 +1,82 @@
+import FoundationEssentials
+package import NIOCore
+import NIOSSL
+
+/// Why a client's TLS connection failed, with one case for each thing that an operator can do about it.
+package enum TLSFailure: Error, Equatable {
+    /// The port speaks no TLS, or only a version below 1.2.
+    case unsupportedVersion
+    /// The server wants a certificate from us, and ours is missing, expired or not trusted.
+    case clientCertificateRejected
+    /// The server's certificate is for another name or address.
+    case wrongHost
+    /// The server's certificate has expired or is not valid yet.
+    case outOfDate
+    case unknownAuthority
+    /// The server closed the connection without saying why.
+    case closed
+    /// Anything else, mostly by BoringSSL's name for it.
+    case other(String)
+
+    /// Explains an error that `pipeline` has caught; nil if TLS is not its cause. Call it on the event loop.
+    package init?(_ error: any Error, in pipeline: ChannelPipeline) {
+        switch error {
+        case let failure as TLSFailure:
+            self = failure
+        case NIOSSLError.uncleanShutdown:
+            self = .closed
+        case NIOSSLError.handshakeFailed(.sslError(let stack)), BoringSSLError.sslError(let stack):
+            let handler = try? pipeline.syncOperations.handler(type: NIOSSLClientHandler.self)
+            self.init(stack, serverCertificate: handler?.peerCertificate)
+        default:
+            return nil
+        }
+    }
+
+    private init(_ stack: [BoringSSLInternalError], serverCertificate: NIOSSLCertificate?) {
+        if stack.contains(.eofDuringHandshake) {
+            self = .closed
+            return
+        }
+
+        // The last entry of the stack is the most general; those before it are details from deeper inside.
+        let reason = stack.last.map(Self.reason) ?? "UNKNOWN"
+        switch reason {
+        case "WRONG_VERSION_NUMBER", "UNSUPPORTED_PROTOCOL", "TLSV1_ALERT_PROTOCOL_VERSION":
+            self = .unsupportedVersion
+
+        // An alert is the server's verdict on us. TLS 1.2 has no alert of its own for a missing certificate.
+        case "TLSV1_ALERT_CERTIFICATE_REQUIRED", "TLSV1_ALERT_UNKNOWN_CA", "SSLV3_ALERT_BAD_CERTIFICATE",
+            "SSLV3_ALERT_CERTIFICATE_EXPIRED", "SSLV3_ALERT_CERTIFICATE_REVOKED", "SSLV3_ALERT_CERTIFICATE_UNKNOWN",
+            "SSLV3_ALERT_HANDSHAKE_FAILURE", "HANDSHAKE_FAILURE_ON_CLIENT_HELLO":
+            self = .clientCertificateRejected
+
+        // NIOSSL does not say why a chain was refused, so the dates are checked once more here.
+        case "CERTIFICATE_VERIFY_FAILED":
+            self = serverCertificate?.isOutOfDate == true ? .outOfDate : .unknownAuthority
+
+        default:
+            self = .other(reason)
+        }
+    }
+
+    /// BoringSSL's name for an error, which NIOSSL offers only inside a description such as this one:
+    /// `Error: 268435703 error:100000f7:SSL routines:OPENSSL_internal:WRONG_VERSION_NUMBER at tls_record.cc:127`.
+    private static func reason(for error: BoringSSLInternalError) -> String {
+        let words = error.description.split(separator: " ")
+        let prefix = ":OPENSSL_internal:"
+        for word in words {
+            if let range = word.firstRange(of: prefix) {
+                return String(word[range.upperBound...])
+            }
+        }
+        return error.description
+    }
+}
+
+extension NIOSSLCertificate {
+    fileprivate var isOutOfDate: Bool {
+        let now = Int(Date.now.timeIntervalSince1970)
+        return now < notValidBefore || notValidAfter < now
+    }
+}

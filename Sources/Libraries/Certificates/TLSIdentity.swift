@@ -1,0 +1,74 @@
+package import NIOSSL
+
+/// What one side shows in a handshake: a certificate, its chain and its key, checked to work together.
+package struct TLSIdentity: Hashable, Sendable {
+    /// Why a chain and a key cannot be used.
+    package enum Mistake: Error {
+        case keyOfAnotherCertificate
+        /// A certificate has less than 2048 bits of RSA, or is signed with SHA-1 or MD5.
+        case weakCertificate
+        /// The chain is empty, or BoringSSL does not support the type of its first key.
+        case unsupportedCertificate
+    }
+
+    /// The paths of the two PEM files.
+    package struct Files: Hashable, Sendable {
+        package var certificate: String
+        package var key: String
+
+        package init(certificate: String, key: String) {
+            self.certificate = certificate
+            self.key = key
+        }
+    }
+
+    /// Our own certificate, then those of its issuers; never empty.
+    package let chain: [X509Certificate]
+    /// Where the chain and the key were read from.
+    package let files: Files
+
+    let key: PrivateKey
+
+    /// The Unix second at which our own certificate expires.
+    package var expiry: Int { chain[0].expiry }
+
+    /// Checks that `key` belongs to the first certificate of `chain`, and that no certificate is weak.
+    package init(chain: [X509Certificate], key: PrivateKey, files: Files) throws(Mistake) {
+        guard !chain.isEmpty else { throw .unsupportedCertificate }
+        self.chain = chain
+        self.key = key
+        self.files = files
+
+        // NIOSSL compares a key with its certificate only when it makes a context of them.
+        do {
+            _ = try makeServerContext()
+        } catch NIOSSLError.failedToLoadPrivateKey {
+            throw .keyOfAnotherCertificate
+        } catch {
+            throw .unsupportedCertificate
+        }
+
+        guard chain.allSatisfy(\.isStrong) else { throw .weakCertificate }
+    }
+
+    /// Whether the issuer of our own certificate is in the chain, or among `authorities` that the peers know already.
+    package func hasIssuer(orAmong authorities: [X509Certificate]) -> Bool {
+        (chain + authorities).contains { chain[0].isIssued(by: $0) }
+    }
+
+    /// Makes the context for `NIOSSLServerHandler`. The initializer has done so once, so no error is to be expected.
+    ///
+    /// Share the context among connections: a session can be resumed only with the context in which it began.
+    package func makeServerContext() throws -> NIOSSLContext {
+        var configuration = try TLSConfiguration.makeServerConfiguration(
+            certificateChain: makeCertificateSources(),
+            privateKey: .privateKey(key.makeNIOSSLKey())
+        )
+        configuration.applyPolicy()
+        return try NIOSSLContext(configuration: configuration)
+    }
+
+    func makeCertificateSources() throws -> [NIOSSLCertificateSource] {
+        try chain.map { try .certificate($0.makeNIOSSLCertificate()) }
+    }
+}

@@ -1,0 +1,111 @@
+import CCrypto
+import NIOSSL
+
+/// One certificate, as a plain value.
+///
+/// NIOSSL reads it. The system's libcrypto answers the questions for which NIOSSL has no API.
+package struct X509Certificate: Hashable, Sendable {
+    /// The strength of 2048-bit RSA, and the least that NIST SP 800-57 accepts. SHA-1 has 63 bits.
+    private static let minSecurityBits: CInt = 112
+
+    /// The Unix second at which the certificate expires.
+    package let expiry: Int
+
+    private let der: [UInt8]
+
+    /// Reads the certificates in PEM text, in their order, and skips other blocks such as keys.
+    ///
+    /// - Returns: An empty array if there is no certificate, or if one of them is damaged.
+    package static func all(inPEM text: String) -> [X509Certificate] {
+        do {
+            return try NIOSSLCertificate.fromPEMBytes(Array(text.utf8)).map(X509Certificate.init)
+        } catch {
+            return []
+        }
+    }
+
+    init(_ certificate: NIOSSLCertificate) throws {
+        der = try certificate.toDERBytes()
+        expiry = certificate.notValidAfter
+    }
+
+    func makeNIOSSLCertificate() throws -> NIOSSLCertificate {
+        try NIOSSLCertificate(bytes: der, format: .der)
+    }
+
+    /// Whether the certificate names `other` as its issuer. The signature is not checked.
+    package func isIssued(by other: X509Certificate) -> Bool {
+        guard let own = Parsed(der), let issuer = Parsed(other.der) else { return false }
+        return own.namesAsIssuer(issuer)
+    }
+
+    /// Whether its key and its signature are strong enough to rely on, which BoringSSL does not check.
+    var isStrong: Bool {
+        guard let parsed = Parsed(der) else { return false }
+
+        // A self-signed certificate is trusted for being known, so nobody relies on its signature.
+        let isSelfSigned = parsed.namesAsIssuer(parsed)
+        let hasStrongSignature = isSelfSigned || parsed.signatureSecurityBits >= Self.minSecurityBits
+        let hasStrongKey = parsed.keySecurityBits >= Self.minSecurityBits
+        return hasStrongKey && hasStrongSignature
+    }
+
+    /// Whether the certificate was issued for this IP address.
+    func isValid(forAddress address: String) -> Bool {
+        Parsed(der)?.lists(address: address) ?? false
+    }
+
+    /// Whether the certificate was issued for this host name, in full or by a wildcard for its first label.
+    func isValid(forName name: String) -> Bool {
+        // To libcrypto, a leading dot means any host below that domain.
+        guard !name.isEmpty, !name.hasPrefix(".") else { return false }
+        return Parsed(der)?.lists(name: name) ?? false
+    }
+}
+
+/// A certificate as libcrypto has parsed it.
+@safe private final class Parsed {
+    // SAFETY: The object owns `handle` until `deinit`. What libcrypto's getters return points into it, and no such
+    // pointer outlives the method that asked for it.
+    private let handle: OpaquePointer
+
+    init?(_ der: [UInt8]) {
+        // SAFETY: `d2i_X509` reads at most `count` bytes and copies what it keeps.
+        let handle = unsafe der.withUnsafeBufferPointer { bytes in
+            var cursor = bytes.baseAddress
+            return unsafe d2i_X509(nil, &cursor, bytes.count)
+        }
+        guard let handle = unsafe handle else { return nil }
+        unsafe self.handle = handle
+    }
+
+    deinit {
+        unsafe X509_free(handle)
+    }
+
+    /// Zero if libcrypto does not know the algorithm.
+    var keySecurityBits: CInt {
+        guard let key = unsafe X509_get0_pubkey(handle) else { return 0 }
+        return unsafe EVP_PKEY_get_security_bits(key)
+    }
+
+    /// Zero if libcrypto does not know the algorithm.
+    var signatureSecurityBits: CInt {
+        var bits: CInt = 0
+        let isKnown = unsafe X509_get_signature_info(handle, nil, nil, &bits, nil) == 1
+        return isKnown ? bits : 0
+    }
+
+    func namesAsIssuer(_ other: Parsed) -> Bool {
+        unsafe X509_NAME_cmp(X509_get_issuer_name(handle), X509_get_subject_name(other.handle)) == 0
+    }
+
+    func lists(address: String) -> Bool {
+        unsafe X509_check_ip_asc(handle, address, 0) == 1
+    }
+
+    func lists(name: String) -> Bool {
+        let flags = UInt32(X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS)
+        return unsafe X509_check_host(handle, name, name.utf8.count, flags, nil) == 1
+    }
+}

@@ -1,0 +1,93 @@
+import TestSupport
+import Testing
+
+/// The built program completes TLS handshakes with ordinary clients, and refuses to show a weak certificate.
+@Suite(.serialized) struct HandshakeTests {
+    /// Sends its ClientHello in two records, 50 ms apart, and prints the version on which both sides agree.
+    private static let splittingClient = """
+        import socket, ssl, sys, time
+
+        incoming, outgoing = ssl.MemoryBIO(), ssl.MemoryBIO()
+        tls = ssl.create_default_context(cafile="pem").wrap_bio(incoming, outgoing, server_hostname="127.0.0.1")
+        connection = socket.create_connection(("127.0.0.1", int(sys.argv[1])), timeout=20)
+
+        def is_finished():
+            try:
+                tls.do_handshake()
+                return True
+            except ssl.SSLWantReadError:
+                return False
+
+        is_finished()
+        record = outgoing.read()
+        type_and_version, hello = record[:3], record[5:]
+        for part in (hello[:40], hello[40:]):
+            connection.sendall(type_and_version + len(part).to_bytes(2, "big") + part)
+            time.sleep(0.05)
+
+        while not is_finished():
+            incoming.write(connection.recv(65536) or sys.exit("the server closed the connection"))
+        print(tls.version())
+        """
+
+    @Test func aClientHelloInTwoRecordsIsServed() async throws {
+        try await Machine.with { machine in
+            try await configure(machine, key: "rsa:2048")
+            try await machine.start().waitFor("code=listening")
+            try machine.sandbox.write(Self.splittingClient, to: "client.py")
+
+            let client = try await machine.run("python3 client.py \(machine.port)")
+
+            #expect(client.output.contains("TLSv1.3"))
+        }
+    }
+
+    @Test(arguments: ["rsa:2048", "ec -pkeyopt ec_paramgen_curve:P-256", "ec -pkeyopt ec_paramgen_curve:P-384"])
+    func theUsualKeysWorkWithBothVersions(key: String) async throws {
+        try await Machine.with { machine in
+            try await configure(machine, key: key)
+            try await machine.start().waitFor("code=listening")
+
+            for version in ["--tls-max 1.2", "--tlsv1.3"] {
+                let request = "curl -sSf --cacert pem \(version) https://\(machine.address)/livez"
+                let ending = try await machine.run("OPENSSL_CONF=/dev/null \(request)").ending
+                #expect(ending == .exited(0), "\(version)")
+            }
+        }
+    }
+
+    @Test func aShortKeyIsAMistake() async throws {
+        try await Machine.with { machine in
+            try await configure(machine, key: "rsa:1024")
+
+            let check = try await machine.run("wxkeeper check --config a.yaml 2>&1")
+
+            #expect(check.output.contains("a weak key or signature"))
+        }
+    }
+
+    @Test func aSignatureWithSHA1IsAMistake() async throws {
+        try await Machine.with { machine in
+            try await machine.run("openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=ca -keyout ca.key -out ca.pem")
+                .checked()
+            try await configure(machine, key: "rsa:2048", signing: "-sha1 -CA ca.pem -CAkey ca.key")
+
+            let check = try await machine.run("wxkeeper check --config a.yaml 2>&1")
+
+            #expect(check.output.contains("a weak key or signature"))
+        }
+    }
+
+    /// Writes `a.yaml` for a node with a new certificate in `pem`; `key` and `signing` are options of `openssl req`.
+    private func configure(_ machine: Machine, key: String, signing: String = "") async throws {
+        let subject = "-subj /CN=a -addext subjectAltName=IP:127.0.0.1"
+        try await machine.run("openssl req -x509 -newkey \(key) -nodes \(subject) \(signing) -keyout key -out pem")
+            .checked()
+
+        let yaml = """
+            node: { listen: "\(machine.address)", tls: { certificate: pem, key: key } }
+            apps: [{ appid: \(appid), secret: { value: \(appSecret) } }]
+            """
+        try machine.sandbox.write(yaml, to: "a.yaml")
+    }
+}
