@@ -155,6 +155,20 @@ import Testing
         }
     }
 
+    @Test func aPrivateKeyIsNeverPrinted() async throws {
+        try await Sandbox.with { sandbox in
+            let certificate = try await Certificate.make(in: sandbox)
+            let keyLine = try readFile(certificate.keyPath).split(separator: "\n")[1]
+            let node = try read("node: { tls: { certificate: tls.pem, key: tls.pem.key } }", in: sandbox.path).node
+
+            var printed = String(reflecting: node)
+            dump(node, to: &printed)
+
+            #expect(printed.contains(certificate.keyPath))
+            #expect(!printed.contains(keyLine))
+        }
+    }
+
     @Test func certificatesAreCheckedForChainKeyAndExpiry() async throws {
         try await Sandbox.with { sandbox in
             let authority = try await Certificate.make(in: sandbox, as: "ca", days: 3)

@@ -9,7 +9,7 @@ extension TLSConfiguration {
         .rsaPkcs1Sha256, .rsaPkcs1Sha384, .rsaPkcs1Sha512,
     ]
 
-    /// Sets what servers and clients have in common. The ciphers are NIOSSL's defaults.
+    /// Sets what servers and clients have in common, and leaves the ciphers at NIOSSL's defaults.
     mutating func applyPolicy() {
         minimumTLSVersion = .tlsv12
 

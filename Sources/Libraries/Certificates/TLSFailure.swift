@@ -18,7 +18,9 @@ package enum TLSFailure: Error, Equatable {
     /// Anything else, mostly by BoringSSL's name for it.
     case other(String)
 
-    /// Explains an error that `pipeline` has caught; nil if TLS is not its cause. Call it on the event loop.
+    /// Explains an error that `pipeline` has caught; nil if TLS is not its cause.
+    ///
+    /// Call it on the event loop.
     package init?(_ error: any Error, in pipeline: ChannelPipeline) {
         switch error {
         case let failure as TLSFailure:

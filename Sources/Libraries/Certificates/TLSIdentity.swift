@@ -56,9 +56,10 @@ package struct TLSIdentity: Hashable, Sendable {
         (chain + authorities).contains { chain[0].isIssued(by: $0) }
     }
 
-    /// Makes the context for `NIOSSLServerHandler`. The initializer has done so once, so no error is to be expected.
+    /// Makes the context for `NIOSSLServerHandler`.
     ///
     /// Share the context among connections: a session can be resumed only with the context in which it began.
+    /// The initializer has made one already, so no error is to be expected.
     package func makeServerContext() throws -> NIOSSLContext {
         var configuration = try TLSConfiguration.makeServerConfiguration(
             certificateChain: makeCertificateSources(),

@@ -5,7 +5,7 @@ import NIOSSL
 ///
 /// NIOSSL reads it. The system's libcrypto answers the questions for which NIOSSL has no API.
 package struct X509Certificate: Hashable, Sendable {
-    /// The strength of 2048-bit RSA, and the least that NIST SP 800-57 accepts. SHA-1 has 63 bits.
+    /// The strength of 2048-bit RSA, and the least that NIST SP 800-57 accepts.
     private static let minSecurityBits: CInt = 112
 
     /// The Unix second at which the certificate expires.
@@ -33,7 +33,7 @@ package struct X509Certificate: Hashable, Sendable {
         try NIOSSLCertificate(bytes: der, format: .der)
     }
 
-    /// Whether the certificate names `other` as its issuer. The signature is not checked.
+    /// Whether the certificate names `other` as its issuer, without checking the signature.
     package func isIssued(by other: X509Certificate) -> Bool {
         guard let own = Parsed(der), let issuer = Parsed(other.der) else { return false }
         return own.namesAsIssuer(issuer)
