@@ -191,6 +191,11 @@ let package = Package(
             swiftSettings: settings
         ),
         .testTarget(
+            name: "KeeperMessagesTests",
+            dependencies: ["KeeperCore", "KeeperMessages"],
+            swiftSettings: settings
+        ),
+        .testTarget(
             name: "KeeperStoreTests",
             dependencies: [
                 "Basics", "Certificates", "KeeperCore", "KeeperMessages", "KeeperStore", "TestSupport", .nioCore,

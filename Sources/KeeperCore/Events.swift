@@ -101,9 +101,9 @@ package enum RefreshAnswer: Hashable, Codable, Sendable {
     /// The token was replaced too recently, or too often today.
     case tooSoon(retryAfter: Duration)
     /// WeChat refused to issue a token.
-    case refused(Trouble, retryAfter: Duration)
+    case refused(FetchFailure, retryAfter: Duration)
     /// WeChat could not be asked.
-    case unreachable(Trouble, retryAfter: Duration)
+    case unreachable(FetchFailure, retryAfter: Duration)
     /// No node led in time or, for a forwarded request, this one does not lead.
     case noLeader
     /// The leader could not be reached, or did not finish in time.
@@ -119,7 +119,7 @@ package enum RefreshAnswer: Hashable, Codable, Sendable {
     ///
     /// A refusal is not such a case: it is WeChat's answer, and others would only use up its quota.
     var showsInability: Bool {
-        if case .unreachable(let trouble, _) = self { return trouble.contact == .failed }
+        if case .unreachable(let failure, _) = self { return failure.contact == .failed }
         return self == .unknownApp
     }
 }
@@ -127,9 +127,9 @@ package enum RefreshAnswer: Hashable, Codable, Sendable {
 /// Something worth a line in the log, the history or the metrics.
 package enum Notice: Hashable, Sendable {
     /// How the previous term ended.
-    package enum TermEnd: String, Sendable, CaseIterable { case expired, released, unknown }
+    package enum TermEnd: String, Codable, Sendable, CaseIterable { case expired, released, unknown }
     /// Why a leader gives up the lease.
-    package enum Resignation: String, Sendable { case leaving, ordered, cannotReachWeChat, secretRefused }
+    package enum Resignation: String, Codable, Sendable { case leaving, ordered, cannotReachWeChat, secretRefused }
 
     case tookLease(Epoch, from: NodeName?, TermEnd)
     case resigned(Epoch, Resignation)
@@ -144,7 +144,7 @@ package enum Notice: Hashable, Sendable {
     /// WeChat returned a different credential than before.
     case fetched(AppID, Credential, took: Duration)
     /// `failures` counts the failed calls in a row; the next call comes no sooner than `retryAfter`.
-    case fetchFailed(AppID, Cause, Trouble, mayHaveRotated: Bool, failures: Int, retryAfter: Duration)
+    case fetchFailed(AppID, Cause, FetchFailure, mayHaveRotated: Bool, failures: Int, retryAfter: Duration)
     /// A token ended although no node of this cluster replaced it.
     case diedEarly(AppID, errcode: Int?)
     /// A token that was in doubt turned out to be dead.

@@ -29,7 +29,7 @@ package struct Node: Sendable {
     private var ticksFailSince: Instant?
     private var nextLeaderRetry = Instant.origin
     private var server: UInt64?
-    private var writeRefusal: (refusal: Trouble, until: Instant)?
+    private var writeRefusal: (refusal: StoreRefusal, until: Instant)?
     private var cursor: UInt64?
     private var unread = TimerQueue(count: 0)
     private var sweep = (index: 0, at: Instant.origin)
@@ -112,7 +112,7 @@ package struct Node: Sendable {
         case .probed(let app, let outcome):
             // WeCom refuses probes from addresses that may fetch tokens, so a routine check is no reason to resign.
             let isReported = indices[app].map { tokens[$0].demand.hasReport && tokens[$0].app.line != .wecom } == true
-            if outcome.contact != .shutOut || isReported { noteContact(outcome.contact, for: app) }
+            if outcome.contact != .addressRejected || isReported { noteContact(outcome.contact, for: app) }
             update(indices[app]) { $0.probed(outcome, &$1) }
         case .forwarded(let forward, let answer): forwarded(forward, answer)
         case .asked(let waiter, let request, let isForwarded):
@@ -268,7 +268,7 @@ package struct Node: Sendable {
 
     private mutating func noteContact(_ contact: Contact, for app: AppID) {
         // Allow-lists are per app. Once every node has had its try, the trouble stays in the record and so does the lease.
-        if contact == .shutOut, let index = indices[app], tokens[index].isKnownToBeShutOut { return }
+        if contact == .addressRejected, let index = indices[app], tokens[index].isKnownToBeShutOut { return }
         guard lease.isUnfit(after: contact, at: context.now), context.situation.isLeader else { return }
         if state.peers.contains(where: \.reachesWeChat) { resign(.cannotReachWeChat) }
     }

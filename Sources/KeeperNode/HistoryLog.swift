@@ -60,7 +60,7 @@ final class HistoryLog: Sendable {
             do {
                 return try await store.append(bytes, to: list, before: .now + Self.timeout)
             } catch {
-                if !hasWarned { logger.log(Trouble("history-unwritten", ["cause": .trouble(error.trouble)])) }
+                if !hasWarned { logger.log(.historyUnwritten(cause: error.message)) }
                 hasWarned = true
                 try? await Task.sleep(for: Self.retryPause)
             }

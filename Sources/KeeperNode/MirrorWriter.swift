@@ -60,7 +60,7 @@ final class MirrorWriter: Sendable {
                         if !mirrors.isEmpty { try await store.mirror(mirrors, before: .now + Self.timeout) }
                     } catch {
                         if clock.now >= nextWarning {
-                            logger.log(Trouble("mirror-unwritten", ["cause": .trouble(error.trouble)]))
+                            logger.log(.mirrorUnwritten(cause: error.message))
                             nextWarning = clock.now + Self.warningPause
                         }
                         // Set aside, so that a key that Redis keeps refusing does not hold up the others.

@@ -119,21 +119,21 @@ package final class NodeService: Sendable {
                 return .replied(to: command, .failure(error))
             }
         case .call(let id, let kind, let deadline):
-            guard let app = table.app(id) else { return .called(id, .notSent(Trouble("app-removed"))) }
+            guard let app = table.app(id) else { return .called(id, .notSent(FetchFailure(.appRemoved))) }
             let outcome = await weChat.fetch(app, kind, before: clock[deadline])
             guard case .refused(var refusal) = outcome else { return .called(id, outcome) }
-            refusal.trouble = namingThisNode(refusal.trouble)
+            refusal.failure = namingThisNode(refusal.failure)
             // A reload during the call may have brought the right secret.
             if refusal.reaction == .stop, table.app(id) != app { refusal.reaction = .backOff }
             if refusal.reaction != .backOff, kind != .stableForced {
-                refusal.trouble.retryAfter = schedule.pause(after: refusal.reaction, failures: 1, jitter: 0)
+                refusal.failure.retryAfter = schedule.pause(after: refusal.reaction, failures: 1, jitter: 0)
             }
             return .called(id, .refused(refusal))
         case .probe(let id, let token, let deadline):
-            guard let app = table.app(id) else { return .probed(id, .inconclusive(Trouble("app-removed"))) }
+            guard let app = table.app(id) else { return .probed(id, .inconclusive(FetchFailure(.appRemoved))) }
             let outcome = await weChat.probe(app, token, before: clock[deadline])
-            guard case .inconclusive(let trouble) = outcome else { return .probed(id, outcome) }
-            return .probed(id, .inconclusive(namingThisNode(trouble)))
+            guard case .inconclusive(let failure) = outcome else { return .probed(id, outcome) }
+            return .probed(id, .inconclusive(namingThisNode(failure)))
         case .forward(let forward):
             do {
                 return .forwarded(forward, try await peers.send(forward))
@@ -159,11 +159,13 @@ package final class NodeService: Sendable {
         return .tick(tick)
     }
 
-    /// Other nodes show the trouble too, so it has to say whose address was refused.
-    private func namingThisNode(_ trouble: Trouble) -> Trouble {
-        var trouble = trouble
-        if trouble.contact == .shutOut { trouble["node"] = "\(state.me.name)" }
-        return trouble
+    /// Other nodes show the failure too, so it has to say whose address was refused.
+    private func namingThisNode(_ failure: FetchFailure) -> FetchFailure {
+        guard var error = failure.weChatError, error.kind.rejectsAddress else { return failure }
+        error.node = state.me.name
+        var named = failure
+        named.reason = .refused(error)
+        return named
     }
 
     @concurrent private func runLoop() async {
@@ -186,11 +188,13 @@ extension NodeService {
     /// Compares the other nodes with this configuration from now on, and clears the alarm about a failed reload.
     package func noteReload(_ configuration: Configuration) {
         inventories.configure(configuration)
-        table.setReloadFailure(nil)
+        table.setReloadAlarm(nil)
     }
 
     /// Raises an alarm that lasts until the next `noteReload`.
-    package func noteFailedReload(_ trouble: Trouble) { table.setReloadFailure(trouble) }
+    package func noteFailedReload(_ failure: ReloadFailure) {
+        table.setReloadAlarm(.reloadFailed(state.me.name, failure))
+    }
 }
 
 extension NodeService: Provider {
@@ -204,8 +208,8 @@ extension NodeService: Provider {
 
     package func read(_ app: AppID) -> TokenReading { table.read(app) }
     package func owner(of token: Token) -> AppID? { table.owner(of: secret.fingerprint(of: token)) }
-    package func noteAddressRefusal(_ trouble: Trouble?, app: AppID) {
-        table.setRefusal(trouble.map(namingThisNode), of: app)
+    package func noteAddressRefusal(_ failure: FetchFailure?, app: AppID) {
+        table.setRefusal(failure.map(namingThisNode), of: app)
     }
 
     /// Asks for another token; answers `noLeader` at once if the task is cancelled or the node has stopped.
@@ -238,8 +242,7 @@ extension NodeService: Provider {
     }
 
     package func noteOrder(by client: String, app: AppID?) {
-        let order = Trouble(app == nil ? "ordered-step-down" : "ordered-refresh", ["client": .text(client)])
-        var entry = HistoryEntry(.order, .begun, order)
+        var entry = HistoryEntry(app == nil ? .orderedStepDown(client: client) : .orderedRefresh(client: client))
         (entry.client, entry.app) = (client, app)
         inputs.continuation.yield(.order(entry))
     }

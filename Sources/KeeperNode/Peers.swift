@@ -2,6 +2,7 @@ package import Basics
 import CurlClient
 import FoundationEssentials
 package import KeeperCore
+package import KeeperMessages
 import KeeperStore
 package import Logging
 import Synchronization
@@ -53,7 +54,7 @@ package final class Peers: Sendable {
         }
     }
 
-    struct Message: Codable {
+    struct Envelope: Codable {
         var question: Question
         var recipient: Incarnation
         /// The sender's estimate of the recipient's clock.
@@ -90,16 +91,16 @@ package final class Peers: Sendable {
     // MARK: Asking
 
     /// Sends the request, and waits at most `Forward.timeout` for each of at most two replies.
-    package func send(_ forward: Forward) async throws(Trouble) -> RefreshAnswer {
+    package func send(_ forward: Forward) async throws(Message) -> RefreshAnswer {
         let reply = try await ask(.refresh(forward.request), of: forward.node, timeout: forward.timeout)
-        guard case .answer(let answer) = reply else { throw Self.trouble(asking: forward.node, "wrong reply") }
+        guard case .answer(let answer) = reply else { throw .forwardFailed(to: forward.node, error: "wrong reply") }
         return answer
     }
 
     /// Asks a node for the hashes of its apps and clients.
-    package func inventory(of node: Member) async throws(Trouble) -> Inventory {
+    package func inventory(of node: Member) async throws(Message) -> Inventory {
         let reply = try await ask(.inventory, of: node, timeout: Self.inventoryTimeout)
-        guard case .inventory(let inventory) = reply else { throw Self.trouble(asking: node, "wrong reply") }
+        guard case .inventory(let inventory) = reply else { throw .forwardFailed(to: node, error: "wrong reply") }
         return inventory
     }
 
@@ -110,12 +111,12 @@ package final class Peers: Sendable {
         return digest
     }
 
-    private func ask(_ question: Question, of node: Member, timeout: Duration) async throws(Trouble) -> Reply {
+    private func ask(_ question: Question, of node: Member, timeout: Duration) async throws(Message) -> Reply {
         var (time, failure) = (now, "")
         do {
             let url = try HTTPURL(node.address + Self.path)
             for _ in 1...2 {
-                let message = Message(question: question, recipient: node.incarnation, time: time)
+                let message = Envelope(question: question, recipient: node.incarnation, time: time)
                 var post = CurlRequest(
                     url,
                     method: "POST",
@@ -133,11 +134,7 @@ package final class Peers: Sendable {
         } catch {
             failure = "\(error)"
         }
-        throw Self.trouble(asking: node, failure)
-    }
-
-    private static func trouble(asking node: Member, _ error: String) -> Trouble {
-        Trouble("forward-failed", ["node": "\(node.name)", "address": .text(node.address), "error": .text(error)])
+        throw .forwardFailed(to: node, error: failure)
     }
 
     // MARK: Answering
@@ -145,7 +142,7 @@ package final class Peers: Sendable {
     /// The sealed reply; nil unless the body is a fresh request from a node of this cluster to this process.
     package func answer(_ body: [UInt8], provider: any Provider, logger: Logger) async -> [UInt8]? {
         guard body.count <= Self.longestRequest, body.allSatisfy(\.isVisible),
-            let message: Message = seal.open(String(utf8: body), for: "request"),
+            let message: Envelope = seal.open(String(utf8: body), for: "request"),
             message.recipient == provider.state.me.incarnation
         else { return nil }
         let now = now

@@ -36,14 +36,14 @@ package protocol Provider: Sendable {
     /// Adds an operator's order to the history before it is carried out: a refresh of `app`, or a step-down if nil.
     func noteOrder(by client: String, app: AppID?)
     /// Raises an alarm because WeChat refused this node's address in a gateway call; nil after a call that it accepted.
-    func noteAddressRefusal(_ trouble: Trouble?, app: AppID)
+    func noteAddressRefusal(_ failure: FetchFailure?, app: AppID)
 }
 
 /// The result of a read.
 package enum TokenReading: Equatable, Sendable {
     case token(Reading)
-    /// There is no valid one: why the last call failed, if it did, and the time until the next, at least a second.
-    case missing(Trouble?, retryAfter: Duration)
+    /// There is no valid one: the reason, if one is known, and the time until the next call, at least a second.
+    case missing(Obstacle?, retryAfter: Duration)
     case unknownApp
 }
 
@@ -75,11 +75,7 @@ package struct HistoryEntry: Codable, Equatable, Sendable {
     package var atMs: Int64 = 0
     /// The node that recorded it.
     package var node = ""
-    package var what: Kind
-    package var outcome: Outcome
-    package var summary: Trouble
-    /// What led to it.
-    package var reason: Trouble?
+    package var event: HistoryEvent
     /// The client that gave the order.
     package var client: String?
     package var epoch: Epoch?
@@ -90,7 +86,23 @@ package struct HistoryEntry: Codable, Equatable, Sendable {
     package var errcode: Int?
     package var tookMs: Int64?
 
-    package init(_ what: Kind, _ outcome: Outcome, _ summary: Trouble, reason: Trouble? = nil) {
-        (self.what, self.outcome, self.summary, self.reason) = (what, outcome, summary, reason)
+    package init(_ event: HistoryEvent) { self.event = event }
+
+    package var what: Kind {
+        switch event {
+        case .tookLease: .takeover
+        case .resigned, .lostLease: .stepDown
+        case .fetched, .fetchFailed, .storedLate: .rotation
+        case .diedEarly: .repair
+        case .orderedRefresh, .orderedStepDown: .order
+        }
+    }
+
+    package var outcome: Outcome {
+        switch event {
+        case .diedEarly, .orderedRefresh, .orderedStepDown: .begun
+        case .tookLease, .resigned, .lostLease, .fetched: .done
+        case .fetchFailed, .storedLate: .failed
+        }
     }
 }

@@ -12,8 +12,8 @@ final class ReadTable: Sendable {
     private let draining = Atomic(false)
     private let configured = Mutex<(apps: [App], indices: [AppID: Int])>(([], [:]))
     /// The apps whose last call through the gateway was refused for its address.
-    private let refusals = Mutex<[AppID: (trouble: Trouble, until: Instant)]>([:])
-    private let reloadFailure = Mutex<Trouble?>(nil)
+    private let refusals = Mutex<[AppID: (failure: FetchFailure, until: Instant)]>([:])
+    private let reloadAlarm = Mutex<Alarm?>(nil)
     private let overlap: Duration
     private let clock: NodeClock
 
@@ -43,8 +43,8 @@ final class ReadTable: Sendable {
 
     var shellAlarms: [Alarm] {
         let refused = refusals.withLock { $0 }.filter { clock.now < $0.value.until && app($0.key) != nil }
-        var alarms = refused.sorted { $0.key < $1.key }.map { Alarm(.addressRefused, $1.trouble, app: $0) }
-        if let failure = reloadFailure.withLock({ $0 }) { alarms.append(Alarm(.reloadFailed, failure)) }
+        var alarms = refused.sorted { $0.key < $1.key }.map { Alarm.addressRefused($0, $1.failure) }
+        if let alarm = reloadAlarm.withLock({ $0 }) { alarms.append(alarm) }
         return alarms
     }
 
@@ -74,12 +74,12 @@ final class ReadTable: Sendable {
     }
 
     /// Keeps the alarm until a call succeeds, for a day at most.
-    func setRefusal(_ trouble: Trouble?, of app: AppID) {
-        refusals.withLock { $0[app] = trouble.map { ($0, clock.now + Schedule.day) } }
+    func setRefusal(_ failure: FetchFailure?, of app: AppID) {
+        refusals.withLock { $0[app] = failure.map { ($0, clock.now + Schedule.day) } }
     }
 
     /// Raises the alarm about a reload that failed; nil clears it.
-    func setReloadFailure(_ trouble: Trouble?) { reloadFailure.withLock { $0 = trouble } }
+    func setReloadAlarm(_ alarm: Alarm?) { reloadAlarm.withLock { $0 = alarm } }
 
     /// The app that has this token, or had it less than `overlap` ago.
     func owner(of token: Fingerprint) -> AppID? {
@@ -116,19 +116,17 @@ final class ReadTable: Sendable {
     }
 }
 
-extension Trouble {
-    /// The time until the leader tries again; it travels with the trouble as Unix time, so that followers can tell too.
+extension FetchFailure {
+    /// The time from now until `retryAt`, by this machine's wall clock.
     var retryAfter: Duration? {
-        get {
-            if case .duration(let time) = self["retry"] { time - .seconds(Date.now.timeIntervalSince1970) } else { nil }
-        }
-        set { self["retry"] = newValue.map { .duration($0 + .seconds(Int(Date.now.timeIntervalSince1970))) } }
+        get { retryAt.map { $0 - Instant.seconds(Date.now.timeIntervalSince1970) } }
+        set { retryAt = newValue.map { Instant.seconds(Date.now.timeIntervalSince1970.rounded(.down)) + $0 } }
     }
 }
 
 extension AppState {
     fileprivate func leadersNextAttempt(at now: Instant) -> Instant? {
-        nextAttempt ?? trouble?.retryAfter.map { now + $0 }
+        nextAttempt ?? lastFailure?.retryAfter.map { now + $0 }
     }
 }
 
@@ -145,9 +143,11 @@ private struct Content {
         var node = snapshot
         node.apps = []
         let obstacles: [Alarm.Kind] = [.storeUnreachable, .storeRefuses, .stateFile, .noLeader, .appsDiffer]
-        let trouble = state.trouble ?? node.alarms(at: now).first { obstacles.contains($0.kind) }?.trouble
+        let obstacle =
+            state.lastFailure.map(Obstacle.fetchFailed)
+            ?? node.alarms(at: now).first { obstacles.contains($0.kind) }.map(Obstacle.alarm)
         let wait = (state.leadersNextAttempt(at: now) ?? now) - now
-        return .missing(trouble, retryAfter: max(wait, .seconds(1)))
+        return .missing(obstacle, retryAfter: max(wait, .seconds(1)))
     }
 
     /// Returns the state that was replaced.

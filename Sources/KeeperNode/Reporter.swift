@@ -25,53 +25,41 @@ final class Reporter: Sendable {
         var entry: HistoryEntry
         switch notice {
         case .follows(let leader, let epoch):
-            let event = Trouble("follows", ["node": "\(leader.name)", "address": .text(leader.address)])
-            return logger.log(event, metadata: ["lease.epoch": "\(epoch)"])
-        case .storeFailed(.rejected(let refusal)): return logger.log(refusal)
-        case .storeFailed where table.isSingleNode: return logger.log(Trouble("disk-slow"))
+            return logger.log(.follows(leader), metadata: ["lease.epoch": "\(epoch)"])
+        case .storeFailed(.rejected(let refusal)): return logger.log(refusal.message)
+        case .storeFailed where table.isSingleNode: return logger.log(.diskSlow)
         case .storeFailed(let error):
-            return logger.log(Trouble("redis-unreachable", ["cause": .trouble(error.trouble)]))
-        case .storeRecovered: return logger.log(Trouble("store-recovered"))
-        case .storeReplaced: return logger.log(Trouble("redis-replaced"))
-        case .foundDead(let app): return logger.log(Trouble("found-dead"), metadata: table.metadata(of: app))
+            return logger.log(.redisUnreachable(cause: error.message))
+        case .storeRecovered: return logger.log(.storeRecovered)
+        case .storeReplaced: return logger.log(.redisReplaced)
+        case .foundDead(let app): return logger.log(.foundDead, metadata: table.metadata(of: app))
         case .restored(let app):
-            return logger.log(Trouble("restored", ["token": .text(app.noun)]), metadata: table.metadata(of: app))
+            return logger.log(.restored(app), metadata: table.metadata(of: app))
 
         case .tookLease(let epoch, let previous, let end):
-            let reason = Trouble(
-                end == .expired ? "lease-expired" : "lease-released",
-                ["node": previous.map { "\($0)" }]
-            )
-            entry = HistoryEntry(.takeover, .done, Trouble("took-lease"), reason: end == .unknown ? nil : reason)
+            entry = HistoryEntry(.tookLease(from: previous, end))
             entry.epoch = epoch
         case .resigned(let epoch, let why):
-            // The row `cause.ordered` is about a refresh.
-            let reason = why == .ordered ? Trouble("cause.step-down") : Trouble("cause.\(why.rawValue)")
-            entry = HistoryEntry(.stepDown, .done, Trouble("resigned"), reason: reason)
+            entry = HistoryEntry(.resigned(why))
             entry.epoch = epoch
         case .lostLease(let epoch):
-            entry = HistoryEntry(.stepDown, .done, Trouble("lost-lease"))
+            entry = HistoryEntry(.lostLease)
             entry.epoch = epoch
         case .fetched(let app, let credential, let took):
-            let event = Trouble("fetched", ["token": .text(app.noun), "life": .duration(credential.life)])
-            entry = HistoryEntry(.rotation, .done, event, reason: Trouble("cause.\(credential.cause.rawValue)"))
+            entry = HistoryEntry(.fetched(app, credential.cause, life: credential.life))
             (entry.app, entry.fingerprint, entry.tookMs) = (app, credential.fingerprint, took.milliseconds)
             errcodes.withLock { $0[app] = nil }
-        case .fetchFailed(let app, let cause, let trouble, _, let failures, let wait):
-            let event = Trouble(
-                "fetch-failed",
-                ["token": .text(app.noun), "wait": .duration(wait), "cause": .trouble(trouble)]
-            )
-            entry = HistoryEntry(.rotation, .failed, event, reason: Trouble("cause.\(cause.rawValue)"))
-            (entry.app, entry.errcode) = (app, trouble.errcode)
+        case .fetchFailed(let app, let cause, let failure, _, let failures, let wait):
+            entry = HistoryEntry(.fetchFailed(app, cause, failure, retryAfter: wait))
+            (entry.app, entry.errcode) = (app, failure.errcode)
             // The history is short, so it leaves out a failure that only repeats the previous one.
-            let previous = errcodes.withLock { $0.updateValue(trouble.errcode ?? 0, forKey: app) }
-            if failures > 1, previous == trouble.errcode ?? 0 { return audit(entry) }
+            let previous = errcodes.withLock { $0.updateValue(failure.errcode ?? 0, forKey: app) }
+            if failures > 1, previous == failure.errcode ?? 0 { return audit(entry) }
         case .diedEarly(let app, let errcode):
-            entry = HistoryEntry(.repair, .begun, .earlyDeath(isSingleNode: table.isSingleNode))
+            entry = HistoryEntry(.diedEarly(isSingleNode: table.isSingleNode))
             (entry.app, entry.errcode) = (app, errcode)
         case .storedLate(let app):
-            entry = HistoryEntry(.rotation, .failed, Trouble("stored-late"))
+            entry = HistoryEntry(.storedLate)
             entry.app = app
         }
         audit(entry)
@@ -90,11 +78,11 @@ final class Reporter: Sendable {
         var metadata = table.metadata(of: entry.app)
         metadata["audit"] = .stringConvertible(true)
         metadata["what"] = "\(entry.what.rawValue)"
-        metadata["reason"] = entry.reason.map { "\($0.text())" }
+        metadata["reason"] = entry.event.reason.map { "\($0.text(in: .english))" }
         metadata["lease.epoch"] = entry.epoch.map { "\($0)" }
         metadata["wechat.errcode"] = entry.errcode.map { "\($0)" }
         metadata["token.fingerprint"] = entry.fingerprint.map { "\($0)" }
-        logger.log(entry.summary, metadata: metadata)
+        logger.log(entry.event.message, metadata: metadata)
     }
 }
 

@@ -4,6 +4,7 @@ import HTTPTypes
 import HummingbirdCore
 import KeeperConfiguration
 import KeeperCore
+import KeeperMessages
 
 /// A request that may go to WeChat, rebuilt from the parts that we have checked.
 struct Call {
@@ -35,24 +36,24 @@ struct Call {
         passApp: App?,
         _ context: ServerContext
     ) throws(Failure) {
-        func refusal(_ code: String) -> Failure {
-            var trouble = Trouble(code, ["client": .text(client.id), "path": .text(path.text)])
-            trouble["app"] = passApp.map { .text($0.label) }
-            return Failure(.forbidden, trouble)
+        func refusal(_ message: Message) -> Failure { Failure(.forbidden, message, client: client.id) }
+        guard client.can(.call) else { throw refusal(.mayNotCall(client: client.id)) }
+        guard let fields = Self.fields(of: request, to: path) else { throw refusal(.malformedCall(client: client.id)) }
+        guard client.mayCall(path: path.text) else {
+            throw refusal(.pathNotAllowed(client: client.id, path: path.text))
         }
-        guard client.can(.call) else { throw refusal("gateway.no-right") }
-        guard let fields = Self.fields(of: request, to: path) else { throw refusal("gateway.malformed") }
-        guard client.mayCall(path: path.text) else { throw refusal("gateway.path") }
-        if case .tokenIfNamed = path.treatment, !client.calls.contains(path.text) { throw refusal("gateway.not-named") }
+        if case .tokenIfNamed = path.treatment, !client.calls.contains(path.text) {
+            throw refusal(.pathNotNamed(client: client.id, path: path.text))
+        }
 
         var own: [String: String] = [:]
         for field in fields where Self.ownNames.contains(field.foldedName) {
             let isSpelledRight = ["access_token", "from_appid"].contains(field.name)
-            guard isSpelledRight, own[field.name] == nil else { throw refusal("gateway.malformed") }
+            guard isSpelledRight, own[field.name] == nil else { throw refusal(.malformedCall(client: client.id)) }
             own[field.name] = field.value
         }
         let app = try context.access.app(own["from_appid"] ?? passApp?.id.rawValue, calledBy: client)
-        if let passApp, passApp.id != app.id { throw refusal("gateway.other-app") }
+        if let passApp, passApp.id != app.id { throw refusal(.passForOtherApp(client: client.id, app: passApp.label)) }
 
         kind = .token
         self.client = client.id
@@ -71,7 +72,7 @@ struct Call {
     init(login given: Fields, to path: WeChatPath, by client: Client, app: App, _ access: Access) throws(Failure) {
         let fields = given.pairs.map { QueryField(name: $0.name, value: $0.value) }
         guard Set(fields.map(\.foldedName)).count == fields.count else {
-            throw Failure(.forbidden, Trouble("login.repeated", ["client": .text(client.id)]))
+            throw Failure(.forbidden, .loginRepeatsParameter(client: client.id), client: client.id)
         }
         let replaced = Self.ownNames.union(["appid", "secret"])
         let account = [
@@ -91,7 +92,7 @@ struct Call {
     init(keyless request: Request, to path: WeChatPath, at server: WeChatPath.Server, _ access: Access) throws(Failure)
     {
         guard let fields = Self.fields(of: request, to: path) else {
-            throw Failure(.forbidden, Trouble("gateway.malformed"))
+            throw Failure(.forbidden, .malformedCall(client: nil))
         }
         kind = .keyless
         client = ""

@@ -3,6 +3,7 @@ import HTTPTypes
 import HummingbirdCore
 import KeeperConfiguration
 import KeeperCore
+import KeeperMessages
 
 /// Who sends a call that needs the app's token.
 struct Caller {
@@ -27,7 +28,7 @@ extension KeeperServer {
         guard client.can(.call) || path.text.utf8.starts(with: "/cgi-bin/".utf8) else { return nil }
         let isBearer = String(header.prefix(6)).matches("bearer")
         guard isBearer || !mayBeBrowser(request, of: client) else {
-            throw Failure(.forbidden, Trouble("gateway.basic", ["client": .text(client.id)]))
+            throw Failure(.forbidden, .basicAuthenticationRefused(client: client.id), client: client.id)
         }
         return Caller(client: client)
     }
@@ -52,8 +53,8 @@ extension KeeperServer {
         // A program that had a real token in its cache recovers on 40001. One that fetches its tokens from WeChat
         // would bring another, without end, and use up the account's quota.
         guard gatewayState.realTokens.admits(context.address) else {
-            throw Failure(.forbidden, Trouble("gateway.real-token-again", ["address": "\(context.address)"]))
+            throw Failure(.forbidden, .realTokenAgain(address: context.address))
         }
-        throw Failure(.unauthorized, Trouble("gateway.real-token"), errcode: 40_001)
+        throw Failure(.unauthorized, .realToken, errcode: 40_001)
     }
 }

@@ -329,7 +329,7 @@ final class Connection: ChannelDuplexHandler {
         guard usage != reportedUsage else { return }
         reportedUsage = usage
         let closed = server.connections.update(context.channel, to: usage)
-        if closed > 0 { server.warn(Trouble("connections-closed", ["count": "\(closed)"])) }
+        if closed > 0 { server.warn(.connectionsClosed(count: closed)) }
     }
 
     func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {

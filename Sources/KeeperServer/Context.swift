@@ -28,14 +28,14 @@ struct ServerContext {
     /// The client in `Authorization`; throws 401 without one, and 403 if it may not send this request from here.
     /// - Parameter isHarmless: whether the request changes and uses up nothing, so that other sites may link to it.
     func authenticate(_ request: Request, isHarmless: Bool = false) throws(Failure) -> Client {
-        guard let header = request.headers[.authorization] else { throw Failure(.unauthorized, Trouble("key-missing")) }
+        guard let header = request.headers[.authorization] else { throw .keyMissing }
         guard let client = access.holder(authorization: header)?.client else {
-            throw Failure(.unauthorized, Trouble("key-unknown"))
+            throw Failure(.unauthorized, .keyUnknown)
         }
         try checkAddress(of: client)
         // A browser adds the status page's password to requests from any site.
         if String(header.prefix(5)).matches("basic"), !isHarmless, request.mayBeCrossSite {
-            throw Failure(.forbidden, Trouble("cross-site"))
+            throw Failure(.forbidden, .crossSite)
         }
         return client
     }
@@ -45,21 +45,22 @@ struct ServerContext {
         guard !client.mayConnect(from: address) else { return }
         throw Failure(
             .forbidden,
-            Trouble("address-not-allowed", ["client": .text(client.id), "address": "\(address)"])
+            .addressNotAllowed(client: client.id, address: address),
+            client: client.id
         )
     }
 
     /// The app with this name, or the client's only one; only a client of all apps learns that one does not exist.
     func app(named name: String?) throws(Failure) -> App {
-        guard let client else { throw Failure(.unauthorized, Trouble("key-missing")) }
+        guard let client else { throw .keyMissing }
         guard let name = name ?? access.onlyApp(of: client)?.rawValue else {
-            throw Failure(.badRequest, Trouble("appid-required"))
+            throw Failure(.badRequest, .appidRequired)
         }
         if let app = access.app(name), client.mayUse(app.id) { return app }
         // The name is not quoted: it may be a secret in the wrong place.
         throw client.apps == nil
-            ? Failure(.notFound, Trouble("app-not-kept"))
-            : Failure(.forbidden, Trouble("app-not-allowed", ["client": .text(client.id)]))
+            ? Failure(.notFound, .appNotKept)
+            : Failure(.forbidden, .appNotAllowed(client: client.id), client: client.id)
     }
 
     /// Lets a known caller stream a large body: sends `100 Continue`, and times out only when nothing moves.
@@ -70,7 +71,7 @@ extension Client {
     /// Throws 403 unless the client has the right.
     func require(_ right: Right) throws(Failure) {
         guard !can(right) else { return }
-        throw Failure(.forbidden, Trouble("right-missing", ["client": .text(id), "right": .text(right.rawValue)]))
+        throw Failure(.forbidden, .rightMissing(client: id, right: right.rawValue), client: id)
     }
 }
 

@@ -3,6 +3,7 @@ import HTTPTypes
 import HummingbirdCore
 import KeeperConfiguration
 import KeeperCore
+import KeeperMessages
 import KeeperNode
 
 /// WeChat's own paths, for SDKs that only get another base URL: the same parameters, leniency and errcodes.
@@ -19,15 +20,15 @@ extension KeeperServer {
     /// `POST /cgi-bin/stable_token`; `force_refresh` reports the current token, and never reaches WeChat.
     func dropInStableToken(_ request: Request, _ context: ServerContext) async throws -> Response {
         guard request.method == .post else {
-            throw Failure.weChat(43_002, Trouble("wrong-method", ["allowed": "POST"]))
+            throw Failure.weChat(43_002, .wrongMethod(allowed: "POST"))
         }
         let body = try await request.boundedBody(limit: Fields.maxKeylessBodyBytes)
         let flags = ["true": true, "1": true, "false": false, "0": false]
         guard let fields = Fields(json: body),
             let isForced = flags[fields["force_refresh"]?.printable().lowercased() ?? "0"]
         else {
-            let trouble = Trouble("json-required", ["known": "grant_type, appid, secret, force_refresh (true/false)"])
-            throw Failure.weChat(body.isEmpty ? 44_002 : 47_001, trouble)
+            let message = Message.jsonRequired(members: ["grant_type", "appid", "secret", "force_refresh (true/false)"])
+            throw Failure.weChat(body.isEmpty ? 44_002 : 47_001, message)
         }
         let (app, client) = try logIn(fields, context)
         if isForced, !client.can(.call) {
@@ -59,7 +60,7 @@ extension KeeperServer {
                 let json = Self.json(Self.success, "ticket", reading.credential.token.secret, seconds)
                 return Response(json.utf8, from: reading)
             } catch {
-                throw error.status == .serviceUnavailable ? error : Failure.weChat(40_097, error.trouble)
+                throw error.status == .serviceUnavailable ? error : Failure.weChat(40_097, error.message)
             }
         }
     }
@@ -71,13 +72,13 @@ extension KeeperServer {
             try admit(client, .reads)
             let path = "/" + request.uri.path.split(separator: "/").joined(separator: "/")
             guard client.can(.read) || client.mayCall(path: path) else {
-                throw Failure(.forbidden, Trouble("gateway.path", ["client": .text(client.id), "path": .text(path)]))
+                throw Failure(.forbidden, .pathNotAllowed(client: client.id, path: path), client: client.id)
             }
             return try caller.passApp ?? context.access.app(context.query["from_appid"], calledBy: client)
         }
         // 40001 makes an SDK fetch another token.
         guard let id = provider.owner(of: Token(token)), let app = context.access.app(id.rawValue) else {
-            throw Failure.weChat(40_001, Trouble("token-unknown"))
+            throw Failure.weChat(40_001, .tokenUnknown)
         }
         return app
     }
@@ -85,7 +86,7 @@ extension KeeperServer {
     private func logIn(_ fields: Fields, _ context: ServerContext) throws(Failure) -> (App, Client) {
         let app = context.access.app(try fields.require("appid", errcode: 41_002))
         guard fields["grant_type"]?.hasSameBytes(as: "client_credential") == true else {
-            throw .weChat(40_002, Trouble("grant-type"))
+            throw .weChat(40_002, .wrongGrantType)
         }
         return try logIn(
             to: app.map { [$0] } ?? [],
@@ -106,23 +107,23 @@ extension KeeperServer {
             for app in apps {
                 if let client = app.client(withAppSecret: secret) { return (app, client) }
             }
-            throw Failure(.unauthorized, Trouble("secret-unknown"), errcode: errcode)
+            throw Failure(.unauthorized, .secretUnknown, errcode: errcode)
         }
         connections.noteKey(on: context.channel)
         do {
             try context.checkAddress(of: client)
             if !client.can(.call) { try client.require(.read) }
         } catch {
-            throw Failure(.forbidden, error.trouble, errcode: errcode)
+            throw Failure(.forbidden, error.message, client: error.client, errcode: errcode)
         }
         try admit(client, .reads)
         // Any other client gets the same answer for an app that does not exist as for one that is not its own.
-        if apps.isEmpty, client.apps == nil { throw .weChat(40_013, Trouble("app-not-kept")) }
+        if apps.isEmpty, client.apps == nil { throw .weChat(40_013, .appNotKept) }
         let allowed = apps.filter { client.mayUse($0.id) }
         guard allowed.count == 1 else {
-            var trouble = allowed.isEmpty ? Trouble("app-not-allowed") : Trouble("key-ambiguous")
-            trouble["client"] = .text(client.id)
-            throw Failure(.forbidden, trouble, errcode: errcode)
+            let message: Message =
+                allowed.isEmpty ? .appNotAllowed(client: client.id) : .keyAmbiguous(client: client.id)
+            throw Failure(.forbidden, message, client: client.id, errcode: errcode)
         }
         // A pass ends with the key that fetched it.
         if client.can(.call) { client.keys.removeAll { $0.digest != Crypto.sha256(secret.trimmed.utf8) } }
@@ -164,8 +165,8 @@ extension App {
 
 extension Failure {
     /// A mistake for which WeChat has an errcode of its own.
-    static func weChat(_ errcode: Int, _ trouble: Trouble) -> Failure {
-        Failure(.badRequest, trouble, errcode: errcode)
+    static func weChat(_ errcode: Int, _ message: Message) -> Failure {
+        Failure(.badRequest, message, errcode: errcode)
     }
 }
 
@@ -173,7 +174,7 @@ extension Fields {
     /// Like the subscript, but throws WeChat's errcode if the value is missing.
     func require(_ name: String, errcode: Int) throws(Failure) -> String {
         guard let value = self[name] else {
-            throw .weChat(errcode, Trouble("parameter-required", ["name": .text(name)]))
+            throw .weChat(errcode, .parameterRequired(name: name))
         }
         return value
     }
@@ -183,7 +184,7 @@ extension Request {
     /// WeChat takes the parameters of its GET paths from a POST's body too; the query wins.
     func lenientFields(_ context: ServerContext) async throws(Failure) -> Fields {
         guard [.get, .head, .post].contains(method) else {
-            throw .weChat(43_001, Trouble("wrong-method", ["allowed": "GET, POST"]))
+            throw .weChat(43_001, .wrongMethod(allowed: "GET, POST"))
         }
         var fields = context.query
         if method == .post {

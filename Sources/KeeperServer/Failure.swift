@@ -9,15 +9,36 @@ import NIOHTTP1
 /// What a handler throws; the caller gets `{"errcode": N, "errmsg": "…"}`.
 struct Failure: Error {
     var status: HTTPResponse.Status
-    var trouble: Trouble
+    var message: Message
+    /// The id of the client that was refused, if it is known; the log is throttled for each client by itself.
+    var client: String?
     /// WeChat's code, if there is one; otherwise the status takes its place.
     var errcode: Int?
     var retryAfter: Duration?
     /// Whether to answer with HTTP 200 as WeChat does; `status` then only counts in the log and the metrics.
     private(set) var isWeChatStyle = false
+    /// Whether it is only counted, and not logged.
+    private(set) var isRoutine = false
 
-    init(_ status: HTTPResponse.Status, _ trouble: Trouble, errcode: Int? = nil, retryAfter: Duration? = nil) {
-        (self.status, self.trouble, self.errcode, self.retryAfter) = (status, trouble, errcode, retryAfter)
+    init(
+        _ status: HTTPResponse.Status,
+        _ message: Message,
+        client: String? = nil,
+        errcode: Int? = nil,
+        retryAfter: Duration? = nil
+    ) {
+        self.status = status
+        self.message = message
+        self.client = client
+        self.errcode = errcode
+        self.retryAfter = retryAfter
+    }
+
+    /// The answer to a request without a key, which is not worth a line in the log: every browser starts with one.
+    static var keyMissing: Failure {
+        var failure = Failure(.unauthorized, .keyMissing)
+        failure.isRoutine = true
+        return failure
     }
 
     /// The failure in the only form that SDKs understand.
@@ -30,7 +51,7 @@ struct Failure: Error {
     }
 
     func json(in language: Language) -> String {
-        #"{"errcode":\#(errcode ?? status.code),"errmsg":\#(JSON.quoted(trouble.sentence(in: language)))}"#
+        #"{"errcode":\#(errcode ?? status.code),"errmsg":\#(JSON.quoted(message.sentence(in: language)))}"#
     }
 
     func response(in language: Language) -> Response {
@@ -46,17 +67,17 @@ extension Failure {
     init(parsing error: any Error) {
         switch error as? HTTPParserError {
         case .headerOverflow: self = .headTooLarge(.requestHeaderFieldsTooLarge)
-        case .invalidVersion: self.init(.httpVersionNotSupported, Trouble("malformed-request"))
-        default: self.init(.badRequest, Trouble("malformed-request"))
+        case .invalidVersion: self.init(.httpVersionNotSupported, .malformedRequest)
+        default: self.init(.badRequest, .malformedRequest)
         }
     }
 
-    static func headTooLarge(_ status: HTTPResponse.Status) -> Failure { Failure(status, Trouble("head-too-large")) }
+    static func headTooLarge(_ status: HTTPResponse.Status) -> Failure { Failure(status, .headTooLarge) }
 
-    static func notOnce(_ name: String) -> Failure { Failure(.badRequest, Trouble("not-once", ["name": .text(name)])) }
+    static func notOnce(_ name: String) -> Failure { Failure(.badRequest, .notOnce(name: name)) }
 
     static func unsupported(_ name: String, _ status: HTTPResponse.Status) -> Failure {
-        Failure(status, Trouble("unsupported-http", ["name": .text(name)]))
+        Failure(status, .unsupportedHTTP(name: name))
     }
 }
 

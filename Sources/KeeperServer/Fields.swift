@@ -1,7 +1,7 @@
 import Basics
 import HTTPTypes
 import HummingbirdCore
-import KeeperCore
+import KeeperMessages
 import NIOCore
 
 /// The parameters of a query or a small body, parsed as bytes in linear time.
@@ -50,7 +50,7 @@ struct Fields: Sendable {
     /// Like the subscript, but throws 400 if the value is missing or longer than `maxBytes`.
     func require(_ name: String, maxBytes: Int) throws(Failure) -> String {
         if let value = self[name], value.utf8.count <= maxBytes { return value }
-        throw Failure(.badRequest, Trouble("parameter-required", ["name": .text(name), "limit": "\(maxBytes)"]))
+        throw Failure(.badRequest, .parameterRequired(name: name, maxBytes: maxBytes))
     }
 
     /// Throws 400 for a name that is unknown or repeated; ignoring it would answer a question that was not asked.
@@ -58,10 +58,8 @@ struct Fields: Sendable {
         var seen: Set<String> = []
         for name in pairs.map({ $0.name.printable(limit: 20) }) {
             guard known.contains(name) else {
-                var trouble = Trouble("unknown-parameter", ["name": .text(name)])
-                trouble["suggestion"] = Suggestion.closest(to: name, among: known).map { .text($0) }
-                trouble["known"] = known.isEmpty ? nil : .text(known.joined(separator: ", "))
-                throw Failure(.badRequest, trouble)
+                let suggestion = Suggestion.closest(to: name, among: known)
+                throw Failure(.badRequest, .unknownParameter(name: name, suggestion: suggestion, known: known))
             }
             guard seen.insert(name).inserted else { throw .notOnce(name) }
         }
@@ -76,7 +74,7 @@ extension Request {
         }
         guard Int(headers[.contentLength] ?? "0") ?? .max <= limit, let bytes = try? await body.collect(upTo: limit)
         else {
-            throw Failure(.contentTooLarge, Trouble("body-too-large", ["limit": "\(limit)"]))
+            throw Failure(.contentTooLarge, .bodyTooLarge(maxBytes: limit))
         }
         return Array(buffer: bytes)
     }
@@ -85,7 +83,7 @@ extension Request {
     func jsonFields(_ known: [String]) async throws(Failure) -> Fields {
         let body = try await boundedBody()
         guard let fields = body.isEmpty ? Fields(query: "") : Fields(json: body) else {
-            throw Failure(.badRequest, Trouble("json-required", ["known": .text(known.joined(separator: ", "))]))
+            throw Failure(.badRequest, .jsonRequired(members: known))
         }
         try fields.check(against: known)
         return fields

@@ -21,9 +21,9 @@ extension KeeperServer {
         let path = WeChatPath(request.uri.path)
         do throws(Failure) {
             if let meant = path.likelyMeant {
-                let trouble = Trouble("wrong-base-url", ["path": .text(meant)])
-                warn(trouble, ["address": "\(context.address)"])
-                throw Failure.weChat(40_066, trouble)
+                let message = Message.wrongBaseURL(path: meant)
+                warn(message, ["address": "\(context.address)"])
+                throw Failure.weChat(40_066, message)
             }
             switch path.treatment {
             case .token, .tokenIfNamed:
@@ -35,13 +35,12 @@ extension KeeperServer {
             case .refused(let reason):
                 // No key would help, so the answer is the same without one.
                 let client = (try? caller(of: request, to: path, context))?.client
-                var trouble = Trouble(reason.rawValue, ["path": path.pattern.map { .text($0) }])
-                trouble["client"] = client.map { .text($0.id) }
-                throw Failure(.forbidden, trouble)
+                let message = reason.message(path: path.pattern ?? "", client: client?.id)
+                throw Failure(.forbidden, message, client: client?.id)
             }
         } catch {
             // Each refused call of a client gets a line, until they are so many that they would fill the log.
-            let client = error.trouble["client"].flatMap { context.access.client(id: $0.text(in: .english)) }
+            let client = error.client.flatMap { context.access.client(id: $0) }
             let isLogged =
                 error.status == .forbidden && client.map { limiter.wait(for: $0, .loggedRefusals) == nil } == true
             note(error, from: context.address, everyTime: isLogged)
@@ -72,7 +71,7 @@ extension KeeperServer {
         _ upload: Upload,
         _ context: ServerContext
     ) async throws(Failure) -> (CurlResponse, CurlStream) {
-        defer { if let trouble = upload.spoolTrouble { warn(trouble) } }
+        defer { if let message = upload.spoolWarning { warn(message) } }
         let used = try await credential(for: call)
         let first = try await send(call, upload, with: used.token)
         guard first.reply?.refusesToken == true, let token = await replacement(for: used, call, context),
@@ -91,7 +90,7 @@ extension KeeperServer {
         }
         do { return try reading(call.app.id).credential } catch {
             gatewayState.count(call, as: "not-sent")
-            throw Failure(.serviceUnavailable, error.trouble, retryAfter: error.retryAfter)
+            throw Failure(.serviceUnavailable, error.message, retryAfter: error.retryAfter)
         }
     }
 
@@ -142,15 +141,15 @@ extension KeeperServer {
             return (token.map(response.masking) ?? response, rest, reply)
         } catch {
             gateway.count(call, as: error.wasSent ? "no-answer" : "not-sent")
-            let trouble = error.wasSent ? Trouble("gateway.no-answer", ["detail": "\(error)"]) : error.trouble
+            let message = error.wasSent ? .callUnanswered(detail: "\(error)") : error.fetchFailure.message
             if error.cause != .cancelled {
                 let (client, app) = (call.client, call.app)
                 warn(
-                    trouble,
+                    message,
                     ["client": "\(client)", "app.id": "\(app.id)", "app.name": "\(app.name)", "path": "\(call.path)"]
                 )
             }
-            throw Failure(error.wasSent ? .gatewayTimeout : .serviceUnavailable, trouble)
+            throw Failure(error.wasSent ? .gatewayTimeout : .serviceUnavailable, message)
         }
     }
 
@@ -161,7 +160,7 @@ extension KeeperServer {
         let app = call.app.id
         if reply.refusesAddress {
             gatewayState.refusedKinds.withLock { $0[app] = call.kind }
-            provider.noteAddressRefusal(reply.refusal(for: call.app, token: token).trouble, app: app)
+            provider.noteAddressRefusal(reply.refusal(for: call.app, token: token).failure, app: app)
         } else if reply.errcode == 0 {
             // The allow-list may spare logins, so a login says nothing about other calls.
             let wasLoginRefused = gatewayState.refusedKinds.withLock { $0[app] == .appSecret }
@@ -228,10 +227,10 @@ extension Access {
     /// The app with this id, or the client's only one; throws 403 unless it exists and the client may use it.
     func app(_ id: String?, calledBy client: Client) throws(Failure) -> App {
         guard let id = id ?? onlyApp(of: client)?.rawValue else {
-            throw Failure(.forbidden, Trouble("gateway.which-app", ["client": .text(client.id)]))
+            throw Failure(.forbidden, .appAmbiguous(client: client.id), client: client.id)
         }
         if let app = app(id), client.mayUse(app.id) { return app }
-        throw Failure(.forbidden, Trouble("app-not-allowed", ["client": .text(client.id)]))
+        throw Failure(.forbidden, .appNotAllowed(client: client.id), client: client.id)
     }
 }
 

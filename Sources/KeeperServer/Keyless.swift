@@ -2,7 +2,7 @@ import Basics
 import HTTPTypes
 import HummingbirdCore
 import KeeperConfiguration
-import KeeperCore
+import KeeperMessages
 import NIOCore
 
 /// Calls that name no client: those with a user's token, and those to a group robot.
@@ -22,8 +22,8 @@ extension KeeperServer {
             return redirect(call, to: server, lacking: right, context)
         }
         guard gatewayState.keylessCalls.admits(context.address) else {
-            let trouble = Trouble("keyless.rate-limited", ["address": "\(context.address)"])
-            throw Failure(.tooManyRequests, trouble, retryAfter: .seconds(2))
+            let message = Message.keylessRateLimited(address: context.address)
+            throw Failure(.tooManyRequests, message, retryAfter: .seconds(2))
         }
         let place = try gatewayState.keylessPlaces.take(for: context.address.description)
         context.acceptBody()
@@ -51,11 +51,11 @@ extension KeeperServer {
         lacking right: Client.Right,
         _ context: ServerContext
     ) -> Response {
-        let trouble = Trouble("keyless.redirected", ["address": "\(context.address)", "right": .text(right.rawValue)])
-        warn(trouble)
+        let message = Message.keylessRedirected(address: context.address, right: right.rawValue)
+        warn(message)
         let wechat = context.access.configuration.wechat
         let base = try? HTTPURL(server == .weCom ? wechat.wecomURL : wechat.baseURL)
-        var response = Failure(.temporaryRedirect, trouble, errcode: 48_001).response(in: context.language)
+        var response = Failure(.temporaryRedirect, message, errcode: 48_001).response(in: context.language)
         response.headers[.location] = base.map { call.url(at: $0, token: nil).text }
         return response
     }

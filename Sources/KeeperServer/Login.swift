@@ -18,7 +18,7 @@ extension KeeperServer {
     ) async throws(Failure) -> Response {
         // A HEAD would use the code up and never show the answer.
         guard request.method != .head else {
-            throw .weChat(43_001, Trouble("wrong-method", ["allowed": "GET, POST"]))
+            throw .weChat(43_001, .wrongMethod(allowed: "GET, POST"))
         }
         let fields = try await request.lenientFields(context)
         let (client, app) = try loginCaller(fields, context)
@@ -35,16 +35,16 @@ extension KeeperServer {
         let secret = try fields.require("secret", errcode: 41_004)
         let named = context.access.app(appid)
         guard let client = context.access.client(key: secret) ?? named?.client(withAppSecret: secret) else {
-            throw Failure(.unauthorized, Trouble("secret-unknown"), errcode: 40_125)
+            throw Failure(.unauthorized, .secretUnknown, errcode: 40_125)
         }
         connections.noteKey(on: context.channel)
         try context.checkAddress(of: client)
         try client.require(.login)
         try admit(client, .calls)
-        if named == nil, client.apps == nil { throw Failure(.forbidden, Trouble("app-not-kept")) }
+        if named == nil, client.apps == nil { throw Failure(.forbidden, .appNotKept) }
         let app = try context.access.app(appid, calledBy: client)
         guard app.line != .wecom else {
-            throw Failure(.forbidden, Trouble("login.wecom", ["client": .text(client.id)]))
+            throw Failure(.forbidden, .loginToWeCom(client: client.id), client: client.id)
         }
         return (client, app)
     }
@@ -57,8 +57,8 @@ extension KeeperServer {
         guard response.status == 200, response.isComplete, let fields = JSON.fields(body),
             !fields.contains(where: { secret.isQuoted(escapedIn: $0.value) })
         else {
-            let trouble = Trouble("login.not-json", ["status": "\(response.status)"])
-            return Failure(.badGateway, trouble).response(in: language)
+            let message = Message.loginAnswerUnexpected(status: response.status)
+            return Failure(.badGateway, message).response(in: language)
         }
         let type = Array((response.header("content-type") ?? "application/json").printable().utf8)
         var answer = Response(body, type: String(utf8: secret.masked(in: type)))

@@ -49,19 +49,16 @@ extension KeeperServer {
                 json: HandedOver(leader: leader, epoch: epoch, gapMs: gap.milliseconds, tookMs: took.milliseconds)
             )
         case .notLeader(let leader, let epoch):
-            let trouble = Trouble(
-                "step-down.not-leader",
-                leader.map { ["node": "\($0.name)", "address": "\($0.address)"] } ?? [:]
-            )
+            let message = Message.stepDownNotLeader(leader: leader)
             let body = NotLeader(
-                errmsg: trouble.sentence(in: context.language),
+                errmsg: message.sentence(in: context.language),
                 leader: leader?.name,
                 address: leader?.address,
                 epoch: epoch
             )
             return Response(json: body, status: .misdirectedRequest)
-        case .noPeer: throw Failure(.conflict, Trouble("step-down.no-peer"))
-        case .timedOut: throw Failure(.gatewayTimeout, Trouble("step-down.timed-out"))
+        case .noPeer: throw Failure(.conflict, .stepDownNoPeer)
+        case .timedOut: throw Failure(.gatewayTimeout, .stepDownTimedOut)
         }
     }
 }

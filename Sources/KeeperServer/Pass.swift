@@ -3,6 +3,7 @@ import Glibc
 import HTTPTypes
 import KeeperConfiguration
 import KeeperCore
+import KeeperMessages
 import KeeperNode
 
 /// What a client that can `call` gets instead of a token: `wxp_`, then an HMAC and its claims in hexadecimal.
@@ -56,9 +57,9 @@ extension KeeperServer {
     func holder(ofPass text: String, _ context: ServerContext) throws(Failure) -> Caller {
         guard let pass = Pass(unverified: text), let client = context.access.client(id: pass.client), client.can(.call),
             let key = client.keys.first(where: { isGenuine(text, claiming: pass, for: $0, context) })
-        else { throw Failure(.unauthorized, Trouble("gateway.bad-pass"), errcode: 42_001) }
+        else { throw Failure(.unauthorized, .badPass, errcode: 42_001) }
         guard time(nil) < min(pass.expiry, key.expiry ?? .max) else {
-            throw Failure(.unauthorized, Trouble("gateway.expired-pass", ["client": .text(client.id)]), errcode: 42_001)
+            throw Failure(.unauthorized, .expiredPass, client: client.id, errcode: 42_001)
         }
         try context.checkAddress(of: client)
         return Caller(client: client, passApp: try context.access.app(pass.app, calledBy: client))

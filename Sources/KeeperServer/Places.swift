@@ -1,5 +1,5 @@
 import HTTPTypes
-import KeeperCore
+import KeeperMessages
 import Synchronization
 
 /// Bounds the calls in flight: all together, and those of one holder.
@@ -35,7 +35,7 @@ final class Places: Sendable {
             taken[holder, default: 0] += 1
             return true
         }
-        guard isTaken else { throw Failure(.tooManyRequests, Trouble("gateway.busy"), errcode: -1) }
+        guard isTaken else { throw Failure(.tooManyRequests, .gatewayBusy, errcode: -1) }
         return Place(in: self, holder: holder)
     }
 

@@ -1,6 +1,7 @@
 import Basics
 import HTTPTypes
 import KeeperCore
+import KeeperMessages
 import NIOHTTP1
 
 /// What the connection needs from a request's head, checked in one pass over its bytes.
@@ -140,7 +141,7 @@ extension HTTPRequest {
         if let scheme = ["http://", "https://"].first(where: { target.starts(with: $0.utf8) }) {
             target = target.dropFirst(scheme.utf8.count).drop { $0 != UInt8(ascii: "/") && $0 != UInt8(ascii: "?") }
         }
-        guard target.first == UInt8(ascii: "/") else { throw Failure(.badRequest, Trouble("malformed-request")) }
+        guard target.first == UInt8(ascii: "/") else { throw Failure(.badRequest, .malformedRequest) }
         self.init(method: method, scheme: nil, authority: nil, path: String(decoding: target, as: UTF8.self))
         for (name, value) in head.headers where !name.matches("connection") {
             let value = value.isASCII ? value : "?"

@@ -3,6 +3,7 @@ import HTTPTypes
 import HummingbirdCore
 import KeeperConfiguration
 import KeeperCore
+import KeeperMessages
 import KeeperNode
 import Logging
 import NIOCore
@@ -63,10 +64,9 @@ extension KeeperServer {
                 return failure.response(in: context.language)
             } catch {
                 guard channel.isActive else { throw error }
-                // Only the type, since a description may quote the request.
-                let trouble = Trouble("internal-error", ["type": "\(type(of: error))"])
-                warn(trouble)
-                return Failure(.internalServerError, trouble).response(in: context.language)
+                let message = Message.internalError(error)
+                warn(message)
+                return Failure(.internalServerError, message).response(in: context.language)
             }
         }
     }
@@ -93,7 +93,7 @@ extension KeeperServer {
         }
         guard route.allowedMethods.contains(request.method) else {
             let allowed = route.allowedMethods.map(\.rawValue).joined(separator: ", ")
-            let failure = Failure(.methodNotAllowed, Trouble("wrong-method", ["allowed": .text(allowed)]))
+            let failure = Failure(.methodNotAllowed, .wrongMethod(allowed: allowed))
             var response = failure.response(in: context.language)
             response.headers[.allow] = allowed
             return response
@@ -113,13 +113,13 @@ extension KeeperServer {
         if let response = try await gateway(request, context) { return response }
         _ = try context.authenticate(request)
         let suggestion = Suggestion.closest(to: request.uri.path, among: routes.map(\.path))
-        throw Failure(.notFound, Trouble("unknown-path", ["suggestion": suggestion.map { .text($0) }]))
+        throw Failure(.notFound, .unknownPath(suggestion: suggestion))
     }
 
     private func answerPeer(_ request: Request, _ context: ServerContext) async throws -> Response {
         let sealed = try await request.boundedBody(limit: Peers.longestRequest)
         guard let answer = await peers.answer(sealed, provider: provider, logger: logger) else {
-            throw Failure(.unauthorized, Trouble("not-a-peer"))
+            throw Failure(.unauthorized, .notAPeer)
         }
         return Response(answer, type: "application/octet-stream")
     }

@@ -117,24 +117,27 @@ package final class KeeperServer: Sendable {
     func admit(_ client: Client, _ kind: RateLimiter.Kind) throws(Failure) {
         guard let wait = limiter.wait(for: client, kind) else { return }
         let limit = "limits.\(kind.rawValue): \(client.limits[kind] ?? 0)/s"
-        let trouble = Trouble("rate-limited", ["client": .text(client.id), "limit": .text(limit)])
-        throw Failure(.tooManyRequests, trouble, retryAfter: wait)
+        let message = Message.rateLimited(client: client.id, limit: limit)
+        throw Failure(.tooManyRequests, message, client: client.id, retryAfter: wait)
     }
 
     /// Counts and logs a failure if it is a refusal.
     func note(_ failure: Failure, from address: IPAddress, everyTime: Bool = false) {
         let isRefusal = refused.withLock { ($0[failure.status.code]? += 1) != nil }
-        // Every browser asks without a key first.
-        guard isRefusal, failure.trouble.code != "key-missing" else { return }
+        guard isRefusal, !failure.isRoutine else { return }
         let audit: Logger.Metadata = [
             "audit": .stringConvertible(true), "address": "\(address)", "status": "\(failure.status.code)",
         ]
-        if everyTime { logger.log(failure.trouble, metadata: audit) } else { warn(failure.trouble, audit) }
+        if everyTime {
+            logger.log(failure.message, metadata: audit)
+        } else {
+            warn(failure.message, client: failure.client, audit)
+        }
     }
 
     /// Logs what callers can cause, at most once a minute for each code and client.
-    func warn(_ trouble: Trouble, _ metadata: @autoclosure () -> Logger.Metadata = [:]) {
-        let (key, now) = (trouble.code + (trouble["client"]?.text(in: .english) ?? ""), NIODeadline.now())
+    func warn(_ message: Message, client: String? = nil, _ metadata: @autoclosure () -> Logger.Metadata = [:]) {
+        let (key, now) = (message.code + (client ?? ""), NIODeadline.now())
         let suppressed: Int? = warnings.withLock { warnings in
             let (next, suppressed) = warnings[key] ?? (now, 0)
             warnings[key] = now < next ? (next, suppressed + 1) : (now + .minutes(1), 0)
@@ -143,7 +146,7 @@ package final class KeeperServer: Sendable {
         guard let suppressed else { return }
         var metadata = metadata()
         metadata["suppressed"] = suppressed > 0 ? "\(suppressed)" : nil
-        logger.log(trouble, metadata: metadata)
+        logger.log(message, metadata: metadata)
     }
 
     /// The header lines of every response in this Unix second.

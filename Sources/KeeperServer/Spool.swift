@@ -1,6 +1,6 @@
 import FoundationEssentials
 import Glibc
-import KeeperCore
+import KeeperMessages
 import NIOCore
 import NIOPosix
 import Synchronization
@@ -28,9 +28,9 @@ final class Spool: Sendable {
         private let size = Atomic(0)
 
         /// Throws if the folder does not take a file.
-        init(in spool: Spool) async throws(Trouble) {
+        init(in spool: Spool) async throws(Message) {
             let made = try? await NIOThreadPool.singleton.runIfActive { spool.makeFile() }
-            guard let made else { throw spool.diskTrouble }
+            guard let made else { throw spool.diskFailure }
             self.spool = spool
             descriptor = made
         }
@@ -44,14 +44,14 @@ final class Spool: Sendable {
         }
 
         /// Throws if the spool or the disk has no room; the copy is useless afterwards.
-        func append(_ bytes: [UInt8]) async throws(Trouble) {
+        func append(_ bytes: [UInt8]) async throws(Message) {
             try spool.book(bytes.count)
             size.add(bytes.count, ordering: .relaxed)
             let isWritten = try? await NIOThreadPool.singleton.runIfActive { [descriptor] in
                 guard Spool.hasRoom(for: bytes.count, beside: descriptor) else { return false }
                 return unsafe write(descriptor, bytes, bytes.count) == bytes.count
             }
-            guard isWritten == true else { throw spool.diskTrouble }
+            guard isWritten == true else { throw spool.diskFailure }
         }
 
         /// Exactly `count` of the bytes that were appended; throws if the disk fails.
@@ -66,12 +66,12 @@ final class Spool: Sendable {
         }
     }
 
-    private var diskTrouble: Trouble { Trouble("gateway.no-spool", ["folder": .text(folder)]) }
+    private var diskFailure: Message { .spoolUnusable(folder: folder) }
 
-    private func book(_ count: Int) throws(Trouble) {
-        try usedBytes.withLock { used throws(Trouble) in
+    private func book(_ count: Int) throws(Message) {
+        try usedBytes.withLock { used throws(Message) in
             guard used + count <= Self.limit else {
-                throw Trouble("gateway.spool-full", ["limit": "\(Self.limit >> 20)"])
+                throw Message.spoolFull(megabytes: Self.limit >> 20)
             }
             used += count
         }

@@ -38,7 +38,7 @@ extension KeeperServer {
     /// `GET /jssdk/config`: the arguments of `wx.config`, signed as in appendix 1 of WeChat's JS-SDK guide.
     func signPage(_ request: Request, _ context: ServerContext) throws -> Response {
         guard !PageParameter(inQuery: request.uri.query ?? "").isAmbiguous else {
-            throw Failure(.badRequest, Trouble("url-not-encoded"))
+            throw Failure(.badRequest, .urlNotEncoded)
         }
         let app = try context.app(named: context.query["appid"])
         let url = try app.pageToSign(context.query.require("url", maxBytes: 2048))
@@ -67,8 +67,8 @@ extension KeeperServer {
     func reading(_ id: AppID) throws(Failure) -> Reading {
         switch provider.read(id) {
         case .token(let reading): return reading
-        case .missing(let cause, let wait): throw unavailable(id, cause, wait, .serviceUnavailable)
-        case .unknownApp: throw Failure(.notFound, Trouble("app-not-kept"))
+        case .missing(let cause, let wait): throw unavailable(id, cause?.message, wait, .serviceUnavailable)
+        case .unknownApp: throw Failure(.notFound, .appNotKept)
         }
     }
 
@@ -86,14 +86,10 @@ extension KeeperServer {
         among types: [TicketType] = TicketType.allCases
     ) throws(Failure) -> Reading {
         guard let type = types.first(where: { $0.rawValue.hasSameBytes(as: name ?? "") }) else {
-            let known = types.map(\.rawValue).joined(separator: ", ")
-            throw Failure(.badRequest, Trouble("ticket-type", ["known": .text(known)]))
+            throw Failure(.badRequest, .unknownTicketType(known: types))
         }
         guard app.tickets.contains(type) else {
-            throw Failure(
-                .notFound,
-                Trouble("ticket-not-kept", ["app": .text(app.label), "type": .text(type.rawValue)])
-            )
+            throw Failure(.notFound, .ticketNotKept(type, app: app.label))
         }
         return try serve(app.id.ticket(type))
     }
@@ -104,7 +100,7 @@ extension KeeperServer {
         _ reason: RefreshRequest.Reason,
         _ context: ServerContext
     ) async throws(Failure) -> (reading: Reading, refreshed: Bool, stillValid: Bool) {
-        func busy(_ trouble: Trouble) -> Failure { Failure(.serviceUnavailable, trouble, retryAfter: .seconds(1)) }
+        func busy(_ message: Message) -> Failure { Failure(.serviceUnavailable, message, retryAfter: .seconds(1)) }
         let trace = Crypto.randomBytes(8).hex
         switch await provider.refresh(RefreshRequest(app: app, reason: reason, trace: trace), isForwarded: false) {
         case .token(let credential, _, let refreshed, let stillValid):
@@ -114,28 +110,24 @@ extension KeeperServer {
                 "app.id": "\(app)", "app.name": "\(access.app(app.rawValue)?.name ?? "")", "request": "\(trace)",
                 "token.fingerprint": "\(credential.fingerprint)",
             ]
-            if refreshed { logger.log(Trouble("refreshed-for-client"), metadata: audit) }
+            if refreshed { logger.log(.refreshedForClient, metadata: audit) }
             return (try reading(app), refreshed, stillValid)
         case .tooSoon(let wait):
-            throw Failure(.tooManyRequests, Trouble("refresh-too-soon", ["wait": .duration(wait)]), retryAfter: wait)
-        case .refused(let cause, let wait): throw unavailable(app, cause, wait, .badGateway)
-        case .unreachable(let cause, let wait): throw unavailable(app, cause, wait, .serviceUnavailable)
-        case .noLeader: throw busy(Trouble("refresh-no-leader"))
-        case .timedOut: throw busy(Trouble("refresh-timed-out"))
-        case .tooManyWaiting: throw busy(Trouble("refresh-queue-full"))
-        case .unknownApp: throw busy(Trouble("refresh-app-unknown"))
+            throw Failure(.tooManyRequests, .refreshTooSoon(wait: wait), retryAfter: wait)
+        case .refused(let cause, let wait): throw unavailable(app, cause.message, wait, .badGateway)
+        case .unreachable(let cause, let wait): throw unavailable(app, cause.message, wait, .serviceUnavailable)
+        case .noLeader: throw busy(.refreshNoLeader)
+        case .timedOut: throw busy(.refreshTimedOut)
+        case .tooManyWaiting: throw busy(.refreshQueueFull)
+        case .unknownApp: throw busy(.refreshAppUnknown)
         }
     }
 
-    private func unavailable(_ id: AppID, _ cause: Trouble?, _ wait: Duration, _ status: HTTPResponse.Status) -> Failure
+    private func unavailable(_ id: AppID, _ cause: Message?, _ wait: Duration, _ status: HTTPResponse.Status) -> Failure
     {
-        var trouble = Trouble(
-            "token-unavailable",
-            ["token": id.isTicket ? "ticket" : "access_token", "wait": .duration(wait)]
-        )
-        trouble["app"] = .text(access.app(id.app.rawValue)?.label ?? id.rawValue)
-        trouble["cause"] = cause.map { .trouble($0) }
-        return Failure(status, trouble, errcode: cause?.errcode, retryAfter: wait)
+        let label = access.app(id.app.rawValue)?.label ?? id.rawValue
+        let message = Message.tokenUnavailable(id, app: label, wait: wait, cause: cause)
+        return Failure(status, message, errcode: cause?.errcode, retryAfter: wait)
     }
 
     private func response(_ reading: Reading, of app: App, more: String? = nil) -> Response {
@@ -152,16 +144,16 @@ extension App {
         let ascii = page.percentEncoded(keeping: ":/?&=@[]%").lowercased()
         guard let parts = URLParts(ascii), ["http", "https"].contains(parts.scheme), parts.userInfo == nil,
             HostPort(parts.hosts, defaultPort: 80) != nil
-        else { throw Failure(.badRequest, Trouble("url-invalid")) }
+        else { throw Failure(.badRequest, .urlInvalid) }
         guard !jsDomains.isEmpty else { return page }
         guard jsDomains.contains(parts.hosts) else {
-            throw Failure(.forbidden, Trouble("domain-not-allowed", ["host": .text(parts.hosts), "app": .text(label)]))
+            throw Failure(.forbidden, .domainNotAllowed(host: parts.hosts, app: label))
         }
         // Nothing in the signed text is escaped, so a foreign page could pass off all before `&url=` as its nonce.
         let fields = ascii.split(separator: "&")
         for (previous, field) in zip(fields, fields.dropFirst()) where field.hasPrefix("url=") {
             guard !previous.hasPrefix("timestamp="), !field.contains(":") else {
-                throw Failure(.forbidden, Trouble("url-smuggled"))
+                throw Failure(.forbidden, .urlSmuggled)
             }
         }
         return page

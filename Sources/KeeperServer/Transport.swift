@@ -1,5 +1,6 @@
 import Glibc
 import KeeperCore
+import KeeperMessages
 import NIOCore
 import NIOHTTP1
 
@@ -74,9 +75,9 @@ final class ProtocolCheck: ChannelInboundHandler, RemovableChannelHandler {
     typealias InboundIn = ByteBuffer
 
     private let expectsTLS: Bool
-    private let report: (Trouble) -> Void
+    private let report: (Message) -> Void
 
-    init(expectsTLS: Bool, report: @escaping (Trouble) -> Void) {
+    init(expectsTLS: Bool, report: @escaping (Message) -> Void) {
         (self.expectsTLS, self.report) = (expectsTLS, report)
     }
 
@@ -85,10 +86,12 @@ final class ProtocolCheck: ChannelInboundHandler, RemovableChannelHandler {
         let isTLS = bytes.first == 0x16
         let isProxy = bytes.starts(with: "PROXY ".utf8) || bytes.starts(with: "\r\n\r\n\0\r\nQUIT".utf8)
         if isProxy || isTLS != expectsTLS {
-            var trouble =
-                isProxy ? Trouble("proxy-protocol") : isTLS ? Trouble("https-on-http") : Trouble("http-on-https")
-            trouble["address"] = context.remoteAddress?.ipAddress.map { .text($0) }
-            report(trouble)
+            let address = context.remoteAddress?.ipAddress ?? "?"
+            if isProxy {
+                report(.proxyProtocol(address: address))
+            } else {
+                report(isTLS ? .httpsOnHTTPPort(address: address) : .httpOnHTTPSPort(address: address))
+            }
             return context.close(promise: nil)
         }
         context.fireChannelRead(data)

@@ -1,6 +1,6 @@
 import CurlClient
 import HummingbirdCore
-import KeeperCore
+import KeeperMessages
 import NIOCore
 
 /// A request's body on its way to WeChat, with a copy so that the call can be repeated.
@@ -15,7 +15,7 @@ final class Upload {
     /// Whether there is a copy of all that has been received.
     private(set) var isRepeatable: Bool
     /// Why the spool did not take the copy.
-    private(set) var spoolTrouble: Trouble?
+    private(set) var spoolWarning: Message?
     private let length: Int?
     private let spool: Spool?
     /// Nil once the caller has sent everything.
@@ -69,13 +69,13 @@ final class Upload {
         guard let spool, size <= Self.repeatLimit else { return dropCopy() }
         memory += chunk
         guard size > Self.memoryLimit else { return }
-        do throws(Trouble) {
+        do throws(Message) {
             if file == nil { file = try await Spool.File(in: spool) }
             try await file?.append(memory)
             memory = []
         } catch {
             // A cancelled call is no news about the disk.
-            if !Task.isCancelled { spoolTrouble = error }
+            if !Task.isCancelled { spoolWarning = error }
             dropCopy()
         }
     }

@@ -1,6 +1,6 @@
 import Basics
 import KeeperConfiguration
-import KeeperCore
+import KeeperMessages
 
 /// One of WeChat's paths, and what the gateway does with it.
 ///
@@ -21,11 +21,17 @@ struct WeChatPath {
 
     enum Server { case weChat, weCom }
 
-    /// Why a path is never passed on; the values are rows of the message table.
-    enum Refusal: String {
-        case takesSecret = "gateway.never.secret"
-        case resetsQuota = "gateway.never.quota"
-        case revealsToken = "gateway.never.token"
+    /// Why a path is never passed on.
+    enum Refusal {
+        case takesSecret, resetsQuota, revealsToken
+
+        func message(path: String, client: String?) -> Message {
+            switch self {
+            case .takesSecret: .pathTakesSecret(path, client: client)
+            case .resetsQuota: .pathResetsQuota(path, client: client)
+            case .revealsToken: .pathRevealsToken(path, client: client)
+            }
+        }
     }
 
     /// The first row that matches decides; a path without a row gets the token.

@@ -19,7 +19,8 @@ package struct WeChatAPI: Sendable {
         do {
             response = try await send(for: app, before: deadline) { request(app, kind, at: $0) }
         } catch {
-            return error.wasSent ? .unknown(error.trouble, isLate: error.mayHaveLeftLate) : .notSent(error.trouble)
+            return error.wasSent
+                ? .unknown(error.fetchFailure, isLate: error.mayHaveLeftLate) : .notSent(error.fetchFailure)
         }
         guard let reply = WeChatReply(response) else { return .unknown(unexpected(response)) }
         let credential = reply.members.string(token == nil ? "access_token" : "ticket") ?? ""
@@ -42,9 +43,9 @@ package struct WeChatAPI: Sendable {
             if reply.refusesToken { return .dead(errcode: reply.errcode) }
             let refusal = reply.refusal(for: app, token: token)
             return refusal.reaction == .backOff || reply.refusesAddress
-                ? .inconclusive(refusal.trouble) : .refused(refusal)
+                ? .inconclusive(refusal.failure) : .refused(refusal)
         } catch {
-            return .inconclusive(error.trouble)
+            return .inconclusive(error.fetchFailure)
         }
     }
 
@@ -88,11 +89,7 @@ package struct WeChatAPI: Sendable {
         }.response
     }
 
-    private func unexpected(_ response: CurlResponse) -> Trouble {
-        Trouble(
-            "wechat-unexpected",
-            ["status": "\(response.status)", "bytes": "\(response.body.count)"],
-            contact: .met
-        )
+    private func unexpected(_ response: CurlResponse) -> FetchFailure {
+        FetchFailure(.unexpectedResponse(status: response.status, byteCount: response.body.count), contact: .met)
     }
 }

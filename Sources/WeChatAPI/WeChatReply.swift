@@ -26,35 +26,28 @@ package struct WeChatReply {
     /// Whether the call's token is invalid or expired; WeChat checks that before it does anything.
     package var refusesToken: Bool { [40001, 40014, 42001].contains(errcode) }
     /// Whether our IP address is missing from the account's allow-list.
-    package var refusesAddress: Bool { ErrorTable.entry(for: errcode, isWeCom: false).message.hasPrefix("address-") }
+    package var refusesAddress: Bool { ErrorTable.entry(for: errcode, isWeCom: false).kind.rejectsAddress }
 
     /// Explains the errcode of a call that was made with `token`, or with the app's secret if that is nil.
     package func refusal(for app: App, token: Token?) -> Refusal {
         var entry = ErrorTable.entry(for: errcode, isWeCom: app.line == .wecom)
-        if token != nil, refusesToken { entry = ("token-refused", .backOff) }
+        if token != nil, refusesToken { entry = (.tokenRejected, .backOff) }
         let errmsg = members.string("errmsg") ?? ""
         let text = errmsg.printable(limit: 1000).redacting([token?.secret ?? app.secret.reveal()])
         let words = text.split { " ,;".contains($0) }
-        var trouble = Trouble(
-            entry.message,
-            ["appid": "\(app.id)"],
-            errcode: errcode,
-            contact: refusesAddress ? .shutOut : .met
-        )
-        // WeChat's console can explain a request by this id for a week.
+        var error = WeChatError(entry.kind, errcode: errcode, app: app.id)
         if let id = words.drop(while: { $0 != "rid:" }).dropFirst().first, Self.isRequestID(id) {
-            trouble["rid"] = "\(id)"
+            error.requestID = Excerpt(String(id))
         }
         if refusesAddress {
             // WeChat sometimes masks parts of the address.
-            trouble["address"] = words.first { IPAddress(String($0.map { $0 == "*" ? "0" : $0 })) != nil }.map {
-                "\($0)"
-            }
-        } else if entry.message == "wechat-refused" {
+            let address = words.first { IPAddress(String($0.map { $0 == "*" ? "0" : $0 })) != nil }
+            error.address = address.map { Excerpt(String($0)) }
+        } else if entry.kind == .other {
             let plainWords = words.prefix { $0 != "rid:" }.compactMap(Self.plainWord)
-            if !plainWords.isEmpty { trouble["detail"] = .text(plainWords.joined(separator: " ")) }
+            if !plainWords.isEmpty { error.detail = Excerpt(plainWords.joined(separator: " ")) }
         }
-        return Refusal(trouble: trouble, reaction: entry.reaction)
+        return Refusal(failure: FetchFailure(refusedWith: error), reaction: entry.reaction)
     }
 
     /// Whether it has the form `6aac005a-01bfdbee-79769285`.

@@ -87,8 +87,10 @@ extension CurlError {
     }
 
     /// The failure of a call to WeChat.
-    package var trouble: Trouble {
-        let code = wasSent ? "wechat-silent" : cause == .tls ? "wechat-tls" : "wechat-unreachable"
-        return Trouble(code, ["detail": .text(description)], contact: contact)
+    package var fetchFailure: FetchFailure {
+        let detail = Excerpt(description)
+        if wasSent { return FetchFailure(.noAnswer(detail: detail), contact: contact) }
+        if cause == .tls { return FetchFailure(.tlsFailed(detail: detail), contact: contact) }
+        return FetchFailure(.unreachable(detail: detail), contact: contact)
     }
 }

@@ -163,14 +163,14 @@ private struct LiveCheck {
     private func checkSecret(of app: App, at wechat: WeChatAPI) async throws -> String {
         // Never /cgi-bin/token, even for a classic app: these two return the current token, and leave classic ones alone.
         switch await wechat.fetch(app, app.line == .wecom ? .wecom : .stable, before: .now + .seconds(10)) {
-        case .refused(let refusal): throw refusal.trouble
-        case .notSent(let trouble), .unknown(let trouble, _): throw trouble
+        case .refused(let refusal): throw refusal.failure
+        case .notSent(let failure), .unknown(let failure, _): throw failure
         case .issued(let token, _):
             // WeCom checks the address only when a token is used.
             if app.line == .wecom,
-                case .inconclusive(let trouble) = await wechat.probe(app, token, before: .now + .seconds(10))
+                case .inconclusive(let failure) = await wechat.probe(app, token, before: .now + .seconds(10))
             {
-                throw trouble
+                throw failure
             }
             return localized("WeChat accepts the secret from this machine", "AppSecret 正确，本机可以获取 token")
         }

@@ -23,7 +23,7 @@ final class Keeper: Sendable {
     private let logger: Logger
 
     /// Opens the store; nothing else happens until `run`.
-    /// - Throws: a `Trouble` if a single node cannot use its folder.
+    /// - Throws: a `StoreError` if a single node cannot use its folder.
     init(_ configuration: Configuration, descriptorLimit: Int = 65_536, logger: Logger) throws {
         if let cluster = configuration.cluster {
             let store = RedisStore(cluster: cluster.name, route: cluster.redis, secret: cluster.secret, logger: logger)
@@ -31,8 +31,7 @@ final class Keeper: Sendable {
             redisStore = store
         } else {
             redisStore = nil
-            let store: FileStore
-            do { store = try FileStore(folder: configuration.node.state, logger: logger) } catch { throw error.trouble }
+            let store = try FileStore(folder: configuration.node.state, logger: logger)
             node = try NodeService(configuration, store: store, secret: store.secret, logger: logger)
         }
         // Callers must not take the descriptors that Redis, WeChat and the gateway need.
@@ -73,7 +72,7 @@ final class Keeper: Sendable {
 
     /// Applies the apps, clients and certificates of `next`, and clears the alarm about a reload that failed.
     /// - Returns: what it has logged: what is now in force, and which other changes need a restart.
-    func reload(_ next: Configuration) async -> (summary: Trouble, unapplied: Trouble?) {
+    func reload(_ next: Configuration) async -> (summary: Message, unapplied: Message?) {
         var applied = settings
         (applied.apps, applied.clients, applied.node.tls) = (next.apps, next.clients, next.node.tls)
         // The node first: if an app now names another account, callers must not get the previous one's token for it.
@@ -81,25 +80,21 @@ final class Keeper: Sendable {
         server.reload(applied)
         node.noteReload(applied)
         if let tls = next.cluster?.redis.tls { redisStore?.renewTLS(tls) }
-        let summary = Trouble("reloaded", ["apps": "\(next.apps.count)", "clients": "\(next.clients.count)"])
+        let summary = Message.reloaded(apps: next.apps.count, clients: next.clients.count)
         logger.log(summary, metadata: ["audit": .stringConvertible(true), "what": "reload"])
         let sections = settings.sectionsNeedingRestart(for: next).joined(separator: ", ")
         guard !sections.isEmpty else { return (summary, nil) }
-        let unapplied = Trouble("needs-restart", ["sections": .text(sections)])
+        let unapplied = Message.needsRestart(sections: sections)
         logger.log(unapplied)
         return (summary, unapplied)
     }
 
-    /// Raises an alarm that lasts until the next `reload`; keep `cause` short, since every heartbeat carries it.
-    func noteFailedReload(_ cause: Trouble) {
-        node.noteFailedReload(
-            Trouble("reload-failed", ["node": "\(settings.node.id)", "cause": .trouble(cause)])
-        )
-    }
+    /// Raises an alarm that lasts until the next `reload`.
+    func noteFailedReload(_ failure: ReloadFailure) { node.noteFailedReload(failure) }
 
     /// Hands the lease over, keeps serving for `node.drain`, and then lets `run` return.
     func leave() async {
-        logger.log(Trouble("cause.leaving"), metadata: ["drain": "\(settings.node.drain.text)"])
+        logger.log(.shuttingDown, metadata: ["drain": "\(settings.node.drain.text)"])
         await node.leave()
         try? await Task.sleep(for: settings.node.drain)
         drained.continuation.finish()

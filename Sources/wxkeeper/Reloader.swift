@@ -58,10 +58,10 @@ struct Reloader: Sendable {
             case .invalid(let error):
                 verdict = refuse(error.problems, in: request.language)
             case .timedOut:
-                verdict = refuse(Trouble("reload-stuck", ["time": .duration(Self.longestRead)]), in: request.language)
+                verdict = refuse(.timedOut(after: Self.longestRead), in: request.language)
             case .valid(let next) where needsClients && next.clients.isEmpty:
                 // A file that is only half written must not lock everybody out, or bring the default key back.
-                verdict = refuse(Trouble("no-clients"), in: request.language)
+                verdict = refuse(.noClients, in: request.language)
             case .valid(let next):
                 verdict = await apply(next, in: request.language)
                 needsClients = !next.clients.isEmpty
@@ -100,18 +100,17 @@ struct Reloader: Sendable {
 
     private func refuse(_ problems: [Problem], in language: Language) -> ReloadVerdict {
         let listed = problems.prefix(Self.mostProblems)
-        for problem in listed { logger.log(Trouble("reload-failed", ["cause": "\(problem)"])) }
+        for problem in listed { logger.log(.reloadFailed(mistake: "\(problem)")) }
         let place = problems.first?.place.withoutControls() ?? ""
-        var cause = Trouble("reload-mistakes", ["place": .text(String(utf8: place.utf8.suffix(Self.longestPlace)))])
-        if problems.count > 1 { cause["count"] = "\(problems.count)" }
-        keeper.noteFailedReload(cause)
+        let shortPlace = Excerpt(String(utf8: place.utf8.suffix(Self.longestPlace)))
+        keeper.noteFailedReload(.mistakes(firstPlace: shortPlace, count: problems.count))
         return .refused(reasons: listed.map { $0.text(in: language) })
     }
 
-    private func refuse(_ cause: Trouble, in language: Language) -> ReloadVerdict {
-        logger.log(Trouble("reload-failed", ["cause": .trouble(cause)]))
-        keeper.noteFailedReload(cause)
-        return .refused(reasons: [cause.sentence(in: language)])
+    private func refuse(_ failure: ReloadFailure, in language: Language) -> ReloadVerdict {
+        logger.log(.reloadFailed(cause: failure.message))
+        keeper.noteFailedReload(failure)
+        return .refused(reasons: [failure.message.sentence(in: language)])
     }
 }
 

@@ -44,7 +44,7 @@ struct Serve: AsyncParsableCommand {
         let log = Log(format: logFormat, node: configuration.node.id.rawValue)
         let logger = log.logger(level: logLevel)
         defer { log.flush() }
-        if !isProtected { logger.log(Trouble("dumps-allowed")) }
+        if !isProtected { logger.log(.dumpsAllowed) }
         do {
             try await serve(configuration, logger)
         } catch {
@@ -64,14 +64,14 @@ struct Serve: AsyncParsableCommand {
         let defaultClient = usesKey ? Client(defaultKey: try key.load()) : nil
         let greeting = usesKey ? greeting(for: configuration, key: key) : nil
         let descriptors = Int(clinux_raise_descriptor_limit())
-        if descriptors < 1024 { logger.log(Trouble("few-descriptors", ["count": "\(descriptors)"])) }
+        if descriptors < 1024 { logger.log(.fewDescriptors(count: descriptors)) }
         let keeper = try Keeper(
             configuration.prepared(defaultClient: defaultClient, logger),
             descriptorLimit: descriptors,
             logger: logger
         )
         let reloader = Reloader(config: config, keeper: keeper, defaultClient: defaultClient, logger: logger)
-        if !ReloadSocket.listen(for: config.file, reloader: reloader) { logger.log(Trouble("no-reload-socket")) }
+        if !ReloadSocket.listen(for: config.file, reloader: reloader) { logger.log(.noReloadSocket) }
 
         // The handover waits for a call to WeChat that is under way, and the server for gateway calls.
         let waits = configuration.node.drain + configuration.schedule.callTimeout + configuration.wechat.gatewayDrain
@@ -82,7 +82,7 @@ struct Serve: AsyncParsableCommand {
                 Task { await keeper.leave() }
                 Task {
                     try await Task.sleep(for: stopTimeout)
-                    logger.log(Trouble("shutdown-stuck"))
+                    logger.log(.shutdownStuck)
                     try await Task.sleep(for: .seconds(1))
                     _exit(1)
                 }
@@ -93,7 +93,7 @@ struct Serve: AsyncParsableCommand {
         Task { try await Memory.trimPeriodically() }
         try await keeper.run { [address = configuration.node.listen] _ in
             logger.log(
-                Trouble("listening", ["address": "\(address)"]),
+                .listening(address: "\(address)"),
                 metadata: ["version": "\(Wxkeeper.configuration.version)"]
             )
             Systemd.notify("READY=1")
@@ -133,7 +133,7 @@ extension Configuration {
         if key.exists, let hash = try? key.load().sha256,
             !configuration.clients.flatMap(\.keys).contains(where: { $0.digest.hex == hash })
         {
-            logger.log(Trouble("default-key-unused", ["path": .text(key.path)]))
+            logger.log(.defaultKeyUnused(path: key.path))
         }
         return configuration
     }

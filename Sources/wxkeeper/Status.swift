@@ -54,7 +54,7 @@ struct Status: AsyncParsableCommand {
 
     private func apps(of status: StatusDocument) -> String {
         func time(_ seconds: Int64?) -> String {
-            seconds.map { Trouble.Argument.duration(.seconds($0)).text(in: language) } ?? "-"
+            seconds.map { Duration.seconds($0).text(in: language) } ?? "-"
         }
         let rows = status.apps.map { app in
             let state =

@@ -82,20 +82,20 @@ struct CommandError: Error {
         switch error {
         case let error as CommandError: self = error
         case let error as ConfigurationError: self.init(.configuration, error.text(in: language))
-        case let trouble as Trouble: self.init(trouble: trouble)
+        case let failure as FetchFailure: self.init(fetch: failure)
         case let error as StoreError: self.init(store: error)
         case let failure as RedisInspection.Failure: self.init(inspection: failure)
         default: return nil
         }
     }
 
-    init(trouble: Trouble) {
-        self.init(trouble.contact == .failed ? .unreachable : .failed, trouble.sentence(in: language))
+    init(fetch failure: FetchFailure) {
+        self.init(failure.contact == .failed ? .unreachable : .failed, failure.message.sentence(in: language))
     }
 
     init(store error: StoreError) {
         let status: Status = if case .rejected = error { .failed } else { .unreachable }
-        self.init(status, error.trouble.sentence(in: language))
+        self.init(status, error.message.sentence(in: language))
     }
 
     init(inspection failure: RedisInspection.Failure) {

@@ -89,7 +89,7 @@ extension RefreshAnswer {
     var gist: String {
         switch self {
         case .token(_, _, let refreshed, let stillValid): refreshed ? "refreshed" : stillValid ? "valid" : "current"
-        case .refused(let trouble, _): "refused \(trouble.errcode ?? 0)"
+        case .refused(let failure, _): "refused \(failure.errcode ?? 0)"
         default: String("\(self)".prefix { $0 != "(" })
         }
     }

@@ -99,8 +99,9 @@ struct DifferenceTests {
         let ours = inventory(clients)
         let differences = ["b", "c"].flatMap { ours.differences(from: inventory([]), of: NodeName($0)) }
         let alarms = Comparison(differences, on: NodeName("a")).alarms
-        #expect(alarms.first?.trouble == Trouble("clients-differ", ["name": "client1", "node": "a", "other": "b, c"]))
-        #expect(alarms.last?.trouble == Trouble("more-differences", ["count": "3"]))
+        let peers = [NodeName("b"), NodeName("c")]
+        #expect(alarms.first == .differs(.onlyHere(.client("client1")), node: NodeName("a"), peers: peers))
+        #expect(alarms.last == .moreDifferences(.clientsDiffer, count: 3))
         #expect(alarms.count == 6)
     }
 

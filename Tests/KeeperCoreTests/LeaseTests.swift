@@ -74,7 +74,9 @@ struct LeaseTests {
         #expect(cluster.world.nodes[0].isLeader && cluster.terms <= 1)
     }
 
-    @Test(arguments: [Trouble.shutOut, .timeout]) func aLeaderThatWeChatDoesNotServeGivesWay(obstacle: Trouble) {
+    @Test(arguments: [FetchFailure.addressRejected, .timeout]) func aLeaderThatWeChatDoesNotServeGivesWay(
+        obstacle: FetchFailure
+    ) {
         let cluster = Cluster()
         let first = cluster.token()
         cluster.leader.obstacle = obstacle
@@ -84,7 +86,7 @@ struct LeaseTests {
 
     @Test func theLeaseDoesNotCircleWhenWeChatRefusesEveryNode() {
         let cluster = Cluster(settles: false)
-        for node in cluster.world.nodes { node.obstacle = .shutOut }
+        for node in cluster.world.nodes { node.obstacle = .addressRejected }
         cluster.world.run(for: 2000)
         #expect(cluster.terms == 3 && cluster.alarms.contains(.failing))
     }

@@ -93,7 +93,7 @@ struct OutageTests {
         #expect(cluster.report(.stable, at: other) == "refused 45009")
         cluster.world.run(for: 600)
         #expect(cluster.fetchers == [leader.name])
-        #expect(cluster.running.map { $0.health.ill.first?.trouble?.errcode } == [45009, 45009, 45009])
+        #expect(cluster.running.map { $0.health.ill.first?.lastFailure?.errcode } == [45009, 45009, 45009])
         #expect(cluster.running.map { $0.read(CredentialKey.stable.id)?.expiresIn } == [1, 1, 1])
         #expect(cluster.alarms.count { $0 == .noToken } == 3)
         cluster.world.weChat.refusal = nil

@@ -5,9 +5,9 @@ import Testing
 
 /// The book is tested directly, because its promises span hours.
 @Suite struct AlarmBookTests {
-    private let noToken = Alarm(.noToken, Trouble("no-token"), app: shop)
-    private let stopped = Alarm(.stopped, Trouble("wechat-refused", errcode: 40125), app: shop)
-    private let busy = Alarm(.failing, Trouble("wechat-refused", errcode: -1), app: shop)
+    private let noToken = Alarm.noToken(shop, nil)
+    private let stopped = Alarm.stopped(shop, FetchFailure(refusedWith: WeChatError(.wrongSecret, errcode: 40125)))
+    private let busy = Alarm.failing(shop, FetchFailure(refusedWith: WeChatError(.busy, errcode: -1)))
 
     /// Checks every five seconds, and returns one line per group sent.
     private func lines(
@@ -40,8 +40,18 @@ import Testing
     @Test func oneMatterIsOneAlarmUntilItNeedsAnotherRemedy() {
         #expect(lines { [$0 % 200 < 100 ? stopped : busy] } == ["0 raised stopped"])
         #expect(lines { [$0 < 100 ? busy : stopped] } == ["60 raised failing", "100 raised stopped"])
-        let nodes = ["b", "c"].map { Alarm(.nodeMissing, Trouble("node-missing", ["node": .text($0)])) }
+        let nodes = ["b", "c"].map { Alarm.nodeMissing(NodeName($0), silence: .seconds(10)) }
         #expect(lines { $0 < 100 ? [nodes[0]] : nodes } == ["60 raised node-missing", "160 raised node-missing"])
+    }
+
+    @Test func aRefusalFromRedisIsNewsForAnotherReasonButNotForAnotherCommand() {
+        let first = Alarm.storeRefuses(.redis(.noPermission, command: "HSET"))
+        let otherCommand = Alarm.storeRefuses(.redis(.noPermission, command: "ZADD"))
+        let otherReason = Alarm.storeRefuses(.redis(.outOfMemory))
+        #expect(lines { [$0 < 100 ? first : otherCommand] } == ["60 raised redis-refusing"])
+        #expect(
+            lines { [$0 < 100 ? first : otherReason] } == ["60 raised redis-refusing", "100 raised redis-refusing"]
+        )
     }
 
     @Test func aTokenThatWillNotComeIsReportedAtOnce() {
@@ -49,15 +59,15 @@ import Testing
     }
 
     @Test func formerLeaderSendsOnlyTheAllClear() {
-        let other = Alarm(.noToken, noToken.trouble, app: AppID("wx2"))
+        let other = Alarm.noToken(AppID("wx2"), nil)
         let sent = lines(until: 5000, follows: 30..<5000) { $0 <= 4000 ? [stopped, other] : [] }
         #expect(sent == ["0 raised stopped", "4060 cleared stopped"])
         #expect(lines(follows: 100..<300) { _ in [stopped] } == ["0 raised stopped"])
     }
 
     @Test func doesNotClearWhatItCannotSee() {
-        #expect(lines { [Alarm($0 < 100 ? .noLeader : .storeUnreachable, busy.trouble)] }.count == 2)
-        #expect(lines { [$0 < 100 ? Alarm(.noToken, noToken.trouble, app: shop.ticket(.jsapi)) : noToken] }.count == 2)
+        #expect(lines { [$0 < 100 ? .noLeader : .storeUnreachable(cause: nil)] }.count == 2)
+        #expect(lines { [$0 < 100 ? .noToken(shop.ticket(.jsapi), nil) : noToken] }.count == 2)
     }
 
     @Test func retriesAndClearsWhatMayHaveArrived() {
@@ -66,7 +76,11 @@ import Testing
     }
 
     @Test func floodIsGroupedSlowsDownAndHidesNoOtherKind() {
-        let flood = (0..<80).map { Alarm(.failing, Trouble("busy", ["rid": "\($0)"]), app: AppID("wx\($0)")) }
+        let flood = (0..<80).map { number in
+            var error = WeChatError(.busy, errcode: -1, app: AppID("wx\(number)"))
+            error.requestID = Excerpt("\(number)")
+            return Alarm.failing(AppID("wx\(number)"), FetchFailure(refusedWith: error))
+        }
         let sent = lines(until: 400) { flood.prefix($0 / 5 + 1) + ($0 >= 300 ? [stopped] : []) }
         let expected = [60, 70, 90, 130, 210, 370].map { "\($0) raised failing" }
         #expect(sent.filter { $0.hasSuffix("failing") } == expected)

@@ -43,8 +43,10 @@ import WeChatSimulator
             let nodes = try ["a", "b"].map { try cluster.start($0, apps: [app(secret: "wrong", tickets: [.jsapi])]) }
             for (node, id) in nodes.flatMap({ [($0, shop), ($0, shop.ticket(.jsapi))] }) {
                 try await eventually("the reason and the time of the next attempt") {
-                    guard case .missing(let trouble, let wait) = node.service.read(id) else { return false }
-                    return trouble?.errcode == 40125 && (3400...3600).contains(wait.wholeSeconds)
+                    guard case .missing(.fetchFailed(let failure), let wait) = node.service.read(id) else {
+                        return false
+                    }
+                    return failure.errcode == 40125 && (3400...3600).contains(wait.wholeSeconds)
                 }
             }
             for node in nodes { await node.service.configure([app()]) }
@@ -59,7 +61,7 @@ import WeChatSimulator
             let peers = Peers(secret: ClusterSecret(secret, cluster: "prod"))
             func send(_ nonce: UInt64, in name: String = "prod", to: Incarnation, age: Int = 0) async -> Peers.Reply? {
                 let (seal, request) = (Seal(secret: secret, cluster: name), RefreshRequest(app: blog, reason: .order))
-                let message = Peers.Message(
+                let message = Peers.Envelope(
                     question: .refresh(request),
                     recipient: to,
                     time: peers.now - .seconds(age),
@@ -92,7 +94,7 @@ import WeChatSimulator
             let token = try await cluster.start("a").credential().token
             let node = try cluster.start("b", isStoreDown: true)
             await node.service.waitForFirstRead(within: .milliseconds(50))
-            #expect(node.service.read(shop) == .missing(Trouble("disk-slow"), retryAfter: .seconds(1)))
+            #expect(node.service.read(shop) == .missing(.alarm(.stateFile(nil)), retryAfter: .seconds(1)))
             node.spy.state.withLock { $0.isDown = false }
             await node.service.waitForFirstRead(within: .seconds(3600))
             #expect(node.reading()?.credential.token == token)

@@ -21,7 +21,7 @@ import WeChatSimulator
             #expect(node.logCount("audit=true") == 4 && node.logCount("app.name=商城") >= 3)
             node.spy.state.withLock { $0.isDown = true }
             try await eventually("the outage") { node.status.alarms.contains { $0.kind == .stateFile } }
-            let everything = "\(node.log.lines) \(history) \(node.status.alarms.map { $0.trouble.sentence() })"
+            let everything = "\(node.log.lines) \(history) \(node.status.alarms.map { $0.message.sentence() })"
             #expect(![old.token.secret, new.token.secret, appSecret, "Redis"].contains { everything.contains($0) })
         }
     }
@@ -59,8 +59,9 @@ import WeChatSimulator
                 "n7",
                 yaml: "alarms: { webhook: { value: '\(url)' }, format: wecom, language: zh }"
             )
-            let refusal = Trouble("address-refused", ["address": "203.0.113.9"], errcode: 40164, contact: .shutOut)
-            node.service.noteAddressRefusal(refusal, app: shop)
+            var error = WeChatError(.addressRejected, errcode: 40164, app: shop)
+            error.address = Excerpt("203.0.113.9")
+            node.service.noteAddressRefusal(FetchFailure(refusedWith: error), app: shop)
             try await eventually("the message") { !cluster.weChat.messages.isEmpty }
             let text = cluster.weChat.messages.keys.joined().drop { $0 != "【" }
             for part in ["【告警】商城 (wxshop)", "n7", "203.0.113.9", "处理方法", "白名单"] { #expect(text.contains(part)) }

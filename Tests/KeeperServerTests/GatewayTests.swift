@@ -251,7 +251,9 @@ private let hello = #"{"touser":"u","msgtype":"text","text":{"content":"hello"}}
                 )
             )
             #expect(try await node.post(message, hello).errcode == 60020)
-            #expect(node.provider.with { $0.addressRefusals[AppID("wx1")]?["address"] } == "203.0.113.7")
+            #expect(
+                node.provider.with { $0.addressRefusals[AppID("wx1")]?.weChatError?.address?.text } == "203.0.113.7"
+            )
             _ = try await node.post(message, hello)
             #expect(node.provider.with { $0.addressRefusals.isEmpty })
         }

@@ -193,7 +193,7 @@ final class FakeProvider: Provider {
         var stepDown = StepDownOutcome.noPeer
         var history: Result<History, StoreError> = .success(([], []))
         var orders: [String] = []
-        var addressRefusals: [AppID: Trouble] = [:]
+        var addressRefusals: [AppID: FetchFailure] = [:]
     }
 
     let secret = ClusterSecret(Secret("a cluster secret for tests"), cluster: "test")
@@ -248,7 +248,10 @@ final class FakeProvider: Provider {
     func read(_ id: AppID) -> TokenReading {
         guard let app = snapshot.apps.first(where: { $0.app.id == id }) else { return .unknownApp }
         if let reading = app.reading(staleAt: state.staleAt, at: now) { return .token(reading) }
-        return .missing(app.trouble, retryAfter: app.nextAttempt.map { $0 - now } ?? .seconds(1))
+        return .missing(
+            app.lastFailure.map(Obstacle.fetchFailed),
+            retryAfter: app.nextAttempt.map { $0 - now } ?? .seconds(1)
+        )
     }
 
     func owner(of token: Token) -> AppID? { snapshot.apps.first { $0.credential?.token == token }?.app.id }
@@ -267,5 +270,5 @@ final class FakeProvider: Provider {
     func stepDown() async -> StepDownOutcome { with { $0.stepDown } }
     func history(of app: AppID?, most: Int) async throws(StoreError) -> History { try with { $0.history }.get() }
     func noteOrder(by client: String, app: AppID?) { with { $0.orders.append(client) } }
-    func noteAddressRefusal(_ trouble: Trouble?, app: AppID) { with { $0.addressRefusals[app] = trouble } }
+    func noteAddressRefusal(_ failure: FetchFailure?, app: AppID) { with { $0.addressRefusals[app] = failure } }
 }

@@ -112,11 +112,11 @@ struct ObservationTests {
 
     @Test func historyIsTranslatedAndNamesApps() async throws {
         try await TestServer.with { server in
-            var entry = HistoryEntry(.order, .done, Trouble("ordered-refresh", ["client": "admin"]))
+            var entry = HistoryEntry(.orderedRefresh(client: "admin"))
             entry.app = AppID("wx1")
             server.provider.with { $0.history = .success(([], [entry])) }
             let body = try await server.get("/history", key: "watcher-key", headers: ["Accept-Language: zh"]).body
-            #expect(body.contains(#""name":"商城""#) && body.contains(entry.summary.text(in: .chinese)))
+            #expect(body.contains(#""name":"商城""#) && body.contains(entry.event.message.text(in: .chinese)))
         }
     }
 
@@ -199,8 +199,11 @@ extension TestServer {
     }
 
     fileprivate func fail(_ app: String, losingToken: Bool) {
+        var error = WeChatError(.addressRejected, errcode: 40_164, app: AppID(app))
+        error.address = Excerpt("203.0.113.7")
+        error.requestID = Excerpt(app)
         provider.change(app) {
-            $0.trouble = Trouble("address-refused", ["address": "203.0.113.7", "rid": .text(app)], errcode: 40_164)
+            $0.lastFailure = FetchFailure(refusedWith: error)
             if losingToken { $0.credential = nil }
         }
     }

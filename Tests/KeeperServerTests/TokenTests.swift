@@ -37,14 +37,14 @@ import Testing
 
     @Test func aMissingTokenComesWithItsReasonAndTheNextTry() async throws {
         try await TestServer.with { s in
-            let cause = Trouble("wechat-refused", errcode: 40_125)
-            s.provider.change("wx1") { ($0.credential, $0.trouble, $0.nextAttempt) = (nil, cause, .seconds(400)) }
+            let cause = FetchFailure(refusedWith: WeChatError(.other, errcode: 40_125))
+            s.provider.change("wx1") { ($0.credential, $0.lastFailure, $0.nextAttempt) = (nil, cause, .seconds(400)) }
             let own = try await s.get("/token", key: "shop-key")
             let dropIn = try await s.get("/cgi-bin/token?grant_type=client_credential&appid=wx1&secret=shop-key")
             #expect([own.status, dropIn.status] == [503, 200])
             for reply in [own, dropIn] {
                 #expect(reply.errcode == 40_125 && reply.header("Retry-After") == "300")
-                for part in [cause.text(), "5 min", "商城 (wx1)"] { #expect(reply.errmsg.contains(part)) }
+                for part in [cause.message.text(), "5 min", "商城 (wx1)"] { #expect(reply.errmsg.contains(part)) }
             }
             #expect(
                 try await s.get("/token", key: "shop-key", headers: ["Accept-Language: zh"]).errmsg.contains("5 分钟")
@@ -72,8 +72,11 @@ import Testing
     @Test func aFailedRefreshSaysWhyAndWhenToRetry() async throws {
         let cases: [(RefreshAnswer, status: Int, errcode: Int, retry: String)] = [
             (.tooSoon(retryAfter: .milliseconds(41_200)), 429, 429, "42"),
-            (.refused(Trouble("wechat-refused", errcode: 40_164), retryAfter: .seconds(60)), 502, 40_164, "60"),
-            (.unreachable(Trouble("no-answer"), retryAfter: .zero), 503, 503, "1"),
+            (
+                .refused(FetchFailure(refusedWith: WeChatError(.other, errcode: 40_164)), retryAfter: .seconds(60)),
+                502, 40_164, "60"
+            ),
+            (.unreachable(FetchFailure(.noAnswer(detail: nil)), retryAfter: .zero), 503, 503, "1"),
             (.noLeader, 503, 503, "1"), (.timedOut, 503, 503, "1"), (.unknownApp, 503, 503, "1"),
         ]
         try await TestServer.with { s in

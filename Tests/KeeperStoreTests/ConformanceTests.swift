@@ -138,7 +138,7 @@ private struct Walk {
             return .put(
                 app,
                 pick(nil, credential(version)),
-                pick(nil, Trouble("failed", ["why": "失败"], errcode: step)),
+                pick(nil, FetchFailure(.unreachable(detail: Excerpt("失败 \(step)")))),
                 over: pick(record?.version ?? 0, version),
                 placeholder: call(-id),
                 isInDoubt: pick(true, false, false)

@@ -61,7 +61,7 @@ extension StoreTests {
         @Test func hugeReplyOfSmallPartsIsRefused() {
             let decoder = RedisReplyDecoder()
             let part = ByteBuffer(string: "$1000000\r\n" + String(repeating: "x", count: 1_000_000) + "\r\n")
-            #expect(throws: refused("ERR")) {
+            #expect(throws: refused(.unexpectedReply)) {
                 for chunk in [ByteBuffer(string: "*99\r\n")] + Array(repeating: part, count: 20) {
                     try decoder.feed(chunk)
                     _ = try decoder.next()
@@ -78,11 +78,8 @@ extension StoreTests {
         }
 
         @Test func missingServerIsNamed() async {
-            let trouble = Trouble(
-                "at-address",
-                ["address": "127.0.0.1:1", "cause": .trouble(Trouble("connection-refused"))]
-            )
-            await #expect(throws: StoreError.unreachable(trouble)) {
+            let failure = ConnectionFailure.server(address: "127.0.0.1:1", cause: .unreachable(.refused))
+            await #expect(throws: StoreError.unreachable(failure)) {
                 try await inspect(.address(RedisEndpoint(host: "127.0.0.1", port: 1)))
             }
         }
@@ -101,7 +98,7 @@ extension StoreTests {
         @Test func replyThatNoScriptGivesIsRefused() {
             let scripts = Scripts(cluster: "test", secret: secret)
             for reply in [RedisReply.null, .array([.integer(.max)]), .array([.integer(1)])] {
-                #expect(throws: refused("ERR")) {
+                #expect(throws: refused(.unexpectedReply)) {
                     try scripts.decode(reply, for: .tick(Tick(member: alice)), connection: 0)
                 }
             }

@@ -44,7 +44,7 @@ extension StoreTests {
         @Test func secondStoreIsLockedOutUntilTheFirstCloses() async throws {
             try await withFile { store, path in
                 try await store.put()
-                #expect(throws: StoreError.rejected(Trouble("state-locked", ["path": .text(path)]))) { try open(path) }
+                #expect(throws: StoreError.rejected(.file(.locked, path: path))) { try open(path) }
                 await store.close()
                 _ = try open(path)
                 await #expect(throws: StoreError.closed) { try await store.put() }

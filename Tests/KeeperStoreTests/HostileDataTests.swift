@@ -95,7 +95,7 @@ extension StoreTests {
                     let seen = try await stranger.tick(bob)
                     let record = try #require(seen.records[0])
                     #expect(seen.isHeld && seen.holder == nil && seen.members.isEmpty)
-                    #expect(record.version == 7 && record.credential == nil && record.trouble == nil)
+                    #expect(record.version == 7 && record.credential == nil && record.lastFailure == nil)
                     #expect(try await stranger.history(.terms, limit: 9, before: .soon).isEmpty)
                 }
             }
@@ -115,7 +115,7 @@ extension StoreTests {
                 try await server.send("HSET", key("lease"), "holder", "5")
                 try await server.send("HSET", key("nodes"), "c", server.send("HGET", key("nodes"), "a").text)
                 let seen = try await store.tick(bob) { $0.reads.append(AppID("other")) }
-                for record in seen.records { #expect(record?.credential == nil && record?.trouble == nil) }
+                for record in seen.records { #expect(record?.credential == nil && record?.lastFailure == nil) }
                 #expect(seen.holder == nil)
                 #expect(seen.members.count == 1)
                 #expect(try await store.history(.rotations, limit: 9, before: .soon).isEmpty)

@@ -71,16 +71,16 @@ extension StoreTests {
 
         @Test(arguments: Backend.servers) func refusalsAreNamedAndPass(backend: Backend) async throws {
             try await withRedis(program: backend.rawValue) { store, server in
-                for (code, cause, cure) in [
-                    ("OOM", "CONFIG SET maxmemory 1", "CONFIG SET maxmemory 0"),
-                    ("READONLY", "REPLICAOF 127.0.0.1 1", "REPLICAOF NO ONE"),
-                    ("NOREPLICAS", "CONFIG SET min-replicas-to-write 1", "CONFIG SET min-replicas-to-write 0"),
-                    ("NOPERM", "ACL SETUSER default -hset", "ACL SETUSER default +hset"),
-                    ("NOPERM", "ACL SETUSER default resetkeys", "ACL SETUSER default allkeys"),
+                for (reason, cause, cure) in [
+                    (StoreRefusal.RedisReason.outOfMemory, "CONFIG SET maxmemory 1", "CONFIG SET maxmemory 0"),
+                    (.readOnly, "REPLICAOF 127.0.0.1 1", "REPLICAOF NO ONE"),
+                    (.tooFewReplicas, "CONFIG SET min-replicas-to-write 1", "CONFIG SET min-replicas-to-write 0"),
+                    (.noPermission, "ACL SETUSER default -hset", "ACL SETUSER default +hset"),
+                    (.noPermission, "ACL SETUSER default resetkeys", "ACL SETUSER default allkeys"),
                 ] {
                     try await server.send(cause.components(separatedBy: " "))
                     let error = await #expect(throws: StoreError.self) { try await store.tick() }
-                    #expect(error?.trouble.code == refused(code).trouble.code)
+                    #expect(error?.refusal?.redisReason == reason)
                     try await server.send(cure.components(separatedBy: " "))
                     #expect(try await store.tick().holder == alice)
                 }
@@ -88,34 +88,38 @@ extension StoreTests {
         }
 
         @Test func wrongLoginsAreNamed() async throws {
-            for (code, arguments, password, database) in [
-                ("NOAUTH", ["--requirepass", "x"], "", 0), ("NOPASS", [], "x", 0), ("DBINDEX", [], "", 99),
+            for (reason, arguments, password, database) in [
+                (StoreRefusal.RedisReason.passwordRequired, ["--requirepass", "x"], "", 0),
+                (.passwordNotSet, [], "x", 0), (.unknownDatabase, [], "", 99),
             ] {
                 try await withRedisServer(arguments) { server -> Void in
                     var endpoint = server.endpoint
                     (endpoint.password, endpoint.database) = (
                         password.isEmpty ? nil : Secret(password), database
                     )
-                    await #expect(throws: refused(code)) { try await inspect(.address(endpoint)) }
+                    await #expect(throws: refused(reason)) { try await inspect(.address(endpoint)) }
                 }
             }
         }
 
         @Test(arguments: [
-            ("MISCONF", "MISCONF Redis is configured to save RDB snapshots. Commands are disabled"),
-            ("LOADING", "LOADING Redis is loading the dataset in memory"),
-            ("BUSY", "BUSY Redis is busy running a script."), ("CLUSTER", "MOVED 3999 10.0.0.5:6381"),
-            ("OOM", "ERR Error running script (call to f_1): @user_script:9: -OOM command not allowed"),
-            ("VERSION", "ERR Error running script: Write commands not allowed after non deterministic commands"),
-            ("OTHER", "URGENT see http://evil.example"),
+            (
+                StoreRefusal.RedisReason.cannotSave,
+                "MISCONF Redis is configured to save RDB snapshots. Commands are disabled"
+            ),
+            (.loading, "LOADING Redis is loading the dataset in memory"),
+            (.busy, "BUSY Redis is busy running a script."), (.clusterMode, "MOVED 3999 10.0.0.5:6381"),
+            (.outOfMemory, "ERR Error running script (call to f_1): @user_script:9: -OOM command not allowed"),
+            (.tooOld, "ERR Error running script: Write commands not allowed after non deterministic commands"),
+            (.unknownError, "URGENT see http://evil.example"),
         ])
-        func errorLinesBecomeOurOwnWords(code: String, line: String) {
-            #expect(StoreError.rejected(Trouble(redisError: line)) == refused(code))
+        func errorLinesBecomeOurOwnWords(reason: StoreRefusal.RedisReason, line: String) {
+            #expect(StoreError.rejected(StoreRefusal(redisError: line)) == refused(reason))
         }
 
         @Test(arguments: Backend.servers) func nodeNamesTheCommandThatAScriptMayNotCall(backend: Backend) async throws {
             try await withRedis(["--rename-command", "TIME", "HIDDEN"], program: backend.rawValue) { store, _ in
-                _ = await #expect(throws: refused("COMMAND", command: "TIME")) { try await store.tick() }
+                _ = await #expect(throws: refused(.commandUnavailable, command: "TIME")) { try await store.tick() }
             }
         }
 
@@ -135,7 +139,7 @@ extension StoreTests {
                     try await server.send("ACL", "SETUSER", "keeper", "resetpass", ">new")
                     #expect(try await store.tick().heartbeat.beat == 2)
                     await store.commands.current?.close()
-                    await #expect(throws: refused("WRONGPASS")) { try await store.tick() }
+                    await #expect(throws: refused(.wrongPassword)) { try await store.tick() }
                     try await server.send("ACL", "SETUSER", "keeper", ">PASSWORD")
                     try await eventually("the store recovers") { (try? await store.tick()) != nil }
                 }
@@ -195,7 +199,7 @@ extension StoreTests {
                     MirrorKey("m:end", .end(lessSeconds: 120)),
                 ]
                 let mirror = TokenMirror(token: Token("a\"b"), left: .seconds(600), keys: keys)
-                await #expect(throws: refused("NOPERM")) { try await store.mirror([mirror], before: .soon) }
+                await #expect(throws: refused(.noPermission)) { try await store.mirror([mirror], before: .soon) }
                 let values = try await server.send("MGET", "m:plain", "m:json", "m:end")
                 #expect(values[0].text == "a\"b" && values[1].text == #""a\"b""#)
                 let left = (Double(values[2].text) ?? 0) - Date.now.timeIntervalSince1970

@@ -29,8 +29,8 @@ func credential(_ version: UInt64, token: String = "plain-token") -> Credential 
     )
 }
 
-func refused(_ code: String, command: String? = nil) -> StoreError {
-    .rejected(Trouble("redis-\(code.lowercased())", ["command": command.map { .text($0) }]))
+func refused(_ reason: StoreRefusal.RedisReason, command: String? = nil) -> StoreError {
+    .rejected(.redis(reason, command: command))
 }
 
 extension ContinuousClock.Instant {
@@ -53,8 +53,8 @@ extension Store {
 
     @discardableResult
     func put(_ value: Credential = credential(7), for app: AppID = shop, over: UInt64 = 0) async throws -> Record? {
-        let trouble = Trouble("plain-trouble")
-        return try await send(.put(app, value, trouble, over: over, placeholder: call(-1), isInDoubt: false)).records[0]
+        let failure = FetchFailure(.unreachable(detail: Excerpt("plain-trouble")))
+        return try await send(.put(app, value, failure, over: over, placeholder: call(-1), isInDoubt: false)).records[0]
     }
 
     /// Opens call 1 as Alice.

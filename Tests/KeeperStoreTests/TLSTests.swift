@@ -47,7 +47,7 @@ private struct TLSServer {
             await connection.close()
             return nil
         } catch {
-            return error.trouble.text()
+            return error.message.text()
         }
     }
 }

@@ -29,8 +29,8 @@ extension WeChatAPI {
     fileprivate func rotate(before deadline: ContinuousClock.Instant = later) async -> String {
         switch await fetch(shop, .classic, before: deadline) {
         case .issued: "issued"
-        case .refused(let refusal): "\(refusal.reaction): \(refusal.trouble.text())"
-        case .notSent(let trouble): "not sent: \(trouble.code)"
+        case .refused(let refusal): "\(refusal.reaction): \(refusal.failure.message.text())"
+        case .notSent(let failure): "not sent: \(failure.message.code)"
         case .unknown(_, let isLate): isLate ? "late" : "unknown"
         }
     }

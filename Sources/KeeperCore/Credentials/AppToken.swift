@@ -51,7 +51,7 @@ struct AppToken {
     /// What we keep of the record as it was last read.
     private struct Stored: Equatable {
         var revision: Record.Revision?
-        var trouble: Trouble?
+        var lastFailure: FetchFailure?
         var isMarked: Bool
         var isForeign: Bool
     }
@@ -91,9 +91,9 @@ struct AppToken {
     private var limiter = RotationLimiter()
 
     // Calls.
-    private var trouble: Trouble?
+    private var lastFailure: FetchFailure?
     private var failures = 0
-    private var backoff: (until: Instant, trouble: Trouble, reaction: Refusal.Reaction?)?
+    private var backoff: (until: Instant, failure: FetchFailure, reaction: Refusal.Reaction?)?
     private var calledAt: Instant?
     /// When the last call began that brought or confirmed our credential.
     private var fetchedAt: Instant?
@@ -108,7 +108,7 @@ struct AppToken {
     /// Checks in a row without a verdict, and whether the last one even reached WeChat's API.
     private var failedChecks = (count: 0, wasRefused: false)
     /// The result of the last check of a report: the token works, unless there was trouble.
-    private var verdict: (until: Instant, trouble: Trouble?)?
+    private var verdict: (until: Instant, failure: FetchFailure?)?
 
     init(_ app: CredentialKey, isAwaited: Bool, jitter: Double) {
         (self.app, self.isAwaited, self.jitter) = (app, isAwaited && app.owner == nil, jitter)
@@ -116,7 +116,9 @@ struct AppToken {
 
     var isBusy: Bool { activity != nil }
     var hasPendingClose: Bool { closing != nil }
-    var isKnownToBeShutOut: Bool { stored?.trouble?.contact == .shutOut && backoff?.trouble.contact == .shutOut }
+    var isKnownToBeShutOut: Bool {
+        stored?.lastFailure?.contact == .addressRejected && backoff?.failure.contact == .addressRejected
+    }
     /// A result is served only once the store has had its chance to take it, so that other nodes have it too.
     var isStoringResult: Bool { if case .writing(_, isResult: true) = activity { true } else { false } }
 
@@ -179,7 +181,7 @@ struct AppToken {
         guard !isProvisional else { return nil }
         if unstoredCallAt != nil, !stored.isMarked { return (.put, nextWrite) }
         if context.situation.isLeader {
-            return !holdsOurCredential || stored.trouble != sharedTrouble ? (.put, nextWrite) : nil
+            return !holdsOurCredential || stored.lastFailure != sharedFailure ? (.put, nextWrite) : nil
         }
         // The leader may be a node that started after the store lost the token.
         guard let behindSince, !stored.isForeign else { return nil }
@@ -225,7 +227,7 @@ struct AppToken {
         guard context.situation.isWithoutStore else { return nil }
         // Perhaps only this node has lost the store, and the others have replaced the classic token.
         let mayMissRotation = app.line == .classic && context.situation.isIsolated
-        let cannotReachWeChat = duty(context) == .standIn && trouble?.contact == .failed
+        let cannotReachWeChat = duty(context) == .standIn && lastFailure?.contact == .failed
         guard mayMissRotation || cannotReachWeChat else { return nil }
         let peers = context.peers
         return peers.isEmpty ? nil : (peers[inquiry.turn % peers.count], inquiry.notBefore)
@@ -246,7 +248,7 @@ struct AppToken {
     private func renewalTime(_ schedule: Schedule) -> Instant {
         guard let credential, credential.comes(from: app) else { return .origin }
         let due = schedule.dueTime(of: credential, jitter: jitter)
-        guard trouble == nil else { return due }
+        guard lastFailure == nil else { return due }
         let calledAt = max(calledAt ?? credential.fetchedAt, credential.fetchedAt)
         // WeChat may keep returning the same value, and WeCom does so to the last second.
         let poll = min(calledAt + schedule.pollPause(for: credential), credential.expiresAt - Schedule.retryPause * 2)
@@ -306,11 +308,11 @@ struct AppToken {
 
     /// Makes the call if `begin` succeeded in time; `reply` is nil if none came.
     private mutating func announced(_ call: Call, _ reply: StoreReply?, _ context: inout Context) {
-        guard let reply else { return trouble = .lateAnnouncement }
+        guard let reply else { return lastFailure = FetchFailure(.lateAnnouncement) }
         guard let id = call.id, callGuard.revision?.call == id else { return }
-        guard reply.isReplicated else { return ended(call, .notSent(Trouble("redis-noacks")), &context) }
+        guard reply.isReplicated else { return ended(call, .notSent(FetchFailure(.notReplicated)), &context) }
         if callGuard.allowsCall(announcedAt: call.startedAt, context) { return make(call, &context) }
-        trouble = .lateAnnouncement
+        lastFailure = FetchFailure(.lateAnnouncement)
         close(.finish(app.id, call: id), &context)
     }
 
@@ -328,10 +330,10 @@ struct AppToken {
         if call.kind == kind(for: .ordered) { orderDoneAt = context.now }
         switch outcome {
         case .issued(let token, let life): received(token, life: life, from: call, &context)
-        case .refused(let refusal): failed(call, refusal.trouble, refusal.reaction, mayHaveRotated: false, &context)
-        case .notSent(let trouble): failed(call, trouble, nil, mayHaveRotated: false, &context)
-        case .unknown(let trouble, let isLate):
-            failed(call, trouble, nil, mayHaveRotated: call.kind.rotates, &context)
+        case .refused(let refusal): failed(call, refusal.failure, refusal.reaction, mayHaveRotated: false, &context)
+        case .notSent(let failure): failed(call, failure, nil, mayHaveRotated: false, &context)
+        case .unknown(let failure, let isLate):
+            failed(call, failure, nil, mayHaveRotated: call.kind.rotates, &context)
             // If we were frozen meanwhile, only a request that left late can have crossed our successor's.
             let end = min(context.now, isLate ? .never : call.startedAt + context.schedule.callTimeout)
             if call.kind.rotates, credential?.fetchedAt ?? .origin < end { rememberUnstored(call, at: end) }
@@ -341,7 +343,7 @@ struct AppToken {
     private mutating func received(_ token: Token, life: Duration, from call: Call, _ context: inout Context) {
         let (now, old) = (context.now, credential)
         let new = makeCredential(for: token, life: life, from: call, context)
-        (trouble, failures, backoff) = (nil, 0, nil)
+        (lastFailure, failures, backoff) = (nil, 0, nil)
         (nextWatch, nextCheck) = (context.nextWatch, .never)
         // A result that we do not take shows nothing about the credential that we keep.
         defer { if credential?.token == token { fetchedAt = call.startedAt } }
@@ -403,7 +405,7 @@ struct AppToken {
     /// - Parameter reaction: nil if WeChat did not answer.
     private mutating func failed(
         _ call: Call,
-        _ trouble: Trouble,
+        _ failure: FetchFailure,
         _ reaction: Refusal.Reaction?,
         mayHaveRotated: Bool,
         _ context: inout Context
@@ -414,12 +416,13 @@ struct AppToken {
         let pause = context.schedule.pause(after: reaction ?? .backOff, failures: failures, jitter: jitter)
         // A second call without an answer may have ended the token that we serve.
         if mayHaveRotated, unstoredCallAt != nil { nextCheck = context.now + Schedule.lateness }
-        (self.trouble, backoff) = (trouble, (context.now + pause, trouble, reaction))
+        lastFailure = failure
+        backoff = (context.now + pause, failure, reaction)
         context.note(
             .fetchFailed(
                 app.id,
                 call.cause,
-                trouble,
+                failure,
                 mayHaveRotated: mayHaveRotated,
                 failures: failures,
                 retryAfter: pause
@@ -449,10 +452,10 @@ struct AppToken {
         return storedVersion == ourVersion && stored?.isForeign == false && !isProvisional
     }
 
-    /// The trouble as the record should have it: with the verdict, so that no node vouches for a dead token.
-    private var sharedTrouble: Trouble? {
-        var shared = trouble
-        shared?.leavesDeadToken = death != nil
+    /// The last failure as the record should have it: with the verdict, so that no node vouches for a dead token.
+    private var sharedFailure: FetchFailure? {
+        var shared = lastFailure
+        shared?.isTokenDead = death != nil
         return shared
     }
 
@@ -466,7 +469,7 @@ struct AppToken {
         .put(
             app.id,
             credential?.shifted(by: context.storeOffset),
-            sharedTrouble,
+            sharedFailure,
             over: stored?.revision?.version ?? 0,
             placeholder: .placeholder(context.newCallID(), window: context.situation.longestCallWindow),
             isInDoubt: (doubtSince != nil || needsRotation) && stored?.isMarked == false
@@ -521,10 +524,10 @@ struct AppToken {
         sentAt: Instant,
         _ context: inout Context
     ) -> Bool {
-        let (old, before) = (stored, (behindSince, doubtSince, trouble, death))
+        let (old, before) = (stored, (behindSince, doubtSince, lastFailure, death))
         stored = Stored(
             revision: record?.revision,
-            trouble: record?.trouble,
+            lastFailure: record?.lastFailure,
             isMarked: record?.isMarked == true,
             isForeign: record?.isForeign == true
         )
@@ -565,13 +568,13 @@ struct AppToken {
             doubtSince = nil
         }
         let followsRecord = !isOfAnotherAccount && (old == nil || !context.situation.isLeader)
-        if let record, holdsOurCredential, followsRecord { trouble = record.trouble }
-        if trouble != nil { isAwaited = false }
+        if let record, holdsOurCredential, followsRecord { lastFailure = record.lastFailure }
+        if lastFailure != nil { isAwaited = false }
         // Whether the token works is for the leader to say.
         if old == nil || !context.situation.isLeader && !context.situation.isIsolated {
-            death = holdsOurCredential && record?.trouble?.leavesDeadToken == true ? .reported : nil
+            death = holdsOurCredential && record?.lastFailure?.isTokenDead == true ? .reported : nil
         }
-        return isAdopted || stored != old || (behindSince, doubtSince, trouble, death) != before
+        return isAdopted || stored != old || (behindSince, doubtSince, lastFailure, death) != before
     }
 
     /// Whether a record may replace a provisional credential, although it may date from before the outage.
@@ -590,7 +593,7 @@ struct AppToken {
             limiter.count(new.cause, at: now)
             if new.cause == .dead, death != .dead { earlyDeaths = (earlyDeaths.count + 1, new.fetchedAt) }
             (adoptedAt, death, verdict, failedChecks.count) = (now, nil, nil, 0)
-            (trouble, failures, backoff, nextWatch) = (nil, 0, nil, context.nextWatch)
+            (lastFailure, failures, backoff, nextWatch) = (nil, 0, nil, context.nextWatch)
         }
         // A token fetched after our call ended supersedes it, and storing ours now would only raise doubt.
         if let end = unstoredCallAt, new.fetchedAt >= end { (unstoredCallAt, closing) = (nil, nil) }
@@ -656,9 +659,9 @@ struct AppToken {
     }
 
     /// - Parameter failure: why the leader's last call failed; nil if it did not.
-    private mutating func takeLeadersVerdict(_ failure: Trouble?, _ context: Context) {
-        trouble = failure
-        death = failure?.leavesDeadToken == true ? .reported : nil
+    private mutating func takeLeadersVerdict(_ failure: FetchFailure?, _ context: Context) {
+        lastFailure = failure
+        death = failure?.isTokenDead == true ? .reported : nil
         isAwaited = false
         nextWatch = context.nextWatch
         inquiry.answered(at: context.now)
@@ -721,11 +724,11 @@ struct AppToken {
         guard let credential, credential.fingerprint == fingerprint else { return }
         (probedAt, nextWatch) = (now, context.nextWatch)
         nextCheck = context.situation.isIsolated && app.line == .classic ? context.nextCloseWatch : .never
-        var obstacle: Trouble?
+        var obstacle: FetchFailure?
         switch outcome {
         case .alive:
             // No fetch is coming that would clear the trouble of a failed order or check.
-            if app.line != .stable, doubtSince == nil, now < renewalTime(context.schedule) { trouble = nil }
+            if app.line != .stable, doubtSince == nil, now < renewalTime(context.schedule) { lastFailure = nil }
         case .dead(let errcode):
             // Without the store, a node cannot know whether another one has replaced the token.
             let isInformed = duty(context) == .lead && !credential.isProvisional
@@ -741,14 +744,14 @@ struct AppToken {
             // Take the caller's word, unless a rotation would end the previous token while callers still use it.
             let isHarmless = app.line != .classic || now - credential.fetchedAt >= context.schedule.overlap
             if isReported, isHarmless, duty(context).callsWeChat { death = .reported }
-            (obstacle, failedChecks.wasRefused) = (refusal.trouble, true)
-        case .inconclusive(let trouble):
+            (obstacle, failedChecks.wasRefused) = (refusal.failure, true)
+        case .inconclusive(let failure):
             // WeCom hands out tokens to addresses from which it refuses every other call.
-            if isReported, app.line == .wecom, trouble.contact == .shutOut { death = .reported }
-            (obstacle, failedChecks.wasRefused) = (trouble, false)
+            if isReported, app.line == .wecom, failure.contact == .addressRejected { death = .reported }
+            (obstacle, failedChecks.wasRefused) = (failure, false)
         }
         failedChecks.count = obstacle == nil ? 0 : failedChecks.count + 1
-        if isUnwatched, context.situation.isLeader { trouble = trouble ?? obstacle }
+        if isUnwatched, context.situation.isLeader { lastFailure = lastFailure ?? obstacle }
         if isReported { verdict = (now + Schedule.verdictLife, obstacle) }
     }
 
@@ -791,7 +794,7 @@ struct AppToken {
             guard callsWeChat else { return nil }
             if let usable, usable.fingerprint != request.held { return token() }
             if isFetching { return nil }
-            guard trouble != nil else { return token() }
+            guard lastFailure != nil else { return token() }
             return failure(at: now, isDead: death != nil) ?? token()
         case .order:
             if orderDoneAt > since || isNew && usable?.cause == .ordered { return failure(at: now) ?? token() }
@@ -808,7 +811,7 @@ struct AppToken {
             guard callsWeChat else { return nil }
             if usable != nil {
                 guard let verdict, now < verdict.until else { return nil }
-                return verdict.trouble.map { .unreachable($0, retryAfter: verdict.until - now) }
+                return verdict.failure.map { .unreachable($0, retryAfter: verdict.until - now) }
                     ?? token(stillValid: true)
             }
             if let failure = currentFailure(at: now) { return failure }
@@ -826,10 +829,10 @@ struct AppToken {
     /// - Parameter isDead: tells the node that asks to stop vouching for its token.
     private func failure(at now: Instant, isDead: Bool = false) -> RefreshAnswer? {
         guard let (until, cause, reaction) = backoff else { return nil }
-        var trouble = cause
-        trouble.leavesDeadToken = isDead
+        var failure = cause
+        failure.isTokenDead = isDead
         let wait = (until - now).atLeastZero
-        return reaction == nil ? .unreachable(trouble, retryAfter: wait) : .refused(trouble, retryAfter: wait)
+        return reaction == nil ? .unreachable(failure, retryAfter: wait) : .refused(failure, retryAfter: wait)
     }
 
     /// The token that fetches this app's tickets; nil while it is one that the configuration no longer asks for.
@@ -845,7 +848,7 @@ struct AppToken {
     mutating func configure(_ app: CredentialKey) {
         if app.account != self.app.account {
             // What was true of the previous account says nothing about this one.
-            trouble = nil
+            lastFailure = nil
             failures = 0
             backoff = nil
         }
@@ -855,7 +858,8 @@ struct AppToken {
 
     /// The next fetch or, after trouble that the watch can clear, the next check.
     private func nextAttempt(_ context: Context) -> Instant? {
-        let isWatched = trouble != nil && usableCredential(at: context.now) != nil && (watchesByFetching || isUnwatched)
+        let isWatched =
+            lastFailure != nil && usableCredential(at: context.now) != nil && (watchesByFetching || isUnwatched)
         return nextFetch(context).map { min($0.at, isWatched ? max(nextWatch, backoff?.until ?? .origin) : .never) }
     }
 
@@ -876,7 +880,7 @@ struct AppToken {
             isOfAnotherAccount: isOfAnotherAccount,
             promisedUntil: death != nil ? .origin : doubtSince.map { $0 + schedule.usableOverlap },
             doubtShowsAt: death != nil ? .origin : doubtSince.map { $0 + schedule.callTimeout } ?? .never,
-            trouble: trouble,
+            lastFailure: lastFailure,
             nextAttempt: nextAttempt(context),
             rotationsToday: limiter.rotations,
             earlyDeaths: earlyDeaths.count,
@@ -887,14 +891,5 @@ struct AppToken {
             isWithheld: context.situation.isIsolated && needsRotation,
             isOutOfStep: isOutOfStep(context)
         )
-    }
-}
-
-extension Trouble {
-    fileprivate static let lateAnnouncement = Trouble("late-announcement")
-
-    fileprivate var leavesDeadToken: Bool {
-        get { self["dead"] != nil }
-        set { self["dead"] = newValue ? "yes" : nil }
     }
 }

@@ -143,15 +143,15 @@ package enum CallOutcome: Hashable, Sendable {
     /// WeChat answered with an errcode; nothing was rotated.
     case refused(Refusal)
     /// The request never left; nothing was rotated.
-    case notSent(Trouble)
+    case notSent(FetchFailure)
     /// The request may have been carried out; `isLate` if it may even have left after its deadline.
-    case unknown(Trouble, isLate: Bool = false)
+    case unknown(FetchFailure, isLate: Bool = false)
 
     var contact: Contact {
         switch self {
         case .issued: .met
-        case .refused(let refusal): refusal.trouble.contact
-        case .notSent(let trouble), .unknown(let trouble, _): trouble.contact
+        case .refused(let refusal): refusal.failure.contact
+        case .notSent(let failure), .unknown(let failure, _): failure.contact
         }
     }
 }
@@ -164,9 +164,9 @@ package enum ProbeOutcome: Hashable, Sendable {
     /// WeChat refused the question itself, for example because its quota is used up.
     case refused(Refusal)
     /// WeChat could not be asked.
-    case inconclusive(Trouble)
+    case inconclusive(FetchFailure)
 
-    var contact: Contact { if case .inconclusive(let trouble) = self { trouble.contact } else { .met } }
+    var contact: Contact { if case .inconclusive(let failure) = self { failure.contact } else { .met } }
 }
 
 /// An errcode from WeChat and what it means for the next attempt.
@@ -182,10 +182,10 @@ package struct Refusal: Hashable, Sendable {
     }
 
     /// WeChat's code and its meaning.
-    package var trouble: Trouble
+    package var failure: FetchFailure
     /// When to try again.
     package var reaction: Reaction
 
     /// Describes a refusal.
-    package init(trouble: Trouble, reaction: Reaction) { (self.trouble, self.reaction) = (trouble, reaction) }
+    package init(failure: FetchFailure, reaction: Reaction) { (self.failure, self.reaction) = (failure, reaction) }
 }

@@ -82,7 +82,7 @@ struct Lease {
     mutating func isUnfit(after contact: Contact, at now: Instant) -> Bool {
         guard contact != .untried else { return false }
         failedCalls = contact == .failed ? failedCalls + 1 : 0
-        guard contact == .shutOut || failedCalls >= Schedule.failuresBeforeResigning else { return false }
+        guard contact == .addressRejected || failedCalls >= Schedule.failuresBeforeResigning else { return false }
         unfitUntil = now + Schedule.unfitPeriod
         return true
     }

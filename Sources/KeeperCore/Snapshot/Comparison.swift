@@ -34,10 +34,10 @@ package struct Comparison: Equatable, Sendable {
             let kinds = distinct.filter { $0.alarmKind == alarmKind }
             for kind in kinds.prefix(mostListed) {
                 let peers = byKind[kind, default: []].map(\.peer)
-                alarms.append(Alarm(alarmKind, kind.trouble(between: node, and: peers)))
+                alarms.append(.differs(kind, node: node, peers: peers))
             }
             if kinds.count > mostListed {
-                alarms.append(Alarm(alarmKind, Trouble("more-differences", ["count": "\(kinds.count - mostListed)"])))
+                alarms.append(.moreDifferences(alarmKind, count: kinds.count - mostListed))
             }
         }
         return alarms

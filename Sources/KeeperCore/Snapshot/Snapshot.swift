@@ -52,18 +52,17 @@ package struct Snapshot: Sendable {
     /// What a person should look at; see `NodeState.reportsOnApps` for who reports on apps and missing nodes.
     package func alarms(at now: Instant) -> [Alarm] {
         guard !node.isDraining else { return [] }
-        var alarms = reasonsNotReady(at: now).prefix(1).map { Alarm(.notReady, $0.trouble) } + shellAlarms
+        var alarms = reasonsNotReady(at: now).prefix(1).map(Alarm.notReady) + shellAlarms
         if let refusal = node.storeRefusal {
-            alarms.append(Alarm(isSingleNode ? .stateFile : .storeRefuses, refusal))
+            alarms.append(isSingleNode ? .stateFile(refusal) : .storeRefuses(refusal))
         } else if !node.isStoreReachable {
-            let trouble = Trouble("redis-unreachable", ["cause": node.tickError.map { .trouble($0.trouble) }])
-            alarms.append(isSingleNode ? Alarm(.stateFile, Trouble("disk-slow")) : Alarm(.storeUnreachable, trouble))
+            alarms.append(isSingleNode ? .stateFile(nil) : .storeUnreachable(cause: node.tickError))
         } else if node.leader(at: now) == nil {
-            alarms.append(Alarm(.noLeader, Trouble("no-leader")))
+            alarms.append(.noLeader)
         }
-        if now < node.foreignDataUntil { alarms.append(Alarm(.foreignWriting, Trouble("redis-foreign"))) }
+        if now < node.foreignDataUntil { alarms.append(.foreignWriting) }
         if let namesake = node.namesake, now < namesake.until {
-            alarms.append(Alarm(.nameContested, Trouble("name-contested", ["address": .text(namesake.address)])))
+            alarms.append(.nameContested(address: namesake.address))
         }
         if node.reportsOnApps(at: now) { alarms += clusterAlarms(at: now) }
         // The leader is the yardstick: a node that differs from it says so.
@@ -73,9 +72,7 @@ package struct Snapshot: Sendable {
 
     /// The alarms about apps and missing nodes, whether or not this node leads.
     package func clusterAlarms(at now: Instant) -> [Alarm] {
-        let missing = node.members.filter(\.isMissing).map {
-            Alarm(.nodeMissing, Trouble("node-missing", ["node": "\($0.member.name)", "time": .duration($0.silence)]))
-        }
+        let missing = node.members.filter(\.isMissing).map { Alarm.nodeMissing($0.member.name, silence: $0.silence) }
         // A ticket cannot be fetched without its app's token, and one alarm is enough for both.
         let tokenless = Set(apps.lazy.filter { !$0.works(at: now) }.map(\.app.id))
         let reported = apps.lazy.filter { $0.app.owner.map(tokenless.contains) != true }
@@ -125,7 +122,7 @@ package struct NodeState: Sendable {
     var holder: Member?
     var leaseEnd = Instant.origin
     var isStoreReachable = false
-    var storeRefusal: Trouble?
+    var storeRefusal: StoreRefusal?
     var tickError: StoreError?
     var foreignDataUntil = Instant.origin
     var namesake: (address: String, until: Instant)?
@@ -161,7 +158,7 @@ package struct AppState: Equatable, Sendable {
     /// When the doubt stops being an ordinary call in progress.
     var doubtShowsAt = Instant.never
     /// Why the last call failed.
-    package var trouble: Trouble?
+    package var lastFailure: FetchFailure?
     /// When the next call is due; a follower's core does not know.
     package var nextAttempt: Instant?
     var rotationsToday = 0
@@ -185,7 +182,7 @@ package struct AppState: Equatable, Sendable {
     package func reading(staleAt: Instant, at now: Instant) -> Reading? {
         guard let credential, isValid(at: now) else { return nil }
         // Dead and with a wrong AppSecret: the secret was most likely reset, and callers need the reason.
-        guard works(at: now) || trouble?.code != "wrong-secret" else { return nil }
+        guard works(at: now) || lastFailure?.weChatError?.kind != .wrongSecret else { return nil }
         let promised = min(promisedUntil ?? .never, credential.expiresAt)
         let seconds = (promised - now).wholeSeconds
         return Reading(
@@ -206,7 +203,7 @@ package struct AppState: Equatable, Sendable {
     func isValid(at now: Instant) -> Bool { now < servedUntil }
     /// A dead token is normally still served, in case the verdict was wrong, but operators are told that there is none.
     func works(at now: Instant) -> Bool { isValid(at: now) && promisedUntil != .origin }
-    func isWell(at now: Instant) -> Bool { isValid(at: now) && !isInDoubt(at: now) && trouble == nil }
+    func isWell(at now: Instant) -> Bool { isValid(at: now) && !isInDoubt(at: now) && lastFailure == nil }
     private func isInDoubt(at now: Instant) -> Bool { now >= doubtShowsAt }
 
     /// The same without its secret.
@@ -222,7 +219,7 @@ package struct AppState: Equatable, Sendable {
             life: credential?.life,
             age: credential.map { now - $0.fetchedAt },
             isInDoubt: isInDoubt(at: now),
-            trouble: trouble,
+            lastFailure: lastFailure,
             nextAttempt: nextAttempt.map { ($0 - now).atLeastZero },
             rotationsToday: rotationsToday,
             externalRotations: deaths.flatMap { $0.age < Schedule.day ? $0 : nil }
@@ -232,22 +229,19 @@ package struct AppState: Equatable, Sendable {
     func alarms(isSingleNode: Bool, at now: Instant) -> [Alarm] {
         var alarms: [Alarm] = []
         if !works(at: now) {
-            var cause = trouble
-            if trouble == nil, isOfAnotherAccount { cause = Trouble("other-account") }
-            if app.line == .classic, isWithoutStore, !isSingleNode { cause = Trouble("classic-needs-redis") }
-            let trouble = Trouble("no-token", ["token": .text(app.id.noun), "cause": cause.map { .trouble($0) }])
-            alarms.append(Alarm(.noToken, trouble, app: app.id))
+            var cause = lastFailure
+            if lastFailure == nil, isOfAnotherAccount { cause = FetchFailure(.otherAccount) }
+            if app.line == .classic, isWithoutStore, !isSingleNode { cause = FetchFailure(.needsStore) }
+            alarms.append(.noToken(app.id, cause))
         } else if let credential, app.line == .classic, isWithoutStore, !isSingleNode {
             let left = min(promisedUntil ?? .never, credential.expiresAt) - now
-            let trouble = Trouble("classic-expiring", ["time": .duration(left.atLeastZero)])
-            alarms.append(Alarm(.classicExpiring, trouble, app: app.id))
+            alarms.append(.classicExpiring(app.id, timeLeft: left.atLeastZero))
         }
-        if let trouble {
-            let trouble = Trouble("failing", ["token": .text(app.id.noun), "cause": .trouble(trouble)])
-            alarms.append(Alarm(isStopped ? .stopped : .failing, trouble, app: app.id))
+        if let lastFailure {
+            alarms.append(isStopped ? .stopped(app.id, lastFailure) : .failing(app.id, lastFailure))
         }
         if let lastEarlyDeath, now - lastEarlyDeath < Schedule.earlyDeathMemory {
-            alarms.append(Alarm(.externalRotation, .earlyDeath(isSingleNode: isSingleNode), app: app.id))
+            alarms.append(.externalRotation(app.id, isSingleNode: isSingleNode))
         }
         return alarms
     }

@@ -4,7 +4,7 @@ package struct NodeHealth: Equatable, Sendable {
     package enum Role: String, Sendable { case follower, leader }
 
     /// Why callers should not be sent to a node.
-    package enum ReasonNotReady: String, Sendable, CaseIterable {
+    package enum ReasonNotReady: String, Codable, Sendable, CaseIterable {
         /// It is shutting down.
         case draining
         /// Its loop has stopped.
@@ -16,9 +16,6 @@ package struct NodeHealth: Equatable, Sendable {
         case noValidToken
         /// It has lost the store, and cannot check its classic tokens, or has a dead one and reaches no peer.
         case outOfStep
-
-        /// The reason for people.
-        package var trouble: Trouble { Trouble("not-ready.\(rawValue)") }
     }
 
     /// The most entries in `ill`.
@@ -37,7 +34,7 @@ package struct NodeHealth: Equatable, Sendable {
     /// Whether the last tick succeeded.
     package var isStoreReachable: Bool
     /// The error that the store answers with.
-    package var storeRefusal: Trouble?
+    package var storeRefusal: StoreRefusal?
     /// The time since the store last confirmed what the node knows; nil if it never has.
     package var syncAge: Duration?
     /// Empty if the node is ready.
@@ -91,7 +88,7 @@ package struct AppStatus: Equatable, Sendable {
     /// Whether it is dead, or a call may have replaced it.
     package var isInDoubt: Bool
     /// Why the last call failed.
-    package var trouble: Trouble?
+    package var lastFailure: FetchFailure?
     /// The time until the next call; a follower knows it only after WeChat has refused one.
     package var nextAttempt: Duration?
     /// The rotations that this node has seen in its current period of 24 hours.
@@ -99,7 +96,7 @@ package struct AppStatus: Equatable, Sendable {
     /// Nil unless a token died early within the last day.
     package var externalRotations: ExternalRotations?
     /// Whether it is valid, not in doubt, and the last call succeeded.
-    package var isWell: Bool { left ?? .zero > .zero && !isInDoubt && trouble == nil }
+    package var isWell: Bool { left ?? .zero > .zero && !isInDoubt && lastFailure == nil }
 }
 
 /// Tokens that ended although no node of this cluster replaced them.
@@ -108,51 +105,4 @@ package struct ExternalRotations: Hashable, Sendable {
     package var count: Int
     /// The time since the last one.
     package var age: Duration
-}
-
-/// Something that a person should look at.
-package struct Alarm: Hashable, Codable, Sendable {
-    /// The names that monitoring sees, the gravest first.
-    package enum Kind: String, Codable, Sendable, CaseIterable {
-        case notReady = "not-ready"
-        case storeUnreachable = "redis-unreachable"
-        case storeRefuses = "redis-refusing"
-        /// A single node cannot use its disk.
-        case stateFile = "state-file"
-        case foreignWriting = "redis-foreign"
-        case noLeader = "no-leader"
-        case noToken = "no-token"
-        /// The node runs on with its previous configuration, and may not start again.
-        case reloadFailed = "reload-failed"
-        /// A classic token cannot be renewed while the store is away.
-        case classicExpiring = "classic-expiring"
-        case nameContested = "name-contested"
-        case clientsDiffer = "clients-differ"
-        case appsDiffer = "apps-differ"
-        /// WeChat rejects the app's configuration.
-        case stopped
-        /// WeChat refuses calls through this node's gateway.
-        case addressRefused = "address-refused"
-        case externalRotation = "external-rotation"
-        case nodeMissing = "node-missing"
-        case failing
-    }
-
-    /// The app; nil if the alarm is about the node or the cluster.
-    package var app: AppID?
-    /// Its name.
-    package var kind: Kind
-    /// What is wrong.
-    package var trouble: Trouble
-
-    /// How long the token has left, if the alarm is `classicExpiring`.
-    package var timeLeft: Duration? {
-        guard kind == .classicExpiring, case .duration(let time) = trouble["time"] else { return nil }
-        return time
-    }
-
-    /// Describes an alarm.
-    package init(_ kind: Kind, _ trouble: Trouble, app: AppID? = nil) {
-        (self.kind, self.trouble, self.app) = (kind, trouble, app)
-    }
 }

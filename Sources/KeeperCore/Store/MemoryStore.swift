@@ -65,11 +65,13 @@ package struct MemoryStore: Sendable {
                 return record
             }
 
-        case .put(let app, let credential, let trouble, let version, let placeholder, let isInDoubt):
+        case .put(let app, let credential, let failure, let version, let placeholder, let isInDoubt):
             return update(app, at: time) { found in
                 var record = found ?? Record()
                 guard record.version == version else { return nil }
-                (record.version, record.credential, record.trouble) = (credential?.version ?? 0, credential, trouble)
+                (record.version, record.credential, record.lastFailure) = (
+                    credential?.version ?? 0, credential, failure
+                )
                 if found == nil { record.call = placeholder }
                 if isInDoubt { record.isInDoubt = true }
                 return record

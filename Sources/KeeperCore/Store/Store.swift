@@ -16,7 +16,7 @@ package indirect enum StoreCommand: Equatable, Sendable {
     ///
     /// It restores lost records and publishes the results of calls that rotate nothing. A record that it creates gets
     /// `placeholder` as its open call.
-    case put(AppID, Credential?, Trouble?, over: UInt64, placeholder: OpenCall, isInDoubt: Bool)
+    case put(AppID, Credential?, FetchFailure?, over: UInt64, placeholder: OpenCall, isInDoubt: Bool)
 }
 
 /// What every node sends a few times per second.
@@ -100,7 +100,7 @@ package struct SeenMember: Hashable, Sendable {
 
 /// What the store holds for one credential.
 ///
-/// Only `credential` and `trouble` are sealed. Anyone who can write to Redis can forge the rest.
+/// Only `credential` and `lastFailure` are sealed. Anyone who can write to Redis can forge the rest.
 package struct Record: Equatable, Codable, Sendable {
     /// What `begin` compares.
     package struct Revision: Equatable, Sendable {
@@ -115,7 +115,7 @@ package struct Record: Equatable, Codable, Sendable {
     /// Nil if there is none or its seal does not open.
     package var credential: Credential?
     /// Why the last call failed.
-    package var trouble: Trouble?
+    package var lastFailure: FetchFailure?
     /// A call that was announced and not closed.
     package var call: OpenCall?
     /// Whether WeChat may have issued a newer token than this one.
@@ -177,24 +177,4 @@ package struct StoreReply: Equatable, Sendable {
 
     /// An answer without content.
     package init(server: UInt64, time: Instant) { (self.server, self.time) = (server, time) }
-}
-
-/// Why a command has no answer.
-package enum StoreError: Error, Hashable, Sendable {
-    /// There is no connection.
-    case unreachable(Trouble)
-    /// No answer came in time; the command may have run, or may still run.
-    case timedOut
-    /// The store answered with an error.
-    case rejected(Trouble)
-
-    /// The error for people.
-    package var trouble: Trouble {
-        switch self {
-        case .unreachable(let trouble), .rejected(let trouble): trouble
-        case .timedOut: Trouble("no-answer")
-        }
-    }
-
-    var refusal: Trouble? { if case .rejected(let refusal) = self { refusal } else { nil } }
 }

@@ -103,12 +103,7 @@ struct AlarmBook {
     private static func grouped(_ alarms: [Alarm]) -> [[Alarm]] {
         let sorted = alarms.sorted { $0.app?.rawValue ?? "" < $1.app?.rawValue ?? "" }
         return Alarm.Kind.allCases.flatMap { kind in
-            Dictionary(grouping: sorted.filter { $0.kind == kind }) { alarm -> [AnyHashable] in
-                let cause = alarm.rootCause
-                let minutes = alarm.timeLeft.map { $0.wholeSeconds / 60 }
-                let names = [cause["node"], cause["name"], cause["address"]]
-                return [cause.code, cause.errcode, names, minutes, alarm.app?.noun]
-            }.values.sorted(by: isMoreUrgent)
+            Dictionary(grouping: sorted.filter { $0.kind == kind }, by: GroupKey.init).values.sorted(by: isMoreUrgent)
         }
     }
 
@@ -126,17 +121,34 @@ struct AlarmBook {
     }
 }
 
+/// What alarms of one kind must have in common to share a line of a message.
+private struct GroupKey: Hashable {
+    let subjectName: String?
+    let noun: String?
+    let failure: FetchFailure.Reason?
+    let rejectedNode: NodeName?
+    let rejectedAddress: Excerpt?
+    let minutesLeft: Int64?
+
+    init(_ alarm: Alarm) {
+        subjectName = alarm.subjectName
+        noun = alarm.app?.noun
+        failure = alarm.failure?.signature
+        rejectedNode = alarm.failure?.weChatError?.node
+        rejectedAddress = alarm.failure?.weChatError?.address
+        minutesLeft = alarm.timeLeft.map { $0.wholeSeconds / 60 }
+    }
+}
+
 /// What an alarm is about; kinds that turn into each other share a subject, so there is no false all-clear between them.
 struct Subject: Hashable {
     let app: AppID?
     let kind: Alarm.Kind
-    /// The node that is missing, or the app or client in which nodes differ.
-    private var name: Trouble.Argument?
+    private var name: String?
 
     init(_ alarm: Alarm) {
         self.init(alarm.app, alarm.kind)
-        if kind == .nodeMissing { name = alarm.trouble["node"] }
-        if kind == .appsDiffer || kind == .clientsDiffer { name = alarm.trouble["name"] }
+        name = alarm.subjectName
     }
 
     init(_ app: AppID?, _ kind: Alarm.Kind) {
@@ -146,7 +158,14 @@ struct Subject: Hashable {
 }
 
 extension Alarm {
-    var rootCause: Trouble { trouble.cause ?? trouble }
+    /// The node that is missing, or the app or client in which nodes differ.
+    fileprivate var subjectName: String? {
+        switch self {
+        case .nodeMissing(let node, _): node.rawValue
+        case .differs(let difference, _, _): difference.item?.name
+        default: nil
+        }
+    }
 
     /// What `Snapshot.alarms` leaves out while this alarm lasts, although it may not be over.
     fileprivate var hiddenSubjects: [Subject] {
@@ -158,8 +177,12 @@ extension Alarm {
 
     /// Whether it calls for another remedy than the alarm that was sent.
     fileprivate func isNews(after sent: Alarm) -> Bool {
-        if kind == .storeRefuses { return trouble.code != sent.trouble.code }
+        if case .storeRefuses(let refusal) = self {
+            guard case .storeRefuses(let sentRefusal) = sent else { return true }
+            return refusal.redisReason != sentRefusal.redisReason
+        }
         // -1 only means that WeChat is busy.
-        return kind != .noToken && rootCause.errcode ?? 0 > 0 && rootCause.errcode != sent.rootCause.errcode
+        guard kind != .noToken, let errcode = failure?.errcode, errcode > 0 else { return false }
+        return errcode != sent.failure?.errcode
     }
 }

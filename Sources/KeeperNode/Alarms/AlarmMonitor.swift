@@ -21,14 +21,14 @@ struct AlarmMonitor {
     func run() async {
         var book = AlarmBook()
         var logged: Set<Subject> = []
-        var lastFailure: Trouble?
+        var lastFailure: Message?
         while (try? await Task.sleep(for: Self.period)) != nil {
             let (alarms, unowned, now) = current()
             // A node that is leaving shows no alarms, which must not count as an all-clear.
             guard !table.isDraining else { return }
             let loggable = alarms.filter { Self.loggedKinds.contains($0.kind) }
             for alarm in loggable where !logged.contains(Subject(alarm)) {
-                logger.log(alarm.trouble, metadata: table.metadata(of: alarm.app))
+                logger.log(alarm.message, metadata: table.metadata(of: alarm.app))
             }
             logged = Set(loggable.map(Subject.init))
 

@@ -32,7 +32,7 @@ struct Webhook {
     /// Posts one message, once; `more` counts the alarms that did not fit.
     ///
     /// No error shows any part of the URL.
-    func post(_ groups: [AlarmGroup], more: Int) async throws(Trouble) {
+    func post(_ groups: [AlarmGroup], more: Int) async throws(Message) {
         let failure: String?
         do {
             let (url, body) = try message(groups, more: more, at: .now)
@@ -45,7 +45,7 @@ struct Webhook {
         } catch {
             failure = (error as? CurlError).map { "\($0.cause)" } ?? "URL"
         }
-        if let failure { throw Trouble("webhook-failed", ["error": .text(failure)]) }
+        if let failure { throw Message.webhookFailed(error: failure) }
     }
 
     /// Robots answer 200 even to a message that they drop; WeCom and DingTalk then set `errcode`, Feishu `code`.
@@ -81,31 +81,31 @@ struct Webhook {
     }
 
     func text(of groups: [AlarmGroup], more: Int) -> String {
-        func words(_ trouble: Trouble) -> String { trouble.text(in: settings.language) }
-        var lines = [words(Trouble("alarm.title", ["cluster": cluster.map { "\($0)" }, "node": "\(node)"]))]
+        var lines = [Localized.alarmTitle(cluster: cluster, node: node)]
+        let blank = Localized(verbatim: "")
         for group in groups {
             // "No token" already gives the reason.
             let tokenless = groups.filter { $0.state == group.state && $0.alarms[0].kind == .noToken }
             let isRepeat = tokenless.contains { $0.alarms.map(\.app) == group.alarms.map(\.app) }
             if isRepeat, Subject(group.alarms[0]).kind == .failing { continue }
-            let trouble = group.alarms[0].trouble
-            let line = Trouble("alarm.\(group.state.rawValue)", ["apps": names(in: group), "cause": .trouble(trouble)])
-            lines += ["", words(line)]
-            guard group.state != .cleared, let advice = trouble.advice(in: settings.language) else { continue }
-            let remedy = words(Trouble("alarm.advice")) + (settings.language == .chinese ? "" : " ") + advice
-            if !lines.contains(remedy) { lines.append(remedy) }
+            let message = group.alarms[0].message
+            lines += [blank, headline(of: group, saying: message)]
+            guard group.state != .cleared, let advice = Localized.whatToDo(about: message) else { continue }
+            if !lines.contains(advice) { lines.append(advice) }
         }
-        if more > 0 { lines += ["", words(Trouble("alarm.more", ["count": "\(more)"]))] }
-        return lines.joined(separator: "\n")
+        if more > 0 { lines += [blank, .moreAlarms(count: more)] }
+        return lines.map { $0.text(in: settings.language) }.joined(separator: "\n")
     }
 
-    private func names(in group: AlarmGroup) -> Trouble.Argument? {
+    private func headline(of group: AlarmGroup, saying message: Message) -> Localized {
         let ids = group.alarms.compactMap(\.app)
-        guard !ids.isEmpty else { return nil }
         let names = ids.prefix(Self.mostNames).map { app($0)?.label ?? $0.rawValue }
-        let list = Trouble.Argument.text(names.joined(separator: settings.language == .chinese ? "、" : ", "))
-        return ids.count == names.count
-            ? list : .trouble(Trouble("alarm.apps", ["apps": list, "count": "\(ids.count)"]))
+        let apps = ids.isEmpty ? nil : Localized.appList(names, total: ids.count)
+        return switch group.state {
+        case .raised: .alarmRaised(message, apps: apps)
+        case .lasting: .alarmLasting(message, apps: apps)
+        case .cleared: .alarmCleared(message, apps: apps)
+        }
     }
 
     /// The body of the format `json`.
@@ -125,15 +125,16 @@ struct Webhook {
     private func document(_ groups: [AlarmGroup], more: Int, text: String) -> Document {
         let entries = groups.flatMap { group in
             group.alarms.prefix(Self.mostListed).map { alarm in
-                Document.Entry(
+                let message = alarm.message
+                return Document.Entry(
                     state: group.state.rawValue,
                     kind: alarm.kind.rawValue,
-                    severity: alarm.trouble.severity.rawValue,
-                    summary: alarm.trouble.text(in: settings.language),
-                    advice: alarm.trouble.advice(in: settings.language),
+                    severity: message.severity.rawValue,
+                    summary: message.text(in: settings.language),
+                    advice: message.advice(in: settings.language),
                     appid: alarm.app?.rawValue,
                     name: alarm.app.flatMap(app)?.name,
-                    errcode: alarm.rootCause.errcode
+                    errcode: message.errcode
                 )
             }
         }

@@ -115,7 +115,7 @@ struct Metrics {
         addEach("credential_left_seconds", "Time until it expires; 0 if there is none.") { Int($0.secondsLeft) }
         addEach("credential_uncertain", "Whether it is dead or may have been replaced.") { $0.isInDoubt ? 1 : 0 }
         addEach("credential_errcode", "WeChat's last errcode; -1 if it did not answer, 0 after a success.") {
-            $0.trouble.map { $0.errcode ?? -1 } ?? 0
+            $0.lastFailure.map { $0.errcode ?? -1 } ?? 0
         }
         addEach("credential_external_rotations", "How often it ended early.") { $0.externalRotations?.count ?? 0 }
         addEach("credential_rotations_today", "Renewals in the current 24 hours.", value: \.rotationsToday)

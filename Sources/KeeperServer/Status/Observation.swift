@@ -53,8 +53,8 @@ extension KeeperServer {
                 node: entry.node,
                 what: entry.what,
                 outcome: entry.outcome,
-                summary: entry.summary.text(in: context.language),
-                reason: entry.reason?.text(in: context.language),
+                summary: entry.event.message.text(in: context.language),
+                reason: entry.event.reason?.text(in: context.language),
                 client: entry.client,
                 appid: entry.app?.rawValue,
                 name: entry.app.flatMap(context.name),
@@ -72,17 +72,17 @@ extension KeeperServer {
                 Response(json: HistoryDocument(terms: terms.map(translate), rotations: rotations.map(translate)))
             }
         } catch let error as StoreError {
-            throw Failure(.serviceUnavailable, Trouble("history-unreadable", ["cause": .trouble(error.trouble)]))
+            throw Failure(.serviceUnavailable, .historyUnreadable(cause: error.message))
         }
     }
 
     /// Negative once the certificate has expired; nil without TLS.
     var certificateLeft: Duration? { certificateExpiry.map { .seconds($0 - Int(Date().timeIntervalSince1970)) } }
 
-    private var certificateWarnings: [Trouble] {
+    private var certificateWarnings: [Message] {
         guard let left = certificateLeft, left < .seconds(7 * 86_400) else { return [] }
         return [
-            left > .zero ? Trouble("certificate-expiring", ["time": .duration(left)]) : Trouble("certificate-expired")
+            left > .zero ? .certificateExpiring(timeLeft: left) : .certificateExpired
         ]
     }
 
@@ -126,7 +126,7 @@ final class RenderQueue: Sendable {
     ) async throws -> Response {
         try waiting.withLock { waiting in
             guard waiting[client?.id, default: 0] < Self.mostPerClient else {
-                throw Failure(.tooManyRequests, Trouble("too-many-queries"), retryAfter: .seconds(1))
+                throw Failure(.tooManyRequests, .tooManyQueries, retryAfter: .seconds(1))
             }
             waiting[client?.id, default: 0] += 1
         }
@@ -152,16 +152,12 @@ extension ServerContext {
     func choice(_ name: String, among allowed: [String]) throws -> String {
         let found = (query[name] ?? allowed[0]).printable()
         if allowed.contains(found) { return found }
-        let list = allowed.joined(separator: ", ")
-        throw Failure(
-            .badRequest,
-            Trouble("bad-choice", ["name": "\(name)", "found": "\(found)", "allowed": "\(list)"])
-        )
+        throw Failure(.badRequest, .badChoice(name: name, found: found, allowed: allowed))
     }
 
     fileprivate func number(_ name: String, upTo most: Int) throws -> Int? {
         guard let found = query[name] else { return nil }
         if let number = Int(found), (1...most).contains(number) { return number }
-        throw Failure(.badRequest, Trouble("bad-number", ["name": "\(name)", "found": "\(found)", "most": "\(most)"]))
+        throw Failure(.badRequest, .badNumber(name: name, found: found, max: most))
     }
 }

@@ -24,17 +24,23 @@ struct StatusBuilder {
         var limit: Int
     }
 
-    /// - Parameter warnings: troubles that only the server knows of.
+    /// Something that is wrong, with all the apps that it affects.
+    private struct Finding {
+        let message: Message
+        var apps: [AppID] = []
+    }
+
+    /// - Parameter warnings: what only the server knows of.
     func document(
         _ selection: Selection,
         cluster: String?,
         reads: Int,
         measurements: Measurements,
-        warnings: [Trouble]
+        warnings: [Message]
     ) -> StatusDocument {
         let status = snapshot.status(at: now)
         let health = status.health
-        let concerns = concerns(from: troubles(in: status) + warnings.map { ($0, nil) }, among: status.apps)
+        let concerns = concerns(from: findings(in: status) + warnings.map { Finding(message: $0) }, among: status.apps)
         let (apps, listing) = list(selection, of: status.apps)
         func peer(_ seen: SeenMember) -> StatusDocument.Peer {
             let differences = snapshot.node.comparison.alarmsByPeer[seen.member.name, default: []]
@@ -50,7 +56,7 @@ struct StatusBuilder {
         }
         return StatusDocument(
             level: concerns.first?.level ?? .well,
-            summary: concerns.first?.summary ?? Trouble("all-well").text(in: language),
+            summary: concerns.first?.summary ?? Message.allWell.text(in: language),
             concerns: concerns,
             cluster: cluster,
             node: StatusDocument.Node(
@@ -83,7 +89,7 @@ struct StatusBuilder {
     }
 
     /// Everything wrong in the cluster, whichever node answers, without what merely follows from something else.
-    private func troubles(in status: NodeStatus) -> [(trouble: Trouble, app: AppID?)] {
+    private func findings(in status: NodeStatus) -> [Finding] {
         var alarms = status.alarms + snapshot.node.peers.flatMap(\.shellAlarms)
         if !snapshot.node.reportsOnApps(at: now) { alarms += snapshot.clusterAlarms(at: now) }
         // A node raises the alarm only about the leader, but its page compares it with every other node.
@@ -92,45 +98,53 @@ struct StatusBuilder {
         // A concern is worded after its first app, which should be the one with the least time.
         alarms.sort { ($0.timeLeft ?? .zero) < ($1.timeLeft ?? .zero) }
         let tokenless = Set(alarms.lazy.filter { $0.kind == .noToken }.map(\.app))
-        var troubles: [(trouble: Trouble, app: AppID?)] = alarms.compactMap { alarm in
+        alarms.removeAll { alarm in
             let isRepeated = (alarm.kind == .failing || alarm.kind == .stopped) && tokenless.contains(alarm.app)
-            return isRepeated || alarm.kind == .notReady ? nil : (alarm.trouble, alarm.app)
+            return isRepeated || alarm.kind == .notReady
         }
+
         let own = status.health.reasonsNotReady.filter { [.draining, .stuck, .outOfStep].contains($0) }
-        troubles = own.map { ($0.trouble, nil) } + troubles
-        troubles += status.apps.filter { $0.state == .uncertain }.map { (Trouble("in-doubt"), $0.app) }
-        if !troubles.contains(where: { $0.trouble.cause != nil }) {
-            let unfit = status.members.filter { !$0.isMissing && !$0.member.reachesWeChat }
-            troubles += unfit.map { (Trouble("node-unfit", ["node": "\($0.member.name)"]), nil) }
+        var findings = own.map { Finding(message: $0.message) } + Self.grouped(alarms)
+        let uncertain = status.apps.filter { $0.state == .uncertain }.map(\.app)
+        if !uncertain.isEmpty {
+            findings.append(Finding(message: .inDoubt, apps: uncertain))
         }
-        return troubles
+        if !alarms.contains(where: \.namesItsCause) {
+            let unfit = status.members.filter { !$0.isMissing && !$0.member.reachesWeChat }
+            findings += unfit.map { Finding(message: .nodeUnfit($0.member.name)) }
+        }
+        return findings
     }
 
-    /// Groups apps with the same trouble, since ten thousand may have it at once.
-    private func concerns(
-        from troubles: [(trouble: Trouble, app: AppID?)],
-        among apps: [AppStatus]
-    ) -> [StatusDocument.Concern] {
-        var groups: [(trouble: Trouble, apps: [AppID])] = []
-        for (trouble, app) in troubles {
-            if let app, let index = groups.firstIndex(where: { $0.trouble.isLike(trouble) }) {
-                groups[index].apps.append(app)
+    /// Groups apps with the same alarm and words only the first of each group, since ten thousand may have it at once.
+    private static func grouped(_ alarms: [Alarm]) -> [Finding] {
+        var groups: [[Alarm]] = []
+        for alarm in alarms {
+            if alarm.app != nil, let index = groups.firstIndex(where: { $0[0].isLike(alarm) }) {
+                groups[index].append(alarm)
             } else {
-                groups.append((trouble, app.map { [$0] } ?? []))
+                groups.append([alarm])
             }
         }
-        groups.sort { $0.trouble.severity > $1.trouble.severity }
-        return groups.prefix(Self.mostConcerns).map { trouble, ids in
-            let trouble = trouble.generalized(forManyApps: ids.count > 1)
-            let named = Set(ids.prefix(Self.mostAppsInConcern))
+        return groups.map { group in
+            let alarm = group[0].generalized(forManyApps: group.count > 1)
+            return Finding(message: alarm.message, apps: group.compactMap(\.app))
+        }
+    }
+
+    private func concerns(from findings: [Finding], among apps: [AppStatus]) -> [StatusDocument.Concern] {
+        let gravestFirst = findings.sorted { $0.message.severity > $1.message.severity }
+        return gravestFirst.prefix(Self.mostConcerns).map { finding in
+            let message = finding.message
+            let named = Set(finding.apps.prefix(Self.mostAppsInConcern))
             return StatusDocument.Concern(
-                code: trouble.code,
-                level: trouble.severity == .critical ? .bad : .attention,
-                errcode: trouble.errcode ?? trouble.cause?.errcode,
-                summary: trouble.text(in: language),
-                advice: trouble.advice(in: language),
+                code: message.code,
+                level: message.severity == .critical ? .bad : .attention,
+                errcode: message.errcode,
+                summary: message.text(in: language),
+                advice: message.advice(in: language),
                 apps: apps.filter { named.contains($0.app) }.map(credential),
-                appCount: ids.count
+                appCount: finding.apps.count
             )
         }
     }
@@ -143,7 +157,7 @@ struct StatusBuilder {
         func matches(_ app: AppStatus) -> Bool {
             let text = Array("\(app.app) \(name(app.app) ?? "")".lowercased().utf8)
             return text.indices.contains { text[$0...].starts(with: search) }
-                || app.trouble?.errcode?.description == selection.search
+                || app.lastFailure?.errcode?.description == selection.search
         }
         let rank: (AppStatus) -> Int =
             switch selection.order {
@@ -182,7 +196,9 @@ struct StatusBuilder {
             secondsLeft: app.left?.wholeSeconds,
             lifeSeconds: app.life?.wholeSeconds,
             ageSeconds: app.age?.wholeSeconds,
-            trouble: app.trouble.map { StatusDocument.Cause(errcode: $0.errcode, summary: $0.text(in: language)) },
+            trouble: app.lastFailure.map {
+                StatusDocument.Cause(errcode: $0.errcode, summary: $0.message.text(in: language))
+            },
             nextAttemptSeconds: app.nextAttempt?.wholeSeconds,
             rotationsToday: app.rotationsToday
         )
@@ -194,23 +210,57 @@ extension AppStatus {
 
     var state: StatusDocument.State {
         guard let left, left > .zero else { return .missing }
-        return trouble != nil ? .failing : isInDoubt ? .uncertain : .well
+        return lastFailure != nil ? .failing : isInDoubt ? .uncertain : .well
     }
 }
 
-extension Trouble {
-    /// The trouble without what belongs to one call, or to one app of many.
-    fileprivate func generalized(forManyApps: Bool) -> Trouble {
-        var copy = self
-        (copy["rid"], copy["cause"]) = (nil, cause.map { .trouble($0.generalized(forManyApps: forManyApps)) })
-        // curl's English would fill the headline; the history has it.
-        if code == "wechat-unreachable" { copy["detail"] = nil }
-        if forManyApps { copy["appid"] = "APPID" }
-        return copy
+extension Alarm {
+    /// Whether the alarm says why something fails, which makes a word about unfit nodes superfluous.
+    fileprivate var namesItsCause: Bool {
+        switch self {
+        case .noToken(_, .some), .stopped, .failing, .storeUnreachable(.some), .reloadFailed: true
+        default: false
+        }
     }
 
-    fileprivate func isLike(_ other: Trouble) -> Bool {
-        code == other.code && self["token"] == other["token"] && self["node"] == other["node"]
-            && cause?.code == other.cause?.code && cause?.errcode == other.cause?.errcode
+    /// Whether one concern can stand for both alarms.
+    fileprivate func isLike(_ other: Alarm) -> Bool {
+        guard failure?.signature == other.failure?.signature, app?.noun == other.app?.noun else { return false }
+        switch (self, other) {
+        case (.stopped, .failing), (.failing, .stopped):
+            return true
+        case (.addressRefused(_, let ours), .addressRefused(_, let theirs)):
+            return ours.weChatError?.node == theirs.weChatError?.node
+        default:
+            return kind == other.kind
+        }
+    }
+
+    /// The alarm without what belongs to one call, or to one app of many.
+    fileprivate func generalized(forManyApps: Bool) -> Alarm {
+        guard let failure = failure?.generalized(forManyApps: forManyApps) else { return self }
+        return switch self {
+        case .noToken(let app, _): .noToken(app, failure)
+        case .stopped(let app, _): .stopped(app, failure)
+        case .failing(let app, _): .failing(app, failure)
+        case .addressRefused(let app, _): .addressRefused(app, failure)
+        default: self
+        }
+    }
+}
+
+extension FetchFailure {
+    fileprivate func generalized(forManyApps: Bool) -> FetchFailure {
+        switch reason {
+        case .refused(var error):
+            error.requestID = nil
+            if forManyApps { error.app = nil }
+            return FetchFailure(refusedWith: error)
+        case .unreachable:
+            // curl's English would fill the headline; the history has it.
+            return FetchFailure(.unreachable(detail: nil), contact: contact)
+        default:
+            return self
+        }
     }
 }

@@ -37,7 +37,7 @@ package struct StatusDocument: Codable, Sendable {
 
     /// One trouble, with all the apps that have it.
     package struct Concern: Codable, Sendable {
-        /// The trouble's code in the message table.
+        /// See `Message.code`.
         package var code: String
         package var level: Level
         package var errcode: Int?

@@ -40,7 +40,7 @@ package actor FileStore: Store {
     package init(folder: String, logger: Logger) throws(StoreError) {
         let file = try StateFile(folder: folder)
         let found = try file.read()
-        if found == nil { logger.log(Trouble("state-damaged", ["path": .text(folder)])) }
+        if found == nil { logger.log(.stateDamaged(path: folder)) }
         let contents = found ?? StateFile.Contents()
         (self.file, saved, history) = (file, contents, contents.history)
         memory = MemoryStore(server: .random(in: 1 ... .max), records: contents.records)

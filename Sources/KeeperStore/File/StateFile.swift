@@ -39,7 +39,7 @@ final class StateFile: Sendable {
         )
         lock = try Descriptor(folder + "/state.lock", O_RDWR | O_CREAT)
         guard flock(lock.number, LOCK_EX | LOCK_NB) == 0 else {
-            throw errno == EWOULDBLOCK ? .rejected(Trouble("state-locked", ["path": .text(folder)])) : .file(folder)
+            throw errno == EWOULDBLOCK ? .rejected(.file(.locked, path: folder)) : .file(folder)
         }
         self.folder = folder
         if let found = try Self.secret(in: folder) {
@@ -90,7 +90,7 @@ final class StateFile: Sendable {
                     try Self.replace("state", in: folder, with: seal.seal(bytes: encode(contents), for: Self.purpose))
                     continuation.resume(returning: nil)
                 } catch {
-                    continuation.resume(returning: error as? StoreError ?? .rejected(Trouble(unexpected: error)))
+                    continuation.resume(returning: error as? StoreError ?? .rejected(.systemError(Excerpt("\(error)"))))
                 }
             }
         }
@@ -153,6 +153,6 @@ private struct Descriptor: ~Copyable {
 extension StoreError {
     /// Describes the system call on `path` that has just failed.
     static func file(_ path: String, code: Int32 = errno) -> StoreError {
-        .rejected(Trouble(code == ENOSPC || code == EDQUOT ? "disk-full" : "state-unusable", ["path": .text(path)]))
+        .rejected(.file(code == ENOSPC || code == EDQUOT ? .diskFull : .inaccessible, path: path))
     }
 }

@@ -48,7 +48,7 @@ final class RedisChannelHandler: ChannelInboundHandler {
             caller.resume(returning: result)
         }
         let timer = loop.assumeIsolated().scheduleTask(in: TimeAmount(max(timeLeft, Self.leastPatience))) {
-            self.close(because: Trouble("no-answer"))
+            self.close(because: .noAnswer)
         }
         requests.append(Request(commandCount: commands.count, deadline: deadline, timer: timer, promise: promise))
         context.writeAndFlush(wrapOutboundOut(buffer), promise: nil)
@@ -57,7 +57,7 @@ final class RedisChannelHandler: ChannelInboundHandler {
     /// Ends the connection.
     ///
     /// Commands that were sent may still run, so they fail with `timedOut`.
-    func close(because reason: Trouble = Trouble("connection-closed")) {
+    func close(because reason: ConnectionFailure = .closed) {
         end = end ?? .unreachable(reason)
         while let request = requests.popFirst() {
             request.timer.cancel()
@@ -70,8 +70,8 @@ final class RedisChannelHandler: ChannelInboundHandler {
         if let onMessage, reply[0].text == "message" { return onMessage() }
         guard !requests.isEmpty else {
             // A Redis that is full or in protected mode says so unasked.
-            if case .error(let line) = reply { end = end ?? .rejected(Trouble(redisError: line)) }
-            return close(because: Trouble("redis-err"))
+            if case .error(let line) = reply { end = end ?? .rejected(StoreRefusal(redisError: line)) }
+            return close(because: .unexpectedReply)
         }
         requests[requests.startIndex].replies.append(reply)
         guard let request = requests.first, request.replies.count == request.commandCount else { return }
@@ -86,7 +86,7 @@ final class RedisChannelHandler: ChannelInboundHandler {
             try decoder.feed(unwrapInboundIn(data))
             while let reply = try decoder.next() { deliver(reply) }
         } catch {
-            close(because: Trouble("redis-err"))
+            close(because: .unexpectedReply)
         }
     }
 
@@ -96,6 +96,6 @@ final class RedisChannelHandler: ChannelInboundHandler {
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
         let tlsFailure = TLSFailure(error, in: context.pipeline)
-        close(because: tlsFailure?.redisTrouble ?? Trouble(unexpected: error))
+        close(because: tlsFailure?.connectionFailure ?? .systemError(Excerpt("\(error)")))
     }
 }

@@ -25,9 +25,9 @@ enum RedisReply: Sendable, Equatable {
     /// The reply itself, unless it is an error.
     func get() throws(StoreError) -> RedisReply {
         guard case .error(let line) = self else { return self }
-        let trouble = Trouble(redisError: line)
-        ErrorTranscript.current?.record(line, as: trouble)
-        throw .rejected(trouble)
+        let refusal = StoreRefusal(redisError: line)
+        ErrorTranscript.current?.record(line, as: refusal)
+        throw .rejected(refusal)
     }
 }
 

@@ -38,7 +38,7 @@ import NIOSSL
             let (channel, handler) = try await Self.connect(to: endpoint, at: addresses, tls: tls?.context())
             (ip, self.handler) = (channel.remoteAddress?.ipAddress ?? endpoint.host, handler)
         } catch {
-            throw endpoint.unreachable(Self.reason(error))
+            throw endpoint.failure(causedBy: .unreachable(Self.reason(error)))
         }
         try await logIn()
     }
@@ -90,7 +90,7 @@ import NIOSSL
         } catch {
             defer { close() }
             if case .rejected = error { throw error }
-            throw endpoint.unreachable((handler.value.end ?? error).trouble)
+            throw endpoint.failure(causedBy: handler.value.end ?? error)
         }
     }
 
@@ -118,15 +118,15 @@ import NIOSSL
             }
     }
 
-    private static func reason(_ error: any Error) -> Trouble {
+    private static func reason(_ error: any Error) -> ConnectionFailure {
         switch error {
-        case is HostNames.Failure: Trouble("host-unknown")
-        case let failure as TLSFailure: failure.redisTrouble
+        case is HostNames.Failure: .hostUnknown
+        case let failure as TLSFailure: failure.connectionFailure
         case let error as NIOConnectionError:
-            error.connectionErrors.last.map { reason($0.error) } ?? Trouble("host-unknown")
-        case let error as IOError where error.errnoCode == ECONNREFUSED: Trouble("connection-refused")
-        case ChannelError.connectTimeout: Trouble("no-answer")
-        default: Trouble(unexpected: error)
+            error.connectionErrors.last.map { reason($0.error) } ?? .hostUnknown
+        case let error as IOError where error.errnoCode == ECONNREFUSED: .refused
+        case ChannelError.connectTimeout: .noAnswer
+        default: .systemError(Excerpt("\(error)"))
         }
     }
 }
@@ -134,8 +134,8 @@ import NIOSSL
 extension RedisEndpoint {
     var hasHostName: Bool { (try? SocketAddress(ipAddress: host, port: 0)) == nil }
 
-    fileprivate func unreachable(_ cause: Trouble) -> StoreError {
-        .unreachable(Trouble("at-address", ["address": .text(address), "cause": .trouble(cause)]))
+    fileprivate func failure(causedBy cause: StoreError) -> StoreError {
+        .unreachable(.server(address: address, cause: cause))
     }
 }
 

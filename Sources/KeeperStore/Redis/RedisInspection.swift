@@ -1,5 +1,6 @@
 package import Basics
 package import KeeperCore
+package import KeeperMessages
 import Logging
 
 /// What `wxkeeper check --live` finds out about Redis.
@@ -14,7 +15,7 @@ package struct RedisInspection: Sendable {
     /// The `host:port` that answered.
     package private(set) var address = ""
     /// Settings that should be changed.
-    package private(set) var warnings: [Trouble] = []
+    package private(set) var warnings: [Message] = []
     /// Set if a cluster of the same name uses another secret.
     package private(set) var otherSecret: Activity?
 
@@ -42,7 +43,7 @@ package struct RedisInspection: Sendable {
         let error = await ErrorTranscript.$current.withValue(transcript) {
             await inspect(cluster: cluster, route: route, secret: secret, hasMirrors: hasMirrors)
         }
-        if let error { throw Failure(error: error, reply: transcript.words(for: error.trouble, on: route)) }
+        if let error { throw Failure(error: error, reply: transcript.words(for: error, on: route)) }
     }
 
     private mutating func inspect(
@@ -98,7 +99,7 @@ package struct RedisInspection: Sendable {
         ]
         for command in commands {
             guard try await store.perform(command, before: deadline).isReplicated else {
-                throw .rejected(Trouble("redis-noacks"))
+                throw .rejected(.redis(.notReplicated))
             }
         }
         try await store.append([0], to: .terms, before: deadline)
@@ -129,7 +130,7 @@ package struct RedisInspection: Sendable {
 
 /// What `INFO` says, and what should be changed.
 struct ServerInfo {
-    static let noHints = Trouble("redis-no-subscribe")
+    static let noHints = Message.redisWithoutSubscribe
 
     private var fields: [Substring: String] = [:]
 
@@ -142,12 +143,12 @@ struct ServerInfo {
 
     var version: String? { fields["valkey_version"].map { "\($0) (Valkey)" } ?? fields["redis_version"] }
 
-    func warning(hasMirrors: Bool) -> Trouble? {
+    func warning(hasMirrors: Bool) -> Message? {
         let policy = fields["maxmemory_policy"] ?? ""
         // Only mirrors have a TTL, so the volatile policies leave the other keys alone.
         if policy.hasPrefix("allkeys-") || policy.hasPrefix("volatile-") && hasMirrors {
-            return Trouble("redis-evicts", ["policy": .text(policy)])
+            return .redisEvicts(policy: policy)
         }
-        return fields["run_id"] == nil || fields["master_replid"] == nil ? Trouble("redis-no-info") : nil
+        return fields["run_id"] == nil || fields["master_replid"] == nil ? .redisWithoutInfo : nil
     }
 }

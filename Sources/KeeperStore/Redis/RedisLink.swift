@@ -42,7 +42,7 @@ import KeeperCore
         if let failure, .now < failure.retryAt { throw failure.error }
         if attempt == nil { attempt = Task { await reconnect() } }
         guard let result = await attempt?.value(before: deadline) else {
-            throw failure?.error ?? .unreachable(Trouble("no-answer"))
+            throw failure?.error ?? .unreachable(.noAnswer)
         }
         return try result.get()
     }

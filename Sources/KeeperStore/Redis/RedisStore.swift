@@ -27,7 +27,7 @@ package final class RedisStore: Store {
     private let logger: Logger
     private let hasMirrors = Atomic(false)
     /// The last line on each topic, so that none is repeated.
-    private let logged = Mutex<[String: Trouble]>([:])
+    private let logged = Mutex<[String: Message]>([:])
 
     /// A store that connects with its first command.
     ///
@@ -85,7 +85,7 @@ package final class RedisStore: Store {
             } catch {
                 // The call is open all the same, and the node must learn that to close it.
                 reply.isReplicated = false
-                if case .rejected(let refusal) = error { log(refusal, on: "wait") }
+                if case .rejected(let refusal) = error { log(refusal.message, on: "wait") }
             }
         }
         return reply
@@ -100,7 +100,7 @@ package final class RedisStore: Store {
             return (try await connection.evaluate(script, before: deadline), connection.id)
         } catch {
             // A new connection logs in again, and may lead to the new master.
-            if ["redis-readonly", "redis-noauth", "redis-noreplicas"].contains(error.trouble.code) {
+            if [.readOnly, .passwordRequired, .tooFewReplicas].contains(error.refusal?.redisReason) {
                 connection.retire()
             }
             throw error
@@ -227,7 +227,7 @@ package final class RedisStore: Store {
         repeat {
             guard let connection = try? await commands.connection() else { continue }
             let ip = connection.endpoint.hasHostName ? " (\(connection.ip))" : ""
-            log(Trouble("redis-connected", ["address": .text(connection.endpoint.address + ip)]), on: "address")
+            log(.redisConnected(address: connection.endpoint.address + ip), on: "address")
             let isCurrent = last.map { $0.connection == connection.id && .now < $0.expiry } ?? false
             if !isCurrent, let info = try? await serverInfo() { last = (connection.id, info, .now + reviewPeriod) }
             log(last?.info.warning(hasMirrors: hasMirrors.load(ordering: .relaxed)), on: "settings")
@@ -237,8 +237,8 @@ package final class RedisStore: Store {
     /// Returns false if the task was cancelled.
     private func pause(for duration: Duration) async -> Bool { (try? await Task.sleep(for: duration)) != nil }
 
-    private func log(_ trouble: Trouble?, on topic: String) {
-        let previous = logged.withLock { exchange(&$0[topic], with: trouble) }
-        if let trouble, trouble != previous { logger.log(trouble) }
+    private func log(_ message: Message?, on topic: String) {
+        let previous = logged.withLock { exchange(&$0[topic], with: message) }
+        if let message, message != previous { logger.log(message) }
     }
 }

@@ -32,15 +32,15 @@ final class RedisTLS: Sendable {
 }
 
 extension TLSFailure {
-    var redisTrouble: Trouble {
+    var connectionFailure: ConnectionFailure {
         switch self {
-        case .unsupportedVersion: Trouble("redis-tls-version")
-        case .clientCertificateRejected: Trouble("redis-tls-client")
-        case .wrongHost: Trouble("redis-tls-name")
-        case .outOfDate: Trouble("redis-tls-date")
-        case .unknownAuthority: Trouble("redis-tls-authority")
-        case .closed: Trouble("connection-closed")
-        case .other(let detail): Trouble("redis-tls", ["detail": .text(detail)])
+        case .unsupportedVersion: .tls(.unsupportedVersion)
+        case .clientCertificateRejected: .tls(.clientCertificateRejected)
+        case .wrongHost: .tls(.wrongName)
+        case .outOfDate: .tls(.wrongDate)
+        case .unknownAuthority: .tls(.unknownAuthority)
+        case .closed: .closed
+        case .other(let detail): .tls(.other(detail: Excerpt(detail)))
         }
     }
 }

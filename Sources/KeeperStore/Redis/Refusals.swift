@@ -1,24 +1,49 @@
 import Basics
 import KeeperCore
 
-extension Trouble {
-    /// The errors that Redis names with a word of their own; each has a row `redis-WORD` in the message table.
-    static let redisCodes = [
-        "OOM", "MISCONF", "READONLY", "NOREPLICAS", "NOAUTH", "WRONGPASS", "NOPERM", "LOADING", "BUSY", "DENIED",
+extension StoreRefusal {
+    /// The errors that Redis names with a code of their own.
+    private static let redisCodes: KeyValuePairs<String, RedisReason> = [
+        "OOM": .outOfMemory,
+        "MISCONF": .cannotSave,
+        "READONLY": .readOnly,
+        "NOREPLICAS": .tooFewReplicas,
+        "NOAUTH": .passwordRequired,
+        "WRONGPASS": .wrongPassword,
+        "NOPERM": .noPermission,
+        "LOADING": .loading,
+        "BUSY": .busy,
+        "DENIED": .protectedMode,
     ]
 
-    /// Phrases that identify an error without a code of its own, or with a misleading one.
-    static let redisPhrases = [
-        ("The user executing the script can't", "NOPERM"), ("ACL failure in script", "NOPERM"),
-        ("WAIT cannot be used with", "READONLY"), ("MASTERDOWN ", "READONLY"), ("UNBLOCKED ", "READONLY"),
-        ("max number of clients", "MAXCLIENTS"), ("DB index", "DBINDEX"),
-        ("without any password configured", "NOPASS"), ("no password is set", "NOPASS"),
-        ("invalid password", "WRONGPASS"), ("unauthenticated", "NOAUTH"),
-        ("MOVED ", "CLUSTER"), ("CLUSTERDOWN ", "CLUSTER"), ("CROSSSLOT ", "CLUSTER"), ("cluster mode", "CLUSTER"),
-        ("for redis cluster", "CLUSTER"), ("same slot", "CLUSTER"),
-        ("after non deterministic", "VERSION"), ("rong number of arg", "VERSION"),
-        ("nknown Redis command", "COMMAND"), ("nknown command", "COMMAND"), ("not support", "COMMAND"),
-        ("nsupported", "COMMAND"), ("not allow", "COMMAND"), ("disabled", "COMMAND"), ("forbid", "COMMAND"),
+    /// Phrases that identify an error without a code of its own, or with a misleading one; the first match counts.
+    private static let redisPhrases: KeyValuePairs<String, RedisReason> = [
+        "The user executing the script can't": .noPermission,
+        "ACL failure in script": .noPermission,
+        "WAIT cannot be used with": .readOnly,
+        "MASTERDOWN ": .readOnly,
+        "UNBLOCKED ": .readOnly,
+        "max number of clients": .tooManyClients,
+        "DB index": .unknownDatabase,
+        "without any password configured": .passwordNotSet,
+        "no password is set": .passwordNotSet,
+        "invalid password": .wrongPassword,
+        "unauthenticated": .passwordRequired,
+        "MOVED ": .clusterMode,
+        "CLUSTERDOWN ": .clusterMode,
+        "CROSSSLOT ": .clusterMode,
+        "cluster mode": .clusterMode,
+        "for redis cluster": .clusterMode,
+        "same slot": .clusterMode,
+        "after non deterministic": .tooOld,
+        "rong number of arg": .tooOld,
+        "nknown Redis command": .commandUnavailable,
+        "nknown command": .commandUnavailable,
+        "not support": .commandUnavailable,
+        "nsupported": .commandUnavailable,
+        "not allow": .commandUnavailable,
+        "disabled": .commandUnavailable,
+        "forbid": .commandUnavailable,
     ]
 
     /// Translates an error line.
@@ -27,14 +52,14 @@ extension Trouble {
     init(redisError line: String) {
         let line = line.printable(limit: 400)
         // Before Redis 7, the code of an error inside a script is in the middle of the line.
-        let coded = Self.redisCodes.first { line.hasPrefix("\($0) ") || line.contains("-\($0) ") }
-        let word = coded ?? Self.redisPhrases.first { line.contains($0.0) }?.1 ?? "OTHER"
-        self.init("redis-\(word.lowercased())")
+        let coded = Self.redisCodes.first { line.hasPrefix("\($0.key) ") || line.contains("-\($0.key) ") }
+        let match = coded ?? Self.redisPhrases.first { line.contains($0.key) }
+        let reason = match?.value ?? .unknownError
+
         // A denied key or channel is not the fault of the command that touched it.
-        let deniesCommand = word == "NOPERM" && !line.contains("key") && !line.contains("channel")
-        if deniesCommand || word == "COMMAND" || word == "OTHER" {
-            self["command"] = Self.command(blamedIn: line).map { .text($0) }
-        }
+        let deniesCommand = reason == .noPermission && !line.contains("key") && !line.contains("channel")
+        let blamesCommand = deniesCommand || reason == .commandUnavailable || reason == .unknownError
+        self = .redis(reason, command: blamesCommand ? Self.command(blamedIn: line) : nil)
     }
 
     /// Which of our commands an error is about; inside a script, Redis names only the line that called it.
@@ -47,9 +72,6 @@ extension Trouble {
         else { return nil }
         return Scripts.commandsByLine[number]?.joined(separator: " / ")
     }
-
-    /// An error of the system or a library that has no row of its own.
-    init(unexpected error: any Error) { self.init("system-error", ["error": "\(error)"]) }
 }
 
 extension Scripts {
@@ -71,9 +93,9 @@ extension Scripts {
 }
 
 extension StoreError {
-    static let unexpectedReply = StoreError.rejected(Trouble("redis-err"))
-    static let closed = StoreError.unreachable(Trouble("connection-closed"))
+    static let unexpectedReply = StoreError.rejected(.redis(.unexpectedReply))
+    static let closed = StoreError.unreachable(.closed)
 
     /// Whether the command is forbidden, renamed or unknown.
-    var isDenial: Bool { ["redis-noperm", "redis-command"].contains(trouble.code) }
+    var isDenial: Bool { [.noPermission, .commandUnavailable].contains(refusal?.redisReason) }
 }

@@ -52,13 +52,13 @@ final class Scripts: Sendable {
         case .finish(let app, let call):
             return write("finish", app, [text(call)])
 
-        case .put(let app, let credential, let trouble, let version, let placeholder, let isInDoubt):
-            let trouble = seal.seal(trouble, for: Purpose.trouble(app, credential?.version ?? 0))
+        case .put(let app, let credential, let failure, let version, let placeholder, let isInDoubt):
+            let failure = seal.seal(failure, for: Purpose.failure(app, credential?.version ?? 0))
             return write(
                 "put",
                 app,
                 fields(of: credential, app),
-                [trouble, text(version)],
+                [failure, text(version)],
                 fields(of: placeholder),
                 [flag(isInDoubt)]
             )
@@ -170,7 +170,7 @@ final class Scripts: Sendable {
         var record = Record()
         record.version = try fields[0].counter
         record.credential = credential(fields[1].text, of: app, version: record.version)
-        record.trouble = seal.open(fields[2].text, for: Purpose.trouble(app, record.version))
+        record.lastFailure = seal.open(fields[2].text, for: Purpose.failure(app, record.version))
         let call = try fields[3].integer(in: -(1 << 52)...(1 << 52))
         if call != 0 { record.call = OpenCall(id: call, window: try fields[4].milliseconds) }
         record.isInDoubt = fields[5] == .integer(1)
@@ -181,7 +181,7 @@ final class Scripts: Sendable {
 /// What each sealed value is bound to.
 private enum Purpose {
     static func token(_ app: AppID, _ version: UInt64) -> String { "token \(version) \(app)" }
-    static func trouble(_ app: AppID, _ version: UInt64) -> String { "trouble \(version) \(app)" }
+    static func failure(_ app: AppID, _ version: UInt64) -> String { "trouble \(version) \(app)" }
     static func holder(_ incarnation: String) -> String { "holder \(incarnation)" }
     static func node(_ name: String) -> String { "node \(name)" }
     static func history(_ list: HistoryList) -> String { "history \(list.rawValue)" }

@@ -54,8 +54,8 @@ import KeeperCore
             if answers.count > links.count / 2 { break }
         }
         guard answers.isEmpty else { return answers }
-        if case .rejected = failure { throw .unreachable(Trouble("sentinel-refuses")) }
-        throw .unreachable(Trouble("no-sentinel", ["cause": .trouble(failure.trouble)]))
+        if case .rejected = failure { throw .unreachable(.sentinelsRefuse) }
+        throw .unreachable(.noSentinel(cause: failure))
     }
 
     private func ask(_ link: RedisLink) async -> Result<Answer, StoreError> {
@@ -68,7 +68,7 @@ import KeeperCore
             )
             let address = try replies[1].get()
             guard address[0].text.isPlainWord, let port = UInt16(address[1].text) else {
-                throw .unreachable(Trouble("unknown-master", ["name": .text(name)]))
+                throw .unreachable(.unknownMaster(name: name))
             }
             let epoch = try replies[0].get().elements.drop { $0.text != "config-epoch" }.dropFirst().first
             var master = server

@@ -16,7 +16,7 @@ final class SimulatedNode {
     /// Until then its commands run, but their replies are lost.
     var deafUntil = 0.0
     /// What keeps its calls from WeChat, if anything does.
-    var obstacle: Trouble?
+    var obstacle: FetchFailure?
     var hasWrongSecret = false
 
     private unowned let world: World
@@ -178,8 +178,8 @@ final class SimulatedNode {
 
     private func call(_ app: AppID, _ kind: CallKind, deadline: Instant) {
         after(world.between(0.005, 0.1)) { [self] in
-            if let obstacle, obstacle.contact == .shutOut {
-                return handle(.called(app, .refused(Refusal(trouble: obstacle, reaction: .slowly))))
+            if let obstacle, obstacle.contact == .addressRejected {
+                return handle(.called(app, .refused(Refusal(failure: obstacle, reaction: .slowly))))
             }
             if hasWrongSecret { return handle(.called(app, .refused(Refusal(errcode: 40125, .stop)))) }
             guard now < deadline, obstacle == nil else { return handle(.called(app, .notSent(.timeout))) }
@@ -252,9 +252,9 @@ final class SimulatedNode {
     }
 }
 
-extension Trouble {
-    static let timeout = Trouble("no-answer", contact: .failed)
-    static let shutOut = Trouble("address-refused", errcode: 40164, contact: .shutOut)
+extension FetchFailure {
+    static let timeout = FetchFailure(.noAnswer(detail: nil), contact: .failed)
+    static let addressRejected = FetchFailure(refusedWith: WeChatError(.addressRejected, errcode: 40164))
 }
 
 extension [CredentialKey] {

@@ -80,6 +80,6 @@ extension World {
 
 extension Refusal {
     init(errcode: Int, _ reaction: Reaction) {
-        self.init(trouble: Trouble("wechat-refused", errcode: errcode, contact: .met), reaction: reaction)
+        self.init(failure: FetchFailure(refusedWith: WeChatError(.other, errcode: errcode)), reaction: reaction)
     }
 }

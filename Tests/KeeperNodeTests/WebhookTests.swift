@@ -5,12 +5,10 @@ import TestSupport
 import Testing
 
 @testable import Basics
-@testable import KeeperMessages
 @testable import KeeperNode
-@testable import KeeperStore
 
-/// The message table, and alarms as robots get them.
-@Suite struct WordsTests {
+/// Alarms as robots get them.
+@Suite struct WebhookTests {
     private func webhook(
         _ settings: String,
         url: String = "https://robot.example/x?key=1",
@@ -22,40 +20,7 @@ import Testing
     }
 
     private func group(_ state: AlarmGroup.State = .raised, apps: Int = 1) -> AlarmGroup {
-        let trouble = Trouble("external-rotation")
-        return AlarmGroup(
-            state: state,
-            alarms: (1...apps).map { Alarm(.externalRotation, trouble, app: AppID("wx\($0)")) }
-        )
-    }
-
-    @Test func everyTroubleHasARow() async throws {
-        let search = ["-rhoPz", "--include=*.swift", #"\bTrouble\(\s*"\K[\w.-]+(?=")"#, repositoryPath + "/Sources"]
-        var codes = try await Finished(running: "grep", search).checked().split(separator: "\0").map(String.init)
-        codes += Cause.allCases.map { "cause.\($0)" } + NodeHealth.ReasonNotReady.allCases.map(\.trouble.code)
-        codes += (Trouble.redisCodes + Trouble.redisPhrases.map(\.1)).map { "redis-\($0.lowercased())" }
-        #expect(codes.filter { Message.all[$0] == nil } == [])
-    }
-
-    @Test func everyRowSaysTheSameInBothLanguages() {
-        let heads = messageTable.split(separator: "\n").filter { $0.first?.isLetter == true }
-        #expect(heads.map { String($0.prefix { $0 != " " }) }.sorted() == Message.all.keys.sorted())
-        for (code, row) in Message.all {
-            let placeholders = row.wordings.map { text, advice in
-                Set(" \(text) \(advice ?? "")".split(separator: "{").dropFirst().map { $0.prefix { $0 != "}" } })
-            }
-            #expect(placeholders[0] == placeholders[1], "\(code)")
-            #expect((row[.english].advice == nil) == (row[.chinese].advice == nil), "\(code)")
-        }
-    }
-
-    @Test func argumentsAreBoundedData() {
-        let hostile = Trouble(
-            "follows",
-            ["node": "{address}\n<商城>", "address": .text(String(repeating: "x", count: 999))]
-        )
-        #expect(hostile.text() == "follows {address} <商城> at " + String(repeating: "x", count: 300))
-        #expect(Trouble("no-token", ["token": "token"]).text() == "no valid token")
+        AlarmGroup(state: state, alarms: (1...apps).map { .externalRotation(AppID("wx\($0)"), isSingleNode: false) })
     }
 
     @Test func messageFitsARobotAndSaysWhenItIsOver() throws {
@@ -64,12 +29,6 @@ import Testing
         let text = webhook.text(of: groups, more: 7)
         #expect(text.utf8.count <= 2048 && text.ranges(of: "处理方法").count == 1)
         for part in ["【已恢复】原告警：商城 (wx1)", "等 50 个", "另有 7 条"] { #expect(text.contains(part)) }
-    }
-
-    @Test func redisAdviceSaysWhenRenewalHasStopped() {
-        let refusal = Trouble("redis-noperm")
-        #expect(refusal.sentence().contains("not renewed"))
-        #expect(!Trouble("mirror-unwritten", ["cause": .trouble(refusal)]).sentence().contains("not renewed"))
     }
 
     @Test func onlyWeComRobotsAreReachedThroughTheProxy() async throws {

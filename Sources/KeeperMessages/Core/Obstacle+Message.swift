@@ -1,0 +1,10 @@
+package import KeeperCore
+
+extension Obstacle {
+    package var message: Message {
+        switch self {
+        case .fetchFailed(let failure): failure.message
+        case .alarm(let alarm): alarm.message
+        }
+    }
+}

@@ -1,0 +1,49 @@
+package import KeeperCore
+
+/// The lines of a post to the alarms' webhook; `apps` is nil for an alarm about the node or the cluster.
+extension Localized {
+    package static func alarmTitle(cluster: String?, node: NodeName) -> Localized {
+        Localized(
+            en: "wxkeeper: \(optional: cluster, prefix: "cluster ", suffix: ", ")reported by node \(node)",
+            zh: "wxkeeper 通知（\(optional: cluster, prefix: "集群 ", suffix: "，")由节点 \(node) 上报）"
+        )
+    }
+
+    package static func alarmRaised(_ alarm: Message, apps: Localized?) -> Localized {
+        Localized(
+            en: "[ALARM] \(optional: apps, suffix: ": ")\(alarm)",
+            zh: "【告警】\(optional: apps, suffix: " ")\(alarm)"
+        )
+    }
+
+    package static func alarmLasting(_ alarm: Message, apps: Localized?) -> Localized {
+        Localized(
+            en: "[ONGOING] \(optional: apps, suffix: ": ")\(alarm)",
+            zh: "【仍未恢复】\(optional: apps, suffix: " ")\(alarm)"
+        )
+    }
+
+    package static func alarmCleared(_ alarm: Message, apps: Localized?) -> Localized {
+        Localized(
+            en: "[RESOLVED] \(optional: apps, suffix: ": ")no longer the case: \(alarm)",
+            zh: "【已恢复】原告警：\(optional: apps, suffix: " ")\(alarm)"
+        )
+    }
+
+    package static func moreAlarms(count: Int) -> Localized {
+        Localized(en: "\(count) more on the status page", zh: "另有 \(count) 条，详见状态页")
+    }
+
+    /// Nil if the alarm has no advice.
+    package static func whatToDo(about alarm: Message) -> Localized? {
+        guard let advice = alarm.fullAdvice else { return nil }
+        return Localized(en: "What to do: \(advice)", zh: "处理方法：\(advice)")
+    }
+
+    /// Lists the names of the first of `total` apps.
+    package static func appList(_ names: [String], total: Int) -> Localized {
+        let list = Localized(en: "\(names.joined(separator: ", "))", zh: "\(names.joined(separator: "、"))")
+        guard total > names.count else { return list }
+        return Localized(en: "\(list) (\(total) in all)", zh: "\(list) 等 \(total) 个应用")
+    }
+}

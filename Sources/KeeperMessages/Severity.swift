@@ -1,0 +1,16 @@
+/// How urgently a message needs a person.
+package enum Severity: String, Comparable, Sendable {
+    case info
+    case warning
+    case critical
+
+    package static func < (left: Severity, right: Severity) -> Bool { left.rank < right.rank }
+
+    private var rank: Int {
+        switch self {
+        case .info: 0
+        case .warning: 1
+        case .critical: 2
+        }
+    }
+}
