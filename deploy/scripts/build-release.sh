@@ -1,0 +1,27 @@
+#!/usr/bin/env bash
+# Builds .build/release/wxkeeper as it is shipped: optimised, and with no need for Swift's libraries at run time.
+set -euo pipefail
+cd "$(dirname "$0")/../.."
+
+# Distributions have these two libraries under different names, so they are linked statically. The linker takes an
+# archive instead of a shared library if it finds the archive in an earlier folder.
+archives=$PWD/.build/static-libraries
+mkdir -p "$archives"
+for archive in libhiredis.a libyaml.a; do
+    ln --symbolic --force "$(gcc -print-file-name="$archive")" "$archives/"
+done
+
+flags=(
+    --static-swift-stdlib
+    --disable-local-rpath
+    -debug-info-format none
+    -Xswiftc -use-ld=lld
+    -Xswiftc "-L$archives"
+    # These three make the program smaller.
+    -Xlinker --no-export-dynamic
+    -Xlinker --icf=all
+    -Xlinker -z -Xlinker pack-relative-relocs
+    # Symbols are resolved at the start, so that the table of their addresses can be made read-only.
+    -Xlinker -z -Xlinker now
+)
+swift build --configuration release --product wxkeeper "${flags[@]}"
