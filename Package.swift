@@ -1,29 +1,22 @@
 // swift-tools-version: 6.2
 import PackageDescription
 
-/// Settings of every target.
-///
-/// Warnings are errors only where the environment says so (the test command and CI do), so that a newer compiler's new
-/// warning never breaks a user's build.
-let settings: [SwiftSetting] =
-    [
-        .swiftLanguageMode(.v6),
-        .enableUpcomingFeature("ExistentialAny"),
-        .enableUpcomingFeature("MemberImportVisibility"),
-        .enableUpcomingFeature("InternalImportsByDefault"),
-        .enableUpcomingFeature("NonisolatedNonsendingByDefault"),
-        .enableUpcomingFeature("InferIsolatedConformances"),
-        .strictMemorySafety(),
-    ] + (Context.environment["WXKEEPER_STRICT"] == nil ? [] : [.treatAllWarnings(as: .error)])
+/// The compiler settings of every target.
+var settings: [SwiftSetting] = [
+    .swiftLanguageMode(.v6),
+    .enableUpcomingFeature("ExistentialAny"),
+    .enableUpcomingFeature("MemberImportVisibility"),
+    .enableUpcomingFeature("InternalImportsByDefault"),
+    .enableUpcomingFeature("NonisolatedNonsendingByDefault"),
+    .enableUpcomingFeature("InferIsolatedConformances"),
+    .strictMemorySafety(),
+]
 
-/// Settings of what only computes: the strict build has it optimised, or a world would take twenty times as long.
-let computing =
-    settings
-    + (Context.environment["WXKEEPER_STRICT"] == nil ? [] : [.unsafeFlags(["-O"], .when(configuration: .debug))])
-
-/// Extra linker flags from `deploy/scripts/package.sh`; passing them this way recompiles nothing.
-let linking: [LinkerSetting] =
-    Context.environment["WXKEEPER_LINKING"].map { [.unsafeFlags($0.split(separator: " ").map(String.init))] } ?? []
+// The test scripts set this variable. It is off by default, so that a newer compiler's new warning never breaks a
+// user's build.
+if Context.environment["WXKEEPER_STRICT"] != nil {
+    settings.append(.treatAllWarnings(as: .error))
+}
 
 extension Target.Dependency {
     static let argumentParser: Self = .product(name: "ArgumentParser", package: "swift-argument-parser")
@@ -86,7 +79,7 @@ let package = Package(
         ),
 
         // The product.
-        .target(name: "KeeperCore", dependencies: ["Basics"], swiftSettings: computing),
+        .target(name: "KeeperCore", dependencies: ["Basics"], swiftSettings: settings),
         .target(name: "KeeperMessages", dependencies: ["Basics", "KeeperCore", .logging], swiftSettings: settings),
         .target(
             name: "KeeperStore",
@@ -133,7 +126,6 @@ let package = Package(
                 "KeeperServer", "KeeperStore", "WeChatAPI", .argumentParser, .logging, .nioCore, .serviceLifecycle,
             ],
             swiftSettings: settings,
-            linkerSettings: linking,
             plugins: ["CommitPlugin"]
         ),
         .plugin(name: "CommitPlugin", capability: .buildTool(), path: "deploy/scripts/CommitPlugin"),
@@ -165,7 +157,7 @@ let package = Package(
             name: "ClusterSimulation",
             dependencies: ["Basics", "KeeperCore"],
             path: "Sources/Lab/ClusterSimulation",
-            swiftSettings: computing
+            swiftSettings: settings
         ),
         .executableTarget(
             name: "wxkeeper-lab",

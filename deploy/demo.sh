@@ -4,11 +4,22 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-echo "Building the demo. The first time takes three to four minutes on two cores." >&2
-# Fetching the Swift packages keeps only one core busy. If it fails, the build says why.
-swift package resolve &>/dev/null &
-trap 'jobs -pr | xargs -r kill' EXIT
+announce() {
+    printf '==> [%d:%02d] %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$1" >&2
+}
+
+echo "The first build takes up to about 7 minutes on two cores. Later starts take seconds." >&2
+
+announce "Step 1 of 4: fetching the dependencies"
 deploy/scripts/install.sh
-wait
-deploy/scripts/build.sh --disable-index-store
+swift package resolve
+
+# Only editors and `swift test` need the index, and writing it takes time.
+announce "Step 2 of 4: building wxkeeper and its libraries, which takes most of the time"
+deploy/scripts/build.sh --disable-index-store --product wxkeeper
+
+announce "Step 3 of 4: building wxkeeper-lab"
+deploy/scripts/build.sh --disable-index-store --product wxkeeper-lab
+
+announce "Step 4 of 4: starting the cluster"
 exec .build/debug/wxkeeper-lab demo "$@"

@@ -12,7 +12,15 @@ FROM swift:6.3-bookworm AS build
 WORKDIR /source
 COPY . .
 ARG WXKEEPER_COMMIT
-RUN deploy/scripts/package.sh && deploy/scripts/image-tree.sh .build/packages/wxkeeper_*.deb /tree && mkdir /state
+RUN deploy/scripts/package.sh \
+    && deploy/scripts/image-tree.sh .build/packages/wxkeeper_*.deb /tree \
+    && deploy/scripts/list-components.sh /tree/usr/bin/wxkeeper /components \
+    && mkdir /state
+
+# What a release needs besides the image: `docker build --target artifacts --output FOLDER`.
+FROM scratch AS artifacts
+COPY --from=build /source/.build/packages /packages
+COPY --from=build /components /components
 
 FROM scratch
 COPY --from=build /tree /

@@ -4,7 +4,15 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
-flags=(-debug-info-format none)
-for flag in -wmo -num-threads 2 -no-emit-module-separately-wmo -use-ld=lld; do flags+=(-Xswiftc "$flag"); done
+flags=(
+    -debug-info-format none
+    # One compiler run per module does less work in total than one per batch of files.
+    -Xswiftc -wmo
+    -Xswiftc -no-emit-module-separately-wmo
+    # With threads, the compiler still writes one object per source file, which SwiftPM expects.
+    -Xswiftc -num-threads -Xswiftc 2
+    -Xswiftc -use-ld=lld
+)
+
 # The compiler would remark on -wmo for every module.
 swift build "${flags[@]}" "$@" 2>&1 | sed --unbuffered '/^\(warning\|remark\): .*whole.module.optimization/d'

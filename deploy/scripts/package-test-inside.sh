@@ -2,12 +2,39 @@
 # The part of deploy/scripts/package-test.sh that runs in the container, where /package.deb has just been installed.
 set -euo pipefail
 trap 'journalctl --no-pager --unit wxkeeper --unit image --lines 40; echo "failed at line $LINENO"' ERR
-file=/etc/wxkeeper/wxkeeper.yaml
-soon() { for _ in {1..200}; do "$@" >/dev/null 2>&1 && return; sleep 0.1; done; return 1; }
-fails() { ! "$@" >/dev/null 2>&1; }
-token() { wxkeeper token --key-file /etc/wxkeeper/app.key "$@" >/dev/null; }
-pid() { systemctl show --property MainPID --value wxkeeper; }
-leads() { [[ $(redis-cli hget 'wxkeeper:{prod}:lease' node) == "$1" ]]; }
+config=/etc/wxkeeper/wxkeeper.yaml
+node_a=http://127.0.0.1:2130
+node_b=http://127.0.0.1:2131
+
+# Repeats a command until it succeeds, for up to 20 seconds.
+eventually() {
+    for _ in {1..200}; do
+        if "$@" >/dev/null 2>&1; then
+            return 0
+        fi
+        sleep 0.1
+    done
+    return 1
+}
+
+# A bare `! command` would not end the script, because `set -e` ignores it.
+fails() {
+    ! "$@" >/dev/null 2>&1
+}
+
+# read_token URL
+read_token() {
+    wxkeeper token --key-file /etc/wxkeeper/app.key --url "$1" >/dev/null
+}
+
+node_pid() {
+    systemctl show --property MainPID --value wxkeeper
+}
+
+# is_leader NODE
+is_leader() {
+    [[ $(redis-cli hget 'wxkeeper:{prod}:lease' node) == "$1" ]]
+}
 
 # HAProxy stands in for WeChat, and the long lease shows that it is `wxkeeper release` that frees it.
 cat >>/etc/haproxy/haproxy.cfg <<'HAPROXY'
@@ -19,14 +46,16 @@ systemctl restart haproxy
 
 echo 'installing starts nothing, and init is all the setup it needs'
 fails systemctl is-active wxkeeper
-printf %032d 0 | wxkeeper init /etc/wxkeeper --appid wx1 --secret-file - --redis redis://127.0.0.1 --id a >/dev/null
-echo 'wechat: { base-url: "http://127.0.0.1:9100" }' >>$file
-sed -i '/^cluster:/a\  lease: { ttl: 10s }' $file
+appsecret=00000000000000000000000000000000
+printf %s "$appsecret" |
+    wxkeeper init /etc/wxkeeper --appid wx1 --secret-file - --redis redis://127.0.0.1 --id a >/dev/null
+echo 'wechat: { base-url: "http://127.0.0.1:9100" }' >>"$config"
+sed -i '/^cluster:/a\  lease: { ttl: 10s }' "$config"
 chown root /etc/wxkeeper/appsecret
-fails wxkeeper check --config $file
+fails wxkeeper check --config "$config"
 chown wxkeeper /etc/wxkeeper/appsecret
 systemctl enable --quiet --now wxkeeper
-soon token
+eventually read_token "$node_a"
 
 echo "a second node joins from the image's files, read-only and without root"
 /image-tree.sh /package.deb /image
@@ -34,53 +63,54 @@ wxkeeper init /image/node --join /etc/wxkeeper --listen 127.0.0.1:2131 --id b >/
 chown -R nobody /image/node
 systemd-run --quiet --unit image --uid nobody -p RootDirectory=/image -p MountAPIVFS=yes -p ProtectSystem=strict \
     /usr/bin/wxkeeper serve --config /node/wxkeeper.yaml
-soon token --url http://127.0.0.1:2131
+eventually read_token "$node_b"
 
 echo 'a reload with a mistake fails, and the node keeps serving'
-echo 'mistake: 1' >>$file
+echo 'mistake: 1' >>"$config"
 fails systemctl reload wxkeeper
-sed -i '$d' $file
+sed -i '$d' "$config"
 systemctl reload wxkeeper
-token
+read_token "$node_a"
 
 echo 'a secret that only root can read fails the check and the reload, and an upgrade leaves the node running'
 chown root /etc/wxkeeper/appsecret
-before=$(pid)
-fails wxkeeper check --config $file
-fails wxkeeper reload --config $file
+before=$(node_pid)
+fails wxkeeper check --config "$config"
+fails wxkeeper reload --config "$config"
 fails systemctl reload wxkeeper
 [[ $(wxkeeper status --key-file /etc/wxkeeper/admin.key) == *'reload failed'* ]]
 dpkg --install /package.deb >/dev/null 2>&1
-[[ $(pid) == "$before" ]]
+[[ $(node_pid) == "$before" ]]
 chown wxkeeper /etc/wxkeeper/appsecret
-wxkeeper reload --config $file >/dev/null
-fails setpriv --reuid nobody wxkeeper reload --config $file
+wxkeeper reload --config "$config" >/dev/null
+fails setpriv --reuid nobody wxkeeper reload --config "$config"
 
 echo 'after a crash the lease is released and the node restarts'
-leads a
+is_leader a
 SECONDS=0
-kill -KILL "$(pid)"
-soon leads b
+kill -KILL "$(node_pid)"
+eventually is_leader b
 ((SECONDS < 5))
-soon token
+eventually read_token "$node_a"
 
 echo "systemd's credentials are still there after a reload"
 install -D -m 600 /etc/wxkeeper/app.key /etc/credstore/wxkeeper.secret
-sed -i '0,/key: { sha256: .*/s##key: { file: "${CREDENTIALS_DIRECTORY}/wxkeeper.secret" }#' $file
+# shellcheck disable=SC2016 # It is wxkeeper that expands the variable.
+sed -i '0,/key: { sha256: .*/s##key: { file: "${CREDENTIALS_DIRECTORY}/wxkeeper.secret" }#' "$config"
 systemctl restart wxkeeper
 systemctl reload wxkeeper
 systemctl reload wxkeeper
-soon token
+eventually read_token "$node_a"
 
 echo 'an upgrade restarts the node'
 printf '[Service]\nWatchdogSec=3s\n' | install -D -m 644 /dev/stdin /run/systemd/system/wxkeeper.service.d/test.conf
-before=$(pid)
+before=$(node_pid)
 dpkg --install /package.deb >/dev/null
-[[ $(pid) != "$before" ]]
+[[ $(node_pid) != "$before" ]]
 
 echo 'the watchdog restarts a frozen node'
-kill -STOP "$(pid)"
-soon token
+kill -STOP "$(node_pid)"
+eventually read_token "$node_a"
 
 echo 'purging leaves nothing'
 dpkg --purge wxkeeper >/dev/null

@@ -1,30 +1,60 @@
 #!/usr/bin/env bash
 # Tests the Debian package and the image's files on a minimal Debian 12 with systemd, in a container. Needs root.
 #
-#   deploy/scripts/package-test.sh [PACKAGE]     Default: what deploy/scripts/package.sh built.
+#   deploy/scripts/package-test.sh [PACKAGE]     Default: what package.sh built.
 set -euo pipefail
+given_package=${1:+$(realpath "$1")}
 cd "$(dirname "$0")/../.."
-package=$(realpath "${1:-$(ls .build/packages/wxkeeper_*.deb)}")
+package=${given_package:-$(realpath --canonicalize-existing .build/packages/wxkeeper_*.deb)}
 
-deploy/scripts/install.sh debootstrap systemd-container
 debian=.build/debian-12
-if [[ ! -e $debian/complete ]]; then
-    rm -rf "$debian" && mkdir -p "$debian"
+root=$(mktemp -d)
+nspawn=(systemd-nspawn --quiet --directory "$root" --register=no --keep-unit --console=pipe)
+nspawn_pid=
+
+clean_up() {
+    if [[ -n $nspawn_pid ]]; then
+        kill "$nspawn_pid"
+    fi
+    wait
+    rm -rf "$root"
+}
+trap clean_up EXIT
+
+# The download takes minutes, so the result is kept, and each run works on a copy.
+download_debian() {
+    rm -rf "$debian"
+    mkdir -p "$debian"
     debootstrap --variant=minbase --include=systemd-sysv,redis-server,haproxy,procps bookworm "$debian" >/dev/null
     touch "$debian/complete"
+}
+
+# Runs a command in the booted container, whose first process is the child of systemd-nspawn.
+in_container() {
+    nsenter --target "$(pgrep --parent "$nspawn_pid")" --all "$@"
+}
+
+wait_for_boot() {
+    local state
+    for _ in {1..300}; do
+        state=$(in_container systemctl is-system-running 2>/dev/null || true)
+        if [[ $state == running || $state == degraded ]]; then
+            return
+        fi
+        sleep 0.2
+    done
+}
+
+deploy/scripts/install.sh debootstrap systemd-container
+if [[ ! -e $debian/complete ]]; then
+    download_debian
 fi
 
-root=$(mktemp -d) machine=
-trap '[[ -z $machine ]] || kill "$machine"; wait; rm -rf "$root"' EXIT
 cp -a "$debian/." deploy/scripts/package-test-inside.sh deploy/scripts/image-tree.sh "$root"
 cp "$package" "$root/package.deb"
-container=(systemd-nspawn --quiet --directory "$root" --register=no --keep-unit --console=pipe)
-"${container[@]}" sh -c 'apt-get update -qq && apt-get install -y -qq /package.deb' >/dev/null
-"${container[@]}" --private-network --boot </dev/null >/dev/null 2>&1 &
-machine=$!
-inside() { nsenter --target "$(pgrep --parent "$machine")" --all "$@"; }
-for _ in {1..300}; do
-    [[ $(inside systemctl is-system-running 2>/dev/null || true) =~ running|degraded ]] && break
-    sleep 0.2
-done
-inside /package-test-inside.sh
+"${nspawn[@]}" sh -c 'apt-get update -qq && apt-get install -y -qq /package.deb' >/dev/null
+
+"${nspawn[@]}" --private-network --boot </dev/null >/dev/null 2>&1 &
+nspawn_pid=$!
+wait_for_boot
+in_container /package-test-inside.sh

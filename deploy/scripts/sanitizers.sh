@@ -4,28 +4,49 @@
 #   deploy/scripts/sanitizers.sh [thread|address|leaks]...     Default: all three.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
-deploy/scripts/install.sh
-export WXKEEPER_STRICT=1 SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=4
 
-# check SANITIZER MODULES [PRELOAD]. XCTest is disabled because it leaks.
-check() {
-    local options=(--sanitize "$1" --scratch-path ".build/$1")
+export WXKEEPER_STRICT=1
+export SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=4
+
+# run_tests SANITIZER MODULES [PRELOADED_LIBRARY]. XCTest is disabled because it leaks.
+run_tests() {
+    local sanitizer=$1 modules=$2 preloaded_library=${3:-}
+    local options=(--sanitize "$sanitizer" --scratch-path ".build/$sanitizer")
+
     swift build --build-tests "${options[@]}"
-    LD_PRELOAD=${3:-} timeout --signal=KILL 60m swift test --skip-build --disable-xctest "${options[@]}" \
-        --filter "^($2)Tests\."
+    LD_PRELOAD=$preloaded_library timeout --signal=KILL 60m \
+        swift test --skip-build --disable-xctest "${options[@]}" --filter "^($modules)Tests\."
 }
 
-(($#)) || set -- thread address leaks
-for sanitizer; do
-    case $sanitizer in
-    thread)
-        mkdir -p .build
-        clang -O1 -Wall -Werror -shared -fPIC -o .build/mutex.so deploy/scripts/mutex-for-tsan.c
-        TSAN_OPTIONS=halt_on_error=1 check thread 'KeeperNode|KeeperServer|WeChatClient' "$PWD/.build/mutex.so"
+find_races() {
+    local library=$PWD/.build/mutex-for-tsan.so
+    mkdir -p .build
+    clang -O1 -Wall -Werror -shared -fPIC -o "$library" deploy/scripts/mutex-for-tsan.c
+    TSAN_OPTIONS=halt_on_error=1 run_tests thread 'KeeperNode|KeeperServer|WeChatAPI' "$library"
+}
+
+find_bad_accesses() {
+    ASAN_OPTIONS=detect_leaks=0 run_tests address 'KeeperNode|KeeperServer|KeeperConfiguration'
+}
+
+# These modules wrap libcrypto, hiredis and libcurl.
+find_leaks() {
+    ASAN_OPTIONS=detect_leaks=1 run_tests address 'Basics|KeeperStore|WeChatAPI'
+}
+
+if (($# == 0)); then
+    set -- thread address leaks
+fi
+
+deploy/scripts/install.sh
+for name in "$@"; do
+    case $name in
+    thread) find_races ;;
+    address) find_bad_accesses ;;
+    leaks) find_leaks ;;
+    *)
+        echo "unknown sanitizer $name: use thread, address or leaks" >&2
+        exit 64
         ;;
-    address) ASAN_OPTIONS=detect_leaks=0 check address 'KeeperNode|KeeperServer|KeeperConfiguration' ;;
-    # The modules that wrap libcrypto, hiredis and libcurl.
-    leaks) ASAN_OPTIONS=detect_leaks=1 check address 'KeeperSupport|RedisStore|WeChatClient' ;;
-    *) echo "unknown sanitizer $sanitizer: use thread, address or leaks" >&2 && exit 64 ;;
     esac
 done

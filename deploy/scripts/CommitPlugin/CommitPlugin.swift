@@ -1,18 +1,22 @@
 import Foundation
 import PackagePlugin
 
-/// Generates `Commit.swift` before each build.
+/// Generates `Commit.swift` before each build, so that `wxkeeper version` can name the commit.
 @main struct CommitPlugin: BuildToolPlugin {
     func createBuildCommands(context: PluginContext, target: any Target) throws -> [Command] {
-        let root = context.package.directoryURL
+        let package = context.package.directoryURL
+        let script = package.appending(path: "deploy/scripts/record-commit.sh")
         let output = context.pluginWorkDirectoryURL.appending(path: "Commit")
-        let known = ["PATH", "HOME", "WXKEEPER_COMMIT"]
+
+        let neededVariables = ["PATH", "HOME", "WXKEEPER_COMMIT"]
+        let environment = ProcessInfo.processInfo.environment.filter { neededVariables.contains($0.key) }
+
         return [
             .prebuildCommand(
                 displayName: "Record the commit",
                 executable: URL(filePath: "/bin/sh"),
-                arguments: [root.appending(path: "deploy/scripts/record-commit.sh").path, root.path, output.path],
-                environment: ProcessInfo.processInfo.environment.filter { known.contains($0.key) },
+                arguments: [script.path, package.path, output.path],
+                environment: environment,
                 outputFilesDirectory: output
             )
         ]

@@ -1,0 +1,36 @@
+#!/usr/bin/env bash
+# Runs groups of tests that are already built.
+#
+#   deploy/scripts/run-tests.sh GROUP...
+#
+#   computing   The core, the simulated worlds, the configuration and the repository's own rules.
+#   servers     All that no other group has: tests with sockets, a Redis or a single node.
+#   sdks        Programs in other languages against a cluster. Needs WXKEEPER_SDKS, see install-sdks.sh.
+#   cluster     Clusters of real processes, and the drills.
+#
+# The groups take turns, because tests that only compute would starve those that wait for a server with a deadline.
+set -euo pipefail
+cd "$(dirname "$0")/../.."
+
+computing='^(KeeperCore|KeeperConfiguration|ClusterSimulation|Tidy)Tests\.'
+sdks='^SDKTests\.'
+cluster='^ClusterTests\.'
+export SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=16
+
+# Output is flushed line by line, so that it shows where a group hangs. Swift may block SIGTERM, hence SIGKILL.
+swift_test() {
+    timeout --signal=KILL 30m stdbuf --output=L swift test --skip-build "$@"
+}
+
+for group in "$@"; do
+    case $group in
+    computing) swift_test --filter "$computing" ;;
+    servers) swift_test --skip "$computing" --skip "$sdks" --skip "$cluster" ;;
+    sdks) swift_test --filter "$sdks" ;;
+    cluster) swift_test --filter "$cluster" ;;
+    *)
+        echo "unknown group $group: use computing, servers, sdks or cluster" >&2
+        exit 64
+        ;;
+    esac
+done
