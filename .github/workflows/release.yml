@@ -1,0 +1,111 @@
+# For a tag such as v0.1.0: builds the packages and the image for amd64 and arm64, pushes the image to this
+# repository's container registry, and drafts a release with checksums and SBOMs. A maintainer publishes the draft.
+#
+# This workflow has not been run yet, so watch its first run.
+name: Release
+
+on:
+  push:
+    tags: ["v*"]
+
+permissions:
+  contents: read
+
+defaults:
+  run:
+    shell: bash
+
+jobs:
+  test:
+    uses: ./.github/workflows/test.yml
+
+  # This job runs the dependencies' code, so it has no right to write.
+  build:
+    strategy:
+      matrix:
+        include:
+          - { architecture: amd64, runner: ubuntu-24.04 }
+          - { architecture: arm64, runner: ubuntu-24.04-arm }
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 90
+    env:
+      ARCHITECTURE: ${{ matrix.architecture }}
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+
+      # The second command takes the first one's build from the cache. The output goes outside the checkout, so that
+      # both see the same files.
+      - name: Build the packages and the image
+        run: |
+          build=(docker build --file deploy/docker/Dockerfile --build-arg "WXKEEPER_COMMIT=${GITHUB_SHA:0:12}")
+          "${build[@]}" --target artifacts --output "type=local,dest=$RUNNER_TEMP/artifacts" .
+          "${build[@]}" --tag "wxkeeper:$ARCHITECTURE" .
+
+      - name: Check that the image runs and has the tag's version
+        run: |
+          version=$(docker run --rm "wxkeeper:$ARCHITECTURE" --version)
+          if [[ $GITHUB_REF_NAME != "v$version" ]]; then
+            echo "the tag is $GITHUB_REF_NAME, but the program's version is $version" >&2
+            exit 1
+          fi
+          echo "VERSION=$version" >>"$GITHUB_ENV"
+
+      - name: Collect the files
+        run: |
+          mkdir dist
+          cp "$RUNNER_TEMP"/artifacts/packages/*.{deb,tar.gz} dist/
+          docker save "wxkeeper:$ARCHITECTURE" | gzip >"dist/wxkeeper-$VERSION-image-$ARCHITECTURE.tar.gz"
+
+      - name: Write the SBOM
+        uses: anchore/sbom-action@v0
+        with:
+          path: ${{ runner.temp }}/artifacts/components
+          format: spdx-json
+          output-file: dist/wxkeeper-${{ env.VERSION }}-${{ matrix.architecture }}.spdx.json
+          upload-artifact: false
+          upload-release-assets: false
+
+      - uses: actions/upload-artifact@v7
+        with:
+          name: dist-${{ matrix.architecture }}
+          path: dist
+          if-no-files-found: error
+
+  publish:
+    needs: [test, build]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    permissions:
+      contents: write
+      packages: write
+    env:
+      GH_TOKEN: ${{ github.token }}
+    steps:
+      - uses: actions/download-artifact@v8
+        with:
+          pattern: dist-*
+          merge-multiple: true
+          path: dist
+
+      - name: Write the checksums
+        working-directory: dist
+        run: sha256sum wxkeeper* >SHA256SUMS
+
+      - name: Push the image
+        run: |
+          # Registries accept only lower-case names.
+          image=ghcr.io/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}
+          echo "$GH_TOKEN" | docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin
+
+          for architecture in amd64 arm64; do
+            docker load --input dist/wxkeeper-*-image-"$architecture".tar.gz
+            docker tag "wxkeeper:$architecture" "$image-$architecture"
+            docker push "$image-$architecture"
+          done
+          docker buildx imagetools create --tag "$image" "$image-amd64" "$image-arm64"
+
+      - name: Draft the release
+        run: |
+          gh release create "$GITHUB_REF_NAME" dist/* --repo "$GITHUB_REPOSITORY" --draft --verify-tag --generate-notes
