@@ -1,0 +1,121 @@
+import Foundation
+import Testing
+
+/// The documents, and the paths that documents, scripts and comments mention.
+struct DocumentTests {
+    /// Pages for contributors, and those that have both languages in one file.
+    private static let pagesWithoutTwin: Set = [
+        "architecture.md", "CHANGELOG.md", "CONTRIBUTING.md", "keys.md", "performance.md", "protocol.md", "SECURITY.md",
+    ]
+
+    private let pages: [String]
+
+    init() throws {
+        pages = try ["README.md"] + Repository.files(in: "docs", endingIn: ".md")
+    }
+
+    @Test func everyLinkHasATarget() throws {
+        for page in pages {
+            for link in try links(on: page) {
+                #expect(try targetExists(link), "\(page) links to \(link)")
+            }
+        }
+    }
+
+    @Test func everyPageIsLinkedTo() throws {
+        let linked = try pages.flatMap(links)
+        let unlinked = Set(pages).subtracting(linked)
+        #expect(unlinked.isEmpty)
+    }
+
+    /// The sentences may differ freely, but not the headings, examples and table rows.
+    @Test func aUserPageHasAChineseTwinWithTheSameOutline() throws {
+        for name in userPageNames {
+            let english = name == "README.md" ? name : "docs/\(name)"
+            #expect(try outline(of: english) == outline(of: "docs/zh/\(name)"), "\(name)")
+        }
+    }
+
+    @Test func userPagesAreShort() throws {
+        for page in pages where userPageNames.contains(page.fileName) {
+            let lineCount = try Repository.text(of: page).count(where: \.isNewline)
+            #expect(lineCount <= 250, "\(page)")
+        }
+    }
+
+    @Test(arguments: ["Sources", "deploy", ".github"])
+    func pagesThatCodeMentionsExist(folder: String) throws {
+        for file in try Repository.files(in: folder) {
+            let mentions = try Repository.text(of: file).captures(of: #"(?<![/\w])(docs/[\w/-]+\.md(?:#[\w-]+)?)"#)
+            for link in mentions {
+                #expect(try targetExists(link), "\(file) mentions \(link)")
+            }
+        }
+    }
+
+    @Test func deploymentFilesThatAreMentionedExist() throws {
+        let folders = [".ci", ".github", "deploy", "Sources", "Tests"]
+        let files = try pages + ["Makefile", "Package.swift"] + folders.flatMap { try Repository.files(in: $0) }
+
+        for file in files {
+            // A name that begins with a dot, such as that of the .env file, is for the user to create.
+            let mentions = try Repository.text(of: file).captures(of: #"\b(deploy/\w[\w./-]*\w)"#)
+            for path in mentions {
+                #expect(Repository.exists(path), "\(file) mentions \(path)")
+            }
+        }
+    }
+
+    private var userPageNames: Set<String> {
+        Set(pages.map(\.fileName)).subtracting(Self.pagesWithoutTwin)
+    }
+
+    /// How each heading, code fence and table row of a page begins.
+    private func outline(of page: String) throws -> [String] {
+        try Repository.text(of: page).captures(of: #"^(##+ |```\w*|\|)"#)
+    }
+
+    /// A page without its code blocks.
+    private func prose(of page: String) throws -> String {
+        try Repository.text(of: page).removingMatches(of: "(?s)```.*?```")
+    }
+
+    /// A page's links into the repository, as paths from its root, each with its `#anchor` if it has one.
+    private func links(on page: String) throws -> [String] {
+        try prose(of: page).captures(of: #"\]\(([^():\s]+)\)"#).map { resolve($0, on: page) }
+    }
+
+    private func resolve(_ link: String, on page: String) -> String {
+        if link.hasPrefix("#") {
+            return page + link
+        }
+
+        var components = page.split(separator: "/").dropLast()
+        for component in link.split(separator: "/") {
+            if component == ".." {
+                components = components.dropLast()
+            } else {
+                components.append(component)
+            }
+        }
+        return components.joined(separator: "/")
+    }
+
+    /// Whether the file exists and, if the link has an anchor, has a heading with that anchor.
+    private func targetExists(_ link: String) throws -> Bool {
+        let parts = link.components(separatedBy: "#")
+        let file = parts[0]
+        guard Repository.exists(file) else { return false }
+        guard parts.count > 1 else { return true }
+
+        let headings = try prose(of: file).captures(of: "^#+ (.*)")
+        return headings.map(anchor).contains(parts[1])
+    }
+
+    /// The anchor that GitHub gives to a heading.
+    private func anchor(of heading: String) -> String {
+        heading.lowercased()
+            .replacing(" ", with: "-")
+            .filter { $0.isLetter || $0.isNumber || "-_".contains($0) }
+    }
+}
