@@ -8,27 +8,39 @@ struct CryptoTests {
         #expect(Crypto.sha256([]).hex == "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855")
     }
 
-    @Test func `HMAC matches RFC 4231, and derived keys RFC 5869`() {
+    @Test func `HMAC matches RFC 4231`() {
         let code = Crypto.hmac("what do ya want for nothing?".utf8, key: "Jefe".utf8)
         #expect(code.hex == "5bdcc146bf60754e6a042426089575c75a003f089d2739839dec58b964ec3843")
+    }
+
+    @Test func `HMAC takes an empty key, whatever key came before`() {
+        _ = Crypto.hmac([], key: "another key".utf8)
         #expect(Crypto.hmac([], key: []).hex == "b613679a0814d9ec772f95d778c35fc5ff1697c493715653c6c712144292c5ad")
-        let key = Crypto.deriveKey(from: repeatElement(0x0B, count: 22), purpose: "")
+    }
+
+    @Test func `derived keys match RFC 5869, and differ by purpose`() {
+        let secret = [UInt8](repeating: 0x0B, count: 22)
+        let key = Crypto.deriveKey(from: secret, purpose: "")
         #expect(key.hex == "8da4e775a563c18f715f802a063c5a31b8a11f5c5ee1879ec3454e5f3c738d2d")
-        #expect(key != Crypto.deriveKey(from: repeatElement(0x0B, count: 22), purpose: "pass"))
+        #expect(key != Crypto.deriveKey(from: secret, purpose: "pass"))
     }
 
     @Test func `AES-GCM opens test case 14 of its specification`() throws {
-        let zeros = [UInt8](repeating: 0, count: 32)
-        let sealed = try #require([UInt8](hex: "cea7403d4d606b6e074ec5d3baf39d18d0d1c8a799996bf0265b98b5d48ab919"))
-        #expect(Crypto.open(Array(zeros[..<12]) + sealed, key: zeros, context: "") == Array(zeros[..<16]))
+        let key = [UInt8](repeating: 0, count: 32)
+        let nonce = [UInt8](repeating: 0, count: 12)
+        let ciphertext = try #require([UInt8](hex: "cea7403d4d606b6e074ec5d3baf39d18"))
+        let tag = try #require([UInt8](hex: "d0d1c8a799996bf0265b98b5d48ab919"))
+
+        let plaintext = Crypto.open(nonce + ciphertext + tag, key: key, context: "")
+        #expect(plaintext == [UInt8](repeating: 0, count: 16))
     }
 
-    @Test(arguments: ["", "a token"]) func `a sealed value opens only unchanged, with its key and context`(text: String)
-    {
+    @Test(arguments: ["", "a token"])
+    func `a sealed value opens only unchanged, with its key and context`(text: String) {
         let key = Crypto.randomBytes(32)
         let sealed = Crypto.seal(text.utf8, key: key, context: "a")
+
         #expect(Crypto.open(sealed, key: key, context: "a") == Array(text.utf8))
-        #expect(sealed != Crypto.seal(text.utf8, key: key, context: "a"))
         #expect(Crypto.open(sealed, key: key, context: "b") == nil)
         #expect(Crypto.open(sealed, key: Crypto.randomBytes(32), context: "a") == nil)
         for index in sealed.indices {
@@ -36,7 +48,23 @@ struct CryptoTests {
             changed[index] ^= 1
             #expect(Crypto.open(changed, key: key, context: "a") == nil)
             #expect(Crypto.open(sealed[..<index], key: key, context: "a") == nil)
-            #expect(!Crypto.isEqual(changed, sealed) && !Crypto.isEqual(sealed[..<index], sealed))
+        }
+    }
+
+    @Test(arguments: ["", "a token"])
+    func `sealing twice gives different bytes`(text: String) {
+        let key = Crypto.randomBytes(32)
+        #expect(Crypto.seal(text.utf8, key: key, context: "a") != Crypto.seal(text.utf8, key: key, context: "a"))
+    }
+
+    @Test func `secrets are equal only if every byte and the length are`() {
+        let secret = Crypto.randomBytes(32)
+        #expect(Crypto.isEqual(secret, secret))
+        for index in secret.indices {
+            var changed = secret
+            changed[index] ^= 1
+            #expect(!Crypto.isEqual(changed, secret))
+            #expect(!Crypto.isEqual(secret[..<index], secret))
         }
     }
 }

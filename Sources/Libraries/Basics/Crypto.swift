@@ -1,90 +1,165 @@
 import CCrypto
 
-/// Hashes, HMAC and AES-GCM from libcrypto, which libcurl needs anyway.
+/// Hashes, HMAC and AES-GCM from OpenSSL 3's libcrypto, which libcurl needs anyway.
 package enum Crypto {
-    private static let nonceSize = 12
-    private static let tagSize = 16
+    private static let sha1Size = 20
+    private static let sha256Size = 32
 
-    /// The 32 bytes of SHA-256.
-    package static func sha256(_ message: some Sequence<UInt8>) -> [UInt8] { unsafe hash(Array(message), EVP_sha256()) }
+    // OpenSSL's one-shot functions look their algorithm up by name on every call, which costs more than hashing a
+    // short message. So we look each one up once.
+    // SAFETY: These objects are never changed or freed, and OpenSSL lets any number of threads read them.
+    nonisolated(unsafe) private static let sha1Algorithm = unsafe EVP_MD_fetch(nil, "SHA1", nil)
+    nonisolated(unsafe) private static let sha256Algorithm = unsafe EVP_MD_fetch(nil, "SHA256", nil)
+    nonisolated(unsafe) private static let hmacTemplate = unsafe ccrypto_new_hmac_sha256()
 
-    /// The 20 bytes of SHA-1; only for JS-SDK signatures and the names of Redis scripts.
-    package static func sha1(_ message: some Sequence<UInt8>) -> [UInt8] { unsafe hash(Array(message), EVP_sha1()) }
+    /// Returns the 32 bytes of SHA-256.
+    package static func sha256(_ message: some Sequence<UInt8>) -> [UInt8] {
+        unsafe hash(Array(message), with: sha256Algorithm, size: sha256Size)
+    }
 
-    /// The 32 bytes of HMAC-SHA256; compare them with `isEqual`.
+    /// Returns the 20 bytes of SHA-1.
+    ///
+    /// Use it only where a protocol demands it, as JS-SDK signatures and Redis do.
+    package static func sha1(_ message: some Sequence<UInt8>) -> [UInt8] {
+        unsafe hash(Array(message), with: sha1Algorithm, size: sha1Size)
+    }
+
+    /// Returns the 32 bytes of HMAC-SHA256.
+    ///
+    /// Compare them with `isEqual`, not with `==`.
     package static func hmac(_ message: some Sequence<UInt8>, key: some Sequence<UInt8>) -> [UInt8] {
-        let (message, key) = (Array(message), Array(key))
-        var code = [UInt8](repeating: 0, count: 32)
-        require(unsafe HMAC(EVP_sha256(), key, Int32(key.count), message, message.count, &code, nil) != nil)
+        let message = Array(message)
+        let key = Array(key)
+        var code = [UInt8](repeating: 0, count: sha256Size)
+        var codeSize = 0
+
+        // SAFETY: The context lives until we return, and each array is passed together with its own count.
+        require(unsafe hmacTemplate != nil)
+        let context = unsafe EVP_MAC_CTX_dup(hmacTemplate)
+        require(unsafe context != nil)
+        defer { unsafe EVP_MAC_CTX_free(context) }
+
+        require(unsafe EVP_MAC_init(context, key, key.count, nil) == 1)
+        require(unsafe EVP_MAC_update(context, message, message.count) == 1)
+        require(unsafe EVP_MAC_final(context, &code, &codeSize, sha256Size) == 1)
         return code
     }
 
-    /// A 32-byte key for one purpose: HKDF-SHA256 without a salt (RFC 5869).
+    /// Derives a 32-byte key for one purpose, with HKDF-SHA256 and no salt (RFC 5869).
     package static func deriveKey(from secret: some Sequence<UInt8>, purpose: String) -> [UInt8] {
-        hmac(Array(purpose.utf8) + [1], key: hmac(secret, key: repeatElement(0, count: 32)))
+        let defaultSalt = [UInt8](repeating: 0, count: sha256Size)
+        let extractedKey = hmac(secret, key: defaultSalt)
+        let blockNumber: UInt8 = 1
+        return hmac(Array(purpose.utf8) + [blockNumber], key: extractedKey)
     }
 
-    /// Encrypts with AES-256-GCM under a 32-byte key; returns a random nonce, the ciphertext and the tag.
-    package static func seal(_ message: some Sequence<UInt8>, key: [UInt8], context: String) -> [UInt8] {
-        let nonce = randomBytes(nonceSize)
-        let sealed = gcm(Array(message), key: key, nonce: nonce, context: context, tag: nil)
-        require(sealed != nil)
-        return nonce + (sealed ?? [])
-    }
-
-    /// Undoes `seal`; nil if the key, the context or any byte differs.
-    package static func open(_ sealed: some Collection<UInt8>, key: [UInt8], context: String) -> [UInt8]? {
-        guard sealed.count >= nonceSize + tagSize else { return nil }
-        let (nonce, tag) = (Array(sealed.prefix(nonceSize)), Array(sealed.suffix(tagSize)))
-        return gcm(
-            Array(sealed.dropFirst(nonceSize).dropLast(tagSize)),
-            key: key,
-            nonce: nonce,
-            context: context,
-            tag: tag
-        )
-    }
-
-    /// Random bytes that are fit for keys.
+    /// Returns random bytes that are fit for keys.
     package static func randomBytes(_ count: Int) -> [UInt8] {
         var bytes = [UInt8](repeating: 0, count: count)
+        // SAFETY: The array has room for `count` bytes.
         require(unsafe RAND_bytes(&bytes, Int32(count)) == 1)
         return bytes
     }
 
-    /// Compares in a time that depends only on the lengths.
+    /// Compares two secrets in a time that depends only on their lengths.
     package static func isEqual(_ left: some Sequence<UInt8>, _ right: some Sequence<UInt8>) -> Bool {
-        let (left, right) = (Array(left), Array(right))
-        return unsafe left.count == right.count && CRYPTO_memcmp(left, right, left.count) == 0
+        let left = Array(left)
+        let right = Array(right)
+        guard left.count == right.count else { return false }
+
+        // SAFETY: Both arrays hold `left.count` bytes.
+        return unsafe CRYPTO_memcmp(left, right, left.count) == 0
     }
 
-    private static func hash(_ message: [UInt8], _ algorithm: OpaquePointer) -> [UInt8] {
-        var (digest, size) = ([UInt8](repeating: 0, count: Int(EVP_MAX_MD_SIZE)), UInt32(0))
-        require(unsafe EVP_Digest(message, message.count, &digest, &size, algorithm, nil) == 1)
-        digest.removeLast(digest.count - Int(size))
+    private static func hash(_ message: [UInt8], with algorithm: OpaquePointer?, size: Int) -> [UInt8] {
+        var digest = [UInt8](repeating: 0, count: size)
+        // SAFETY: The callers pass the size of their algorithm's digest, which is all that OpenSSL writes.
+        require(unsafe algorithm != nil)
+        require(unsafe EVP_Digest(message, message.count, &digest, nil, algorithm, nil) == 1)
         return digest
     }
 
-    /// Decrypts and verifies if there is a tag; otherwise encrypts and appends one.
-    private static func gcm(_ input: [UInt8], key: [UInt8], nonce: [UInt8], context: String, tag: [UInt8]?) -> [UInt8]?
-    {
-        precondition(key.count == 32, "AES-256 needs a 32-byte key")
-        guard let cipher = unsafe EVP_CIPHER_CTX_new() else { return nil }
-        defer { unsafe EVP_CIPHER_CTX_free(cipher) }
-        let isSealing = tag == nil
-        var (output, tag, size) = (input, tag ?? [UInt8](repeating: 0, count: tagSize), Int32(0))
-        guard unsafe EVP_CipherInit_ex(cipher, EVP_aes_256_gcm(), nil, key, nonce, isSealing ? 1 : 0) == 1,
-            unsafe EVP_CipherUpdate(cipher, nil, &size, context, Int32(context.utf8.count)) == 1,
-            unsafe EVP_CipherUpdate(cipher, &output, &size, input, Int32(input.count)) == 1,
-            unsafe isSealing || EVP_CIPHER_CTX_ctrl(cipher, EVP_CTRL_GCM_SET_TAG, Int32(tagSize), &tag) == 1,
-            unsafe EVP_CipherFinal_ex(cipher, &output, &size) == 1,  // GCM writes no final block.
-            unsafe !isSealing || EVP_CIPHER_CTX_ctrl(cipher, EVP_CTRL_GCM_GET_TAG, Int32(tagSize), &tag) == 1
-        else { return nil }
-        return isSealing ? output + tag : output
+    /// Stops the process after a failure that no input can cause; carrying on with a buffer of zeros would be worse.
+    private static func require(_ succeeded: Bool) {
+        guard succeeded else {
+            fatalError("libcrypto failed: it is out of memory, or openssl.cnf disables the algorithm")
+        }
+    }
+}
+
+// MARK: AES-GCM
+
+extension Crypto {
+    private static let keySize = 32
+    private static let nonceSize = 12
+    private static let tagSize = 16
+
+    /// The values are those that `EVP_CipherInit_ex` takes.
+    private enum Direction: Int32 {
+        case decrypt = 0
+        case encrypt = 1
     }
 
-    /// No input can fail here, and carrying on with a buffer of zeros would be worse than stopping.
-    private static func require(_ succeeded: Bool) {
-        if !succeeded { fatalError("libcrypto failed: it is out of memory, or openssl.cnf disables the algorithm") }
+    /// Encrypts a message with AES-256-GCM.
+    ///
+    /// - Parameters:
+    ///   - message: The plaintext.
+    ///   - key: Exactly 32 bytes.
+    ///   - context: What the message is for. It is authenticated but not stored, so `open` needs the same text.
+    /// - Returns: A random nonce, the ciphertext and the tag, in this order.
+    package static func seal(_ message: some Sequence<UInt8>, key: [UInt8], context: String) -> [UInt8] {
+        let plaintext = Array(message)
+        let nonce = randomBytes(nonceSize)
+        var ciphertext = [UInt8](repeating: 0, count: plaintext.count)
+        var tag = [UInt8](repeating: 0, count: tagSize)
+        var written: Int32 = 0
+
+        // SAFETY: The cipher lives until we return. GCM writes as many bytes as it reads, and none in its final step.
+        let cipher = unsafe makeCipher(to: .encrypt, key: key, nonce: nonce, context: context)
+        defer { unsafe EVP_CIPHER_CTX_free(cipher) }
+        require(unsafe EVP_CipherUpdate(cipher, &ciphertext, &written, plaintext, Int32(plaintext.count)) == 1)
+        require(unsafe EVP_CipherFinal_ex(cipher, &ciphertext, &written) == 1)
+        require(unsafe EVP_CIPHER_CTX_ctrl(cipher, EVP_CTRL_GCM_GET_TAG, Int32(tagSize), &tag) == 1)
+
+        return nonce + ciphertext + tag
+    }
+
+    /// Undoes `seal`, or returns nil if the key, the context or any byte differs.
+    package static func open(_ sealed: some Collection<UInt8>, key: [UInt8], context: String) -> [UInt8]? {
+        guard sealed.count >= nonceSize + tagSize else { return nil }
+        let nonce = Array(sealed.prefix(nonceSize))
+        let ciphertext = Array(sealed.dropFirst(nonceSize).dropLast(tagSize))
+        var tag = Array(sealed.suffix(tagSize))
+        var plaintext = [UInt8](repeating: 0, count: ciphertext.count)
+        var written: Int32 = 0
+
+        // SAFETY: The cipher lives until we return. GCM writes as many bytes as it reads, and none in its final step.
+        let cipher = unsafe makeCipher(to: .decrypt, key: key, nonce: nonce, context: context)
+        defer { unsafe EVP_CIPHER_CTX_free(cipher) }
+        require(unsafe EVP_CipherUpdate(cipher, &plaintext, &written, ciphertext, Int32(ciphertext.count)) == 1)
+        require(unsafe EVP_CIPHER_CTX_ctrl(cipher, EVP_CTRL_GCM_SET_TAG, Int32(tagSize), &tag) == 1)
+        let isAuthentic = unsafe EVP_CipherFinal_ex(cipher, &plaintext, &written) == 1
+
+        return isAuthentic ? plaintext : nil
+    }
+
+    /// Returns a cipher that is ready for the message; the caller must free it.
+    private static func makeCipher(
+        to direction: Direction,
+        key: [UInt8],
+        nonce: [UInt8],
+        context: String
+    ) -> OpaquePointer? {
+        precondition(key.count == keySize, "AES-256 needs a 32-byte key")
+
+        // SAFETY: OpenSSL reads 32 bytes of the key and 12 of the nonce, which are their sizes.
+        let cipher = unsafe EVP_CIPHER_CTX_new()
+        require(unsafe cipher != nil)
+        require(unsafe EVP_CipherInit_ex(cipher, EVP_aes_256_gcm(), nil, key, nonce, direction.rawValue) == 1)
+
+        // Input without an output buffer is authenticated, but not encrypted.
+        var written: Int32 = 0
+        require(unsafe EVP_CipherUpdate(cipher, nil, &written, context, Int32(context.utf8.count)) == 1)
+        return unsafe cipher
     }
 }

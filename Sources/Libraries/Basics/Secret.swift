@@ -1,13 +1,18 @@
-/// A password or a key; prints as `<redacted>`.
+/// A password or a key, which prints as `<redacted>` so that it cannot reach a log by accident.
 package struct Secret: Hashable, Sendable, CustomStringConvertible, CustomReflectable {
     private let text: String
 
-    /// Wraps the text.
-    package init(_ text: String) { self.text = text }
-    /// The text itself; never for a log or an error.
+    package init(_ text: String) {
+        self.text = text
+    }
+
+    /// Returns the secret itself.
+    ///
+    /// Never put the result into a log, an error or an argument list.
     package func reveal() -> String { text }
-    /// Never the secret.
+
     package var description: String { "<redacted>" }
-    /// Empty, so that `dump` shows nothing either.
+
+    /// The mirror is empty, so that `dump` shows nothing either.
     package var customMirror: Mirror { Mirror(self, children: []) }
 }

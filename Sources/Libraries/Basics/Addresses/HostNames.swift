@@ -1,0 +1,153 @@
+import Dispatch
+import Glibc
+import Synchronization
+
+/// Looks up host names for connections that cannot wait long.
+///
+/// If a name server is silent, the C library tries the next one after 5 s, which is longer than our timeouts. So a
+/// lookup carries on after its callers have given up, and the last answer is used for as long as no name server
+/// replies.
+package final class HostNames: Sendable {
+    package enum Failure: Error {
+        /// A name server said that the host has no address.
+        case unknown
+        /// No name server has replied, neither now nor earlier.
+        case noAnswer
+
+        package var reason: String {
+            switch self {
+            case .unknown: "unknown host name"
+            case .noAnswer: "no answer from DNS"
+            }
+        }
+    }
+
+    package typealias Answer = Result<[String], Failure>
+
+    /// A caller waits for the end of an empty stream.
+    ///
+    /// Unlike a continuation, a stream may be finished twice, by the lookup and by the timeout, and it ends by itself
+    /// when the caller is cancelled.
+    private typealias Waiter = AsyncStream<Never>.Continuation
+
+    private struct Entry {
+        var lastAnswer: Answer = .failure(.noAnswer)
+        /// When the running lookup began, or nil if none is running.
+        var lookupStart: ContinuousClock.Instant?
+        var waiters: [Waiter] = []
+    }
+
+    /// Uses the system's resolver, including `/etc/hosts`.
+    package static let shared = HostNames(resolve: resolveWithSystem)
+
+    /// A Redis Sentinel can name any number of hosts, so old answers are forgotten when there are this many.
+    private static let maxEntries = 100
+    /// A lookup that takes longer than this is taken to hang, and the next caller starts another.
+    private static let maxLookupTime = Duration.seconds(60)
+
+    private let entries = Mutex<[String: Entry]>([:])
+    private let resolve: @Sendable (String) -> Answer
+
+    /// Takes a function that resolves a name; it runs on a thread of its own and may block.
+    package init(resolve: @escaping @Sendable (String) -> Answer) {
+        self.resolve = resolve
+    }
+
+    /// Returns the addresses of a host, in the order in which to try them.
+    ///
+    /// After `timeout`, or when the task is cancelled, it stops waiting and returns the last answer.
+    package func addresses(of host: String, within timeout: Duration) async throws(Failure) -> [String] {
+        let (signal, waiter) = AsyncStream.makeStream(of: Never.self)
+        let needsLookup = register(waiter, for: host)
+        if needsLookup {
+            startLookup(of: host)
+        }
+
+        DispatchQueue.global().asyncAfter(deadline: .now() + timeout / .seconds(1)) { waiter.finish() }
+        for await _ in signal {}
+
+        let answer = entries.withLock { $0[host]?.lastAnswer }
+        guard let answer else { throw .noAnswer }
+        return try answer.get()
+    }
+
+    /// Adds a waiter to the host's lookup, and returns true if the caller has to start that lookup.
+    private func register(_ waiter: Waiter, for host: String) -> Bool {
+        entries.withLock { entries in
+            if entries.count >= Self.maxEntries {
+                entries = entries.filter { $0.value.lookupStart != nil }
+            }
+
+            if let start = entries[host]?.lookupStart, .now - start < Self.maxLookupTime {
+                entries[host]?.waiters.append(waiter)
+                return false
+            }
+
+            var entry = entries[host] ?? Entry()
+            entry.lookupStart = .now
+            entry.waiters = [waiter]
+            entries[host] = entry
+            return true
+        }
+    }
+
+    private func startLookup(of host: String) {
+        let isStarted = startThread {
+            self.finishLookup(of: host, with: self.resolve(host))
+        }
+        if !isStarted {
+            finishLookup(of: host, with: .failure(.noAnswer))
+        }
+    }
+
+    private func finishLookup(of host: String, with answer: Answer) {
+        let waiters = entries.withLock { entries in
+            let entry = entries[host] ?? Entry()
+            let hasServerReplied = answer != .failure(.noAnswer)
+            entries[host] = Entry(lastAnswer: hasServerReplied ? answer : entry.lastAnswer)
+            return entry.waiters
+        }
+        for waiter in waiters {
+            waiter.finish()
+        }
+    }
+}
+
+// MARK: The system's resolver
+
+extension HostNames {
+    /// The value of `EAI_NODATA`, which glibc hides from Swift: the name exists, but has no address.
+    private static let noDataStatus: Int32 = -5
+
+    private static func resolveWithSystem(_ host: String) -> Answer {
+        // SAFETY: The list belongs to us until `freeaddrinfo`, and only copies of its addresses leave this function.
+        var hints = unsafe addrinfo()
+        unsafe hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
+        var list: UnsafeMutablePointer<addrinfo>?
+        let status = unsafe getaddrinfo(host, nil, &hints, &list)
+        guard status == 0 else {
+            let isDenied = status == EAI_NONAME || status == noDataStatus
+            return .failure(isDenied ? .unknown : .noAnswer)
+        }
+        defer { unsafe freeaddrinfo(list) }
+
+        var addresses: [String] = []
+        var next = unsafe list
+        while let entry = unsafe next?.pointee {
+            if let address = unsafe numericAddress(of: entry) {
+                addresses.append(address)
+            }
+            unsafe next = entry.ai_next
+        }
+        return addresses.isEmpty ? .failure(.unknown) : .success(addresses)
+    }
+
+    private static func numericAddress(of entry: addrinfo) -> String? {
+        let capacity: socklen_t = 128
+        var text = [UInt8](repeating: 0, count: Int(capacity))
+        // SAFETY: The entry's address is passed with its own length, and `text` has room for `capacity` bytes.
+        let status = unsafe getnameinfo(entry.ai_addr, entry.ai_addrlen, &text, capacity, nil, 0, NI_NUMERICHOST)
+        guard status == 0 else { return nil }
+        return String(utf8: text.prefix { $0 != 0 })
+    }
+}

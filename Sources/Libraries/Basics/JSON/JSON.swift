@@ -1,0 +1,95 @@
+import FoundationEssentials
+
+/// Reads and writes JSON as UTF-8 bytes, in such a way that no input can crash or stall the process.
+package enum JSON {
+    /// Foundation hashes keys as characters, in a time that is quadratic in a run of combining marks.
+    private static let maxKeyLength = 256
+
+    /// Decodes a value; with `snakeCase`, `expires_in` is read into `expiresIn`.
+    ///
+    /// For what others send, prefer `JSON.Object`, which is faster and does not look into nested values.
+    /// - Throws: A `DecodingError`, which may quote the input. A key of more than 256 bytes is an error too.
+    package static func decode<Value: Decodable>(
+        _ type: Value.Type = Value.self,
+        from bytes: some Collection<UInt8>,
+        snakeCase: Bool = false
+    ) throws -> Value {
+        let bytes = Array(bytes)
+        // Foundation would take zero bytes for UTF-16 or UTF-32, where the two precautions below do not work.
+        guard !bytes.contains(0) else {
+            throw DecodingError.dataCorrupted(.init(codingPath: [], debugDescription: "not UTF-8"))
+        }
+        guard lengthOfLongestKey(in: bytes) <= maxKeyLength else {
+            throw DecodingError.dataCorrupted(.init(codingPath: [], debugDescription: "a key is too long"))
+        }
+        // Foundation 6.3 traps if it finds a mistake just past the last byte, so give it one byte more.
+        let paddedData = Data(bytes) + [UInt8(ascii: " ")]
+
+        let decoder = JSONDecoder()
+        if snakeCase {
+            decoder.keyDecodingStrategy = .convertFromSnakeCase
+        }
+        return try decoder.decode(type, from: paddedData)
+    }
+
+    /// Encodes a value with sorted keys.
+    ///
+    /// The result is `null` if that is impossible, as for an infinite number.
+    package static func encode(_ value: some Encodable, snakeCase: Bool = false) -> [UInt8] {
+        let encoder = JSONEncoder()
+        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
+        if snakeCase {
+            encoder.keyEncodingStrategy = .convertToSnakeCase
+        }
+        guard let data = try? encoder.encode(value) else { return Array("null".utf8) }
+        return Array(data)
+    }
+
+    /// Returns the text as a JSON string, with its quotation marks.
+    package static func quoted(_ text: String) -> String {
+        // Nearly all text needs no escapes (RFC 8259, 7), and is spared the cost of an encoder.
+        let needsEscapes = Array(text.utf8).contains { byte in
+            byte < UInt8(ascii: " ") || byte == UInt8(ascii: "\"") || byte == UInt8(ascii: "\\")
+        }
+        if needsEscapes {
+            return String(utf8: encode(text))
+        }
+        return "\"" + text + "\""
+    }
+
+    /// Returns the first `limit` members of an object, or nil if the bytes are not an object.
+    ///
+    /// It takes linear time.
+    ///
+    /// Strings are unescaped, nulls are left out, and other values come as they are written, unchecked.
+    package static func fields(_ bytes: some Sequence<UInt8>, limit: Int = 32) -> [(name: String, value: String)]? {
+        Object(bytes, limit: limit)?.members.map { (name: $0.name, value: $0.value) }
+    }
+
+    /// Returns the length of the longest string that a colon follows, at any depth.
+    ///
+    /// An escape such as `\n` counts as one.
+    private static func lengthOfLongestKey(in bytes: [UInt8]) -> Int {
+        var longestKey = 0
+        var latestString = 0
+        var isInString = false
+        var isEscaped = false
+
+        for byte in bytes {
+            if isEscaped {
+                isEscaped = false
+            } else if byte == UInt8(ascii: "\"") {
+                isInString.toggle()
+                if isInString {
+                    latestString = 0
+                }
+            } else if isInString {
+                latestString += 1
+                isEscaped = byte == UInt8(ascii: "\\")
+            } else if byte == UInt8(ascii: ":") {
+                longestKey = max(longestKey, latestString)
+            }
+        }
+        return longestKey
+    }
+}

@@ -1,0 +1,36 @@
+// Use these for text from outside. Swift's own operations work on characters: they take seconds on a few thousand
+// combining marks, and find strings equal whose bytes differ. These work on bytes, in linear time.
+//
+// They are inlinable because a generic function that is not specialised for its caller is many times slower.
+
+extension String {
+    /// Reads UTF-8, replacing invalid bytes with U+FFFD.
+    @inlinable package init(utf8 bytes: some Collection<UInt8>) {
+        self.init(decoding: bytes, as: UTF8.self)
+    }
+
+    /// Whether every byte is ASCII, which makes it safe to compare and hash the text as a `String`.
+    package var isASCII: Bool { utf8Span.isKnownASCII || utf8.allSatisfy { $0 < 0x80 } }
+}
+
+extension StringProtocol {
+    /// Whether both texts consist of the same bytes; `==` would also take the Kelvin sign for a K.
+    @inlinable package func hasSameBytes(as other: some StringProtocol) -> Bool {
+        utf8.count == other.utf8.count && utf8.elementsEqual(other.utf8)
+    }
+
+    /// Whether both texts consist of the same bytes, apart from the case of ASCII letters.
+    @inlinable package func equalsIgnoringCase(_ other: some StringProtocol) -> Bool {
+        guard utf8.count == other.utf8.count else { return false }
+        return utf8.elementsEqual(other.utf8) { $0.asciiLowercased == $1.asciiLowercased }
+    }
+
+    /// The text without ASCII spaces and control characters at either end.
+    @inlinable package var trimmed: String {
+        let bytes = String(self).utf8
+        guard let first = bytes.firstIndex(where: { !$0.isSpaceOrControl }),
+            let last = bytes.lastIndex(where: { !$0.isSpaceOrControl })
+        else { return "" }
+        return String(utf8: bytes[first...last])
+    }
+}

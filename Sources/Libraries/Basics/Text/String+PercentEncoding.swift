@@ -1,0 +1,58 @@
+private let uppercaseHexDigits = Array("0123456789ABCDEF".utf8)
+
+extension StringProtocol {
+    /// Returns the text with `%XX` for every byte that is neither unreserved nor in `kept`.
+    package func percentEncoded(keeping kept: String = "") -> String {
+        let bytes = Array(utf8)
+        var encoded: [UInt8] = []
+        encoded.reserveCapacity(bytes.count)
+        for byte in bytes {
+            if byte.isUnreserved || kept.utf8.contains(byte) {
+                encoded.append(byte)
+            } else {
+                encoded.append(UInt8(ascii: "%"))
+                encoded.append(uppercaseHexDigits[Int(byte >> 4)])
+                encoded.append(uppercaseHexDigits[Int(byte & 0x0F)])
+            }
+        }
+        return String(utf8: encoded)
+    }
+
+    /// The text with its `%XX` escapes resolved.
+    ///
+    /// A `+` and a malformed escape stay as they are.
+    package var percentDecoded: String {
+        String(percentEncoded: Array(utf8)[...], plusIsSpace: false)
+    }
+}
+
+extension String {
+    init(percentEncoded bytes: ArraySlice<UInt8>, plusIsSpace: Bool) {
+        let needsDecoding = bytes.contains { $0 == UInt8(ascii: "%") || $0 == UInt8(ascii: "+") }
+        guard needsDecoding else {
+            self.init(utf8: bytes)
+            return
+        }
+
+        var decoded: [UInt8] = []
+        decoded.reserveCapacity(bytes.count)
+        var index = bytes.startIndex
+        while index < bytes.endIndex {
+            if let escaped = Self.escapedByte(at: index, in: bytes) {
+                decoded.append(escaped)
+                index += 3
+            } else {
+                let isSpace = plusIsSpace && bytes[index] == UInt8(ascii: "+")
+                decoded.append(isSpace ? UInt8(ascii: " ") : bytes[index])
+                index += 1
+            }
+        }
+        self.init(utf8: decoded)
+    }
+
+    /// Returns the byte for which `%XX` stands, if such an escape begins at this index.
+    private static func escapedByte(at index: Int, in bytes: ArraySlice<UInt8>) -> UInt8? {
+        guard bytes[index] == UInt8(ascii: "%"), index + 2 < bytes.endIndex else { return nil }
+        return UInt8(hexDigits: bytes[index + 1], bytes[index + 2])
+    }
+}

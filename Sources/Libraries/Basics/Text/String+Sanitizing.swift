@@ -1,0 +1,72 @@
+extension StringProtocol {
+    /// Makes text from outside fit to quote: cuts it after `limit` bytes, and puts `?` for all but printable ASCII.
+    package func printable(limit: Int = 80) -> String {
+        let bytes = String(self).utf8
+        let printableBytes = bytes.prefix(limit).map { byte in
+            let isPrintable = byte.isVisible || byte == UInt8(ascii: " ")
+            return isPrintable ? byte : UInt8(ascii: "?")
+        }
+        let ellipsis = bytes.count > limit ? "..." : ""
+        return String(utf8: printableBytes) + ellipsis
+    }
+
+    /// Replaces each secret with `<redacted>`.
+    ///
+    /// A message may quote just a part of a secret, so any six bytes in a row of one are replaced too.
+    package func redacting(_ secrets: [String]) -> String {
+        let text = Array(utf8)
+        var hiddenIndices = Set<Int>()
+        for secret in secrets where !secret.isEmpty {
+            hiddenIndices.formUnion(indicesOfFragments(of: Array(secret.utf8), in: text))
+        }
+
+        var redacted: [UInt8] = []
+        for index in text.indices {
+            if !hiddenIndices.contains(index) {
+                redacted.append(text[index])
+            } else if !hiddenIndices.contains(index - 1) {
+                // One mark stands for a whole run of hidden bytes.
+                redacted.append(contentsOf: "<redacted>".utf8)
+            }
+        }
+        return String(utf8: redacted)
+    }
+}
+
+extension String {
+    /// Puts spaces for control and direction characters, which could forge a line in a log, a terminal or a chat.
+    package func withoutControls(except kept: Unicode.Scalar? = nil) -> String {
+        let scalars = unicodeScalars.map { scalar -> Unicode.Scalar in
+            let isReplaced = scalar.controlsLayout && scalar != kept
+            return isReplaced ? " " : scalar
+        }
+        return String(UnicodeScalarView(scalars))
+    }
+}
+
+extension Unicode.Scalar {
+    fileprivate var controlsLayout: Bool {
+        switch value {
+        case 0...0x1F, 0x7F...0x9F: true  // Control characters
+        case 0x2028, 0x2029: true  // Line and paragraph separators
+        case 0x202A...0x202E, 0x2066...0x2069: true  // Changes of the writing direction
+        default: false
+        }
+    }
+}
+
+/// Returns the indices in `text` that belong to six bytes in a row of the secret, or to all of a shorter secret.
+private func indicesOfFragments(of secret: [UInt8], in text: [UInt8]) -> Set<Int> {
+    let length = min(6, secret.count)
+    let fragmentStarts = secret.indices.dropLast(length - 1)
+    let fragments = Set(fragmentStarts.map { secret[$0..<$0 + length] })
+
+    var indices = Set<Int>()
+    for start in text.indices.dropLast(length - 1) {
+        let range = start..<start + length
+        if fragments.contains(text[range]) {
+            indices.formUnion(range)
+        }
+    }
+    return indices
+}

@@ -1,0 +1,84 @@
+package import FoundationEssentials
+import Glibc
+
+extension Date {
+    /// The last day of the year 9999, in seconds since 1970.
+    private static let maxUnixTime: TimeInterval = 253_402_200_000
+
+    /// Reads a time such as `2026-01-31T08:00:00+08:00` or `2026-01-31T00:00:00.25Z`.
+    ///
+    /// It returns nil without a zone, and for a day that does not exist.
+    package init?(rfc3339 text: String) {
+        let pattern =
+            #/
+            (?<time> \d{4}-\d\d-\d\d T \d\d:\d\d:\d\d)
+            (?<fraction> \.\d+)?
+            (?: Z | (?<sign> [+-]) (?<hours> [01]\d) : (?<minutes> [0-5]\d))
+            /#
+        guard let match = text.wholeMatch(of: pattern.asciiOnlyDigits()) else { return nil }
+
+        // Foundation turns February 30 into a day in March, so check that the date prints as it was written.
+        guard let timeInUTC = try? Date("\(match.time)Z", strategy: .iso8601) else { return nil }
+        guard timeInUTC.rfc3339().hasPrefix(match.time) else { return nil }
+
+        let distanceFromUTC = Self.number(match.hours) * 3600 + Self.number(match.minutes) * 60
+        let utcOffset = match.sign == "-" ? -distanceFromUTC : distanceFromUTC
+        self = timeInUTC.addingTimeInterval(Self.number(match.fraction) - utcOffset)
+    }
+
+    /// Returns a time such as `2026-01-31T08:00:00.250+08:00`; `utcOffset` is in seconds east of UTC.
+    package func rfc3339(utcOffset: Int = 0, withMilliseconds: Bool = true) -> String {
+        let time = text(format: "%Y-%m-%dT%H:%M:%S", utcOffset: utcOffset)
+        let fraction = withMilliseconds ? "." + Self.padded(unixMilliseconds % 1000, to: 3) : ""
+        return time + fraction + Self.zone(utcOffset: utcOffset)
+    }
+
+    /// The date as the value of an HTTP `Date` header.
+    package var httpDate: String { text(format: "%a, %d %b %Y %H:%M:%S GMT", utcOffset: 0) }
+
+    /// How many seconds this machine's time zone is east of UTC at this date.
+    package var localUTCOffset: Int {
+        var seconds = unixMilliseconds / 1000
+        // SAFETY: `localtime_r` only fills in `parts`, and we do not follow the pointer to the zone's name in it.
+        var parts = unsafe tm()
+        unsafe localtime_r(&seconds, &parts)
+        return unsafe parts.tm_gmtoff
+    }
+
+    /// The milliseconds since 1970.
+    ///
+    /// A date may come from outside, so it is clamped to the years 1970 to 9999.
+    private var unixMilliseconds: Int {
+        let seconds = min(max(0, timeIntervalSince1970), Self.maxUnixTime)
+        return Int((seconds * 1000).rounded())
+    }
+
+    private func text(format: String, utcOffset: Int) -> String {
+        var seconds = unixMilliseconds / 1000 + utcOffset
+        let capacity = 64
+        var bytes = [UInt8](repeating: 0, count: capacity)
+
+        // SAFETY: `gmtime_r` fills in `parts`, and `strftime` writes at most `capacity` bytes.
+        var parts = unsafe tm()
+        unsafe gmtime_r(&seconds, &parts)
+        let count = unsafe strftime(&bytes, capacity, format, &parts)
+        return String(utf8: bytes[..<count])
+    }
+
+    private static func zone(utcOffset: Int) -> String {
+        guard utcOffset != 0 else { return "Z" }
+        let sign = utcOffset < 0 ? "-" : "+"
+        let minutes = abs(utcOffset) / 60
+        return sign + padded(minutes / 60, to: 2) + ":" + padded(minutes % 60, to: 2)
+    }
+
+    /// Returns the number with leading zeros, for a width of up to three digits.
+    private static func padded(_ number: Int, to width: Int) -> String {
+        String("00\(number)".suffix(width))
+    }
+
+    /// Returns the value of an optional part of the pattern, which is zero if the part is missing.
+    private static func number(_ digits: Substring?) -> Double {
+        digits.flatMap { Double($0) } ?? 0
+    }
+}

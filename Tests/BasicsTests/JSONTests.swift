@@ -1,0 +1,30 @@
+import Basics
+import Testing
+
+struct JSONTests {
+    private let object = #" {"a":{"b":"}\""}, "\u0062" : "x\n", "c":null, "d":-1} "#.utf8
+
+    @Test func `members come from the top level only`() throws {
+        let fields = try #require(JSON.fields(object))
+        #expect(fields.map(\.name) == ["a", "b", "d"])
+        #expect(fields.map(\.value) == [#"{"b":"}\""}"#, "x\n", "-1"])
+    }
+
+    @Test func `an object that is cut off anywhere is refused`() {
+        for count in 0..<object.count - 1 {
+            #expect(JSON.fields(object.prefix(count)) == nil)
+        }
+    }
+
+    @Test func `a mistake just past the last byte is an error and no crash`() {
+        let brackets = repeatElement(UInt8(ascii: "["), count: 513)
+        #expect(throws: DecodingError.self) { try JSON.decode([Int].self, from: brackets) }
+    }
+
+    @Test func `text is quoted as the encoder would quote it`() {
+        let asciiCharacters = (UInt8(0)...127).map { String(utf8: [$0]) }
+        for text in asciiCharacters + ["", "a/b", "中文", "\u{2028}"] {
+            #expect(JSON.quoted(text) == String(utf8: JSON.encode(text)))
+        }
+    }
+}
