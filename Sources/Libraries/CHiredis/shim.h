@@ -1,41 +1,52 @@
 #pragma once
 #include <hiredis/hiredis.h>
 
-/// Most elements of one array: hiredis makes room for as many as a reply announces, before any of them has come.
-/// Ours have some hundreds.
-enum { chiredis_longest_array = 1 << 16 };
+// `chiredis_reader_create` returns a reader that refuses huge arrays. hiredis allocates room for as many elements as a
+// reply announces, before any of them has arrived. How to set a limit depends on the version of hiredis.
+
+/// The limit on the elements of one array. Our replies have a few hundred.
+enum { chiredis_max_array_length = 1 << 16 };
 
 #if defined(REDIS_READER_MAX_ARRAY_ELEMENTS)
 static inline redisReader *chiredis_reader_create(void) {
     redisReader *reader = redisReaderCreate();
-    if (reader) reader->maxelements = chiredis_longest_array;
+    if (reader) reader->maxelements = chiredis_max_array_length;
     return reader;
 }
 #elif HIREDIS_MAJOR == 0
-// 0.14 has no such limit, but lets others make its arrays. Its own functions are found through `privdata`.
+// hiredis 0.14 has no such setting, but lets us replace the functions that build a reply. Ours check the length of an
+// array, and otherwise call the original functions, which we keep in `privdata`.
 
-static inline const redisReplyObjectFunctions *chiredis_own(const redisReadTask *task) {
+static inline const redisReplyObjectFunctions *chiredis_original(const redisReadTask *task) {
     return (const redisReplyObjectFunctions *)task->privdata;
 }
 
 static inline void *chiredis_string(const redisReadTask *task, char *bytes, size_t length) {
-    return chiredis_own(task)->createString(task, bytes, length);
+    return chiredis_original(task)->createString(task, bytes, length);
 }
 
-/// Null means that memory has run out: the reader fails and says so.
+/// hiredis takes NULL to mean that memory has run out, and reports that as an error of the reader.
 static inline void *chiredis_array(const redisReadTask *task, int count) {
-    return count > chiredis_longest_array ? NULL : chiredis_own(task)->createArray(task, count);
+    if (count > chiredis_max_array_length) return NULL;
+    return chiredis_original(task)->createArray(task, count);
 }
 
 static inline void *chiredis_integer(const redisReadTask *task, long long value) {
-    return chiredis_own(task)->createInteger(task, value);
+    return chiredis_original(task)->createInteger(task, value);
 }
 
-static inline void *chiredis_nil(const redisReadTask *task) { return chiredis_own(task)->createNil(task); }
+static inline void *chiredis_nil(const redisReadTask *task) {
+    return chiredis_original(task)->createNil(task);
+}
 
 static inline redisReader *chiredis_reader_create(void) {
     static redisReplyObjectFunctions limited = {
-        chiredis_string, chiredis_array, chiredis_integer, chiredis_nil, freeReplyObject};
+        .createString = chiredis_string,
+        .createArray = chiredis_array,
+        .createInteger = chiredis_integer,
+        .createNil = chiredis_nil,
+        .freeObject = freeReplyObject,
+    };
     redisReader *reader = redisReaderCreate();
     if (reader) {
         reader->privdata = reader->fn;
@@ -44,5 +55,8 @@ static inline redisReader *chiredis_reader_create(void) {
     return reader;
 }
 #else
-static inline redisReader *chiredis_reader_create(void) { return redisReaderCreate(); }
+// A later version without the setting gets no limit.
+static inline redisReader *chiredis_reader_create(void) {
+    return redisReaderCreate();
+}
 #endif

@@ -16,6 +16,9 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+// MARK: Signals
+
+/// The signals that stop a node or make it reload.
 static inline sigset_t clinux_node_signals(void) {
     sigset_t set;
     sigemptyset(&set);
@@ -25,9 +28,11 @@ static inline sigset_t clinux_node_signals(void) {
     return set;
 }
 
+/// Blocks those signals if the command is `serve`. Other commands keep the default, so that Ctrl-C ends them.
 static inline void clinux_block_signals(int count, char **arguments) {
     sigset_t set = clinux_node_signals();
-    if (count > 1 && strcmp(arguments[1], "serve") == 0) sigprocmask(SIG_BLOCK, &set, NULL);
+    _Bool is_serving = count > 1 && strcmp(arguments[1], "serve") == 0;
+    if (is_serving) sigprocmask(SIG_BLOCK, &set, NULL);
 }
 
 /// Waits for SIGTERM, SIGINT or SIGHUP in `wxkeeper serve`.
@@ -41,31 +46,47 @@ static inline int clinux_next_signal(void) {
     return number;
 }
 
+// MARK: The process
+
 /// Raises the limit on open descriptors to the hard limit, at most a million, and returns it.
 static inline int clinux_raise_descriptor_limit(void) {
-    struct rlimit limit = {1024, 1024};
-    getrlimit(RLIMIT_NOFILE, &limit);
-    struct rlimit raised = {limit.rlim_max > 1000000 ? 1000000 : limit.rlim_max, limit.rlim_max};
-    return (int)(setrlimit(RLIMIT_NOFILE, &raised) == 0 ? raised.rlim_cur : limit.rlim_cur);
+    const rlim_t max_descriptors = 1000000;
+    struct rlimit current = {.rlim_cur = 1024, .rlim_max = 1024};
+    getrlimit(RLIMIT_NOFILE, &current);
+
+    struct rlimit raised = current;
+    raised.rlim_cur = current.rlim_max < max_descriptors ? current.rlim_max : max_descriptors;
+    if (setrlimit(RLIMIT_NOFILE, &raised) != 0) return (int)current.rlim_cur;
+    return (int)raised.rlim_cur;
 }
 
-/// Forbids core dumps, and tracing by anyone but root; 0 on success. The limit alone does not stop piped dumps (core(5)).
+/// Forbids core dumps, and tracing by anyone but root. Returns 0 on success.
+///
+/// The limit alone would not stop a dump that the kernel pipes to a program; see core(5).
 static inline int clinux_forbid_dumps(void) {
     struct rlimit none = {0, 0};
-    return setrlimit(RLIMIT_CORE, &none) | prctl(PR_SET_DUMPABLE, 0, 0, 0, 0);
+    int limit_status = setrlimit(RLIMIT_CORE, &none);
+    int dumpable_status = prctl(PR_SET_DUMPABLE, 0, 0, 0, 0);
+    return limit_status == 0 && dumpable_status == 0 ? 0 : -1;
 }
 
-/// Applies to the calling thread and to those it starts later.
-static inline void clinux_forbid_new_privileges(void) { prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0); }
+/// Keeps the calling thread, and those that it starts later, from gaining privileges through execve(2).
+static inline void clinux_forbid_new_privileges(void) {
+    prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
+}
 
-/// sd_notify(3) without libsystemd. Never blocks, and does nothing without NOTIFY_SOCKET.
+// MARK: Unix sockets
+
+/// Does what sd_notify(3) does, without libsystemd. It never blocks, and does nothing without NOTIFY_SOCKET.
 static inline void clinux_notify(const char *text) {
     struct sockaddr_un address = {.sun_family = AF_UNIX};
     const char *name = getenv("NOTIFY_SOCKET");
     size_t length = name ? strlen(name) : 0;
     if (length < 2 || length > sizeof address.sun_path) return;
     memcpy(address.sun_path, name, length);
+    // systemd writes `@` for the zero byte with which a name in the abstract namespace begins.
     if (name[0] == '@') address.sun_path[0] = 0;
+
     int descriptor = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     if (descriptor < 0) return;
     socklen_t size = (socklen_t)(offsetof(struct sockaddr_un, sun_path) + length);
@@ -80,13 +101,22 @@ static inline int clinux_open_abstract_socket(const char *name, _Bool listens) {
     struct sockaddr_un address = {.sun_family = AF_UNIX};
     size_t length = strlen(name);
     if (length >= sizeof address.sun_path) return -1;
+    // The first byte stays zero, which marks the name as abstract.
     memcpy(address.sun_path + 1, name, length);
     socklen_t size = (socklen_t)(offsetof(struct sockaddr_un, sun_path) + 1 + length);
+
     int descriptor = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     if (descriptor < 0) return -1;
-    int failed = listens ? bind(descriptor, (struct sockaddr *)&address, size) || listen(descriptor, SOMAXCONN)
-                         : connect(descriptor, (struct sockaddr *)&address, size);
-    if (!failed && fcntl(descriptor, F_SETFL, 0) == 0) return descriptor;
+
+    _Bool is_open;
+    if (listens) {
+        is_open = bind(descriptor, (struct sockaddr *)&address, size) == 0 && listen(descriptor, SOMAXCONN) == 0;
+    } else {
+        is_open = connect(descriptor, (struct sockaddr *)&address, size) == 0;
+    }
+
+    // From here on the socket blocks, as the callers expect.
+    if (is_open && fcntl(descriptor, F_SETFL, 0) == 0) return descriptor;
     close(descriptor);
     return -1;
 }
@@ -98,7 +128,7 @@ typedef struct {
     gid_t group;
 } clinux_peer;
 
-/// Who is at the other end of a Unix socket, as the kernel says; the user is -1 if it does not.
+/// Asks the kernel who is at the other end of a Unix socket. The user is -1 if it cannot tell.
 static inline clinux_peer clinux_peer_of(int descriptor) {
     clinux_peer peer = {0, (uid_t)-1, (gid_t)-1};
     socklen_t size = sizeof peer;
@@ -106,20 +136,25 @@ static inline clinux_peer clinux_peer_of(int descriptor) {
     return peer;
 }
 
-/// Stores the further groups of that process, and returns their number; 0 if they do not fit.
+/// Stores the supplementary groups of the process at the other end, and returns their number; 0 if they do not fit.
 static inline int clinux_peer_groups(int descriptor, gid_t *groups, int capacity) {
     socklen_t size = (socklen_t)capacity * sizeof *groups;
-    return getsockopt(descriptor, SOL_SOCKET, SO_PEERGROUPS, groups, &size) == 0 ? (int)(size / sizeof *groups) : 0;
+    if (getsockopt(descriptor, SOL_SOCKET, SO_PEERGROUPS, groups, &size) != 0) return 0;
+    return (int)(size / sizeof *groups);
 }
+
+// MARK: Threads
 
 /// Sets the ids by which access(2) judges, for the calling thread only; glibc's functions would change all threads.
 static inline _Bool clinux_set_real_ids(uid_t user, gid_t group, const gid_t *groups, int count) {
-    return syscall(SYS_setgroups, count, groups) == 0 && syscall(SYS_setresgid, group, -1, -1) == 0 &&
-           syscall(SYS_setresuid, user, -1, -1) == 0;
+    if (syscall(SYS_setgroups, count, groups) != 0) return 0;
+    if (syscall(SYS_setresgid, group, -1, -1) != 0) return 0;
+    return syscall(SYS_setresuid, user, -1, -1) == 0;
 }
 
 /// Sets the calling thread's time slice. Since Linux 6.12 a short one is scheduled sooner; older kernels ignore it.
 static inline void clinux_set_time_slice(uint64_t nanoseconds) {
+    // This is `struct sched_attr` of sched_setattr(2), which older versions of glibc do not declare.
     struct {
         uint32_t size, policy;
         uint64_t flags;
@@ -129,6 +164,7 @@ static inline void clinux_set_time_slice(uint64_t nanoseconds) {
     } attributes = {0};
     if (syscall(SYS_sched_getattr, 0, &attributes, sizeof attributes, 0) != 0) return;
     if (attributes.policy != SCHED_OTHER) return;
+
     attributes.runtime = nanoseconds;
     attributes.flags |= 1;  // SCHED_FLAG_RESET_ON_FORK
     syscall(SYS_sched_setattr, 0, &attributes, 0);
