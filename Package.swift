@@ -178,6 +178,11 @@ let package = Package(
         ),
         .testTarget(name: "BasicsTests", dependencies: ["Basics"], swiftSettings: settings),
         .testTarget(
+            name: "CurlClientTests",
+            dependencies: ["Basics", "CurlClient", "TestSupport", "WeChatSimulator"],
+            swiftSettings: settings
+        ),
+        .testTarget(
             name: "KeeperCoreTests",
             dependencies: ["Basics", "ClusterSimulation", "KeeperCore"],
             swiftSettings: settings
@@ -197,9 +202,7 @@ let package = Package(
         ),
         .testTarget(
             name: "WeChatAPITests",
-            dependencies: [
-                "Basics", "CurlClient", "KeeperCore", "KeeperMessages", "TestSupport", "WeChatAPI", "WeChatSimulator",
-            ],
+            dependencies: ["Basics", "KeeperCore", "KeeperMessages", "TestSupport", "WeChatAPI", "WeChatSimulator"],
             swiftSettings: settings
         ),
         .testTarget(

@@ -1,6 +1,4 @@
 import Basics
-import CurlClient
-import Glibc
 import KeeperCore
 import KeeperMessages
 import TestSupport
@@ -120,14 +118,6 @@ extension WeChatAPI {
         #expect("\(outcome)".contains("notSent") && !"\(outcome)".contains("hunter22"))
     }
 
-    @Test func `a proxy in the environment is ignored`() async {
-        await #expect(processExitsWith: .success) {
-            unsafe setenv("http_proxy", closedPort, 1)
-            let outcome = try await SimulatorServer.run(apps: apps) { try await api($0.url).rotate() }
-            #expect(outcome == "issued")
-        }
-    }
-
     @Test(arguments: [
         (
             40164, "invalid ip 203.0.113.7 ipv6 ::ffff:203.0.113.7, not in whitelist",
@@ -152,11 +142,5 @@ extension WeChatAPI {
                 #expect((outcome == .dead(errcode: errcode)) == [40001, 40014, 42001].contains(errcode))
             }
         }
-    }
-
-    @Test func `a header cannot start another line`() async throws {
-        let request = CurlRequest(try HTTPURL(closedPort), headers: ["A": "b\r\nC: d"])
-        let error = await #expect(throws: CurlError.self) { try await CurlClient.shared.send(request, before: later) }
-        #expect(error?.cause == .request)
     }
 }

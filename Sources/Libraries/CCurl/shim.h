@@ -17,15 +17,15 @@ static inline CURLcode ccurl_set_pointer(CURL *handle, CURLoption option, const 
     return curl_easy_setopt(handle, option, value);
 }
 
-static inline CURLcode ccurl_set_callback(CURL *handle, CURLoption option, curl_write_callback callback) {
+static inline CURLcode ccurl_set_data_callback(CURL *handle, CURLoption option, curl_write_callback callback) {
     return curl_easy_setopt(handle, option, callback);
 }
 
-static inline CURLcode ccurl_set_prerequest(CURL *handle, curl_prereq_callback callback) {
+static inline CURLcode ccurl_set_prerequest_callback(CURL *handle, curl_prereq_callback callback) {
     return curl_easy_setopt(handle, CURLOPT_PREREQFUNCTION, callback);
 }
 
-static inline CURLcode ccurl_set_socket_hook(CURL *handle, curl_sockopt_callback callback) {
+static inline CURLcode ccurl_set_socket_callback(CURL *handle, curl_sockopt_callback callback) {
     return curl_easy_setopt(handle, CURLOPT_SOCKOPTFUNCTION, callback);
 }
 
@@ -48,21 +48,26 @@ static inline struct curl_header *ccurl_next_header(CURL *handle, struct curl_he
     return curl_easy_nextheader(handle, CURLH_HEADER, -1, previous);
 }
 
-/// Works for IPv4 too, whose port is at the same offset.
+/// The local port of a socket, or 0 if it has none. This works for IPv4 too, whose port is at the same offset.
 static inline int ccurl_local_port(int socket) {
     struct sockaddr_in6 address = {0};
     socklen_t size = sizeof address;
-    return getsockname(socket, (struct sockaddr *)&address, &size) == 0 ? ntohs(address.sin6_port) : 0;
+    if (getsockname(socket, (struct sockaddr *)&address, &size) != 0) return 0;
+    return ntohs(address.sin6_port);
 }
 
-/// A multi handle that keeps at most this many idle connections.
-static inline CURLM *ccurl_multi_init(long connections) {
-    CURLM *multi = curl_global_init(CURL_GLOBAL_DEFAULT) == CURLE_OK ? curl_multi_init() : NULL;
-    if (multi) curl_multi_setopt(multi, CURLMOPT_MAXCONNECTS, connections);
+/// Returns a multi handle that keeps at most this many idle connections, or NULL if libcurl cannot be initialised.
+static inline CURLM *ccurl_multi_init(long max_connections) {
+    if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK) return NULL;
+    CURLM *multi = curl_multi_init();
+    if (multi) curl_multi_setopt(multi, CURLMOPT_MAXCONNECTS, max_connections);
     return multi;
 }
 
-static inline const curl_version_info_data *ccurl_info(void) { return curl_version_info(CURLVERSION_NOW); }
+/// The file of trusted certificates that libcurl was built to use, or NULL if it has none.
+static inline const char *ccurl_default_ca_file(void) {
+    return curl_version_info(CURLVERSION_NOW)->cainfo;
+}
 
 /// Names the calling thread and blocks SIGPIPE on it, which libcurl leaves to us under CURLOPT_NOSIGNAL.
 static inline void ccurl_prepare_thread(void) {

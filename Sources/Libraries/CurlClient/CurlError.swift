@@ -1,0 +1,48 @@
+/// Says why a request got no response.
+///
+/// It quotes no secret, so it is safe to log.
+package struct CurlError: Error, Equatable, CustomStringConvertible {
+    package enum Cause: Sendable {
+        /// The name of the host or the proxy could not be resolved.
+        case name
+        /// No TCP connection could be made.
+        case connection
+        /// The TLS handshake failed, or the certificate is not trusted.
+        case tls
+        /// The deadline passed, or the server was silent for longer than the idle timeout.
+        case deadline
+        case cancelled
+        /// The client has too many requests in flight.
+        case busy
+        /// The request cannot be sent as it is, for example because a header has a line break.
+        case request
+        /// The head or the body of the response exceeds its limit.
+        case tooLarge
+        /// The connection broke, or what came back was not HTTP.
+        case response
+    }
+
+    package let cause: Cause
+    package let description: String
+    /// If false, no byte of the request has left and it is safe to repeat.
+    ///
+    /// If true, the server may have acted on it.
+    package var wasSent: Bool
+    /// Whether the process stalled while sending, so that the request may have left after its deadline.
+    package var mayHaveLeftLate = false
+
+    package init(_ cause: Cause, _ description: String, wasSent: Bool = false) {
+        self.cause = cause
+        self.description = description
+        self.wasSent = wasSent
+    }
+}
+
+extension CurlError {
+    static let cancelled = CurlError(.cancelled, "cancelled")
+    static let outOfMemory = CurlError(.request, "out of memory")
+    static let timedOutBeforeSending = CurlError(.deadline, "timed out before sending")
+
+    /// Nothing was sent, and libcurl has dropped that connection, so the client tries again.
+    static let staleConnection = CurlError(.connection, "the server has closed a kept connection")
+}

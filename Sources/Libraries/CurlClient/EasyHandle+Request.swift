@@ -1,0 +1,118 @@
+import Basics
+import CCurl
+
+extension EasyHandle {
+    /// We drop an idle connection before a server or a NAT is likely to, which is usually after a minute.
+    private static let maxIdleSeconds = 25
+    private static let caCacheSeconds = 300
+    /// A far deadline is cut to this, so that it fits into libcurl's count of milliseconds.
+    private static let maxTimeout = Duration.seconds(86_400)
+
+    /// Sets all options for a request, apart from the callbacks.
+    ///
+    /// If `addresses` is empty, libcurl looks the host up by itself.
+    func configure(
+        for request: CurlRequest,
+        timeout: Duration,
+        addresses: [String],
+        keepsConnection: Bool
+    ) throws(CurlError) {
+        try setTimeouts(total: min(timeout, Self.maxTimeout), connect: request.connectTimeout)
+        try setConnection(for: request, keepsConnection: keepsConnection)
+        try setAddresses(addresses, of: request.url.address)
+        try setTLS(caFile: request.caFile, keepsConnection: keepsConnection)
+        try setRequestLine(of: request)
+        try setBodyLength(of: request)
+        try setHeaders(request.headers)
+    }
+
+    private func setTimeouts(total: Duration, connect: Duration) throws(CurlError) {
+        // Round up, since 0 would mean no limit.
+        try set(CURLOPT_TIMEOUT_MS, to: total.milliseconds + 1)
+        try set(CURLOPT_CONNECTTIMEOUT_MS, to: min(total, connect).milliseconds + 1)
+        // Signals are not safe in a program with threads.
+        try set(CURLOPT_NOSIGNAL, to: true)
+        // Otherwise one silent name server holds up all transfers: https://github.com/curl/curl/issues/8515
+        try set(CURLOPT_QUICK_EXIT, to: true)
+    }
+
+    private func setConnection(for request: CurlRequest, keepsConnection: Bool) throws(CurlError) {
+        try set(CURLOPT_FRESH_CONNECT, to: !keepsConnection)
+        try set(CURLOPT_FORBID_REUSE, to: !keepsConnection)
+        try set(CURLOPT_MAXAGE_CONN, to: Self.maxIdleSeconds)
+        try set(CURLOPT_HTTP_VERSION, to: CURL_HTTP_VERSION_1_1)
+        try set(CURLOPT_PROTOCOLS_STR, to: request.url.isTLS ? "https" : "http")
+
+        // Empty strings override `http_proxy` and `no_proxy` in the environment.
+        try set(CURLOPT_PROXY, to: request.proxy?.reveal() ?? "")
+        try set(CURLOPT_NOPROXY, to: "")
+        // The proxy's answer to CONNECT must not be taken for the head of the response.
+        try set(CURLOPT_SUPPRESS_CONNECT_HEADERS, to: true)
+    }
+
+    private func setAddresses(_ addresses: [String], of server: HostPort) throws(CurlError) {
+        guard !addresses.isEmpty else { return }
+        let list = addresses.map { $0.utf8.contains(UInt8(ascii: ":")) ? "[\($0)]" : $0 }.joined(separator: ",")
+        // The `+` lets the entry expire from libcurl's cache like the result of a lookup.
+        try set(CURLOPT_RESOLVE, to: ["+\(server):\(list)"])
+    }
+
+    private func setTLS(caFile: String?, keepsConnection: Bool) throws(CurlError) {
+        try set(CURLOPT_SSLVERSION, to: CURL_SSLVERSION_TLSv1_2)
+        // Before it has shown a certificate, a server could otherwise make us compute a key in ffdhe8192.
+        try set(CURLOPT_SSL_EC_CURVES, to: "X25519:P-256:P-384")
+
+        guard let trustedFile = caFile ?? Self.defaultCAFile else { return }
+        try set(CURLOPT_CAINFO, to: trustedFile)
+        // With a directory as well, libcurl would trust both, and parse the whole file for every connection.
+        try clear(CURLOPT_CAPATH)
+
+        // The system's file is too large to parse for each connection. The caller's own is read anew where connections
+        // are not kept, so that a change to it applies at once.
+        let cachesFile = caFile == nil || keepsConnection
+        try set(CURLOPT_CA_CACHE_TIMEOUT, to: cachesFile ? Self.caCacheSeconds : 0)
+    }
+
+    private func setRequestLine(of request: CurlRequest) throws(CurlError) {
+        try set(CURLOPT_CUSTOMREQUEST, to: request.method)
+        try set(CURLOPT_URL, to: request.url.text)
+        // Otherwise libcurl would resolve `..`, and send another path than the caller has checked.
+        try set(CURLOPT_PATH_AS_IS, to: true)
+    }
+
+    private func setBodyLength(of request: CurlRequest) throws(CurlError) {
+        if request.method == "HEAD" {
+            try set(CURLOPT_NOBODY, to: true)
+            return
+        }
+        let hasBody = request.method == "POST" || !request.body.isEmpty || request.remainder != .nothing
+        guard hasBody else { return }
+
+        let unknownLength = -1
+        let length =
+            switch request.remainder {
+            case .nothing: request.body.count
+            case .bytes(let count): request.body.count + count
+            case .unknown: unknownLength
+            }
+        // Unlike CURLOPT_POST, an upload does not invent a Content-Type.
+        try set(CURLOPT_UPLOAD, to: true)
+        try set(CURLOPT_INFILESIZE, to: length)
+    }
+
+    private func setHeaders(_ headers: [String: String]) throws(CurlError) {
+        // This removes `Expect: 100-continue`, with which libcurl would wait a second, and send again after a 417.
+        var lines = ["Expect:"]
+
+        for (name, value) in headers {
+            let isNameValid = name.utf8.allSatisfy(\.isUnreserved)
+            let isValueValid = value.utf8.allSatisfy { $0 >= UInt8(ascii: " ") || $0 == UInt8(ascii: "\t") }
+            guard isNameValid, isValueValid else {
+                throw CurlError(.request, "a header contains an invalid character")
+            }
+            // To libcurl, `Name:` means to leave the header out, and `Name;` to send it empty.
+            lines.append(value.isEmpty ? name + ";" : name + ": " + value)
+        }
+        try set(CURLOPT_HTTPHEADER, to: lines)
+    }
+}

@@ -1,0 +1,120 @@
+import Basics
+import CCurl
+import Glibc
+
+/// libcurl's easy handle, which stands for one request, together with the memory that the handle points to.
+///
+/// SAFETY: The handle, its error buffer and its lists live until `deinit`, which frees the handle first. libcurl copies
+/// the strings that it is given, and we copy those that it returns. Each setter must be used with options of its type.
+@safe final class EasyHandle {
+    /// The address of the handle, by which libcurl reports on it.
+    typealias ID = Int
+
+    /// The file of trusted certificates that libcurl was built to use.
+    static let defaultCAFile = unsafe ccurl_default_ca_file().map { unsafe String(cString: $0) }
+
+    let pointer: OpaquePointer
+    private let errorBuffer = UnsafeMutablePointer<CChar>.allocate(capacity: Int(CURL_ERROR_SIZE))
+    private var lists: [UnsafeMutablePointer<curl_slist>] = unsafe []
+
+    init() throws(CurlError) {
+        guard let pointer = unsafe curl_easy_init() else { throw CurlError.outOfMemory }
+        unsafe self.pointer = pointer
+        unsafe errorBuffer.initialize(to: 0)
+        try check(unsafe ccurl_set_pointer(pointer, CURLOPT_ERRORBUFFER, errorBuffer))
+    }
+
+    deinit {
+        unsafe curl_easy_cleanup(pointer)
+        while let list = unsafe lists.popLast() {
+            unsafe curl_slist_free_all(list)
+        }
+        unsafe errorBuffer.deallocate()
+    }
+
+    var id: ID { unsafe Int(bitPattern: pointer) }
+
+    /// Lets both directions go on.
+    ///
+    /// libcurl may call the callbacks before this returns.
+    func unpause() -> CURLcode {
+        unsafe curl_easy_pause(pointer, CURLPAUSE_CONT)
+    }
+
+    // MARK: Options
+
+    func set(_ option: CURLoption, to number: some BinaryInteger) throws(CurlError) {
+        try check(unsafe ccurl_set_long(pointer, option, Int(number)))
+    }
+
+    func set(_ option: CURLoption, to isOn: Bool) throws(CurlError) {
+        try set(option, to: isOn ? 1 : 0)
+    }
+
+    func set(_ option: CURLoption, to text: String) throws(CurlError) {
+        try check(unsafe ccurl_set_pointer(pointer, option, text))
+    }
+
+    /// Sets an option that takes a list, which must not be empty.
+    func set(_ option: CURLoption, to items: [String]) throws(CurlError) {
+        guard let list = unsafe curl_slist_append(nil, items[0]) else { throw CurlError.outOfMemory }
+        unsafe lists.append(list)
+        for item in items.dropFirst() {
+            guard unsafe curl_slist_append(list, item) != nil else { throw CurlError.outOfMemory }
+        }
+        try check(unsafe ccurl_set_pointer(pointer, option, list))
+    }
+
+    /// Removes the default of an option that takes a string.
+    func clear(_ option: CURLoption) throws(CurlError) {
+        try check(unsafe ccurl_set_pointer(pointer, option, nil))
+    }
+
+    /// Throws if libcurl has refused an option.
+    func check(_ code: CURLcode) throws(CurlError) {
+        guard code == CURLE_OK else { throw CurlError(.request, Self.summary(of: code)) }
+    }
+
+    // MARK: Results
+
+    /// The status code of the latest response, or 0 before its first line.
+    var status: Int { unsafe ccurl_status(pointer) }
+
+    /// The length of the body that libcurl expects, or nil if the head does not tell.
+    var contentLength: Int? {
+        let length = unsafe ccurl_content_length(pointer)
+        return length >= 0 ? length : nil
+    }
+
+    /// The headers of the final response, without those whose name no header can have.
+    var responseHeaders: [CurlResponse.Header] {
+        var headers: [CurlResponse.Header] = []
+        var next = unsafe ccurl_next_header(pointer, nil)
+        while let header = unsafe next {
+            let name = unsafe Self.bytes(of: header.pointee.name)
+            var value = unsafe Self.bytes(of: header.pointee.value)
+            // For an empty value, libcurl 7.88 returns the end of the line.
+            value.removeFirst(value.prefix(while: \.isSpaceOrControl).count)
+
+            if !name.isEmpty, name.allSatisfy(\.isVisible) {
+                headers.append(CurlResponse.Header(name: String(utf8: name), value: value))
+            }
+            unsafe next = ccurl_next_header(pointer, header)
+        }
+        return headers
+    }
+
+    /// libcurl's own words about a failure, or empty.
+    ///
+    /// They can quote the proxy's URL and what the server sent.
+    var errorDetails: String { unsafe String(cString: errorBuffer) }
+
+    /// Returns libcurl's fixed sentence for a code, which quotes nothing.
+    static func summary(of code: CURLcode) -> String {
+        unsafe String(cString: curl_easy_strerror(code))
+    }
+
+    private static func bytes(of text: UnsafePointer<CChar>) -> [UInt8] {
+        unsafe Array(UnsafeRawBufferPointer(start: text, count: Int(strlen(text))))
+    }
+}

@@ -1,0 +1,104 @@
+import Basics
+import CurlClient
+import Glibc
+import TestSupport
+import Testing
+import WeChatSimulator
+
+private let apps = [SimulatedApp(id: "wx1", secret: "secret")]
+private let closedPort = "http://127.0.0.1:1"
+private var farDeadline: ContinuousClock.Instant { .now + .seconds(60) }
+
+/// Returns a request that the simulator answers with status 200.
+private func makeRequest(to baseURL: String) throws -> CurlRequest {
+    CurlRequest(try HTTPURL(baseURL + "/cgi-bin/token?grant_type=client_credential&appid=wx1&secret=secret"))
+}
+
+struct CurlClientTests {
+    private let client = CurlClient()
+
+    @Test func `a header cannot start another line`() async throws {
+        let request = CurlRequest(try HTTPURL(closedPort), headers: ["A": "b\r\nC: d"])
+        let error = await #expect(throws: CurlError.self) { try await client.send(request, before: farDeadline) }
+        #expect(error?.cause == .request)
+    }
+
+    @Test func `a refused connection means that nothing was sent`() async throws {
+        let request = try makeRequest(to: closedPort)
+        let error = await #expect(throws: CurlError.self) { try await client.send(request, before: farDeadline) }
+        #expect(error?.cause == .connection)
+        #expect(error?.wasSent == false)
+    }
+
+    @Test func `a request is not sent again when its kept connection dies`() async throws {
+        try await SimulatorServer.run(apps: apps) { server in
+            let client = CurlClient(keepsConnections: true)
+            let request = try makeRequest(to: server.url)
+            _ = try await client.send(request, before: farDeadline)
+
+            server.arm(SimulatedFault(.resetAfter, times: 1))
+            let error = await #expect(throws: CurlError.self) { try await client.send(request, before: farDeadline) }
+
+            #expect(error?.wasSent == true)
+            #expect(server.calls.count == 2)
+        }
+    }
+
+    @Test func `a silent server is given up after the idle timeout`() async throws {
+        try await SimulatorServer.run(apps: apps) { server in
+            server.arm(SimulatedFault(.hang))
+            var request = try makeRequest(to: server.url)
+            request.idleTimeout = .milliseconds(100)
+
+            let error = await #expect(throws: CurlError.self) { try await client.send(request, before: farDeadline) }
+            #expect(error?.description == "silent for 100ms")
+        }
+    }
+
+    @Test func `a request beyond the limit is refused until a stream is released`() async throws {
+        try await SimulatorServer.run(apps: apps) { server in
+            let client = CurlClient(limit: 1)
+            let request = try makeRequest(to: server.url)
+            server.arm(SimulatedFault(.hang, times: 1))
+            var stream: CurlStream? = try await client.open(request, before: .now + .seconds(3600))
+            try await eventually("the first request") { server.calls.count == 1 }
+
+            let error = await #expect(throws: CurlError.self) { try await client.send(request, before: farDeadline) }
+            #expect(error?.cause == .busy)
+
+            extendLifetime(stream)
+            stream = nil
+            try await eventually("room for another request") {
+                let response = try? await client.send(request, before: farDeadline)
+                return response?.status == 200
+            }
+        }
+    }
+
+    @Test func `a stream that has been read to its end no longer counts towards the limit`() async throws {
+        try await SimulatorServer.run(apps: apps) { server in
+            let client = CurlClient(limit: 1)
+            let request = try makeRequest(to: server.url)
+            let stream = try await client.open(request, before: farDeadline)
+            _ = try await stream.readAll(limit: 1000)
+
+            let nextResponse = try await client.send(request, before: farDeadline)
+            #expect(nextResponse.status == 200)
+
+            let rest = try await stream.read()
+            #expect(rest.isComplete)
+            #expect(rest.body.isEmpty)
+        }
+    }
+
+    @Test func `a proxy in the environment is ignored`() async {
+        await #expect(processExitsWith: .success) {
+            // SAFETY: This runs in a process of its own, where no other thread reads the environment yet.
+            unsafe setenv("http_proxy", closedPort, 1)
+            let response = try await SimulatorServer.run(apps: apps) { server in
+                try await CurlClient.shared.send(makeRequest(to: server.url), before: farDeadline)
+            }
+            #expect(response.status == 200)
+        }
+    }
+}
