@@ -40,7 +40,7 @@ extension App {
                 )
             }
         }
-        baseURL = Configuration.WeChat.url(section["base-url"])
+        baseURL = WeChatSettings.url(section["base-url"])
         let offered: [TicketType] = line == .wecom ? [.jsapi, .agent] : [.jsapi, .card]
         tickets = offered.filter(section["tickets"].list().compactMap { $0.choice(of: offered) }.contains)
         jsDomains = section["js-domains"].list(mayBeEmpty: false).compactMap { item in

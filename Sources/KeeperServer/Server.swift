@@ -32,7 +32,7 @@ package final class KeeperServer: Sendable {
     /// Goes up after `access` has been replaced.
     let accessVersion = Atomic(0)
 
-    private let node: Configuration.Node
+    private let node: NodeSettings
     private let currentAccess: Mutex<Access>
     private let tls: Mutex<ServerTLS?>
     private let headerLines = Mutex((second: 0, text: ""))

@@ -143,7 +143,7 @@ private struct LiveCheck {
         )
     }
 
-    private func checkRedis(_ cluster: Configuration.Cluster) async throws -> String {
+    private func checkRedis(_ cluster: ClusterSettings) async throws -> String {
         let redis = try await RedisInspection(cluster, hasMirrors: configuration.apps.contains { !$0.mirrors.isEmpty })
         for warning in redis.warnings { Console.warn(warning.sentence(in: language)) }
         let conflict =
@@ -193,7 +193,7 @@ extension SystemUser {
 }
 
 extension RedisInspection {
-    init(_ cluster: Configuration.Cluster, hasMirrors: Bool) async throws(Failure) {
+    init(_ cluster: ClusterSettings, hasMirrors: Bool) async throws(Failure) {
         try await self.init(
             cluster: cluster.name,
             route: cluster.redis,
@@ -204,7 +204,7 @@ extension RedisInspection {
     }
 }
 
-extension Configuration.Cluster {
+extension ClusterSettings {
     var otherSecretMessage: String {
         localized("Redis already has a cluster `\(name)` with another secret.", "Redis 里已有名为 `\(name)` 的集群，但集群密钥不同。")
     }

@@ -248,7 +248,7 @@ struct Init: AsyncParsableCommand {
     }
 
     /// A Redis that is not up yet is only worth a warning.
-    private func inspect(_ cluster: Configuration.Cluster) async throws {
+    private func inspect(_ cluster: ClusterSettings) async throws {
         do {
             guard try await RedisInspection(cluster, hasMirrors: false).otherSecret != nil else { return }
         } catch {

@@ -59,7 +59,7 @@ struct NodeOptions: ParsableArguments {
     private func key(for node: HTTPURL) throws -> Secret {
         if let keyFile { return try Secret(file: keyFile, source: "--key-file") }
         if let key = variable("WXKEEPER_KEY") { return try Secret(word: key.trimmed, source: "WXKEEPER_KEY") }
-        let own = DefaultKey(state: variable("WXKEEPER_STATE") ?? Configuration.Node.defaultState(environment))
+        let own = DefaultKey(state: variable("WXKEEPER_STATE") ?? NodeSettings.defaultState(environment))
         if node.address.isLoopback, own.exists { return try own.load() }
         throw CommandError(
             .usage,

@@ -139,7 +139,7 @@ extension Configuration {
     }
 }
 
-extension Configuration.Node {
+extension NodeSettings {
     /// Where a program on this machine reaches the node.
     var localURL: String {
         if tls != nil { return advertise }

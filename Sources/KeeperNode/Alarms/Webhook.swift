@@ -13,7 +13,7 @@ struct Webhook {
     private static let mostListed = 100
     private static let timeout = Duration.seconds(5)
 
-    let settings: Configuration.Alarms
+    let settings: AlarmSettings
     /// `wechat.proxy`; only WeCom's robots are on a host of WeChat's.
     let proxy: Secret?
     /// Nil for a single node.
