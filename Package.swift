@@ -77,31 +77,43 @@ let package = Package(
             path: "Sources/Libraries/CurlClient",
             swiftSettings: settings
         ),
+        .target(
+            name: "Threads",
+            dependencies: ["CLinux", .nioCore, .nioPosix],
+            path: "Sources/Libraries/Threads",
+            swiftSettings: settings
+        ),
+        .target(
+            name: "RedisClient",
+            dependencies: ["Basics", "Certificates"],
+            path: "Sources/Libraries/RedisClient",
+            swiftSettings: settings
+        ),
 
         // The product.
         .target(name: "KeeperCore", dependencies: ["Basics"], swiftSettings: settings),
         .target(name: "KeeperMessages", dependencies: ["Basics", "KeeperCore", .logging], swiftSettings: settings),
         .target(
-            name: "KeeperStore",
-            dependencies: [
-                "Basics", "Certificates", "CHiredis", "CLinux", "KeeperCore", "KeeperMessages", .logging, .nioCore,
-                .nioPosix, .nioSSL,
-            ],
-            resources: [.embedInCode("Redis/scripts.lua")],
-            swiftSettings: settings
-        ),
-        .target(
             name: "KeeperConfiguration",
             dependencies: [
-                "Basics", "Certificates", "CLibYAML", "CLinux", "KeeperCore", "KeeperMessages", "KeeperStore",
+                "Basics", "Certificates", "CLibYAML", "CLinux", "KeeperCore", "KeeperMessages", "RedisClient",
             ],
             swiftSettings: settings
         ),
         .target(name: "WeChatAPI", dependencies: ["Basics", "CurlClient", "KeeperCore"], swiftSettings: settings),
         .target(
+            name: "KeeperStore",
+            dependencies: [
+                "Basics", "Certificates", "CHiredis", "KeeperCore", "KeeperMessages", "RedisClient", "Threads",
+                .logging, .nioCore, .nioPosix, .nioSSL,
+            ],
+            resources: [.embedInCode("Redis/scripts.lua")],
+            swiftSettings: settings
+        ),
+        .target(
             name: "KeeperNode",
             dependencies: [
-                "Basics", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperMessages", "KeeperStore",
+                "Basics", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperMessages", "KeeperStore", "Threads",
                 "WeChatAPI", .logging, .nioCore,
             ],
             swiftSettings: settings
@@ -123,7 +135,8 @@ let package = Package(
             name: "wxkeeper",
             dependencies: [
                 "Basics", "CLinux", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperMessages", "KeeperNode",
-                "KeeperServer", "KeeperStore", "WeChatAPI", .argumentParser, .logging, .nioCore, .serviceLifecycle,
+                "KeeperServer", "KeeperStore", "RedisClient", "WeChatAPI", .argumentParser, .logging, .nioCore,
+                .serviceLifecycle,
             ],
             swiftSettings: settings,
             plugins: ["CommitPlugin"]
@@ -195,8 +208,8 @@ let package = Package(
         .testTarget(
             name: "KeeperStoreTests",
             dependencies: [
-                "Basics", "Certificates", "KeeperCore", "KeeperMessages", "KeeperStore", "TestSupport", .nioCore,
-                .nioPosix,
+                "Basics", "Certificates", "KeeperCore", "KeeperMessages", "KeeperStore", "RedisClient", "TestSupport",
+                .nioCore, .nioPosix,
             ],
             swiftSettings: settings
         ),
@@ -208,7 +221,7 @@ let package = Package(
         .testTarget(
             name: "KeeperConfigurationTests",
             dependencies: [
-                "Basics", "KeeperConfiguration", "KeeperCore", "KeeperMessages", "KeeperStore", "TestSupport",
+                "Basics", "KeeperConfiguration", "KeeperCore", "KeeperMessages", "RedisClient", "TestSupport",
             ],
             swiftSettings: settings
         ),

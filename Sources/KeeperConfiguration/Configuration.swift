@@ -3,7 +3,7 @@ package import Certificates
 import FoundationEssentials
 package import KeeperCore
 package import KeeperMessages
-package import KeeperStore
+package import RedisClient
 
 /// Everything that an operator decides about one node; `docs/keys.md` describes each key.
 ///

@@ -1,7 +1,7 @@
 import Basics
 import Certificates
 import KeeperCore
-import KeeperStore
+import RedisClient
 
 extension RedisRoute {
     /// Reads `cluster.redis` with the sections that belong to it.
@@ -31,14 +31,6 @@ extension RedisRoute {
         } else {
             sentinel.forbid(without: "redis+sentinel://")
             self = .address(server)
-        }
-    }
-
-    /// The server, then any sentinels.
-    var endpoints: [RedisEndpoint] {
-        switch self {
-        case .address(let server): [server]
-        case .sentinel(_, let sentinels, let server): [server] + sentinels
         }
     }
 

@@ -2,6 +2,7 @@ import KeeperCore
 import KeeperStore
 import NIOCore
 import Synchronization
+import Threads
 
 /// Feeds events to the core and carries out its actions; it decides nothing.
 ///

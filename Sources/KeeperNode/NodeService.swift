@@ -5,6 +5,7 @@ import KeeperMessages
 package import KeeperStore
 package import Logging
 import Synchronization
+import Threads
 import WeChatAPI
 
 /// A running node: the loop around `Node`, and the background work for history, mirrors and alarms.

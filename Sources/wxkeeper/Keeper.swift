@@ -6,6 +6,7 @@ import KeeperNode
 import KeeperServer
 import KeeperStore
 import Logging
+import RedisClient
 import ServiceLifecycle
 
 /// A whole node, built from its configuration: the store, the loop around the core, and the HTTP server.

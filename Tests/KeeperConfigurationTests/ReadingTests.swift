@@ -3,7 +3,7 @@ import FoundationEssentials
 import KeeperConfiguration
 import KeeperCore
 import KeeperMessages
-import KeeperStore
+import RedisClient
 import TestSupport
 import Testing
 

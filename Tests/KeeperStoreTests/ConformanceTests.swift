@@ -1,6 +1,7 @@
 import Foundation
 import KeeperCore
 import KeeperStore
+import RedisClient
 import TestSupport
 import Testing
 

@@ -1,6 +1,7 @@
 import KeeperCore
 import NIOCore
 import NIOPosix
+import RedisClient
 import TestSupport
 import Testing
 

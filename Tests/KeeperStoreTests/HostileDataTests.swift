@@ -1,5 +1,6 @@
 import Basics
 import KeeperCore
+import RedisClient
 import TestSupport
 import Testing
 

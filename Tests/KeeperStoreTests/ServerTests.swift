@@ -1,6 +1,7 @@
 import Basics
 import Foundation
 import KeeperCore
+import RedisClient
 import Synchronization
 import TestSupport
 import Testing

@@ -1,5 +1,6 @@
 import Basics
 import Foundation
+import RedisClient
 import TestSupport
 import Testing
 

@@ -3,6 +3,7 @@ import Certificates
 import Foundation
 import KeeperCore
 import KeeperMessages
+import RedisClient
 import TestSupport
 import Testing
 

@@ -1,5 +1,6 @@
 import Basics
 import KeeperCore
+import RedisClient
 import Synchronization
 
 /// Redis's own words for its errors, for the person who runs `wxkeeper check --live`.

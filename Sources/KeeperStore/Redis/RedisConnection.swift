@@ -5,6 +5,7 @@ import KeeperCore
 import NIOCore
 import NIOPosix
 import NIOSSL
+import RedisClient
 
 /// One connection to one server.
 ///

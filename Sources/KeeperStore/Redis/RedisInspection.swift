@@ -2,6 +2,7 @@ package import Basics
 package import KeeperCore
 package import KeeperMessages
 import Logging
+package import RedisClient
 
 /// What `wxkeeper check --live` finds out about Redis.
 ///

@@ -1,4 +1,5 @@
 import KeeperCore
+import RedisClient
 
 /// A connection that is opened on demand, and again after it has ended.
 @StoreActor final class RedisLink {

@@ -3,6 +3,7 @@ package import Certificates
 package import KeeperCore
 import KeeperMessages
 package import Logging
+package import RedisClient
 import Synchronization
 
 /// The store of a cluster: `scripts.lua` in one Redis, behind an address or found through Sentinel.

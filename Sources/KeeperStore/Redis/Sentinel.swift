@@ -1,5 +1,6 @@
 import Basics
 import KeeperCore
+import RedisClient
 
 /// Asks the sentinels where the master is.
 @StoreActor final class Sentinels {

@@ -1,0 +1,38 @@
+package import Basics
+package import Certificates
+
+/// The address of a server or sentinel, and how to log in there.
+package struct RedisEndpoint: Sendable, Hashable {
+    /// A name or an IP address, without brackets.
+    package var host: String
+    package var port: Int
+    /// The ACL user; nil means `default`.
+    package var user: String?
+    /// Nil means that no `AUTH` is sent.
+    package var password: Secret?
+    /// The number for `SELECT`.
+    package var database: Int
+    /// Nil means plain TCP.
+    package var tls: TLSClientSettings?
+
+    package init(
+        host: String,
+        port: Int = 6379,
+        user: String? = nil,
+        password: Secret? = nil,
+        database: Int = 0,
+        tls: TLSClientSettings? = nil
+    ) {
+        self.host = host
+        self.port = port
+        self.user = user
+        self.password = password
+        self.database = database
+        self.tls = tls
+    }
+
+    /// `host:port`, with brackets around an IPv6 address.
+    package var address: String {
+        HostPort(host: host, port: port).description
+    }
+}

@@ -1,0 +1,35 @@
+package import Certificates
+
+/// How to find the Redis that accepts writes.
+package enum RedisRoute: Sendable, CustomStringConvertible {
+    /// One server, or whatever answers behind one address.
+    case address(RedisEndpoint)
+    /// The master that the sentinels name. `server` says how to log in there; its host and port are ignored.
+    case sentinel(master: String, sentinels: [RedisEndpoint], server: RedisEndpoint)
+
+    /// The server, followed by any sentinels.
+    package var endpoints: [RedisEndpoint] {
+        switch self {
+        case .address(let server): [server]
+        case .sentinel(_, let sentinels, let server): [server] + sentinels
+        }
+    }
+
+    /// The certificates for the server and for all sentinels; nil means plain TCP.
+    package var tls: TLSClientSettings? {
+        switch self {
+        case .address(let server), .sentinel(_, _, let server): server.tls
+        }
+    }
+
+    /// The addresses, without passwords.
+    package var description: String {
+        switch self {
+        case .address(let server):
+            return server.address
+        case .sentinel(let master, let sentinels, _):
+            let addresses = sentinels.map(\.address).joined(separator: ",")
+            return "\(master) by \(addresses)"
+        }
+    }
+}

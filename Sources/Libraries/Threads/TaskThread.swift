@@ -1,0 +1,26 @@
+import CLinux
+package import NIOCore
+import NIOPosix
+
+/// A thread for short work that must not be late, and so must not queue behind other tasks in the cooperative pool.
+///
+/// It lasts as long as the process. Nothing on it may block.
+package final class TaskThread: TaskExecutor {
+    /// Linux 6.12 and later schedules a thread sooner if it asks for short time slices; see `sched_setattr(2)`.
+    private static let timeSliceNanoseconds: UInt64 = 100_000
+
+    /// The thread's event loop, for sockets and for timers that do not go through the pool.
+    package let loop: any EventLoop
+
+    /// Starts the thread.
+    package init() {
+        loop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
+        loop.execute { clinux_set_time_slice(Self.timeSliceNanoseconds) }
+    }
+
+    package func enqueue(_ job: consuming ExecutorJob) {
+        let job = UnownedJob(job)
+        // SAFETY: The job runs once, and the closure keeps its executor alive until then.
+        loop.execute { unsafe job.runSynchronously(on: self.asUnownedTaskExecutor()) }
+    }
+}
