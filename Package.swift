@@ -161,7 +161,7 @@ let package = Package(
             ],
             path: "Sources/Lab/ClusterLab",
             resources: [
-                .embedInCode("report.html"), .embedInCode("../../../deploy/haproxy/haproxy.cfg"),
+                .embedInCode("Drills/report.html"), .embedInCode("../../../deploy/haproxy/haproxy.cfg"),
                 .embedInCode("../../../deploy/nginx/nginx.conf"),
             ],
             swiftSettings: settings
@@ -176,7 +176,7 @@ let package = Package(
             name: "wxkeeper-lab",
             dependencies: [
                 "Basics", "ClusterLab", "ClusterSimulation", "KeeperCore", "KeeperMessages", "WeChatSimulator",
-                .argumentParser, .unixSignals,
+                .argumentParser, .systemPackage, .unixSignals,
             ],
             path: "Sources/Lab/wxkeeper-lab",
             swiftSettings: settings
@@ -262,7 +262,7 @@ let package = Package(
         ),
         .testTarget(
             name: "SDKTests",
-            dependencies: ["KeeperCore", "KeeperMessages", "TestSupport", "WeChatSimulator"],
+            dependencies: ["KeeperCore", "TestSupport", "WeChatSimulator"],
             exclude: ["Programs"],
             swiftSettings: settings
         ),

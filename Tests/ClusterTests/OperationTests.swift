@@ -5,16 +5,22 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
+/// What operators do to a cluster, and how they repair one.
 @Suite(.serialized) struct OperationTests {
+    private let otherSecret = String(repeating: "ab", count: 16)
+
     @Test func reloadAddsAnAppAndSurvivesABadFile() async throws {
         try await withCluster { cluster in
             await cluster.expectUnnoticed(rotations: 1) {
-                let app = Cluster.App("wxnew")
+                let app = LabApp("wxnew")
                 cluster.wechat.put(app.simulated)
                 try cluster.reload(replacing: "clients:", with: "  - \(app.yaml)\nclients:")
                 try await cluster.token(of: app.id)
+
                 try cluster.reload(replacing: "clients:", with: "cleints:")
-                for node in cluster.nodes { try await node.process?.waitFor("cleints") }
+                for node in cluster.nodes {
+                    try await node.process?.waitFor("cleints")
+                }
             }
         }
     }
@@ -24,19 +30,18 @@ import WeChatSimulator
             $0.startsNodes = false
         } do: { cluster in
             try cluster.collectAlarms()
-            for node in cluster.nodes { try await node.start() }
-            let broken = try await cluster.follower()
-            try broken.configure(replacing: "clients:", with: "cleints:")
-            broken.send(.hangUp)
-            let words = "reload failed on node \(broken.name)"
-            try await eventually("the robot is told", within: .seconds(30)) { cluster.alarms.contains(words) }
-            for node in cluster.nodes { try await eventually(node.http, shows: words) }
-            try await eventually(broken.http, shows: #"wxkeeper_alarms{kind="reload-failed"} 1"#, at: "/metrics")
+            try await cluster.startNodes()
+            let brokenNode = try await cluster.follower()
+            let alarm = "reload failed on node \(brokenNode.name)"
 
-            try broken.configure(replacing: "cleints:", with: "clients:")
-            broken.send(.hangUp)
+            try brokenNode.reload(replacing: "clients:", with: "cleints:")
+            try await eventually("the robot is told", within: .seconds(30)) { cluster.alarms.contains(alarm) }
+            try await cluster.waitUntilAllNodesShow(alarm)
+            try await eventually(brokenNode.http, shows: #"wxkeeper_alarms{kind="reload-failed"} 1"#, at: "/metrics")
+
+            try brokenNode.reload(replacing: "cleints:", with: "clients:")
             for node in cluster.nodes {
-                try await eventually("the alarm is gone") { try await !node.http.get("/status").text.contains(words) }
+                try await eventually("the alarm is gone") { try await !node.http.get("/status").text.contains(alarm) }
             }
         }
     }
@@ -45,11 +50,15 @@ import WeChatSimulator
         try await withCluster { cluster in
             let leader = try await cluster.leader()
             let environment = [
-                "WXKEEPER_URL": leader.http.url, "WXKEEPER_KEY": cluster.plan.key, "WXKEEPER_LANG": "zh",
+                "WXKEEPER_URL": leader.http.url,
+                "WXKEEPER_KEY": cluster.plan.key,
+                "WXKEEPER_LANG": "zh",
             ]
             try await eventually("the leader hands over", every: .milliseconds(250)) {
-                try await Finished(running: "wxkeeper", ["step-down"], environment: environment).ending == .exited(0)
+                let stepDown = try await Finished(running: "wxkeeper", ["step-down"], environment: environment)
+                return stepDown.ending == .exited(0)
             }
+
             var history = ""
             try await eventually("the history has it", every: .milliseconds(250)) {
                 history = try await Finished(running: "wxkeeper", ["history"], environment: environment).output
@@ -61,14 +70,15 @@ import WeChatSimulator
 
     @Test func reloadPresentsANewCertificate() async throws {
         try await withCluster {
-            ($0.hasTLS, $0.nodes) = (true, 1)
+            $0.hasTLS = true
+            $0.nodes = 1
         } do: { cluster in
-            let (old, new) = (
-                try #require(cluster.certificate), try await Certificate.make(in: cluster.sandbox, as: "new")
-            )
+            let old = try #require(cluster.certificate)
+            let new = try await Certificate.make(in: cluster.sandbox, as: "new")
             var caller = cluster.front
             caller.caFile = new.path
             #expect(await caller.token(of: stable) == nil)
+
             try cluster.reload(replacing: "\(old.path), key: \(old.keyPath)", with: "\(new.path), key: \(new.keyPath)")
             try await eventually("it is presented") { await caller.token(of: stable) != nil }
         }
@@ -76,62 +86,72 @@ import WeChatSimulator
 
     @Test func clusterThatIsKilledAltogetherReturnsWithTheSameToken() async throws {
         try await withCluster { cluster in
-            for node in cluster.nodes { await node.kill() }
-            try await cluster.mend()
-            #expect(cluster.wechat.calls.count(where: \.isForced) == 0 && cluster.issued == 1)
+            for node in cluster.nodes {
+                await node.kill()
+            }
+            try await cluster.recover()
+
+            #expect(cluster.wechat.calls.count(where: \.isForced) == 0)
+            #expect(cluster.issuedTokens == 1)
         }
     }
 
     @Test func nodeWithAnotherClusterSecretStaysOutAndSaysWhy() async throws {
         try await withCluster { cluster in
+            let secret = cluster.plan.clusterSecret
             let stranger = try await cluster.follower()
             try await stranger.stop()
-            try stranger.configure(
-                replacing: cluster.plan.clusterSecret,
-                with: String(cluster.plan.clusterSecret.reversed())
-            )
+            try stranger.configure(replacing: secret, with: String(secret.reversed()))
             try await stranger.start()
+
             try await eventually(stranger.http, shows: "cluster.secret")
             #expect(try await stranger.http.get("/readyz").status == 503)
         }
     }
 
-    @Test func wrongAppSecretIsMendedByAReload() async throws {
+    @Test func wrongAppSecretIsRepairedByAReload() async throws {
         try await withCluster {
             $0.startsNodes = false
         } do: { cluster in
-            let (right, wrong) = (cluster.plan.apps[0].secret, String(repeating: "ab", count: 16))
-            try cluster.reload(replacing: right, with: wrong)
-            for node in cluster.nodes { try await node.start() }
-            for node in cluster.nodes { try await eventually(node.http, shows: "40125", at: "/token?appid=\(stable)") }
-            try await expectMended("wrong AppSecret", in: cluster) { try cluster.reload(replacing: wrong, with: right) }
+            let rightSecret = cluster.plan.apps[0].secret
+            try cluster.reload(replacing: rightSecret, with: otherSecret)
+            try await cluster.startNodes()
+            try await cluster.waitUntilAllNodesShow("40125", at: "/token?appid=\(stable)")
+
+            try await expectRepair(of: "wrong AppSecret", in: cluster) {
+                try cluster.reload(replacing: otherSecret, with: rightSecret)
+            }
         }
     }
 
     @Test func afterAnAppSecretResetEveryNodeGivesTheReasonAndTheNextAttempt() async throws {
         try await withCluster { cluster in
-            let dead = try #require(cluster.wechat.token(of: stable))
-            cluster.wechat.put(SimulatedApp(id: stable, secret: String(repeating: "ab", count: 16)))
+            let deadToken = try #require(cluster.wechat.token(of: stable))
+            cluster.wechat.put(SimulatedApp(id: stable, secret: otherSecret))
             cluster.wechat.revoke(stable)
-            _ = try await cluster.front.report(dead, of: stable)
-            for node in cluster.nodes {
-                try await eventually(node.http, shows: "40125", at: "/token?appid=\(stable)")
-                try await eventually(node.http, shows: #""next_attempt_seconds":35"#, at: "/status?search=\(stable)")
-            }
+            try await cluster.front.report(deadToken, of: stable)
+
+            try await cluster.waitUntilAllNodesShow("40125", at: "/token?appid=\(stable)")
+            // The next attempt is an hour away, so the seconds begin with 35.
+            try await cluster.waitUntilAllNodesShow(#""next_attempt_seconds":35"#, at: "/status?search=\(stable)")
         }
     }
 
-    @Test func allowListIsMendedByAnOrder() async throws {
+    @Test func allowListIsRepairedByAForcedRefresh() async throws {
         try await withCluster {
-            ($0.apps[0].simulated.allowList, $0.startsNodes) = (["192.0.2.1"], false)
+            $0.apps[0].simulated.allowList = ["192.0.2.1"]
+            $0.startsNodes = false
         } do: { cluster in
-            for node in cluster.nodes { try await node.start() }
+            try await cluster.startNodes()
             try await eventually(cluster.front, shows: "40164", at: "/token?appid=\(stable)")
-            // No order is carried out this soon after the start (rule 4), which would spoil the measurement.
-            if isLongRun { try await Task.sleep(for: Schedule().callWindow) }
+            if isLongRun {
+                // No refresh is forced this soon after the start (rule 4), which would spoil the measurement.
+                try await Task.sleep(for: Schedule().callWindow)
+            }
+
             cluster.wechat.put(SimulatedApp(id: stable, secret: cluster.plan.apps[0].secret))
-            try await expectMended("allow-list", in: cluster) {
-                try await cluster.front.order(stable) { cluster.issued > 0 }
+            try await expectRepair(of: "allow-list", in: cluster) {
+                try await cluster.front.forceRefresh(stable) { cluster.issuedTokens > 0 }
             }
         }
     }
@@ -141,40 +161,47 @@ import WeChatSimulator
             var app = cluster.plan.apps[0].simulated
             app.allowList = ["192.0.2.1"]
             cluster.wechat.put(app)
-            let refused = try await cluster.follower()
-            let call = "/cgi-bin/menu/get?access_token=\(cluster.plan.callerKey)"
-            #expect(try await refused.http.get(call)["errcode"] == "40164")
-            for node in cluster.nodes { try await eventually(node.http, shows: "127.0.0.1 of node \(refused.name)") }
+
+            let follower = try await cluster.follower()
+            let response = try await follower.http.get("/cgi-bin/menu/get?access_token=\(cluster.plan.callerKey)")
+            #expect(response["errcode"] == "40164")
+            try await cluster.waitUntilAllNodesShow("127.0.0.1 of node \(follower.name)")
         }
     }
 
     /// A classic token, or a forced one, takes 5.8 s longer: no rotating call follows a change of Redis any sooner.
-    @Test func lostRedisCostsNoReadAndIsMendedByStartingIt() async throws {
+    @Test func lostRedisCostsNoReadAndIsRepairedByStartingIt() async throws {
         try await withCluster { cluster in
             await cluster.expectUnnoticed {
                 await cluster.redis.stop()
                 try await eventually(cluster.front, shows: #""stale":true"#, at: "/token?appid=\(stable)")
                 #expect(try await cluster.front.get("/readyz").status == 200)
             }
-            let dead = cluster.wechat.token(of: stable)
+
+            let deadToken = cluster.wechat.token(of: stable)
             cluster.wechat.revoke(stable)
-            try await expectMended("lost Redis", in: cluster) {
+            try await expectRepair(of: "lost Redis", in: cluster) {
                 try await cluster.redis.start()
                 try await eventually("a report is heard", every: .milliseconds(200)) {
-                    try await cluster.front.report(dead, of: stable)
-                    return cluster.wechat.token(of: stable) != dead
+                    try await cluster.front.report(deadToken, of: stable)
+                    return cluster.wechat.token(of: stable) != deadToken
                 }
             }
         }
     }
 
-    /// Left alone, a node would pause for minutes after a refusal: longer than `token(of:)` waits.
-    private func expectMended(_ trouble: String, in cluster: Cluster, by order: () async throws -> Void) async throws {
+    /// Expects that every node serves a token after `repair`, and in a long run that this takes less than five seconds.
+    ///
+    /// Left alone, a node would pause for minutes after a refusal, which is longer than `token(of:)` waits.
+    private func expectRepair(of problem: String, in cluster: Cluster, by repair: () async throws -> Void) async throws
+    {
         let start = ContinuousClock.now
-        try await order()
+        try await repair()
         try await cluster.token(of: stable)
+
         guard isLongRun else { return }
-        print("\(trouble): every node serves a token \((.now - start).milliseconds) ms after the order")
-        #expect(.now - start < .seconds(5))
+        let elapsed = ContinuousClock.now - start
+        print("\(problem): every node serves a token \(elapsed.milliseconds) ms after the repair")
+        #expect(elapsed < .seconds(5))
     }
 }

@@ -8,62 +8,75 @@ import WeChatSimulator
 @Suite(.serialized) struct RedisTests {
     @Test func forgedDoubtCostsOneRotationAMinute() async throws {
         try await withCluster {
-            $0.apps = [.init(classic, .classic)]
+            $0.apps = [LabApp(classic, .classic)]
         } do: { cluster in
             await cluster.expectUnnoticed(rotations: 1) {
                 try await cluster.keepSending("HSET", cluster.redisKey("tok:\(classic)"), "doubt", "1")
-                try await eventually("the leader believes it once") { cluster.issued > 1 }
+                try await eventually("the leader believes it once") { cluster.issuedTokens > 1 }
                 try await Task.sleep(for: .seconds(4))
             }
         }
     }
 
+    /// Each field of the record is forged in an app of its own, which is named after it.
     @Test func tamperingDuringARotationLeavesNoNodeWithTheDeadToken() async throws {
         let forgeries = ["call": "12345", "version": "4000000000000000", "token": "forged", "window": "2592000000"]
         try await withCluster {
-            ($0.apps, $0.overlap) = (forgeries.keys.map { .init("wx\($0)", .classic) }, .seconds(20))
+            $0.apps = forgeries.keys.map { field in LabApp("wx\(field)", .classic) }
+            $0.overlap = .seconds(20)
         } do: { cluster in
-            cluster.wechat.arm(
-                SimulatedFault(.delay, endpoint: .token, times: forgeries.count, delayAfter: .seconds(1.5))
-            )
+            let slowAnswer = SimulatedFault(.delay, endpoint: .token, times: forgeries.count, delayAfter: .seconds(1.5))
+            cluster.wechat.arm(slowAnswer)
+
             try await forgeries.concurrentMap { field, value in
                 let app = "wx\(field)"
-                let old = cluster.wechat.token(of: app)
-                async let new = cluster.replaceToken(of: app)
-                try await eventually("the call is open") { cluster.wechat.token(of: app) != old }
+                let oldToken = cluster.wechat.token(of: app)
+                async let newToken = cluster.replaceToken(of: app)
+                try await eventually("the call is open") { cluster.wechat.token(of: app) != oldToken }
+
                 try await cluster.redis.run("HSET", cluster.redisKey("tok:\(app)"), field, value)
-                return try await new
+                return try await newToken
             }
         }
     }
 
     @Test func forgedTextReachesNoAlarmPageOrLog() async throws {
+        // The script tries every kind of write on every key, and `pcall` ignores those that do not fit the key's type.
         let overwriteEverything = """
+            local forgery = ARGV[1]
             for _, key in ipairs(redis.call('KEYS', '*')) do
-                redis.pcall('HSET', key, ARGV[1], '', 'trouble', '')
+                redis.pcall('HSET', key, forgery, '', 'trouble', '')
                 for _, field in ipairs(redis.pcall('HKEYS', key)) do
-                    if not tonumber(redis.call('HGET', key, field)) then redis.call('HSET', key, field, ARGV[1]) end
+                    if not tonumber(redis.call('HGET', key, field)) then
+                        redis.call('HSET', key, field, forgery)
+                    end
                 end
-                redis.pcall('LPUSH', key, ARGV[1])
-                redis.pcall('ZADD', key, redis.call('TIME')[1] .. '999999', ARGV[1])
+                redis.pcall('LPUSH', key, forgery)
+                redis.pcall('ZADD', key, redis.call('TIME')[1] .. '999999', forgery)
             end
             """
         try await withCluster {
             $0.startsNodes = false
         } do: { cluster in
             try cluster.collectAlarms()
-            try await cluster.mend()
-            var shown = ""
+            try await cluster.recover()
+
+            var pages = ""
             await cluster.expectUnnoticed {
-                #expect(try await cluster.redis.run("EVAL", overwriteEverything, "0", "https://evil.example/") == "")
+                let scriptError = try await cluster.redis.run("EVAL", overwriteEverything, "0", "https://evil.example/")
+                #expect(scriptError == "")
+
                 try await eventually("an alarm is posted", every: .milliseconds(500)) {
                     for path in ["/status", "/health", "/history", "/metrics"] {
-                        shown += try await cluster.front.get(path).text
+                        pages += try await cluster.front.get(path).text
                     }
                     return cluster.alarms.contains("cluster.secret")
                 }
             }
-            #expect(!(shown + cluster.alarms + cluster.sandbox.output).contains("evil.example"))
+
+            #expect(!pages.contains("evil.example"))
+            #expect(!cluster.alarms.contains("evil.example"))
+            #expect(!cluster.sandbox.output.contains("evil.example"))
         }
     }
 
@@ -72,16 +85,18 @@ import WeChatSimulator
         (["INFO", "CONFIG", "CLIENT"].map { "rename-command \($0) hidden-\($0)" }, "allow INFO"),
     ])
     func awkwardSettingKeepsTheLeaderAndIsExplained(settings: [String], advice: String) async throws {
+        let addLargeKey = "redis.call('SET', table.concat(redis.call('TIME')), string.rep('x', 2e4))"
         try await withCluster {
             $0.redisSettings = settings
         } do: { cluster in
             await cluster.expectUnnoticed {
-                let fill = "redis.call('SET', table.concat(redis.call('TIME')), string.rep('x', 2e4))"
-                try await cluster.keepSending("EVAL", fill, "0")
+                try await cluster.keepSending("EVAL", addLargeKey, "0")
                 try await cluster.leader().process?.waitFor(advice)
                 try await Task.sleep(for: .seconds(4))
             }
-            if isLongRun { #expect(cluster.terms <= 2, "Redis evicts by sampling, so it may hit the lease once") }
+            if isLongRun {
+                #expect(cluster.terms <= 2, "Redis evicts by sampling, so it may hit the lease once")
+            }
         }
     }
 
@@ -90,7 +105,7 @@ import WeChatSimulator
             await cluster.expectUnnoticed {
                 try await cluster.redis.run("CONFIG", "SET", "requirepass", "new")
                 try await cluster.redis.run("-a", "new", "CLIENT", "KILL", "TYPE", "normal")
-                for node in cluster.nodes { try await eventually(node.http, shows: "requires a password") }
+                try await cluster.waitUntilAllNodesShow("requires a password")
             }
         }
     }

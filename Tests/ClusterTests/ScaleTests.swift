@@ -10,60 +10,59 @@ import WeChatSimulator
 @Suite(.serialized, .enabled(if: isLongRun)) struct ScaleTests {
     private let program = ProcessInfo.processInfo.environment["WXKEEPER_PROGRAM"] ?? "wxkeeper"
 
-    /// From WeChat's answer until a caller has read the token from every node, so it includes two round trips.
     @Test func newTokenReachesEveryNodeWithinTenMilliseconds() async throws {
         try await Cluster.with(plan(apps: 500)) { cluster in
-            for node in cluster.nodes { try await node.start(program) }
-            try await cluster.mend()
+            try await cluster.startNodes(program)
+            try await cluster.recover()
             let leader = try await cluster.leader()
-            var delays: [Double] = []
-            for app in cluster.plan.apps.map(\.id) {
+
+            var delays: [Duration] = []
+            for app in cluster.plan.apps {
                 try await Task.sleep(for: .milliseconds(20))
-                try await leader.http.order(app)
-                let call = try #require(cluster.wechat.calls.last { $0.app == app && $0.isForced })
-                try await cluster.nodes.filter { $0 !== leader }.concurrentMap { node in
-                    try await eventually("it arrives", every: .zero) {
-                        await node.http.token(of: app) == call.credential
-                    }
-                }
-                delays.append(Double(Int((cluster.wechat.now - (call.end ?? call.start)).inSeconds * 10_000)) / 10)
+                delays.append(try await measurePropagation(of: app.id, from: leader, in: cluster))
             }
+
             delays.sort()
+            let median = delays[delays.count / 2]
             let p99 = delays[delays.count * 99 / 100 - 1]
-            print("propagation of \(delays.count) tokens: median \(delays[delays.count / 2]) ms, p99 \(p99) ms")
-            #expect(p99 <= 10)
+            print("propagation of \(delays.count) tokens: median \(median.inSeconds) s, p99 \(p99.inSeconds) s")
+            #expect(p99 <= .milliseconds(10))
         }
     }
 
     @Test func tenThousandAppsStartInTimeAndFitInSixtyMegabytes() async throws {
-        let (count, latency) = (10_000, Duration.milliseconds(300))
-        try await Cluster.with(plan(apps: count)) { [program] cluster in
+        let appCount = 10_000
+        let latency = Duration.milliseconds(300)
+
+        try await Cluster.with(plan(apps: appCount)) { cluster in
             cluster.wechat.arm(SimulatedFault(.delay, delayBefore: latency))
             let start = ContinuousClock.now
             try await cluster.nodes.concurrentMap { try await $0.start(program) }
             for node in cluster.nodes {
                 try await eventually("every app has a token", within: .seconds(300), every: .milliseconds(250)) {
-                    try await node.http.get("/health").text.contains("\"well\":\(count)")
+                    try await node.http.get("/health").text.contains("\"well\":\(appCount)")
                 }
             }
-            let (time, minimum) = (ContinuousClock.now - start, latency * count / Schedule.mostCalls)
-            print("cold start: \(time.milliseconds) ms, \(Int(time / minimum * 100)) % of the minimum")
-            #expect(time / minimum <= 1.1)
+            let elapsed = ContinuousClock.now - start
+            let minimum = latency * appCount / Schedule.mostCalls
+            print("cold start: \(elapsed.milliseconds) ms, \(Int(elapsed / minimum * 100)) % of the minimum")
+            #expect(elapsed / minimum <= 1.1)
 
-            let lua = "request = function() return wrk.format(nil, '/token?appid=wx' .. math.random(\(count))) end"
-            let load = ["-t1", "-c64", "-d5", "-s", try cluster.sandbox.write(lua, to: "reads.lua")]
+            let readRandomApps = """
+                request = function()
+                    return wrk.format(nil, '/token?appid=wx' .. math.random(\(appCount)))
+                end
+                """
+            let script = try cluster.sandbox.write(readRandomApps, to: "reads.lua")
             for node in cluster.nodes {
                 let process = try #require(node.process)
                 let atRest = try await process.megabytes()
-                let wrk = try await Finished(
-                    running: "wrk",
-                    load + ["-H", "Authorization: Bearer \(cluster.plan.key)", node.http.url]
-                )
-                #expect(try !wrk.checked().contains("Non-2xx"))
-                let (busy, heap) = try await (process.megabytes(), process.megabytes("RssAnon"))
-                print(
-                    "node \(node.name): \(Int(atRest)) MB at rest, \(Int(busy)) MB after reads (\(Int(heap)) MB anonymous)"
-                )
+                let summary = try await wrk(["-c64", "-d5", "-s", script, node.http.url], key: cluster.plan.key)
+                #expect(!summary.contains("Non-2xx"))
+
+                let busy = try await process.megabytes()
+                let heap = try await process.megabytes("RssAnon")
+                print("node \(node.name): \(Int(atRest)) MB at rest, \(Int(busy)) after reads, \(Int(heap)) anonymous")
                 #expect(busy <= 60)
             }
         }
@@ -72,21 +71,44 @@ import WeChatSimulator
     @Test func memoryDoesNotGrowWithTheNumberOfProcessors() async throws {
         var plan = plan(apps: 1)
         plan.arguments = ["--event-loops", "64"]
+
         try await Cluster.with(plan) { cluster in
-            try await cluster.nodes[0].start(program)
+            let node = cluster.nodes[0]
+            try await node.start(program)
             try await cluster.token(of: "wx1")
-            let load = [
-                "-t1", "-c256", "-d3", "-H", "Authorization: Bearer \(plan.key)",
-                cluster.front.url + "/token?appid=wx1",
-            ]
-            try await Finished(running: "wrk", load).checked()
-            let memory = try await #require(cluster.nodes[0].process).megabytes()
-            print("64 event loops: \(Int(memory)) MB after reads")
-            #expect(memory <= 60)
+            try await wrk(["-c256", "-d3", node.http.url + "/token?appid=wx1"], key: plan.key)
+
+            let process = try #require(node.process)
+            let megabytes = try await process.megabytes()
+            print("64 event loops: \(Int(megabytes)) MB after reads")
+            #expect(megabytes <= 60)
         }
     }
 
-    private func plan(apps count: Int) -> Cluster.Plan {
-        Cluster.Plan { ($0.apps, $0.startsNodes) = ((1...count).map { .init("wx\($0)") }, false) }
+    /// The apps are called wx1, wx2 and so on, and the nodes do not run yet.
+    private func plan(apps count: Int) -> ClusterPlan {
+        var plan = ClusterPlan()
+        plan.apps = (1...count).map { LabApp("wx\($0)") }
+        plan.startsNodes = false
+        return plan
+    }
+
+    /// The time from WeChat's answer until a caller has read the token from every follower, including two round trips.
+    private func measurePropagation(of app: String, from leader: LabNode, in cluster: Cluster) async throws -> Duration
+    {
+        try await leader.http.forceRefresh(app)
+        let call = try #require(cluster.wechat.calls.last { $0.app == app && $0.isForced })
+
+        let followers = cluster.nodes.filter { $0 !== leader }
+        try await followers.concurrentMap { node in
+            try await eventually("it arrives", every: .zero) { await node.http.token(of: app) == call.credential }
+        }
+        return cluster.wechat.now - (call.end ?? call.start)
+    }
+
+    /// Runs wrk on one thread, and returns its summary.
+    @discardableResult
+    private func wrk(_ arguments: [String], key: String) async throws -> String {
+        try await Finished(running: "wrk", ["-t1", "-H", "Authorization: Bearer \(key)"] + arguments).checked()
     }
 }

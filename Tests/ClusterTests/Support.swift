@@ -6,35 +6,58 @@ import WeChatSimulator
 
 // Suites run side by side, and the tests of each in turn, which bounds the number of clusters at once.
 
+/// The id of the app that every cluster has by default.
 let stable = "wxstable"
 let classic = "wxclassic"
-/// In seconds; only a long run has the machine to itself.
-let allowedDeadTime = isLongRun ? 5.0 : 30
+/// The name of a WeCom app.
+let office = "office"
 
-/// Runs `body` with a cluster that logs all it can; no test may cause overlapping calls or a secret in any log.
+/// How long a dead token may be served.
+///
+/// Only a long run has the machine to itself.
+let maxDeadTime = Duration.seconds(isLongRun ? 5 : 30)
+
+/// Runs `body` with a cluster that logs all it can, and expects neither overlapping calls nor a secret in any log.
 func withCluster(
-    _ change: (inout Cluster.Plan) -> Void = { _ in },
+    _ change: (inout ClusterPlan) -> Void = { _ in },
     sourceLocation: SourceLocation = #_sourceLocation,
     do body: (Cluster) async throws -> Void
 ) async throws {
-    var plan = Cluster.Plan(change)
+    var plan = ClusterPlan(change)
     plan.arguments = ["--log-level", "trace"]
+
     try await Cluster.with(plan) { cluster in
-        do { try await body(cluster) } catch {
-            let logs = cluster.nodes.map { $0.log.split(separator: "\n").suffix(15).joined(separator: "\n") }
-            Issue.record(error, "\(logs.joined(separator: "\n\n"))", sourceLocation: sourceLocation)
+        do {
+            try await body(cluster)
+        } catch {
+            Issue.record(error, "\(cluster.lastLogLines)", sourceLocation: sourceLocation)
         }
         #expect(cluster.wechat.overlaps.isEmpty, sourceLocation: sourceLocation)
+
         let leaks = try await cluster.linesWithSecrets(in: cluster.sandbox.output)
         #expect(leaks == "", sourceLocation: sourceLocation)
     }
 }
 
+/// Runs a drill and expects every promise to hold but the time to a new leader, which depends on the machine.
+///
+/// `wxkeeper-lab drill` judges that time too.
+func expectDrillToPass(_ name: String, hasTLS: Bool = false) async throws {
+    let drill = try #require(Drill.all.first { $0.name == name })
+    var options = Drill.Options()
+    options.readsPerSecond = 20
+    options.hasTLS = hasTLS
+    options.isPatient = true
+
+    let recording = try await drill.run(options)
+    #expect(recording.violations(neededRotations: drill.neededRotations, maxDeadTime: maxDeadTime) == [])
+}
+
 /// Waits until a GET of `target` returns something that contains `text`.
-func eventually(_ endpoint: Endpoint, shows text: String, at target: String = "/status") async throws {
+func eventually(_ client: LabClient, shows text: String, at target: String = "/status") async throws {
     var body = ""
     try await eventually("\(target) shows \(text): \(body)", every: .milliseconds(250)) {
-        body = try await endpoint.get(target).text
+        body = try await client.get(target).text
         return body.contains(text)
     }
 }
@@ -43,15 +66,46 @@ extension Cluster {
     /// How often a node has become the leader.
     var terms: Int { nodes.map(\.log).joined().ranges(of: "took the lease").count }
 
-    func linesWithSecrets(in text: String) async throws -> String {
-        let secrets =
-            [plan.key, plan.callerKey, plan.clusterSecret] + plan.apps.map(\.secret)
-            + wechat.calls.compactMap(\.credential)
-        let file = try sandbox.write(secrets.joined(separator: "\n"), to: "secrets")
-        return try await Finished(running: "grep", ["-aFf", file], input: text).output
+    /// The text of the alarms that have arrived since ``collectAlarms()``, each as often as it arrived.
+    var alarms: String {
+        wechat.messages.map { text, count in String(repeating: text, count: count) }.joined()
     }
 
-    func follower() async throws -> Node { try await leader() === nodes[0] ? nodes[1] : nodes[0] }
+    fileprivate var lastLogLines: String {
+        let tails = nodes.map { node in
+            node.log.split(separator: "\n").suffix(15).joined(separator: "\n")
+        }
+        return tails.joined(separator: "\n\n")
+    }
+
+    /// The lines of `text` that contain a key, a secret, a token or a ticket.
+    func linesWithSecrets(in text: String) async throws -> String {
+        var secrets = [plan.key, plan.callerKey, plan.clusterSecret]
+        secrets += plan.apps.map(\.secret)
+        secrets += wechat.calls.compactMap(\.credential)
+
+        let file = try sandbox.write(secrets.joined(separator: "\n"), to: "secrets")
+        return try await Finished(running: "grep", ["--text", "--fixed-strings", "--file", file], input: text).output
+    }
+
+    func follower() async throws -> LabNode {
+        let leader = try await leader()
+        return leader === nodes[0] ? nodes[1] : nodes[0]
+    }
+
+    /// Starts all nodes, without waiting for them to be ready.
+    func startNodes(_ program: String = "wxkeeper", environment: [String: String] = [:]) async throws {
+        for node in nodes {
+            try await node.start(program, environment: environment)
+        }
+    }
+
+    /// Waits until a GET of `target` returns something that contains `text` at every node.
+    func waitUntilAllNodesShow(_ text: String, at target: String = "/status") async throws {
+        for node in nodes {
+            try await eventually(node.http, shows: text, at: target)
+        }
+    }
 
     /// Expects that readers notice nothing of `body`, and that it costs at most that many rotations.
     func expectUnnoticed(
@@ -60,15 +114,14 @@ extension Cluster {
         _ body: () async throws -> Void
     ) async {
         let recording = await Recorder.record(self, readsPerSecond: 10) { _ in try await body() }
-        let violations = recording.violations(rotations: rotations, allowedDeadTime: allowedDeadTime)
+        let violations = recording.violations(neededRotations: rotations, maxDeadTime: maxDeadTime)
         #expect(violations == [], sourceLocation: sourceLocation)
     }
 
-    /// Edits every node's configuration and sends SIGHUP.
+    /// Edits every node's configuration, and has those that run reload it.
     func reload(replacing old: String, with new: String) throws {
         for node in nodes {
-            try node.configure(replacing: old, with: new)
-            node.send(.hangUp)
+            try node.reload(replacing: old, with: new)
         }
     }
 
@@ -77,13 +130,21 @@ extension Cluster {
         try await sandbox.start("redis-cli", ["-p", "\(redis.port)", "-r", "-1", "-i", "0.02"] + command)
     }
 
-    /// Has the nodes, which must not run yet, post alarms to the simulator: they end up in `wechat.messages`.
+    /// Has the nodes, which must not run yet, post their alarms to the simulator as messages of another app.
     func collectAlarms() throws {
         wechat.put(SimulatedApp(id: "robot", secret: "unused"))
         wechat.rotateExternally("robot")
-        let url = "\(wechat.url)/cgi-bin/message/send?access_token=\(wechat.token(of: "robot") ?? "")"
+        let token = try #require(wechat.token(of: "robot"))
+
+        let url = "\(wechat.url)/cgi-bin/message/send?access_token=\(token)"
         try reload(replacing: "clients:", with: "alarms: { format: wecom, webhook: { value: '\(url)' } }\nclients:")
     }
+}
 
-    var alarms: String { wechat.messages.map { String(repeating: $0.key, count: $0.value) }.joined() }
+extension LabNode {
+    /// Edits the configuration and, if the node runs, sends SIGHUP.
+    func reload(replacing old: String, with new: String) throws {
+        try configure(replacing: old, with: new)
+        send(.hangUp)
+    }
 }

@@ -217,7 +217,7 @@ private let hello = #"{"touser":"u","msgtype":"text","text":{"content":"hello"}}
         try await withSimulator { node, wechat in
             let request = try node.request("/cgi-bin/media/get?media_id=3000000")
             let picture = try await CurlClient.shared.send(request, timeout: .seconds(60))
-            #expect(Crypto.sha256(picture.body) == Crypto.sha256(SimulatedWeChat.picture(bytes: 3_000_000)))
+            #expect(Crypto.sha256(picture.body) == Crypto.sha256(SimulatedPicture.bytes(count: 3_000_000)))
             #expect(picture.header("Content-Type") == "image/jpeg" && picture.header("Content-Length") == "3000000")
             wechat.arm(SimulatedFault(.truncated, endpoint: .download))
             let error = await #expect(throws: CurlError.self) {

@@ -3,16 +3,24 @@ import Testing
 import WeChatSimulator
 
 /// What the guides tell users to copy.
-@Suite(.serialized, .enabled(if: sdks != nil, "run deploy/scripts/install-sdks.sh FOLDER and set WXKEEPER_SDKS=FOLDER"))
+@Suite(.serialized, .needsSDKs)
 struct RecipeTests {
     @Test(arguments: ["wechatpy", "werobot"])
     func aPythonHookRepeatsUploadsAndDownloads(library: String) async throws {
-        try await Cluster.with(.init { $0.nodes = 1 }) { cluster in
+        var plan = ClusterPlan()
+        plan.nodes = 1
+
+        try await Cluster.with(plan) { cluster in
             let environment = [
-                "URL": cluster.front.url, "KEY": cluster.plan.key, "APPID": cluster.plan.apps[0].id,
-                "WECHAT": cluster.wechat.url, "PYTHONPATH": examples, "PYTHONDONTWRITEBYTECODE": "1",
+                "URL": cluster.front.url,
+                "KEY": plan.key,
+                "APPID": plan.apps[0].id,
+                "WECHAT": cluster.wechat.url,
+                "PYTHONPATH": SDKPaths.examples,
+                "PYTHONDONTWRITEBYTECODE": "1",
             ]
-            try await Finished(running: python, [programs + "/media.py", library], environment: environment).checked()
+            let arguments = [SDKPaths.programs + "/media.py", library]
+            try await Finished(running: SDKPaths.python, arguments, environment: environment).checked()
         }
     }
 
@@ -20,24 +28,30 @@ struct RecipeTests {
     func unmodifiedSDKsWorkWithAHostsEntryAndAPrivateCA() async throws {
         let page = try readFile(repositoryPath + "/docs/hosts.md")
         let commands = codeBlocks("sh", in: page)
+        try #require(commands.count == 2)
         let settings = try #require(codeBlocks("yaml", in: page).first)
         let hosts = try #require(codeBlocks("text", in: page).first)
-        try #require(commands.count == 2)
-        let plan = Cluster.Plan { $0.apps = [.init("wx0123456789abcdef")] }
-        let app = plan.apps[0]
+
+        let app = LabApp("wx0123456789abcdef")
+        let key = ClusterPlan().callerKey
 
         try await Sandbox.with { sandbox in
             try sandbox.write(commands[0], to: "certificate.sh")
             try sandbox.write(commands[1], to: "trust.sh")
             try sandbox.write(hosts, to: "hosts")
-            try sandbox.write(plan.callerKey, to: "robot.key")
+            try sandbox.write(key, to: "robot.key")
             try sandbox.write("\(settings)apps: [\(app.yaml)]\n", to: "wxkeeper.yaml")
+
             let environment = [
-                "APPID": app.id, "APPSECRET": app.secret, "KEY": plan.callerKey, "PYTHON": python,
-                "WXKEEPER_STATE": sandbox.path + "/state", "WXKEEPER_WECHAT_BASE_URL": "http://127.0.0.1:2140",
+                "APPID": app.id,
+                "APPSECRET": app.secret,
+                "KEY": key,
+                "PYTHON": SDKPaths.python,
+                "WXKEEPER_STATE": sandbox.path + "/state",
+                "WXKEEPER_WECHAT_BASE_URL": "http://127.0.0.1:2140",
             ]
-            let command = namespaces + ["sh", programs + "/hosts.sh"]
-            try await Finished(running: "unshare", command, environment: environment, in: sandbox.path).checked()
+            let arguments = namespaces + ["sh", SDKPaths.programs + "/hosts.sh"]
+            try await Finished(running: "unshare", arguments, environment: environment, in: sandbox.path).checked()
         }
     }
 
@@ -53,9 +67,8 @@ struct RecipeTests {
     /// The contents of a Markdown page's code blocks in that language.
     private func codeBlocks(_ language: String, in page: String) -> [String] {
         let firstLine = language + "\n"
-        return page.split(separator: "```").filter { $0.hasPrefix(firstLine) }.map {
-            String($0.dropFirst(firstLine.count))
-        }
+        let blocks = page.split(separator: "```").filter { $0.hasPrefix(firstLine) }
+        return blocks.map { String($0.dropFirst(firstLine.count)) }
     }
 }
 

@@ -8,7 +8,7 @@ package final class LogBook: Sendable {
     package init() {}
 
     /// Every line so far.
-    package var lines: [String] { written.withLock(\.self) }
+    package var lines: [String] { written.withLock { $0 } }
 
     /// A logger that writes here.
     package var logger: Logger { Logger(label: "test") { _ in Handler(book: self) } }
@@ -24,8 +24,10 @@ package final class LogBook: Sendable {
         }
 
         func log(event: LogEvent) {
-            let fields = metadata.merging(event.metadata ?? [:]) { $1 }.map { " \($0)=\($1)" }.sorted().joined()
-            book.written.withLock { $0.append("\(event.level) \(event.message)\(fields)") }
+            let allMetadata = metadata.merging(event.metadata ?? [:]) { _, ofEvent in ofEvent }
+            let fields = allMetadata.map { key, value in " \(key)=\(value)" }.sorted()
+            let line = "\(event.level) \(event.message)" + fields.joined()
+            book.written.withLock { $0.append(line) }
         }
     }
 }

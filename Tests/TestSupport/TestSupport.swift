@@ -4,10 +4,12 @@ import FoundationEssentials
 /// Whether `WXKEEPER_LONG` asks for the tests that take minutes or measure speed.
 package let isLongRun = ProcessInfo.processInfo.environment["WXKEEPER_LONG"] != nil
 
-/// 64 000 bytes of combining marks that Swift must reorder, which takes it seconds; a run of equal marks is harmless.
+/// 64 000 bytes of combining marks that Swift must reorder, which takes it seconds.
+///
+/// A run of equal marks is harmless.
 package let hostileMarks = String(repeating: "\u{301}", count: 16_000) + String(repeating: "\u{316}", count: 16_000)
 
-/// The root folder of the repository.
+/// The root folder of the repository, which is this file's path without `Tests/TestSupport/` and the name.
 package let repositoryPath = "/" + #filePath.split(separator: "/").dropLast(3).joined(separator: "/")
 
 /// Runs `body` with a server of its own, started with the given command-line arguments.
@@ -16,12 +18,18 @@ package func withRedisServer<Value>(
     program: String = "redis-server",
     _ body: (RedisServer) async throws -> Value
 ) async throws -> Value {
-    try await Sandbox.with { try await body(RedisServer(arguments, program: program, in: $0)) }
+    try await Sandbox.with { sandbox in
+        let server = try await RedisServer(arguments, program: program, in: sandbox)
+        return try await body(server)
+    }
 }
 
 extension SentinelSet {
     /// Runs `body` with a master, one replica and three sentinels.
     package static func with<Value>(_ body: (SentinelSet) async throws -> Value) async throws -> Value {
-        try await Sandbox.with { try await body(SentinelSet(in: $0)) }
+        try await Sandbox.with { sandbox in
+            let set = try await SentinelSet(in: sandbox)
+            return try await body(set)
+        }
     }
 }

@@ -1,0 +1,216 @@
+package import WeChatSimulator
+
+/// Real `wxkeeper` processes on this machine, with their own Redis, load balancers and simulated WeChat.
+///
+/// Every method that waits throws a ``LabError`` after a minute.
+package struct Cluster: Sendable {
+    package let plan: ClusterPlan
+    package let sandbox: Sandbox
+    package let wechat: SimulatorServer
+    /// What every server presents and every client trusts, if the plan has TLS.
+    package let certificate: Certificate?
+    /// With Sentinel, this is the first master.
+    package let redis: RedisServer
+    package let sentinel: SentinelSet?
+    package private(set) var nodes: [LabNode] = []
+    /// A client for each balancer, in the plan's order.
+    package private(set) var fronts: [LabClient] = []
+
+    /// Runs `body` once every node serves every token, and then kills everything.
+    package static func with<Value>(
+        _ plan: ClusterPlan = ClusterPlan(),
+        _ body: (Cluster) async throws -> Value
+    ) async throws -> Value {
+        try await Sandbox.with { sandbox in
+            let certificate = plan.hasTLS ? try await Certificate.make(in: sandbox) : nil
+            return try await SimulatorServer.run(
+                apps: plan.apps.map(\.simulated),
+                lifetime: plan.lifetime,
+                overlap: plan.overlap,
+                port: plan.reservePort(for: .wechat, in: sandbox),
+                latency: plan.latency,
+                tls: certificate.map { (certificate: $0.path, key: $0.keyPath) }
+            ) { wechat in
+                let cluster = try await Cluster(plan, in: sandbox, wechat: wechat, certificate: certificate)
+                if plan.startsNodes {
+                    try await cluster.recover()
+                }
+                for (balancer, front) in zip(plan.balancers, cluster.fronts) {
+                    try await balancer.start(at: front, for: cluster)
+                }
+                return try await body(cluster)
+            }
+        }
+    }
+
+    /// The client for the first balancer, or else for the first node.
+    package var front: LabClient { fronts.first ?? nodes[0].http }
+
+    /// How many tokens WeChat has issued so far.
+    package var issuedTokens: Int { wechat.calls.count { $0.result == .issued } }
+
+    /// The full name of a Redis key such as `lease` or `tok:APPID`.
+    package func redisKey(_ name: String) -> String { "wxkeeper:{lab}:\(name)" }
+
+    // MARK: Waiting
+
+    /// Waits until a node other than `old` says that it leads, asking every 10 ms.
+    @discardableResult
+    package func leader(after old: LabNode? = nil) async throws -> LabNode {
+        var candidate = nodes[0]
+        try await eventually("a node leads", every: .milliseconds(10)) {
+            for node in nodes where node !== old {
+                candidate = node
+                if await candidate.isLeader { return true }
+            }
+            return false
+        }
+        return candidate
+    }
+
+    package func waitUntilNoNodeLeads() async throws {
+        for node in nodes {
+            try await eventually("the lease runs out", every: .milliseconds(100)) { await !node.isLeader }
+        }
+    }
+
+    /// Waits until every running node serves the app's newest token, alive and other than `old`, and returns it.
+    @discardableResult
+    package func token(of app: String, after old: String? = nil) async throws -> String {
+        var newest = ""
+        try await eventually("all nodes serve the newest token of \(app)", every: .milliseconds(50)) {
+            newest = wechat.token(of: app) ?? ""
+            guard newest != old, wechat.isAlive(newest) else { return false }
+
+            let served = await runningNodes.concurrentMap { await $0.http.token(of: app) }
+            return served.allSatisfy { $0 == newest }
+        }
+        return newest
+    }
+
+    // MARK: Interfering
+
+    /// Has WeChat revoke the app's token, reports it until it is replaced everywhere, and returns the new one.
+    @discardableResult
+    package func replaceToken(of app: String) async throws -> String {
+        let old = wechat.token(of: app)
+        wechat.revoke(app)
+        try await eventually("the token of \(app) is replaced", every: .milliseconds(200)) {
+            try await leader().http.report(old, of: app)
+            return wechat.token(of: app) != old
+        }
+        return try await token(of: app, after: old)
+    }
+
+    /// Has WeChat revoke a stable or WeCom token, reports it at every running node, and returns the new one.
+    ///
+    /// Without Redis, a node that gets no report learns of the new token only at its next watch.
+    @discardableResult
+    package func replaceTokenWithoutRedis(of app: String) async throws -> String {
+        let old = wechat.token(of: app)
+        wechat.revoke(app)
+        try await runningNodes.concurrentMap { node in
+            try await eventually("node \(node.name) replaces the token of \(app)", every: .milliseconds(200)) {
+                let response = try await node.http.report(old, of: app)
+                return wechat.isAlive(response["access_token"] ?? "")
+            }
+        }
+        return try await token(of: app, after: old)
+    }
+
+    /// Heals all relays, wakes or starts all nodes, and waits until they are ready and serve every token.
+    package func recover() async throws {
+        for node in nodes {
+            for relay in node.relays.values {
+                relay.heal()
+            }
+            node.send(.resume)
+            if !node.isRunning {
+                try await node.start()
+            }
+        }
+        for app in plan.apps {
+            try await token(of: app.id)
+        }
+        for node in nodes {
+            try await eventually("node \(node.name) is ready") { await node.http.isOK("/readyz") }
+        }
+    }
+
+    private var runningNodes: [LabNode] { nodes.filter(\.isRunning) }
+
+    // MARK: Setting up
+
+    /// Starts Redis and writes the nodes' files.
+    ///
+    /// The nodes and the balancers do not run yet.
+    private init(
+        _ plan: ClusterPlan,
+        in sandbox: Sandbox,
+        wechat: SimulatorServer,
+        certificate: Certificate?
+    ) async throws {
+        self.plan = plan
+        self.sandbox = sandbox
+        self.wechat = wechat
+        self.certificate = certificate
+
+        let redisPort = try plan.reservePort(for: .redis, in: sandbox)
+        sentinel = plan.hasSentinel ? try await SentinelSet(replicas: 2, in: sandbox) : nil
+        if let sentinel {
+            redis = sentinel.servers[0]
+        } else if let certificate {
+            // The nodes use the TLS port, and `RedisServer.run` uses another that is plain.
+            let tlsSettings = [
+                "tls-port \(redisPort)",
+                "tls-cert-file \(certificate.path)",
+                "tls-key-file \(certificate.keyPath)",
+                "tls-auth-clients no",
+            ]
+            redis = try await RedisServer(settings: plan.redisSettings + tlsSettings, in: sandbox)
+        } else {
+            redis = try await RedisServer(settings: plan.redisSettings, port: redisPort, in: sandbox)
+        }
+
+        for _ in plan.balancers {
+            fronts.append(try makeClient(for: .balancer))
+        }
+        for (index, name) in plan.nodeNames.enumerated() {
+            let node = try await makeNode(name, index: index, redisPort: redisPort)
+            nodes.append(node)
+        }
+    }
+
+    private func makeClient(for listener: ClusterPlan.Listener) throws -> LabClient {
+        LabClient(port: try plan.reservePort(for: listener, in: sandbox), key: plan.key, caFile: certificate?.path)
+    }
+
+    private func makeNode(_ name: String, index: Int, redisPort: Int) async throws -> LabNode {
+        let http = try makeClient(for: .node(index: index))
+
+        var relays: [LabNode.Link: TCPRelay] = [:]
+        if plan.hasRelays {
+            relays[.peers] = try await TCPRelay(to: http.port, in: sandbox)
+            relays[.redis] = try await TCPRelay(to: redisPort, in: sandbox)
+            relays[.wechat] = try await TCPRelay(to: wechat.port, in: sandbox)
+        }
+
+        let httpBase = plan.hasTLS ? "https://127.0.0.1" : "http://127.0.0.1"
+        let redisBase = plan.hasTLS ? "rediss://127.0.0.1" : "redis://127.0.0.1"
+        let addresses = ClusterPlan.NodeAddresses(
+            port: http.port,
+            advertisedURL: "\(httpBase):\(relays[.peers]?.port ?? http.port)",
+            redisURL: sentinel?.url ?? "\(redisBase):\(relays[.redis]?.port ?? redisPort)",
+            wechatURL: "\(httpBase):\(relays[.wechat]?.port ?? wechat.port)"
+        )
+
+        let node = LabNode(name: name, http: http, relays: relays, arguments: plan.arguments, sandbox: sandbox)
+        try node.writeConfiguration(plan.configuration(ofNode: name, at: addresses, certificate: certificate))
+        return node
+    }
+}
+
+extension SimulatorServer {
+    /// Whether a fault has struck a call.
+    package var hasStruck: Bool { calls.contains { $0.fault != nil } }
+}

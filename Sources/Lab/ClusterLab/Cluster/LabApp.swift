@@ -1,0 +1,33 @@
+import Basics
+package import KeeperCore
+package import WeChatSimulator
+
+/// An app that both the nodes and the simulated WeChat know.
+package struct LabApp: Sendable {
+    package var simulated: SimulatedApp
+    /// The entry in a node's `apps:`.
+    package let yaml: String
+
+    /// Makes an app of that token type, which belongs to `corporation` if it is a WeCom app.
+    ///
+    /// `settings` are more YAML fields, such as `tickets: [jsapi], publish: [seed]`.
+    package init(
+        _ id: String,
+        _ type: CredentialLine = .stable,
+        corporation: String = "wwcorporation",
+        secret: String = Crypto.randomBytes(16).hex,
+        settings: String = ""
+    ) {
+        let typeFields =
+            switch type {
+            case .wecom: "kind: wecom, corpid: \(corporation)"
+            case .classic: "api: classic"
+            default: "api: stable"
+            }
+        simulated = SimulatedApp(id: id, secret: secret, corporation: type == .wecom ? corporation : nil)
+        yaml = "{ appid: \(id), \(typeFields), secret: { value: \"\(secret)\" }, \(settings) }"
+    }
+
+    package var id: String { simulated.id }
+    package var secret: String { simulated.secret }
+}

@@ -1,0 +1,90 @@
+import Basics
+package import CurlClient
+
+/// An HTTP client for one node or balancer on the loopback.
+///
+/// Its requests throw if no response comes in time, and never because of a status.
+package struct LabClient: Sendable {
+    private static let curl = CurlClient(keepsConnections: true)
+
+    package var port: Int
+    /// The client key that every request carries.
+    package var key: String
+    /// The authority to trust, or nil for plain HTTP.
+    package var caFile: String?
+
+    /// The base URL, without a trailing slash.
+    package var url: String {
+        let scheme = caFile == nil ? "http" : "https"
+        return "\(scheme)://127.0.0.1:\(port)"
+    }
+
+    package func get(_ target: String, timeout: Duration = .seconds(30)) async throws -> CurlResponse {
+        try await send("GET", target, body: [], timeout: timeout)
+    }
+
+    /// Posts `fields` as a JSON object.
+    @discardableResult
+    package func post(_ target: String, _ fields: [String: String] = [:]) async throws -> CurlResponse {
+        try await send("POST", target, body: JSON.encode(fields), timeout: .seconds(30))
+    }
+
+    /// Whether a GET is answered with 200 within two seconds.
+    package func isOK(_ target: String) async -> Bool {
+        let response = try? await get(target, timeout: .seconds(2))
+        return response?.status == 200
+    }
+
+    /// The token that is served for an app, or nil if the read fails.
+    package func token(of app: String, timeout: Duration = .seconds(30)) async -> String? {
+        try? await get("/token?appid=\(app)", timeout: timeout)["access_token"]
+    }
+
+    /// Reports that WeChat refused a token.
+    @discardableResult
+    package func report(_ token: String?, of app: String) async throws -> CurlResponse {
+        try await post("/token/refresh", ["appid": app, "access_token": token ?? ""])
+    }
+
+    /// Asks for a new token as an operator.
+    @discardableResult
+    package func forceRefresh(_ app: String) async throws -> CurlResponse {
+        try await post("/operate/refresh", ["appid": app])
+    }
+
+    /// Repeats a forced refresh until it has had its effect, since a cluster may refuse one while it settles.
+    ///
+    /// Returns the last response, or nil if `isDone` held from the start.
+    @discardableResult
+    package func forceRefresh(_ app: String, until isDone: @Sendable () -> Bool) async throws -> CurlResponse? {
+        var response: CurlResponse?
+        try await eventually("the forced refresh is carried out", every: .milliseconds(500)) {
+            if !isDone() {
+                response = try await forceRefresh(app)
+            }
+            return isDone()
+        }
+        return response
+    }
+
+    private func send(_ method: String, _ target: String, body: [UInt8], timeout: Duration) async throws -> CurlResponse
+    {
+        var headers = ["Authorization": "Bearer \(key)"]
+        if !body.isEmpty {
+            headers["Content-Type"] = "application/json"
+        }
+        let request = try CurlRequest(
+            HTTPURL(url + target),
+            method: method,
+            headers: headers,
+            body: body,
+            caFile: caFile
+        )
+        return try await Self.curl.send(request, timeout: timeout)
+    }
+}
+
+extension CurlResponse {
+    /// A top-level string, number or Boolean of a JSON body, as text.
+    package subscript(field: String) -> String? { JSON.fields(body)?.first { $0.name == field }?.value }
+}

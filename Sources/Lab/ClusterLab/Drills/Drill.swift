@@ -1,0 +1,92 @@
+import KeeperCore
+import WeChatSimulator
+
+/// One fault, rehearsed on a private cluster under load.
+package struct Drill: Sendable {
+    package struct Options: Sendable {
+        package var hasTLS = false
+        package var balancer = Balancer.haproxy
+        package var readsPerSecond = 200
+        /// See ``ClusterPlan/isPatient``.
+        package var isPatient = false
+        /// Another version of `wxkeeper` for the followers to run.
+        package var followerProgram: String?
+
+        package init() {}
+    }
+
+    /// The classic app whose token the faults rotate.
+    static let victimApp = "wxvictim"
+    /// The classic app of the final check.
+    ///
+    /// It needs its own, because an app's unplanned rotations are a minute apart.
+    static let witnessApp = "wxwitness"
+    static let stableApp = "wxstable"
+
+    package let name: String
+    package let summary: String
+    /// The promised time to a new leader.
+    var maxTakeover: Duration?
+    /// How many new tokens the fault calls for.
+    var rotations = 0
+    var hasRelays = false
+    var hasSentinel = false
+    let fault: @Sendable (Cluster, Recorder) async throws -> Void
+
+    /// The rotations that have a reason: those of the fault, and the one that ends every drill.
+    package var neededRotations: Int { rotations + 1 }
+
+    /// Starts a cluster, applies the fault, lets the cluster recover, and has a token rotated.
+    ///
+    /// It throws only if the cluster does not start. Whatever goes wrong later is part of the recording.
+    package func run(_ options: Options) async throws -> Recording {
+        try await Cluster.with(plan(for: options)) { cluster in
+            if let program = options.followerProgram {
+                let leader = try await cluster.leader()
+                for follower in cluster.nodes where follower !== leader {
+                    try await cluster.restart(follower, as: program)
+                }
+            }
+            return await Recorder.record(cluster, readsPerSecond: options.readsPerSecond) { recorder in
+                try await fault(cluster, recorder)
+                try await cluster.recover()
+                recorder.note("all nodes are ready; each is asked to force a refresh")
+                try await forceRefreshAtEveryNode(of: cluster)
+            }
+        }
+    }
+
+    private func plan(for options: Options) -> ClusterPlan {
+        var plan = ClusterPlan()
+        plan.apps = [LabApp(Self.victimApp, .classic), LabApp(Self.witnessApp, .classic), LabApp(Self.stableApp)]
+        plan.latency = .milliseconds(50)
+        plan.hasRelays = hasRelays
+        plan.hasSentinel = hasSentinel
+        plan.hasTLS = options.hasTLS
+        plan.balancers = [options.balancer]
+        plan.isPatient = options.isPatient
+        return plan
+    }
+
+    /// If two nodes believed that they lead, this would make their calls overlap.
+    private func forceRefreshAtEveryNode(of cluster: Cluster) async throws {
+        let app = Self.witnessApp
+        let old = cluster.wechat.token(of: app)
+        try await eventually("a forced refresh is carried out", every: .seconds(1)) {
+            try await cluster.nodes.concurrentMap { try await $0.http.forceRefresh(app) }
+            return cluster.wechat.token(of: app) != old
+        }
+        try await cluster.token(of: app, after: old)
+    }
+}
+
+extension Cluster {
+    /// Stops a node, starts `program` in its place, and waits until the balancer uses it again.
+    func restart(_ node: LabNode, as program: String = "wxkeeper") async throws {
+        try await node.stop()
+        try await node.start(program)
+        try await recover()
+        // The balancer needs two good health checks.
+        try await Task.sleep(for: .seconds(2))
+    }
+}

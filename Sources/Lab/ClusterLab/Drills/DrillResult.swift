@@ -1,0 +1,129 @@
+import Basics
+
+/// All runs of one drill, and their figures: counts are sums, and times are the worst.
+package struct DrillResult: Sendable {
+    let drill: Drill
+    let runs: [Recording]
+
+    package init(_ drill: Drill, runs: [Recording]) {
+        self.drill = drill
+        self.runs = runs
+    }
+
+    package var hasPassed: Bool { violations.isEmpty }
+
+    /// The broken promises.
+    var violations: [String] {
+        var violations = runs.flatMap { $0.violations(neededRotations: drill.neededRotations) }
+        if let maxTakeover = drill.maxTakeover {
+            for takeover in takeovers where takeover > maxTakeover {
+                violations.append("a new leader took \(takeover.milliseconds) ms")
+            }
+        }
+        return violations
+    }
+
+    private var reads: Int { sum(of: \.reads.count) }
+    private var failedReads: Int { sum(of: \.failedReads) }
+    private var overlaps: Int { sum(of: \.overlaps) }
+    private var needlessRotations: Int { sum { max(0, $0.rotations - drill.neededRotations) } }
+    private var deadTime: Duration { runs.map(\.deadTime).max() ?? .zero }
+    private var takeovers: [Duration] { runs.compactMap(\.takeover) }
+
+    private var readsPerSecond: Int {
+        let length = runs.map(\.length).reduce(.zero, +)
+        let seconds = max(length.inSeconds, 1)
+        return Int((Double(reads) / seconds).rounded())
+    }
+
+    private func sum(of figure: (Recording) -> Int) -> Int {
+        runs.map(figure).reduce(0, +)
+    }
+}
+
+// MARK: As a table
+
+extension DrillResult {
+    static let columns = [
+        "drill", "result", "runs", "reads", "per s", "failed", "dead token", "overlaps", "needless", "new leader",
+        "promised",
+    ]
+    private static let nameColumnWidth = 23
+
+    /// The first line of the table for a terminal.
+    package static var tableHeading: String { align(columns) }
+
+    /// A row of that table, with a further line for each violation.
+    package var tableRow: String { ([Self.align(cells)] + violations).joined(separator: "\n    ") }
+
+    /// One for each of the `columns`.
+    var cells: [String] {
+        [
+            drill.name,
+            hasPassed ? "ok" : "FAILED",
+            String(runs.count),
+            String(reads),
+            String(readsPerSecond),
+            String(failedReads),
+            Self.cell(for: deadTime),
+            String(overlaps),
+            String(needlessRotations),
+            Self.cell(for: takeovers.max()),
+            Self.cell(for: drill.maxTakeover),
+        ]
+    }
+
+    private static func cell(for time: Duration?) -> String {
+        guard let time else { return "-" }
+        return "\(time.milliseconds) ms"
+    }
+
+    /// Puts the name on the left, and each figure under the right end of its heading.
+    private static func align(_ cells: [String]) -> String {
+        var line = cells[0] + padding(for: cells[0], toWidth: nameColumnWidth)
+        for (cell, heading) in zip(cells, columns).dropFirst() {
+            line += padding(for: cell, toWidth: heading.count + 2) + cell
+        }
+        return line
+    }
+
+    private static func padding(for cell: String, toWidth width: Int) -> String {
+        String(repeating: " ", count: max(width - cell.count, 1))
+    }
+}
+
+// MARK: As JSON
+
+extension DrillResult {
+    private struct Document: Encodable {
+        let drill: String
+        let runs: Int
+        let reads: Int
+        let readsPerSecond: Int
+        let failedReads: Int
+        let overlaps: Int
+        let needlessRotations: Int
+        let deadTokenSeconds: Double
+        let takeoverSeconds: Double?
+        let promisedTakeoverSeconds: Double?
+        let violations: [String]
+    }
+
+    /// The figures as one line of JSON.
+    package var json: String {
+        let document = Document(
+            drill: drill.name,
+            runs: runs.count,
+            reads: reads,
+            readsPerSecond: readsPerSecond,
+            failedReads: failedReads,
+            overlaps: overlaps,
+            needlessRotations: needlessRotations,
+            deadTokenSeconds: deadTime.inSeconds,
+            takeoverSeconds: takeovers.max()?.inSeconds,
+            promisedTakeoverSeconds: drill.maxTakeover?.inSeconds,
+            violations: violations
+        )
+        return String(utf8: JSON.encode(document, snakeCase: true))
+    }
+}

@@ -1,0 +1,38 @@
+/// A throwaway certificate with its key, as PEM files.
+///
+/// Each can also act as an authority.
+package struct Certificate: Sendable {
+    package let path: String
+    package let keyPath: String
+
+    /// Makes a certificate with `openssl`, self-signed unless `authority` is given.
+    ///
+    /// `names` is the `subjectAltName`, and `name` is both the common name and the name of the file. `isOver` makes a
+    /// self-signed certificate that expired a day ago.
+    package static func make(
+        for names: String = "DNS:localhost,IP:127.0.0.1",
+        in sandbox: Sandbox,
+        as name: String = "tls",
+        by authority: Certificate? = nil,
+        days: Int = 30,
+        isOver: Bool = false
+    ) async throws -> Certificate {
+        let path = "\(sandbox.path)/\(name).pem"
+        // HAProxy looks for the key under this name.
+        let keyPath = path + ".key"
+
+        var request = ["req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes"]
+        request += ["-days", "\(days)", "-subj", "/CN=\(name)", "-addext", "subjectAltName=\(names)"]
+        request += ["-keyout", keyPath, "-out", path]
+        if let authority {
+            request += ["-CA", authority.path, "-CAkey", authority.keyPath]
+        }
+        try await Finished(running: "openssl", request).checked()
+
+        if isOver {
+            let backdate = ["x509", "-in", path, "-signkey", keyPath, "-days", "-1", "-out", path]
+            try await Finished(running: "openssl", backdate).checked()
+        }
+        return Certificate(path: path, keyPath: keyPath)
+    }
+}

@@ -1,0 +1,84 @@
+import NIOCore
+import NIOPosix
+import Synchronization
+
+/// A TCP relay on the loopback that can be cut like a cable: bytes vanish, and neither side is told.
+///
+/// It has no backpressure, so it is not for large bodies.
+package final class TCPRelay: Sendable {
+    package let port: Int
+    private let isCutNow = Atomic(false)
+    private let channels = Mutex<[ObjectIdentifier: any Channel]>([:])
+
+    /// Forwards a port of the sandbox to the port `target` until the sandbox ends.
+    package init(to target: Int, in sandbox: Sandbox) async throws {
+        port = try sandbox.port()
+        let listener = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
+            .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
+            .childChannelInitializer { incoming in self.connect(incoming, to: target) }
+            .bind(host: "127.0.0.1", port: port)
+            .get()
+
+        sandbox.atEnd {
+            listener.close(promise: nil)
+            self.closeConnections()
+        }
+    }
+
+    /// Drops everything until ``heal()``.
+    package func cut() {
+        isCutNow.store(true, ordering: .sequentiallyConsistent)
+    }
+
+    /// Ends a cut, and closes the connections that may have lost bytes in it.
+    package func heal() {
+        guard isCut else { return }
+        isCutNow.store(false, ordering: .sequentiallyConsistent)
+        closeConnections()
+    }
+
+    private var isCut: Bool { isCutNow.load(ordering: .sequentiallyConsistent) }
+
+    private func connect(_ incoming: any Channel, to target: Int) -> EventLoopFuture<Void> {
+        ClientBootstrap(group: incoming.eventLoop)
+            .channelInitializer { outgoing in outgoing.pipeline.addHandler(Forwarder(relay: self, to: incoming)) }
+            .connect(host: "127.0.0.1", port: target)
+            .flatMap { outgoing in incoming.pipeline.addHandler(Forwarder(relay: self, to: outgoing)) }
+    }
+
+    private func closeConnections() {
+        let open = channels.withLock { Array($0.values) }
+        for channel in open {
+            channel.close(promise: nil)
+        }
+    }
+
+    /// Passes one channel's bytes, and its end, on to the other channel of the pair.
+    private final class Forwarder: ChannelInboundHandler, Sendable {
+        typealias InboundIn = ByteBuffer
+
+        private let relay: TCPRelay
+        private let partner: any Channel
+
+        init(relay: TCPRelay, to partner: any Channel) {
+            self.relay = relay
+            self.partner = partner
+        }
+
+        func handlerAdded(context: ChannelHandlerContext) {
+            let channel = context.channel
+            relay.channels.withLock { $0[ObjectIdentifier(self)] = channel }
+        }
+
+        func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+            guard !relay.isCut else { return }
+            partner.writeAndFlush(unwrapInboundIn(data), promise: nil)
+        }
+
+        func handlerRemoved(context: ChannelHandlerContext) {
+            relay.channels.withLock { $0[ObjectIdentifier(self)] = nil }
+            guard !relay.isCut else { return }
+            partner.close(promise: nil)
+        }
+    }
+}

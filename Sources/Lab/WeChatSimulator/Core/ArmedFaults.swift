@@ -1,0 +1,32 @@
+/// The faults that are waiting for a call.
+struct ArmedFaults: Sendable {
+    struct Entry {
+        let id: Int
+        var fault: SimulatedFault
+    }
+
+    /// Oldest first.
+    var entries: [Entry] = []
+    private var lastID = 0
+
+    /// Returns the id by which the control API can clear the fault.
+    @discardableResult
+    mutating func arm(_ fault: SimulatedFault) -> Int {
+        lastID += 1
+        entries.append(Entry(id: lastID, fault: fault))
+        return lastID
+    }
+
+    /// Returns the oldest fault that matches a call, and disarms it if that was its last strike.
+    mutating func strike(app: String?, endpoint: SimulatedEndpoint, node: String?) -> SimulatedFault? {
+        let index = entries.firstIndex { $0.fault.matches(app: app, endpoint: endpoint, node: node) }
+        guard let index else { return nil }
+
+        entries[index].fault.remaining? -= 1
+        let fault = entries[index].fault
+        if fault.remaining == 0 {
+            entries.remove(at: index)
+        }
+        return fault
+    }
+}

@@ -1,0 +1,158 @@
+import Basics
+package import KeeperCore
+
+/// The state of a token or ticket at one moment.
+package struct CredentialStanding: Sendable {
+    /// Its app, or the corporation of a WeCom jsapi ticket.
+    package let owner: String
+    package let type: CredentialLine
+    /// How much longer WeChat accepts it, or zero once it is dead.
+    package let remaining: Duration
+    /// What is left of the `expires_in` that it was issued with.
+    package let promised: Duration
+    /// How many newer ones there are.
+    package let newer: Int
+    package let isRevoked: Bool
+
+    package var isAlive: Bool { remaining > .zero }
+}
+
+/// Issues the tokens and tickets of all apps, and knows which of them are alive.
+///
+/// Where WeChat promises nothing it assumes the worst: a credential dies as soon as there are two newer ones.
+struct CredentialIssuer: Sendable {
+    struct Issued {
+        let value: String
+        /// The position in its series, counted from 1.
+        let number: Int
+        let expiresAt: Instant
+        let wasForced: Bool
+        /// When WeChat stops accepting it, which the overlap can move to either side of `expiresAt`.
+        var usableUntil: Instant
+        var isRevoked = false
+
+        func lifeLeft(at now: Instant) -> Duration {
+            isRevoked ? .zero : (expiresAt - now).atLeastZero
+        }
+    }
+
+    /// Credentials that replace each other.
+    private struct Series: Hashable {
+        let owner: String
+        let type: CredentialLine
+
+        init(_ app: SimulatedApp, _ type: CredentialLine) {
+            self.type = type
+            if type == .ticket(.jsapi), let corporation = app.corporation {
+                // All apps of a corporation share one jsapi ticket.
+                owner = corporation
+            } else {
+                owner = app.id
+            }
+        }
+    }
+
+    private static let maxRememberedPerSeries = 32
+    private static let ticketLength = 86
+
+    /// How long a token or ticket lives, which is 7200 s at WeChat.
+    let lifetime: Duration
+    /// How long a replaced token or ticket stays usable, which is 300 s at WeChat.
+    let overlap: Duration
+    private var random: SplitMix64
+    /// Oldest first.
+    private var issued: [Series: [Issued]] = [:]
+    private var seriesByValue: [String: Series] = [:]
+
+    init(lifetime: Duration, overlap: Duration, seed: UInt64) {
+        self.lifetime = lifetime
+        self.overlap = overlap
+        self.random = SplitMix64(seed: seed)
+    }
+
+    /// The last part of a stable token's life, in which callers get a new one.
+    var renewalWindow: Duration { min(overlap, lifetime / 4) }
+
+    /// The minimum time between two forced refreshes.
+    var minForceInterval: Duration { min(.seconds(30), overlap / 10) }
+
+    func newest(_ type: CredentialLine, of app: SimulatedApp) -> Issued? {
+        issued[Series(app, type)]?.last
+    }
+
+    /// Returns nil for a value that was never issued, or that has been forgotten.
+    func standing(of value: String, at now: Instant) -> CredentialStanding? {
+        guard let series = seriesByValue[value] else { return nil }
+        let history = issued[series, default: []]
+        guard let index = history.lastIndex(where: { $0.value == value }) else { return nil }
+
+        let credential = history[index]
+        let newer = history.count - 1 - index
+        let diedEarly = credential.isRevoked || newer > 1
+        return CredentialStanding(
+            owner: series.owner,
+            type: series.type,
+            remaining: diedEarly ? .zero : (credential.usableUntil - now).atLeastZero,
+            promised: (credential.expiresAt - now).atLeastZero,
+            newer: newer,
+            isRevoked: credential.isRevoked
+        )
+    }
+
+    /// Issues a credential and starts the overlap of the previous one.
+    @discardableResult
+    mutating func issue(_ type: CredentialLine, to app: SimulatedApp, isForced: Bool = false, at now: Instant) -> Issued
+    {
+        let series = Series(app, type)
+        var history = issued[series, default: []]
+
+        let hasOverlap = type != .wecom
+        if hasOverlap, let previous = history.last, previous.expiresAt > now {
+            history[history.count - 1].usableUntil = now + overlap
+        }
+
+        let expiresAt = now + lifetime
+        let credential = Issued(
+            value: random.hexDigits(count: type.isTicket ? Self.ticketLength : app.tokenLength),
+            number: (history.last?.number ?? 0) + 1,
+            expiresAt: expiresAt,
+            wasForced: isForced,
+            usableUntil: type.isTicket ? expiresAt + overlap : expiresAt
+        )
+        history.append(credential)
+        seriesByValue[credential.value] = series
+
+        if history.count > Self.maxRememberedPerSeries {
+            let oldest = history.removeFirst()
+            seriesByValue[oldest.value] = nil
+        }
+        issued[series] = history
+        return credential
+    }
+
+    /// Kills the app's newest token of each of these types, and returns those tokens.
+    @discardableResult
+    mutating func revoke(_ types: [CredentialLine], of app: SimulatedApp) -> [String] {
+        var revoked: [String] = []
+        for type in types {
+            let series = Series(app, type)
+            guard var history = issued[series] else { continue }
+
+            let newest = history.count - 1
+            history[newest].isRevoked = true
+            issued[series] = history
+            revoked.append(history[newest].value)
+        }
+        return revoked
+    }
+}
+
+extension SplitMix64 {
+    mutating func hexDigits(count: Int) -> String {
+        var digits = ""
+        while digits.utf8.count < count {
+            digits += String(next(), radix: 16)
+        }
+        return String(decoding: digits.utf8.prefix(count), as: UTF8.self)
+    }
+}

@@ -1,0 +1,252 @@
+import Basics
+import KeeperCore
+
+extension SimulatorCore {
+    /// Carries a request out, and notes in `call` what it did.
+    mutating func respond(
+        to request: SimulatedRequest,
+        call: inout SimulatedCall,
+        at now: Instant
+    ) throws(SimulatedError) -> SimulatedReply {
+        try checkMethod(of: request)
+        call.result = .accepted
+
+        switch request.endpoint {
+        case .token:
+            let app = try apps.authenticateTokenRequest(request)
+            return .json(try token(.classic, of: app, call: &call, at: now))
+        case .stableToken:
+            let app = try apps.authenticateTokenRequest(request)
+            return .json(try token(.stable, of: app, call: &call, at: now))
+        case .weComToken:
+            let app = try apps.authenticateWeComTokenRequest(request)
+            let token = try token(.wecom, of: app, call: &call, at: now)
+            return .json(.success.adding(token))
+        case .ticket, .corporationTicket, .agentTicket:
+            let app = try checkToken(of: call, at: now)
+            let type = try ticketType(of: request)
+            return .json(ticket(type, of: app, call: &call, at: now))
+
+        case .session, .userToken:
+            let app = try apps.authenticateLogin(request)
+            return .json(try logins.exchangeCode(in: request, for: app, at: now))
+        case .userTokenRefresh:
+            return .json(try logins.refreshToken(in: request, at: now))
+        case .userInfo:
+            return .json(try logins.userInfo(for: request, at: now))
+        case .userTokenCheck:
+            try logins.checkToken(in: request, at: now)
+            return .json(.success)
+
+        case .robot:
+            try checkRobotKey(of: request)
+            return .json(try deliverMessage(request, call: call))
+        case .robotUpload:
+            try checkRobotKey(of: request)
+            return .json(try upload(request, call: call, at: now))
+
+        case .message:
+            try checkToken(of: call, at: now)
+            return .json(try deliverMessage(request, call: call))
+        case .upload:
+            try checkToken(of: call, at: now)
+            return .json(try upload(request, call: call, at: now))
+        case .download:
+            try checkToken(of: call, at: now)
+            return try download(request)
+        case .domainIP:
+            try checkToken(of: call, at: now)
+            return .json(domainAddresses(call: call))
+        case .echo:
+            try checkToken(of: call, at: now)
+            return .json(echo(request))
+        case .unknown:
+            try checkToken(of: call, at: now)
+            throw .invalidURL
+        }
+    }
+
+    // MARK: Checks
+
+    private func checkMethod(of request: SimulatedRequest) throws(SimulatedError) {
+        switch request.endpoint {
+        case .token:
+            guard request.method == "GET" else { throw .getRequired }
+        case .stableToken, .message, .upload, .robot, .robotUpload:
+            guard request.method == "POST" else { throw .postRequired }
+        default:
+            break
+        }
+    }
+
+    /// Checks the token and then the address, as WeChat and WeCom were seen to do, and returns the token's app.
+    @discardableResult
+    private func checkToken(of call: SimulatedCall, at now: Instant) throws(SimulatedError) -> SimulatedApp {
+        let isWeCom = isForWeCom(call)
+        let invalid: SimulatedError = isWeCom ? .invalidToken : .invalidCredential
+
+        guard let value = call.credential, !value.isEmpty else { throw .tokenMissing }
+        guard let token = issuer.standing(of: value, at: now), !token.type.isTicket else { throw invalid }
+        guard let app = apps.byID[token.owner] else { throw invalid }
+
+        let isForThisHost = (token.type == .wecom) == isWeCom
+        guard isForThisHost, !token.isRevoked else { throw invalid }
+
+        guard token.isAlive else {
+            // WeChat calls a token that was replaced "not latest". WeCom says that it has expired.
+            let isNotLatest = token.newer > 0 && !isWeCom
+            throw isNotLatest ? invalid : .tokenExpired
+        }
+        guard app.admits(call.address) else {
+            throw isWeCom ? .addressNotTrusted : .addressNotListed
+        }
+        return app
+    }
+
+    /// Any key names a robot.
+    private func checkRobotKey(of request: SimulatedRequest) throws(SimulatedError) {
+        guard let key = request.query["key"], !key.isEmpty else { throw .invalidRobot }
+    }
+
+    // MARK: Tokens and tickets
+
+    /// Issues a token or repeats the current one, whichever that type of token calls for.
+    ///
+    /// It follows https://developers.weixin.qq.com/doc/service/api/base/api_getstableaccesstoken and its sister pages.
+    private mutating func token(
+        _ type: CredentialLine,
+        of app: SimulatedApp,
+        call: inout SimulatedCall,
+        at now: Instant
+    ) throws(SimulatedError) -> OrderedJSON {
+        let current = issuer.newest(type, of: app)
+        let lifeLeft = current?.lifeLeft(at: now) ?? .zero
+        let age = issuer.lifetime - lifeLeft
+
+        // A forced refresh that follows another too closely counts as an ordinary call.
+        let wasJustForced = current?.wasForced == true && age < issuer.minForceInterval
+        let isForced = call.isForced && !wasJustForced
+        try spendQuotas(for: type, of: app, isForced: isForced, at: now)
+
+        let renewalWindow = type == .wecom ? Duration.seconds(1) : issuer.renewalWindow
+        let needsNewToken = type == .classic || isForced || lifeLeft <= renewalWindow
+        let token: CredentialIssuer.Issued
+        if let current, !needsNewToken {
+            token = current
+            call.result = .repeated
+        } else {
+            token = issuer.issue(type, to: app, isForced: isForced, at: now)
+            call.result = .issued
+        }
+
+        call.credential = token.value
+        call.isNeedless = call.isRotating && lifeLeft > issuer.lifetime * 2 / 3
+        return ["access_token": token.value, "expires_in": token.lifeLeft(at: now).wholeSeconds]
+    }
+
+    private mutating func spendQuotas(
+        for type: CredentialLine,
+        of app: SimulatedApp,
+        isForced: Bool,
+        at now: Instant
+    ) throws(SimulatedError) {
+        try quotas.spend(.perMinute(type), of: app, at: now)
+        if type == .classic {
+            try quotas.spend(.classicPerDay, of: app, at: now)
+        }
+        if type == .stable {
+            try quotas.spend(.stablePerDay, of: app, at: now)
+        }
+        if isForced {
+            try quotas.spend(.forcedPerDay, of: app, at: now)
+        }
+    }
+
+    private func ticketType(of request: SimulatedRequest) throws(SimulatedError) -> TicketType {
+        let requested = TicketType(rawValue: request.query["type", default: ""])
+        switch request.endpoint {
+        case .corporationTicket:
+            return .jsapi
+        case .agentTicket:
+            guard requested == .agent else { throw .invalidParameter }
+            return .agent
+        default:
+            guard let requested, requested != .agent else { throw .invalidArguments }
+            return requested
+        }
+    }
+
+    /// Like WeChat, this returns the same ticket all its life and claims the full lifetime every time.
+    private mutating func ticket(
+        _ type: TicketType,
+        of app: SimulatedApp,
+        call: inout SimulatedCall,
+        at now: Instant
+    ) -> OrderedJSON {
+        let ticket: CredentialIssuer.Issued
+        if let current = issuer.newest(.ticket(type), of: app), current.expiresAt > now {
+            ticket = current
+            call.result = .ticketRepeated
+        } else {
+            ticket = issuer.issue(.ticket(type), to: app, at: now)
+            call.result = .ticketIssued
+        }
+        call.credential = ticket.value
+        return .success.adding(["ticket": ticket.value, "expires_in": issuer.lifetime.wholeSeconds])
+    }
+
+    // MARK: Ordinary calls
+
+    private struct MessageBody: Decodable {
+        let text: [String: String]?
+    }
+
+    private mutating func deliverMessage(
+        _ request: SimulatedRequest,
+        call: SimulatedCall
+    ) throws(SimulatedError) -> OrderedJSON {
+        guard let message = request.decodeBody(as: MessageBody.self) else { throw .malformedJSON }
+        let content = message.text?["content"] ?? String(utf8: request.body)
+        messages[content, default: 0] += 1
+
+        // The id is a string at WeCom and a number at WeChat.
+        let id: OrderedJSON = isForWeCom(call) ? ["msgid": "\(call.sequence)"] : ["msgid": call.sequence]
+        return .success.adding(id)
+    }
+
+    /// Nothing is stored: the `media_id` is the length of the upload, and downloading it yields a picture that long.
+    private func upload(
+        _ request: SimulatedRequest,
+        call: SimulatedCall,
+        at now: Instant
+    ) throws(SimulatedError) -> OrderedJSON {
+        guard request.bodyLength > 0 else { throw .mediaMissing }
+        let media: OrderedJSON = [
+            "type": request.query["type"],
+            "media_id": "\(request.bodyLength)",
+            "created_at": unixSeconds(at: now),
+            "bytes": request.bodyLength,
+            "sha256": request.body.isEmpty ? nil : Crypto.sha256(request.body).hex,
+        ]
+        return isForWeCom(call) ? .success.adding(media) : media
+    }
+
+    private func download(_ request: SimulatedRequest) throws(SimulatedError) -> SimulatedReply {
+        guard let length = UInt32(request.query["media_id", default: "100000"]) else { throw .invalidMedia }
+        return .picture(bytes: Int(length))
+    }
+
+    private func domainAddresses(call: SimulatedCall) -> OrderedJSON {
+        let list: OrderedJSON = ["ip_list": ["203.0.113.10", "203.0.113.11"]]
+        return isForWeCom(call) ? list.adding(.success) : list
+    }
+
+    private func echo(_ request: SimulatedRequest) -> OrderedJSON {
+        [
+            "method": request.method,
+            "target": request.target,
+            "body": String(utf8: request.body),
+            "headers": OrderedJSON(request.headers),
+        ]
+    }
+}

@@ -1,0 +1,48 @@
+import HummingbirdCore
+import Logging
+import NIOCore
+import NIOSSL
+
+/// Hummingbird's HTTP/1 channel, optionally behind TLS.
+struct SimulatorChannel: HTTPChannelHandler {
+    let tls: NIOSSLContext?
+    let responder: Responder
+
+    func setup(channel: any Channel, logger: Logger) -> EventLoopFuture<HTTP1Channel.Value> {
+        if let tls {
+            do {
+                try channel.pipeline.syncOperations.addHandler(NIOSSLServerHandler(context: tls))
+            } catch {
+                return channel.eventLoop.makeFailedFuture(error)
+            }
+        }
+
+        let http = HTTP1Channel(
+            responder: responder,
+            configuration: HTTP1Channel.Configuration(additionalChannelHandlers: [CloseOnEndOfInput()])
+        )
+        return http.setup(channel: channel, logger: logger).always { connection in
+            // NIO traps if a connection that was accepted during shutdown is released while it is still open.
+            channel.closeFuture.whenComplete { _ in
+                withExtendedLifetime(connection) {}
+            }
+        }
+    }
+
+    @concurrent
+    func handle(value: HTTP1Channel.Value, logger: Logger) async {
+        await handleHTTP(asyncChannel: value, logger: logger)
+    }
+}
+
+/// Hummingbird keeps half-closed connections open, but the log must show at once that a caller has left.
+private final class CloseOnEndOfInput: ChannelInboundHandler, RemovableChannelHandler {
+    typealias InboundIn = Any
+
+    func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
+        if case .inputClosed = event as? ChannelEvent {
+            context.close(promise: nil)
+        }
+        context.fireUserInboundEventTriggered(event)
+    }
+}

@@ -1,0 +1,358 @@
+import Certificates
+import FoundationEssentials
+import Glibc
+import HTTPTypes
+import HummingbirdCore
+package import KeeperCore
+import Logging
+import NIOCore
+import NIOPosix
+import NIOSSL
+import ServiceLifecycle
+import Synchronization
+
+/// The simulated WeChat on a socket, with its control API under `/simulator/`.
+///
+/// It has no authentication and shows every token that it has issued, so keep it on a loopback address.
+package final class SimulatorServer: Sendable {
+    private struct Connections {
+        /// How many have carried a call so far.
+        var count = 0
+        /// The sequence number of the latest call on each open channel.
+        var latestCalls: [ObjectIdentifier: Int] = [:]
+    }
+
+    private let core: Mutex<SimulatorCore>
+    private let trackedConnections = Mutex(Connections())
+    private let boundPort = Atomic(0)
+    private let startedAt = ContinuousClock.now
+    private let host: String
+    private let latency: Duration
+    private let tls: NIOSSLContext?
+
+    /// Serves while `body` runs.
+    ///
+    /// - Parameters:
+    ///   - apps: The apps that WeChat knows from the start.
+    ///   - lifetime: How long tokens and tickets live.
+    ///   - overlap: How long a replaced token or ticket stays usable.
+    ///   - host: The address to listen on.
+    ///   - port: The port to listen on, or 0 for a free one.
+    ///   - latency: The round-trip time. Every call takes one, and the first call on a connection takes one more for
+    ///     TCP and one for TLS.
+    ///   - tls: The paths of two PEM files.
+    ///   - body: What to do with the server.
+    /// - Returns: The result of `body`.
+    /// - Throws: What `body` throws, or an error if the server cannot listen or read the PEM files.
+    package static func run<Result>(
+        apps: [SimulatedApp],
+        lifetime: Duration = .seconds(7200),
+        overlap: Duration = .seconds(300),
+        host: String = "127.0.0.1",
+        port: Int = 0,
+        latency: Duration = .zero,
+        tls: (certificate: String, key: String)? = nil,
+        _ body: (SimulatorServer) async throws -> Result
+    ) async throws -> Result {
+        var core = SimulatorCore(
+            lifetime: lifetime,
+            overlap: overlap,
+            seed: .random(in: 0...UInt64.max),
+            startTime: .seconds(Date().timeIntervalSince1970)
+        )
+        for app in apps {
+            core.apps.put(app)
+        }
+        let context = try tls.map { paths in
+            let files = TLSIdentity.Files(certificate: paths.certificate, key: paths.key)
+            return try TLSIdentity(reading: files).makeServerContext()
+        }
+        let simulator = SimulatorServer(core, host: host, latency: latency, tls: context)
+
+        return try await simulator.serve(on: port) {
+            try await body(simulator)
+        }
+    }
+
+    private init(_ core: SimulatorCore, host: String, latency: Duration, tls: NIOSSLContext?) {
+        self.core = Mutex(core)
+        self.host = host
+        self.latency = latency
+        self.tls = tls
+    }
+
+    // MARK: Observing
+
+    package var port: Int { boundPort.load(ordering: .relaxed) }
+
+    /// The base URL, without a trailing slash.
+    package var url: String {
+        let scheme = tls == nil ? "http" : "https"
+        let isIPv6 = host.contains(":")
+        return isIPv6 ? "\(scheme)://[\(host)]:\(port)" : "\(scheme)://\(host):\(port)"
+    }
+
+    /// The time on the log's clock, which starts with the simulator.
+    package var now: Instant { Instant(.now - startedAt) }
+
+    /// How many connections have carried a call so far.
+    package var connections: Int { trackedConnections.withLock { $0.count } }
+
+    /// At least the last 100 000 calls, in the order of their arrival.
+    package var calls: [SimulatedCall] { core.withLock { $0.log.calls } }
+
+    /// Rotating calls for one app that were open at the same time.
+    package var overlaps: [SimulatedCall.Overlap] { calls.overlaps }
+
+    /// How often each message was delivered, by its `text.content` or else by its whole body.
+    package var messages: [String: Int] { core.withLock { $0.messages } }
+
+    /// The users' codes that more than one request has carried.
+    package var repeatedCodes: [String] { core.withLock { $0.logins.repeatedCodes } }
+
+    /// How many requests have carried a user's code, whatever became of them.
+    package func arrivals(of code: String) -> Int {
+        core.withLock { $0.logins.codes[code]?.arrivals ?? 0 }
+    }
+
+    /// The token of any type that was last issued to an app, dead or alive.
+    package func token(of id: String) -> String? {
+        core.withLock { core in
+            guard let app = core.apps.byID[id] else { return nil }
+            let tokens = app.tokenTypes.compactMap { core.issuer.newest($0, of: app) }
+            return tokens.max { $0.expiresAt < $1.expiresAt }?.value
+        }
+    }
+
+    /// The ticket that was last issued to an app.
+    package func ticket(of id: String, type: TicketType = .jsapi) -> String? {
+        core.withLock { core in
+            guard let app = core.apps.byID[id] else { return nil }
+            return core.issuer.newest(.ticket(type), of: app)?.value
+        }
+    }
+
+    /// The state of a token or ticket, or nil unless it is among the app's last 32 of its type.
+    package func standing(of credential: String) -> CredentialStanding? {
+        core.withLock { $0.issuer.standing(of: credential, at: now) }
+    }
+
+    /// Whether WeChat accepts a token or ticket now.
+    package func isAlive(_ credential: String) -> Bool {
+        standing(of: credential)?.isAlive ?? false
+    }
+
+    // MARK: Interfering
+
+    /// Adds an app, or changes its settings and keeps its tokens.
+    package func put(_ app: SimulatedApp) {
+        core.withLock { $0.apps.put(app) }
+    }
+
+    /// Issues a code as `wx.login` or the OAuth page would.
+    ///
+    /// It is good once, for five minutes.
+    package func issueCode(for id: String, openid: String = "user") -> String {
+        core.withLock { $0.logins.issueCode(for: id, openid: openid, at: now) }
+    }
+
+    /// Kills the app's newest token of every type.
+    package func revoke(_ id: String) {
+        core.withLock { core in
+            guard let app = core.apps.byID[id] else { return }
+            core.issuer.revoke(app.tokenTypes, of: app)
+        }
+    }
+
+    /// Fetches a classic token as another program would.
+    ///
+    /// The call is not logged.
+    package func rotateExternally(_ id: String) {
+        core.withLock { core in
+            guard let app = core.apps.byID[id] else { return }
+            core.issuer.issue(.classic, to: app, at: now)
+        }
+    }
+
+    /// Arms a fault.
+    ///
+    /// Of several that match a call, the oldest strikes.
+    package func arm(_ fault: SimulatedFault) {
+        core.withLock { _ = $0.faults.arm(fault) }
+    }
+
+    /// Disarms all faults.
+    ///
+    /// Calls that already hang go on hanging.
+    package func clearFaults() {
+        core.withLock { $0.faults.entries = [] }
+    }
+
+    // MARK: Listening
+
+    /// Runs Hummingbird's server without its `Application`, because faults need to reach the channel.
+    private func serve<Result>(on port: Int, while body: () async throws -> Result) async throws -> Result {
+        let (listening, continuation) = AsyncThrowingStream.makeStream(of: Void.self)
+        let builder = HTTPServerBuilder { responder in
+            SimulatorChannel(tls: self.tls, responder: responder)
+        }
+        let server = try builder.buildServer(
+            configuration: ServerConfiguration(address: .hostname(host, port: port), backlog: 4096),
+            eventLoopGroup: MultiThreadedEventLoopGroup.singleton,
+            logger: Logger(label: "simulator") { _ in SwiftLogNoOpLogHandler() },
+            responder: { request, writer, channel in
+                try await self.respond(to: request, with: writer, on: channel)
+            },
+            onServerRunning: { listener in
+                self.boundPort.store(listener.localAddress?.port ?? port, ordering: .relaxed)
+                continuation.yield()
+            }
+        )
+
+        return try await withThrowingTaskGroup(of: Void.self) { group in
+            group.addTask {
+                do {
+                    try await server.run()
+                } catch {
+                    continuation.finish(throwing: error)
+                }
+            }
+            defer { group.cancelAll() }
+
+            for try await _ in listening {
+                return try await body()
+            }
+            throw CancellationError()
+        }
+    }
+
+    // MARK: Responding
+
+    /// Takes a call through the three steps of `SimulatorCore`, with the latency and the fault's delays between them.
+    @concurrent
+    private func respond(
+        to incoming: Request,
+        with writer: consuming ResponseWriter,
+        on channel: any Channel
+    ) async throws {
+        if incoming.headers[.expect] != nil {
+            try await writer.writeInformationalHead(HTTPResponse(status: .continue))
+        }
+        let request = try await read(incoming, from: channel)
+
+        // The control API shows tokens, so it is closed to calls through a node's gateway.
+        if request.path.hasPrefix(SimulatorCore.controlPrefix), request.node == nil {
+            try await control(request).write(to: writer)
+            return
+        }
+
+        let call = core.withLock { $0.arrive(request, at: now) }
+        let isNewConnection = track(call, on: channel)
+        try await pause(for: networkDelay(isNewConnection: isNewConnection) + (call.fault?.delayBefore ?? .zero))
+
+        let reply = core.withLock { $0.process(request, as: call, at: now) }
+        try await pause(for: call.fault?.delayAfter ?? .zero)
+
+        let fault = call.fault?.kind
+        switch fault {
+        case .hang, .lostAnswer:
+            try await waitUntilClosed(channel)
+        case .resetBefore, .resetAfter:
+            finish(call.sequence, as: .reset)
+            try await reset(channel)
+        default:
+            var response = SimulatedResponse(reply, distortedBy: fault)
+            if request.headers["upgrade"] != nil {
+                // NIO reads nothing after a request for an upgrade, which Java's HttpClient always sends.
+                response.head.headerFields[.connection] = "close"
+            }
+            // The call ends just before its last byte leaves, so a caller that waits never overlaps with itself.
+            try await response.write(to: writer) {
+                finish(call.sequence, as: fault == .truncated ? .cut : .answered)
+            }
+            if fault == .truncated {
+                try await channel.close(mode: .output)
+            }
+        }
+    }
+
+    private func read(_ incoming: Request, from channel: any Channel) async throws -> SimulatedRequest {
+        var request = SimulatedRequest(incoming.method.rawValue, incoming.head.path ?? "/")
+        request.address = channel.remoteAddress?.ipAddress ?? ""
+        request.headers["host"] = incoming.head.authority
+        for field in incoming.headers {
+            request.headers[field.name.canonicalName] = incoming.headers[field.name]
+        }
+
+        for try await buffer in incoming.body {
+            request.bodyLength += buffer.readableBytes
+            if request.bodyLength <= request.maxBodyBytes {
+                request.body += [UInt8](buffer: buffer)
+            }
+        }
+        return request
+    }
+
+    private func control(_ request: SimulatedRequest) -> SimulatedResponse {
+        core.withLock { core in
+            do throws(ControlError) {
+                let answer = try core.control(request, at: now)
+                return SimulatedResponse(.json(answer))
+            } catch {
+                let details: OrderedJSON = ["message": error.message]
+                return SimulatedResponse(.json(["error": details]), status: error.httpStatus)
+            }
+        }
+    }
+
+    private func networkDelay(isNewConnection: Bool) -> Duration {
+        guard isNewConnection else { return latency }
+        let handshakes = tls == nil ? 1 : 2
+        return latency * (1 + handshakes)
+    }
+
+    /// Has the call end as abandoned if its connection closes first, and returns whether the connection is new.
+    private func track(_ call: SimulatedCall, on channel: any Channel) -> Bool {
+        let id = ObjectIdentifier(channel)
+        let isNew = trackedConnections.withLock { connections in
+            let isNew = connections.latestCalls[id] == nil
+            if isNew {
+                connections.count += 1
+            }
+            connections.latestCalls[id] = call.sequence
+            return isNew
+        }
+        if isNew {
+            channel.closeFuture.whenComplete { _ in self.connectionClosed(id) }
+        }
+        return isNew
+    }
+
+    private func connectionClosed(_ id: ObjectIdentifier) {
+        let latestCall = trackedConnections.withLock { $0.latestCalls.removeValue(forKey: id) }
+        if let latestCall {
+            finish(latestCall, as: .abandoned)
+        }
+    }
+
+    private func finish(_ sequence: Int, as ending: SimulatedCall.Ending) {
+        core.withLock { $0.finish(sequence, as: ending, at: now) }
+    }
+
+    /// Waits until the caller leaves or the server stops.
+    private func waitUntilClosed(_ channel: any Channel) async throws {
+        try await withTaskCancellationHandler {
+            try await channel.closeFuture.get()
+        } onCancel: {
+            channel.close(promise: nil)
+        }
+    }
+
+    /// Closes with a linger time of zero, which makes the kernel send RST instead of FIN.
+    private func reset(_ channel: any Channel) async throws {
+        if let socket = channel as? any SocketOptionProvider {
+            try await socket.setSoLinger(linger(l_onoff: 1, l_linger: 0)).get()
+        }
+        try await channel.close()
+    }
+}

@@ -1,0 +1,55 @@
+import Basics
+import KeeperCore
+
+/// An app as the simulated WeChat knows it.
+package struct SimulatedApp: Sendable {
+    /// The appid, or any name for a WeCom app.
+    package var id: String
+    /// The AppSecret, by which WeCom tells the apps of a corporation apart.
+    package var secret: String
+    /// The corpid of a WeCom app, and nil for any other app.
+    package var corporation: String?
+    /// The addresses and networks (`10.0.0.0/8`) that may call.
+    ///
+    /// An empty list admits everybody.
+    package var allowList: [String]
+    /// Whether `allowList` applies to logins too.
+    ///
+    /// WeChat's documentation and its users disagree about that.
+    package var allowListGuardsLogin = false
+    /// The number of characters in a token, at least 16.
+    package var tokenLength: Int
+
+    // The quotas default to those of a new official account.
+    package var classicPerDay = 2000
+    package var stablePerDay = 500_000
+    package var forcedPerDay = 20
+    /// The quota of each token endpoint.
+    package var perMinute = 10_000
+
+    package init(
+        id: String,
+        secret: String,
+        corporation: String? = nil,
+        allowList: [String] = [],
+        tokenLength: Int = 136
+    ) {
+        self.id = id
+        self.secret = secret
+        self.corporation = corporation
+        self.allowList = allowList
+        self.tokenLength = tokenLength
+    }
+
+    var isWeCom: Bool { corporation != nil }
+    var tokenTypes: [CredentialLine] { isWeCom ? [.wecom] : [.classic, .stable] }
+    var ticketTypes: [TicketType] { isWeCom ? [.jsapi, .agent] : [.jsapi, .card] }
+
+    func admits(_ address: String) -> Bool {
+        if allowList.isEmpty { return true }
+        guard let address = IPAddress(address) else { return false }
+
+        let networks = allowList.compactMap { Network($0) }
+        return networks.contains { $0.contains(address) }
+    }
+}

@@ -1,0 +1,107 @@
+import ArgumentParser
+import Basics
+import ClusterLab
+import FoundationEssentials
+import KeeperCore
+import KeeperMessages
+
+struct DemoCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "demo",
+        abstract: "Run a whole cluster on this machine: nodes, Redis, HAProxy and a simulated WeChat.",
+        discussion: "Prints commands to try. A node that you kill is back after three seconds. Ctrl-C ends everything."
+    )
+
+    @Option(help: "The number of nodes.")
+    var nodes = 3
+
+    @Option(help: "HAProxy's port. The nodes take the next ones, WeChat +10 and Redis +20. 0 picks free ports.")
+    var port = 2130
+
+    @Option(help: "How long a token lives.")
+    var lifetime = "120s"
+
+    private var language: Language { Language(environment: ProcessInfo.processInfo.environment) }
+
+    func run() async throws {
+        try require("--nodes", nodes, in: 1...9)
+        try require("--port", port, in: 0...65_500)
+        guard let tokenLifetime = Duration(text: lifetime), (20...86_400).contains(tokenLifetime.wholeSeconds) else {
+            throw ValidationError("--lifetime is \(lifetime); expected 20s to 24h")
+        }
+        try requirePrograms(["haproxy"])
+
+        show(Localized(en: "Starting the cluster, which takes about seven seconds…", zh: "正在启动集群，大约需要 7 秒……"))
+        _ = try await untilInterrupted {
+            try await Cluster.with(plan(tokenLifetime: tokenLifetime)) { cluster in
+                for node in cluster.nodes {
+                    try writeProcessID(of: node, in: cluster.sandbox)
+                }
+                show(DemoGreeting(cluster: cluster, lifetime: lifetime))
+                try await cluster.nodes.concurrentMap { try await supervise($0, in: cluster.sandbox) }
+            }
+        }
+    }
+
+    private func plan(tokenLifetime: Duration) -> ClusterPlan {
+        let newsletter = Localized(en: "Newsletter", zh: "公众号").text(in: language)
+        let shop = Localized(en: "Shop", zh: "商城小程序").text(in: language)
+
+        var plan = ClusterPlan()
+        plan.nodes = nodes
+        plan.apps = [
+            LabApp("wxdemoclassic00001", .classic, settings: "name: \(newsletter), tickets: [jsapi]"),
+            LabApp("wxdemostable000001", settings: "name: \(shop)"),
+        ]
+        plan.balancers = [.haproxy]
+        plan.isPatient = false
+        plan.admitsOperators = true
+        plan.lifetime = tokenLifetime
+        plan.overlap = min(tokenLifetime / 4, plan.overlap)
+        plan.firstPort = port == 0 ? nil : UInt16(port)
+        return plan
+    }
+
+    /// Does what systemd would: shows the node's log, releases its lease when it ends, and starts it again.
+    private func supervise(_ node: LabNode, in sandbox: Sandbox) async throws {
+        var shownBytes = node.log.utf8.count
+        while true {
+            try await Task.sleep(for: .milliseconds(100))
+
+            let newBytes = node.log.utf8.dropFirst(shownBytes)
+            shownBytes += newBytes.count
+            if !newBytes.isEmpty {
+                let withoutLastNewline = newBytes.dropLast()
+                printAndFlush(String(decoding: withoutLastNewline, as: UTF8.self))
+            }
+
+            if !node.isRunning {
+                try await restart(node, in: sandbox)
+            }
+        }
+    }
+
+    /// A start that fails does not end the demo: the node's log says why, and the next round tries again.
+    private func restart(_ node: LabNode, in sandbox: Sandbox) async throws {
+        try writeProcessID(of: node, in: sandbox)
+        show(Localized(en: "Node \(node.name) has ended; restarting it in 3 s.", zh: "节点 \(node.name) 已退出，3 秒后重启。"))
+        try? await node.release()
+
+        try await Task.sleep(for: .seconds(3))
+        try? await node.start()
+        try writeProcessID(of: node, in: sandbox)
+    }
+
+    /// The file is empty while the node is down, so that the printed `kill` cannot hit another process.
+    private func writeProcessID(of node: LabNode, in sandbox: Sandbox) throws {
+        var text = ""
+        if node.isRunning, let process = node.process {
+            text = String(process.processID)
+        }
+        try sandbox.write(text, to: "\(node.name).pid")
+    }
+
+    private func show(_ message: some Localizable) {
+        printAndFlush(message.text(in: language))
+    }
+}

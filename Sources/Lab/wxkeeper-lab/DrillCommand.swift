@@ -1,0 +1,138 @@
+import ArgumentParser
+import Basics
+import ClusterLab
+import FoundationEssentials
+
+struct DrillCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "drill",
+        abstract: "Rehearse failures on private clusters under load.",
+        discussion: "Each run takes about 15 seconds. Exits with 1 if a promise is broken. See docs/drill.md."
+    )
+
+    @Argument(help: "The drills to run.")
+    var names = ["all"]
+
+    @Flag(help: "List the drills.")
+    var list = false
+
+    @Option(name: .customLong("repeat"), help: "How often to run each drill.")
+    var runs = 1
+
+    @Option(help: "How many runs of a drill to do at once. A busy machine distorts the times.")
+    var jobs = 1
+
+    @Option(help: "Reads per second.")
+    var rate = Drill.Options().readsPerSecond
+
+    @Option(help: "The load balancer.")
+    var balancer = Balancer.haproxy
+
+    @Flag(help: "Use TLS.")
+    var tls = false
+
+    @Option(
+        name: .customLong("with"),
+        help: ArgumentHelp("Run the followers on another version of wxkeeper.", valueName: "program")
+    )
+    var followerProgram: String?
+
+    @Option(help: ArgumentHelp("Write a report with a timeline for each run.", valueName: "file.html"))
+    var report: String?
+
+    @Flag(help: "Print one JSON object per drill instead of a table.")
+    var json = false
+
+    @Flag(help: "Stretch the timeouts for a busy machine. Not for drills that freeze a node.")
+    var patient = false
+
+    func validate() throws {
+        try require("--repeat", runs, in: 1...1000)
+        try require("--jobs", jobs, in: 1...32)
+        try require("--rate", rate, in: 1...2000)
+
+        let knownNames = Drill.all.map(\.name) + ["all"]
+        for name in names where !knownNames.contains(name) {
+            let suggestion = Suggestion.closest(to: name, among: knownNames)
+            let hint = suggestion.map { "did you mean \($0)?" } ?? "see --list"
+            throw ValidationError("there is no drill \(name); \(hint)")
+        }
+    }
+
+    func run() async throws {
+        if list {
+            printList()
+            return
+        }
+        try requirePrograms(neededPrograms)
+
+        let results = try await untilInterrupted { try await runDrills() }
+        guard let results, results.allSatisfy(\.hasPassed) else { throw ExitCode.failure }
+    }
+
+    private var chosenDrills: [Drill] {
+        if names.contains("all") { return Drill.all }
+        return Drill.all.filter { names.contains($0.name) }
+    }
+
+    private var neededPrograms: [String] {
+        var programs = [balancer.rawValue]
+        if tls {
+            programs.append("openssl")
+        }
+        if let followerProgram {
+            programs.append(followerProgram)
+        }
+        return programs
+    }
+
+    private var options: Drill.Options {
+        var options = Drill.Options()
+        options.hasTLS = tls
+        options.balancer = balancer
+        options.readsPerSecond = rate
+        options.followerProgram = followerProgram
+        options.isPatient = patient
+        return options
+    }
+
+    private func printList() {
+        for drill in chosenDrills {
+            let padding = String(repeating: " ", count: max(1, 24 - drill.name.count))
+            printAndFlush(drill.name + padding + drill.summary)
+        }
+    }
+
+    private func runDrills() async throws -> [DrillResult] {
+        // A bad path should fail now, not minutes later.
+        try writeReport([])
+        if !json {
+            printAndFlush(DrillResult.tableHeading)
+        }
+
+        var results: [DrillResult] = []
+        for drill in chosenDrills {
+            let recordings = try await (1...runs).concurrentMap(limit: jobs) { _ in try await drill.run(options) }
+            // A run that was interrupted returns too, but its figures mean nothing.
+            try Task.checkCancellation()
+
+            let result = DrillResult(drill, runs: recordings)
+            printAndFlush(json ? result.json : result.tableRow)
+            results.append(result)
+            try writeReport(results)
+        }
+        return results
+    }
+
+    private func writeReport(_ results: [DrillResult]) throws {
+        guard let report else { return }
+        let html = DrillReport.html(results, options: options)
+        do {
+            try html.write(toFile: report, atomically: false, encoding: .utf8)
+        } catch {
+            throw LabError("cannot write \(report); check that its folder exists and is writable")
+        }
+    }
+}
+
+extension Balancer: ExpressibleByArgument {}

@@ -1,0 +1,65 @@
+import ArgumentParser
+import ClusterLab
+import Glibc
+import SystemPackage
+import UnixSignals
+
+@main
+struct LabCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "wxkeeper-lab",
+        abstract: "Try wxkeeper out, and try to break it. Nothing here calls the real WeChat.",
+        subcommands: [DemoCommand.self, SimulateCommand.self, DrillCommand.self, WorldsCommand.self]
+    )
+}
+
+/// Prints a line at once, even into a pipe.
+func printAndFlush(_ text: String) {
+    print(text)
+    fflush(nil)
+}
+
+/// Runs `body`, or returns nil after Ctrl-C, SIGTERM or SIGHUP has cancelled it and it has cleaned up.
+func untilInterrupted<Value: Sendable>(_ body: @escaping @Sendable () async throws -> Value) async throws -> Value? {
+    let signals = await UnixSignalsSequence(trapping: .sigint, .sigterm, .sighup)
+    return try await withThrowingTaskGroup(of: Value?.self) { group in
+        group.addTask { try await body() }
+        group.addTask {
+            await signals.waitForFirst()
+            return nil
+        }
+
+        defer { group.cancelAll() }
+        guard let firstResult = try await group.next() else { return nil }
+        return firstResult
+    }
+}
+
+/// Exits with 69 unless these programs, and those that every cluster needs, are installed.
+func requirePrograms(_ names: [String]) throws {
+    do {
+        for name in ["wxkeeper", "redis-server", "redis-cli"] + names {
+            _ = try Program.find(name)
+        }
+    } catch {
+        // ArgumentParser prints either an error's message or nothing, and takes an exit code only with the latter.
+        _ = try? FileDescriptor.standardError.writeAll("Error: \(error)\n".utf8)
+        throw ExitCode(69)
+    }
+}
+
+/// Rejects a number on the command line that is out of range.
+func require(_ option: String, _ value: Int, in range: ClosedRange<Int>) throws {
+    guard range.contains(value) else {
+        throw ValidationError("\(option) is \(value); expected \(range.lowerBound) to \(range.upperBound)")
+    }
+}
+
+extension UnixSignalsSequence {
+    /// Returns when one of the signals arrives, or when the task is cancelled.
+    func waitForFirst() async {
+        for await _ in self {
+            return
+        }
+    }
+}

@@ -1,0 +1,94 @@
+import ArgumentParser
+import ClusterSimulation
+import KeeperCore
+
+struct WorldsCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "worlds",
+        abstract: "Run the production core in simulated worlds full of faults.",
+        discussion: "Exits with 1 if a world breaks a promise, and names its seed."
+    )
+
+    /// What one or more worlds came to.
+    private struct Totals {
+        var faults = 0
+        var rotations = 0
+        /// One line for each broken world.
+        var violations: [String] = []
+    }
+
+    private static let worldsPerTask = 250
+    private static let maxPrintedViolations = 10
+
+    @Argument(help: "The number of worlds.")
+    var count: UInt32 = 1000
+
+    @Option(help: "The first world's seed.")
+    var seed: UInt32 = 1
+
+    @Option(help: "The kind of world.")
+    var kind = Trial.Kind.ordinary
+
+    @Option(help: ArgumentHelp("Take one rule out; worlds must then break.", valueName: "rule"))
+    var without: Rule?
+
+    @Flag(help: "List the rules.")
+    var listRules = false
+
+    @Flag(help: "Run only the first world, and print every fault and action.")
+    var trace = false
+
+    func run() async throws {
+        if listRules {
+            print(Rule.allValueStrings.joined(separator: "\n"))
+            return
+        }
+
+        let firstSeed = UInt64(seed)
+        let worlds = trace ? 1 : UInt64(count)
+        let totals = await runInParallel(seeds: firstSeed..<firstSeed + worlds)
+
+        let broken = totals.violations.count
+        print("\(worlds) worlds (\(kind)), \(totals.faults) faults, \(totals.rotations) rotations: \(broken) broken")
+        if broken > 0 { throw ExitCode.failure }
+    }
+
+    /// Prints the first violations as they are found, since a large sweep takes long.
+    private func runInParallel(seeds: Range<UInt64>) async -> Totals {
+        await withTaskGroup(of: Totals.self) { group in
+            for first in stride(from: seeds.lowerBound, to: seeds.upperBound, by: Self.worldsPerTask) {
+                group.addTask { runInTurn(seeds: seeds[first...].prefix(Self.worldsPerTask)) }
+            }
+
+            var totals = Totals()
+            for await batch in group {
+                totals.faults += batch.faults
+                totals.rotations += batch.rotations
+                for violation in batch.violations {
+                    totals.violations.append(violation)
+                    if totals.violations.count <= Self.maxPrintedViolations {
+                        print(violation)
+                    }
+                }
+            }
+            return totals
+        }
+    }
+
+    private func runInTurn(seeds: Range<UInt64>) -> Totals {
+        let trial = Trial(kind, without: without)
+        var totals = Totals()
+        for seed in seeds {
+            let outcome = trial.run(seed: seed, trace: trace ? { print($0) } : nil)
+            totals.faults += outcome.faults
+            totals.rotations += outcome.rotations
+            if let violation = outcome.violation {
+                totals.violations.append("seed \(seed), after \(Int(violation.time)) s: \(violation.text)")
+            }
+        }
+        return totals
+    }
+}
+
+extension Trial.Kind: ExpressibleByArgument {}
+extension Rule: ExpressibleByArgument {}

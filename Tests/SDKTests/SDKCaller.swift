@@ -1,0 +1,152 @@
+import TestSupport
+import WeChatSimulator
+
+/// One of the clients in `Programs`, running against one load balancer.
+///
+/// It repeats its job until the file `$STOP` exists, never retries, and prints `ok RESULT` or `error REASON` per round.
+struct SDKCaller {
+    enum Job: String {
+        /// Gets a token, tries it at WeChat, reports it if it is refused, and prints the one it ends up with.
+        case tokens
+        /// Sends "NAME 消息 ROUND" through the gateway.
+        case messages
+        /// Logs "user" in to a Mini Program and to a web page, with a key for a secret, and prints the openid.
+        ///
+        /// That takes four calls, so a lone caller meets each of three nodes with each of them.
+        case logins
+
+        /// The pause between two rounds.
+        fileprivate var pauseMilliseconds: Int {
+            switch self {
+            case .tokens: 500
+            case .messages, .logins: isLongRun ? 0 : 100
+            }
+        }
+    }
+
+    enum Language {
+        case python, php, java, go, node
+
+        /// The command that starts this language's client, given the folder of the compiled ones.
+        fileprivate func command(buildFolder: String) -> [String] {
+            switch self {
+            case .python: [SDKPaths.python, SDKPaths.programs + "/client.py"]
+            case .php: ["php", SDKPaths.programs + "/client.php"]
+            case .java: ["java", "-XX:TieredStopAtLevel=1", "-cp", buildFolder, "Client"]
+            case .go: [buildFolder + "/client"]
+            case .node: ["node", SDKPaths.programs + "/client.js"]
+            }
+        }
+    }
+
+    /// Names the language, the library and the balancer.
+    let name: String
+    let balancer: Balancer
+    let process: Child
+
+    /// One line per finished round.
+    var rounds: [String] {
+        let lines = process.output.utf8.split(separator: UInt8(ascii: "\n")).map { String(decoding: $0, as: UTF8.self) }
+        return lines.filter { $0.hasPrefix("ok ") || $0.hasPrefix("error ") }
+    }
+
+    var errors: [String] { rounds.filter { $0.hasPrefix("error ") } }
+
+    /// The errors other than a 502 or 504, with which a balancer says that the node is gone.
+    var errorsNotFromGateway: [String] {
+        errors.filter { !$0.contains("HTTP 502") && !$0.contains("HTTP 504") }
+    }
+
+    /// The texts of the messages for which the caller got a confirmation.
+    var confirmedMessages: [String] {
+        var messages: [String] = []
+        for (number, round) in zip(1..., rounds) where round.hasPrefix("ok") {
+            messages.append("\(name) 消息 \(number)")
+        }
+        return messages
+    }
+
+    /// Throws if the program ends first.
+    func waitForRound(_ goal: Int) async throws {
+        let timeout = Duration.seconds(isLongRun ? 600 : 120)
+        try await eventually("\(name) reaches round \(goal)", within: timeout, every: .milliseconds(200)) {
+            if let ending = process.ending {
+                throw LabError("\(name) \(ending): \(process.output)")
+            }
+            return rounds.count >= goal
+        }
+    }
+
+    /// Compiles the Java and Go clients once, with the classes from the SDK guide, and returns their folder.
+    fileprivate static let build = Task {
+        let script = """
+            programs=$0 examples=$1
+            mkdir -p build/keeper
+            cd build
+
+            javac --release 8 -d . "$examples/Keeper.java"
+            javac -encoding UTF-8 -d . "$programs/Client.java"
+
+            cp "$programs/client.go" .
+            cp "$examples/keeper.go" keeper
+            printf 'module client\\ngo 1.19\\n' > go.mod
+            HOME="$PWD" GOPROXY=off go build -buildvcs=false
+            """
+        let arguments = ["-ec", script, SDKPaths.programs, SDKPaths.examples]
+        try await Finished(running: "sh", arguments, in: SDKPaths.installation, within: .seconds(300)).checked()
+        return SDKPaths.installation + "/build"
+    }
+}
+
+extension Cluster {
+    /// Starts each library behind each balancer, and waits for their first round.
+    func start(_ job: SDKCaller.Job, with libraries: [SDKCaller.Language: [String]]) async throws -> [SDKCaller] {
+        let buildFolder = try await SDKCaller.build.value
+        var environment = [
+            "KEY": job == .tokens ? plan.key : plan.callerKey,
+            "APPID": plan.apps[0].id,
+            "CORPID": plan.apps.last?.simulated.corporation ?? "",
+            "WECHAT": wechat.url,
+            "REDIS": String(redis.port),
+            "STOP": sandbox.path + "/stop",
+            "PAUSE": String(job.pauseMilliseconds),
+            "PYTHONPATH": SDKPaths.examples,
+            "PYTHONPYCACHEPREFIX": buildFolder + "/python",
+        ]
+
+        var callers: [SDKCaller] = []
+        for (language, libraryNames) in libraries {
+            for library in libraryNames {
+                let command = language.command(buildFolder: buildFolder) + [job.rawValue, library]
+                for (balancer, front) in zip(plan.balancers, fronts) {
+                    let name = "\(language) \(library) via \(balancer)"
+                    environment["NAME"] = name
+                    environment["URL"] = front.url
+                    // Starting this many runtimes at once must not starve the nodes.
+                    let process = try await sandbox.start("nice", ["-n", "5"] + command, environment: environment)
+                    callers.append(SDKCaller(name: name, balancer: balancer, process: process))
+                }
+            }
+        }
+        try await callers.advance(by: 1)
+        return callers
+    }
+
+    /// Lets the callers finish their round and exit.
+    func stop(_ callers: [SDKCaller]) async throws {
+        try sandbox.write("", to: "stop")
+        for caller in callers {
+            try await caller.process.ended()
+        }
+    }
+}
+
+extension [SDKCaller] {
+    /// Waits until every caller has finished that many more rounds.
+    func advance(by count: Int) async throws {
+        let goals = map { $0.rounds.count + count }
+        for (caller, goal) in zip(self, goals) {
+            try await caller.waitForRound(goal)
+        }
+    }
+}

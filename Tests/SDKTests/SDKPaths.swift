@@ -1,0 +1,22 @@
+import FoundationEssentials
+import TestSupport
+import Testing
+
+/// Where the SDKs and the programs that use them are.
+enum SDKPaths {
+    /// The folder that `deploy/scripts/install-sdks.sh` has filled, or the empty string if none was named.
+    static let installation = ProcessInfo.processInfo.environment["WXKEEPER_SDKS"] ?? ""
+    static let python = installation + "/bin/python3"
+    static let programs = repositoryPath + "/Tests/SDKTests/Programs"
+    /// The classes that the SDK guide tells users to copy.
+    static let examples = repositoryPath + "/docs/examples"
+}
+
+extension Trait where Self == ConditionTrait {
+    static var needsSDKs: Self {
+        .enabled(
+            if: !SDKPaths.installation.isEmpty,
+            "run deploy/scripts/install-sdks.sh FOLDER and set WXKEEPER_SDKS=FOLDER"
+        )
+    }
+}
