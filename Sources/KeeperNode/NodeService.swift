@@ -156,7 +156,7 @@ package final class NodeService: Sendable {
         tick.member.inventoryDigest = inventories.digest
         // Every heartbeat carries them, and ten thousand apps may have the same alarm.
         var kinds: Set<Alarm.Kind> = []
-        tick.member.shellAlarms = table.shellAlarms.filter { kinds.insert($0.kind).inserted }
+        tick.member.shellAlarms = table.shellAlarms.filter { $0.app == nil || kinds.insert($0.kind).inserted }
         return .tick(tick)
     }
 
@@ -195,6 +195,11 @@ extension NodeService {
     /// Raises an alarm that lasts until the next `noteReload`.
     package func noteFailedReload(_ failure: ReloadFailure) {
         table.setReloadAlarm(.reloadFailed(state.me.name, failure))
+    }
+
+    /// Replaces the alarms about one role's certificates; an empty list clears them.
+    package func setCertificateAlarms(_ alarms: [Alarm], for role: CertificateRole) {
+        table.setCertificateAlarms(alarms, for: role)
     }
 }
 

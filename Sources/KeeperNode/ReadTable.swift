@@ -14,6 +14,7 @@ final class ReadTable: Sendable {
     /// The apps whose last call through the gateway was refused for its address.
     private let refusals = Mutex<[AppID: (failure: FetchFailure, until: Instant)]>([:])
     private let reloadAlarm = Mutex<Alarm?>(nil)
+    private let certificateAlarms = Mutex<[CertificateRole: [Alarm]]>([:])
     private let overlap: Duration
     private let clock: NodeClock
 
@@ -45,6 +46,9 @@ final class ReadTable: Sendable {
         let refused = refusals.withLock { $0 }.filter { clock.now < $0.value.until && app($0.key) != nil }
         var alarms = refused.sorted { $0.key < $1.key }.map { Alarm.addressRefused($0, $1.failure) }
         if let alarm = reloadAlarm.withLock({ $0 }) { alarms.append(alarm) }
+        for role in CertificateRole.allCases {
+            alarms += certificateAlarms.withLock { $0[role, default: []] }
+        }
         return alarms
     }
 
@@ -80,6 +84,10 @@ final class ReadTable: Sendable {
 
     /// Raises the alarm about a reload that failed; nil clears it.
     func setReloadAlarm(_ alarm: Alarm?) { reloadAlarm.withLock { $0 = alarm } }
+
+    func setCertificateAlarms(_ alarms: [Alarm], for role: CertificateRole) {
+        certificateAlarms.withLock { $0[role] = alarms }
+    }
 
     /// The app that has this token, or had it less than `overlap` ago.
     func owner(of token: Fingerprint) -> AppID? {

@@ -54,6 +54,23 @@ import Testing
         )
     }
 
+    @Test func anExpiringCertificateIsReportedAtOnceAndThenDaily() {
+        let expiring = Alarm.certificateExpiring(NodeName("a"), .server, timeLeft: .seconds(1_000_000))
+
+        let sent = lines(until: 90_000) { _ in [expiring] }
+
+        #expect(sent == ["0 raised certificate-expiring", "86400 lasting certificate-expiring"])
+    }
+
+    @Test func aCertificateThatExpiresIsNewsAndNoAllClear() {
+        let expiring = Alarm.certificateExpiring(NodeName("a"), .server, timeLeft: .seconds(100))
+        let expired = Alarm.certificateExpired(NodeName("a"), .server)
+
+        let sent = lines { second in second < 100 ? [expiring] : [expired] }
+
+        #expect(sent == ["0 raised certificate-expiring", "100 raised certificate-expired"])
+    }
+
     @Test func aTokenThatWillNotComeIsReportedAtOnce() {
         #expect(lines { _ in [stopped, noToken] } == ["0 raised no-token", "0 raised stopped"])
     }

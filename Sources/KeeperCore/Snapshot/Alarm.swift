@@ -13,6 +13,11 @@ package enum Alarm: Hashable, Codable, Sendable {
     case noLeader
     /// The node runs on with its previous configuration, and may not start again.
     case reloadFailed(NodeName, ReloadFailure)
+    /// A certificate that the node shows, or one in its chain, expires soon.
+    case certificateExpiring(NodeName, CertificateRole, timeLeft: Duration)
+    case certificateExpired(NodeName, CertificateRole)
+    /// The node runs on with its previous certificates, and would not start again.
+    case certificateUnusable(NodeName, CertificateRole, CertificateFailure)
     /// The node at this address has our name.
     case nameContested(address: String)
     /// The configuration of `node` differs from those of all `peers` in the same way.
@@ -45,6 +50,7 @@ package enum Alarm: Hashable, Codable, Sendable {
         case foreignWriting = "redis-foreign"
         case noLeader = "no-leader"
         case noToken = "no-token"
+        case certificateExpired = "certificate-expired"
         case reloadFailed = "reload-failed"
         case classicExpiring = "classic-expiring"
         case nameContested = "name-contested"
@@ -55,6 +61,8 @@ package enum Alarm: Hashable, Codable, Sendable {
         case externalRotation = "external-rotation"
         case nodeMissing = "node-missing"
         case failing
+        case certificateUnusable = "certificate-unusable"
+        case certificateExpiring = "certificate-expiring"
     }
 
     package var kind: Kind {
@@ -66,6 +74,9 @@ package enum Alarm: Hashable, Codable, Sendable {
         case .foreignWriting: .foreignWriting
         case .noLeader: .noLeader
         case .reloadFailed: .reloadFailed
+        case .certificateExpiring: .certificateExpiring
+        case .certificateExpired: .certificateExpired
+        case .certificateUnusable: .certificateUnusable
         case .nameContested: .nameContested
         case .differs(let difference, _, _): difference.alarmKind
         case .moreDifferences(let kind, _): kind
@@ -86,7 +97,8 @@ package enum Alarm: Hashable, Codable, Sendable {
             .addressRefused(let app, _), .externalRotation(let app, _):
             app
         case .notReady, .storeUnreachable, .storeRefuses, .stateFile, .foreignWriting, .noLeader, .reloadFailed,
-            .nameContested, .differs, .moreDifferences, .nodeMissing:
+            .nameContested, .differs, .moreDifferences, .nodeMissing, .certificateExpiring, .certificateExpired,
+            .certificateUnusable:
             nil
         }
     }

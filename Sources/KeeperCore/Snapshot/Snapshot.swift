@@ -11,7 +11,7 @@ package struct Snapshot: Sendable {
     package var apps: [AppState]
     /// Whether the store is a file, so that alarms must not mention Redis.
     package var isSingleNode = false
-    /// Alarms about what the core does not see: gateway calls and reloads.
+    /// Alarms about what the core does not see: gateway calls, reloads and certificates.
     package var shellAlarms: [Alarm] = []
 
     /// Puts the two parts together.

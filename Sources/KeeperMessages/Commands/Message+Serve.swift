@@ -103,6 +103,17 @@ extension Message {
         return reloadFailed(cause: cause)
     }
 
+    package static func certificatesRenewed(role: CertificateRole) -> Message {
+        Message(
+            code: "certificate-renewed",
+            severity: .info,
+            summary: Localized(
+                en: "the files in \(role) have changed, and new connections use them",
+                zh: "\(role) 的文件已更新，新连接将使用新证书"
+            )
+        )
+    }
+
     // MARK: Stopping
 
     package static let shuttingDown = Message(

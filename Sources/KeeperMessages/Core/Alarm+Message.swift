@@ -42,6 +42,12 @@ extension Alarm {
             )
         case .reloadFailed(let node, let failure):
             .reloadFailed(on: node, cause: failure.message)
+        case .certificateExpiring(let node, let role, let timeLeft):
+            .certificateExpiring(on: node, role: role, timeLeft: timeLeft)
+        case .certificateExpired(let node, let role):
+            .certificateExpired(on: node, role: role)
+        case .certificateUnusable(let node, let role, let failure):
+            .certificateUnusable(on: node, role: role, failure: failure)
         case .nameContested(let address):
             Message(
                 code: "name-contested",

@@ -38,31 +38,6 @@ extension Message {
         )
     }
 
-    package static func certificateExpiring(timeLeft: Duration) -> Message {
-        Message(
-            code: "certificate-expiring",
-            severity: .warning,
-            summary: Localized(
-                en: "this node's TLS certificate expires in \(timeLeft)",
-                zh: "本节点的 TLS 证书将在 \(timeLeft)后过期"
-            ),
-            advice: Localized(
-                en: "replace the files under node.tls and reload (systemctl reload wxkeeper)",
-                zh: "请替换 node.tls 的证书和私钥，然后重新加载（systemctl reload wxkeeper）"
-            )
-        )
-    }
-
-    package static let certificateExpired = Message(
-        code: "certificate-expired",
-        severity: .critical,
-        summary: Localized(en: "this node's TLS certificate has expired", zh: "本节点的 TLS 证书已过期"),
-        advice: Localized(
-            en: "replace the files under node.tls and reload (systemctl reload wxkeeper)",
-            zh: "请替换 node.tls 的证书和私钥，然后重新加载（systemctl reload wxkeeper）"
-        )
-    )
-
     // MARK: Queries
 
     package static let tooManyQueries = Message(

@@ -23,11 +23,14 @@ struct AlarmBook {
     static let patience = Duration.seconds(60)
     /// These do not go away by themselves, or point to another program.
     static let immediateKinds: Set<Alarm.Kind> = [
-        .stopped, .addressRefused, .externalRotation, .foreignWriting, .reloadFailed,
+        .stopped, .addressRefused, .externalRotation, .foreignWriting, .reloadFailed, .certificateExpiring,
+        .certificateExpired,
     ]
     /// A shorter gap does not restart the patience: a Redis that answers every other command is in trouble.
     static let longestGap = Duration.seconds(15)
     static let reminder = Duration.seconds(3600)
+    /// That alarm comes two weeks ahead, and hourly reminders would teach people to ignore the chat.
+    static let certificateReminder = Duration.seconds(86_400)
     /// Chat robots accept twenty messages a minute.
     static let pauses = Duration.seconds(10)...(.seconds(600))
     static let retryPause = Duration.seconds(30)
@@ -65,7 +68,8 @@ struct AlarmBook {
             if entry.lastSeen < now {
                 if now - entry.lastSeen >= Self.patience { due[.cleared, default: []].append(entry.alarm) }
             } else if let sent = entry.sent, !entry.alarm.isNews(after: sent.alarm) {
-                if now - sent.at >= Self.reminder { due[.lasting, default: []].append(entry.alarm) }
+                let reminder = entry.alarm.kind == .certificateExpiring ? Self.certificateReminder : Self.reminder
+                if now - sent.at >= reminder { due[.lasting, default: []].append(entry.alarm) }
             } else if Self.immediateKinds.contains(entry.alarm.kind) || stopped.contains(subject)
                 || now - entry.since >= Self.patience
             {
@@ -153,16 +157,25 @@ struct Subject: Hashable {
 
     init(_ app: AppID?, _ kind: Alarm.Kind) {
         self.app = app
-        self.kind = kind == .stopped ? .failing : kind == .storeRefuses ? .storeUnreachable : kind
+        self.kind =
+            switch kind {
+            case .stopped: .failing
+            case .storeRefuses: .storeUnreachable
+            case .certificateExpired: .certificateExpiring
+            default: kind
+            }
     }
 }
 
 extension Alarm {
-    /// The node that is missing, or the app or client in which nodes differ.
+    /// The node that is missing, the app or client in which nodes differ, or the role of a certificate.
     fileprivate var subjectName: String? {
         switch self {
         case .nodeMissing(let node, _): node.rawValue
         case .differs(let difference, _, _): difference.item?.name
+        case .certificateExpiring(_, let role, _), .certificateExpired(_, let role),
+            .certificateUnusable(_, let role, _):
+            role.rawValue
         default: nil
         }
     }
@@ -177,6 +190,9 @@ extension Alarm {
 
     /// Whether it calls for another remedy than the alarm that was sent.
     fileprivate func isNews(after sent: Alarm) -> Bool {
+        if kind == .certificateExpired {
+            return sent.kind != .certificateExpired
+        }
         if case .storeRefuses(let refusal) = self {
             guard case .storeRefuses(let sentRefusal) = sent else { return true }
             return refusal.redisReason != sentRefusal.redisReason

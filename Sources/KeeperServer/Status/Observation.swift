@@ -36,8 +36,7 @@ extension KeeperServer {
                 selection,
                 cluster: context.access.configuration.cluster?.name,
                 reads: readCount,
-                measurements: provider.measurements,
-                warnings: certificateWarnings
+                measurements: provider.measurements
             )
             document.canOperate = context.client?.can(.operate) == true
             return Response(json: document)
@@ -78,13 +77,6 @@ extension KeeperServer {
 
     /// Negative once the certificate has expired; nil without TLS.
     var certificateLeft: Duration? { certificateExpiry.map { .seconds($0 - Int(Date().timeIntervalSince1970)) } }
-
-    private var certificateWarnings: [Message] {
-        guard let left = certificateLeft, left < .seconds(7 * 86_400) else { return [] }
-        return [
-            left > .zero ? .certificateExpiring(timeLeft: left) : .certificateExpired
-        ]
-    }
 
     private static let openAPI = Response(PackageResources.openapi_yaml, type: "application/yaml")
 

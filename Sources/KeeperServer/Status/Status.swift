@@ -30,17 +30,15 @@ struct StatusBuilder {
         var apps: [AppID] = []
     }
 
-    /// - Parameter warnings: what only the server knows of.
     func document(
         _ selection: Selection,
         cluster: String?,
         reads: Int,
-        measurements: Measurements,
-        warnings: [Message]
+        measurements: Measurements
     ) -> StatusDocument {
         let status = snapshot.status(at: now)
         let health = status.health
-        let concerns = concerns(from: findings(in: status) + warnings.map { Finding(message: $0) }, among: status.apps)
+        let concerns = concerns(from: findings(in: status), among: status.apps)
         let (apps, listing) = list(selection, of: status.apps)
         func peer(_ seen: SeenMember) -> StatusDocument.Peer {
             let differences = snapshot.node.comparison.alarmsByPeer[seen.member.name, default: []]

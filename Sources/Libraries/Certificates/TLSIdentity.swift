@@ -29,8 +29,8 @@ package struct TLSIdentity: Hashable, Sendable {
 
     let key: PrivateKey
 
-    /// The Unix second at which our own certificate expires.
-    package var expiry: Int { chain[0].expiry }
+    /// The Unix second of the earliest expiry in the chain; an issuer's certificate may end before our own.
+    package var expiry: Int { chain.map(\.expiry).reduce(.max, min) }
 
     /// Checks that `key` belongs to the first certificate of `chain`, and that no certificate is weak.
     package init(chain: [X509Certificate], key: PrivateKey, files: Files) throws(Mistake) {
