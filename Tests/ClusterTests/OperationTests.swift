@@ -193,8 +193,11 @@ import WeChatSimulator
     /// Expects that every node serves a token after `repair`, and in a long run that this takes less than five seconds.
     ///
     /// Left alone, a node would pause for minutes after a refusal, which is longer than `token(of:)` waits.
-    private func expectRepair(of problem: String, in cluster: Cluster, by repair: () async throws -> Void) async throws
-    {
+    private func expectRepair(
+        of problem: String,
+        in cluster: Cluster,
+        by repair: () async throws -> Void
+    ) async throws {
         let start = ContinuousClock.now
         try await repair()
         try await cluster.token(of: stable)

@@ -94,8 +94,11 @@ import WeChatSimulator
     }
 
     /// The time from WeChat's answer until a caller has read the token from every follower, including two round trips.
-    private func measurePropagation(of app: String, from leader: LabNode, in cluster: Cluster) async throws -> Duration
-    {
+    private func measurePropagation(
+        of app: String,
+        from leader: LabNode,
+        in cluster: Cluster
+    ) async throws -> Duration {
         try await leader.http.forceRefresh(app)
         let call = try #require(cluster.wechat.calls.last { $0.app == app && $0.isForced })
 

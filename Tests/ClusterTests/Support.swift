@@ -1,5 +1,4 @@
 import CurlClient
-import KeeperCore
 import TestSupport
 import Testing
 import WeChatSimulator

@@ -25,7 +25,7 @@ private struct TLSServer {
         _ body: (TLSServer) async throws -> Void
     ) async throws {
         try await Sandbox.with { sandbox in
-            let certificate = try await Certificate.make(for: names, in: sandbox, isOver: isExpired)
+            let certificate = try await Certificate.make(for: names, in: sandbox, isExpired: isExpired)
             let files = TLSIdentity.Files(certificate: certificate.path, key: certificate.keyPath)
             let server = try TLSServer(port: sandbox.port(), identity: TLSIdentity(reading: files))
             let arguments = [

@@ -87,7 +87,7 @@ struct SDKTests {
 
             #expect(cluster.wechat.repeatedCodes == [])
             for caller in callers {
-                // The login that was in flight fails, and perhaps one that was written to a connection of the dead node.
+                // The login in flight fails, and perhaps one that was written to a connection of the dead node.
                 #expect((1...2).contains(caller.errors.count), "\(caller.name): \(caller.errors)")
                 #expect(caller.errorsNotFromGateway == [], "\(caller.name)")
                 #expect(Set(caller.rounds.suffix(30)) == ["ok user"], "\(caller.name)")

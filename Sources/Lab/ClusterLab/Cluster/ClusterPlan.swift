@@ -1,5 +1,4 @@
 import Basics
-import KeeperCore
 
 /// What a ``Cluster`` consists of.
 ///

@@ -67,8 +67,12 @@ package struct LabClient: Sendable {
         return response
     }
 
-    private func send(_ method: String, _ target: String, body: [UInt8], timeout: Duration) async throws -> CurlResponse
-    {
+    private func send(
+        _ method: String,
+        _ target: String,
+        body: [UInt8],
+        timeout: Duration
+    ) async throws -> CurlResponse {
         var headers = ["Authorization": "Bearer \(key)"]
         if !body.isEmpty {
             headers["Content-Type"] = "application/json"

@@ -66,8 +66,10 @@ package final class Recorder: Sendable {
     /// Applies a fault to the leader, and measures how long it takes until another node leads.
     ///
     /// The measurement does not wait for `fault`, since a leader that stops hands over long before it has ended.
-    func unseatLeader(_ description: String, by fault: @escaping @Sendable (LabNode) async throws -> Void) async throws
-    {
+    func unseatLeader(
+        _ description: String,
+        by fault: @escaping @Sendable (LabNode) async throws -> Void
+    ) async throws {
         let leader = try await cluster.leader()
         async let applied: Void = fault(leader)
         try await timeTakeover(after: "leader \(leader.name): \(description)") {

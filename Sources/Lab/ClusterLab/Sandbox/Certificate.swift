@@ -7,15 +7,15 @@ package struct Certificate: Sendable {
 
     /// Makes a certificate with `openssl`, self-signed unless `authority` is given.
     ///
-    /// `names` is the `subjectAltName`, and `name` is both the common name and the name of the file. `isOver` makes a
-    /// self-signed certificate that expired a day ago.
+    /// `names` is the `subjectAltName`, and `name` is both the common name and the name of the file. `isExpired` makes
+    /// a self-signed certificate that expired a day ago.
     package static func make(
         for names: String = "DNS:localhost,IP:127.0.0.1",
         in sandbox: Sandbox,
         as name: String = "tls",
         by authority: Certificate? = nil,
         days: Int = 30,
-        isOver: Bool = false
+        isExpired: Bool = false
     ) async throws -> Certificate {
         let path = "\(sandbox.path)/\(name).pem"
         // HAProxy looks for the key under this name.
@@ -29,7 +29,7 @@ package struct Certificate: Sendable {
         }
         try await Finished(running: "openssl", request).checked()
 
-        if isOver {
+        if isExpired {
             let backdate = ["x509", "-in", path, "-signkey", keyPath, "-days", "-1", "-out", path]
             try await Finished(running: "openssl", backdate).checked()
         }

@@ -101,8 +101,12 @@ struct CredentialIssuer: Sendable {
 
     /// Issues a credential and starts the overlap of the previous one.
     @discardableResult
-    mutating func issue(_ type: CredentialLine, to app: SimulatedApp, isForced: Bool = false, at now: Instant) -> Issued
-    {
+    mutating func issue(
+        _ type: CredentialLine,
+        to app: SimulatedApp,
+        isForced: Bool = false,
+        at now: Instant
+    ) -> Issued {
         let series = Series(app, type)
         var history = issued[series, default: []]
 
