@@ -221,7 +221,8 @@ let package = Package(
         .testTarget(
             name: "KeeperConfigurationTests",
             dependencies: [
-                "Basics", "KeeperConfiguration", "KeeperCore", "KeeperMessages", "RedisClient", "TestSupport",
+                "Basics", "Certificates", "KeeperConfiguration", "KeeperCore", "KeeperMessages", "RedisClient",
+                "TestSupport",
             ],
             swiftSettings: settings
         ),

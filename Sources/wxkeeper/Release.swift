@@ -12,10 +12,11 @@ struct Release: AsyncParsableCommand {
     @OptionGroup var config: ConfigOption
 
     func run() async throws {
-        guard let (node, cluster) = try Configuration.membership(file: config.file, environment: environment) else {
+        guard let membership = try Configuration.membership(file: config.file, environment: environment) else {
             return
         }
+        let cluster = membership.cluster
         let store = RedisStore(cluster: cluster.name, route: cluster.redis, secret: cluster.secret, logger: .silent)
-        _ = try await store.perform(.release(node), before: .now + .seconds(3))
+        _ = try await store.perform(.release(membership.node), before: .now + .seconds(3))
     }
 }

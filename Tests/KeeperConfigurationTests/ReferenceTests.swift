@@ -3,49 +3,57 @@ import Testing
 
 @testable import KeeperConfiguration
 
-/// The first column of the tables in `docs/keys.md`.
-func documentedKeys() throws -> [String] {
-    try readFile(repositoryPath + "/docs/keys.md").split(separator: "\n").filter { $0.hasPrefix("| `") }
-        .map { String($0.split(separator: "`")[1]) }
-}
-
-/// Turns `apps[].api` into `{ apps: [{ api: VALUE }] }`.
-func yaml(setting key: String, to value: String) -> String {
-    key.split(separator: ".").reversed().reduce(value) { inner, step in
-        step.hasSuffix("[]") ? "{ \(step.dropLast(2)): [\(inner)] }" : "{ \(step): \(inner) }"
-    }
-}
-
+/// The documents say what the reader does.
 @Suite struct ReferenceTests {
-    @Test func theReferenceListsExactlyWhatTheReaderAsksFor() throws {
-        let documented = Set(try documentedKeys())
-        var asked: Set<String> = []
-        // Setting each key in turn leads the reader into every section.
-        for key in documented {
-            let reader = Reader(Array(yaml(setting: key, to: "x").utf8), file: "f", folder: ".", environment: [:])
-            _ = try? Configuration(reader)
-            asked.formUnion(reader.knownVariables)
-            for (section, keys) in reader.knownKeys {
-                let ownKeys = keys.filter { !["file", "env", "value", "sha256"].contains($0) }
-                asked.formUnion(ownKeys.map { section.isEmpty ? $0 : "\(section).\($0)" })
-            }
+    /// The reference explains these once, not under each secret.
+    private static let keysOfASecret = ["file", "env", "value", "sha256"]
+
+    @Test func theReferenceListsEveryKeyThatIsRead() throws {
+        let documented = try documentedKeys()
+
+        let undocumented = try keysThatAreRead().filter { key in
+            let isSection = documented.contains { $0.hasPrefix(key + ".") || $0.hasPrefix(key + "[]") }
+            return !isSection && !documented.contains(key)
         }
-        let undocumented = asked.subtracting(documented).filter { key in
-            !documented.contains { $0.hasPrefix(key + ".") || $0.hasPrefix(key + "[]") }
-        }
+
         #expect(undocumented.isEmpty, "add these to docs/keys.md")
-        #expect(documented.subtracting(asked).isEmpty)
+    }
+
+    @Test func everyKeyInTheReferenceIsRead() throws {
+        let unread = try Set(documentedKeys()).subtracting(keysThatAreRead())
+
+        #expect(unread.isEmpty)
     }
 
     @Test(arguments: ["docs", "docs/zh"], ["configuration", "gateway", "install", "operating"])
     func examplesLackOnlyTheirSecrets(folder: String, page: String) throws {
         let blocks = try readFile("\(repositoryPath)/\(folder)/\(page).md").split(separator: "```")
+
         for block in blocks where block.hasPrefix("yaml\n") {
-            let found = mistakes(String(block.dropFirst(5)), ["REDIS_PASSWORD": "p"])
-            #expect(
-                found.allSatisfy { $0.keyPath.hasSuffix(".sha256") || $0.description.contains("cannot be read") },
-                "\(found)"
-            )
+            let example = String(block.trimmingPrefix("yaml\n"))
+            for mistake in mistakes(example, ["REDIS_PASSWORD": "p"]) {
+                let isShortenedDigest = mistake.keyPath.hasSuffix(".sha256")
+                let isMissingFile = mistake.description.contains("cannot be read")
+                #expect(isShortenedDigest || isMissingFile, "\(mistake)")
+            }
         }
+    }
+
+    /// Setting each documented key in turn leads the reader into every section.
+    private func keysThatAreRead() throws -> Set<String> {
+        var keys: Set<String> = []
+        for documentedKey in try documentedKeys() {
+            let text = yaml(setting: documentedKey, to: "x")
+            let reader = Reader(Array(text.utf8), file: "f", folder: ".", environment: [:])
+            _ = try? Configuration(reader)
+
+            keys.formUnion(reader.knownVariables)
+            for (section, knownKeys) in reader.knownKeys {
+                for key in knownKeys where !Self.keysOfASecret.contains(key) {
+                    keys.insert(section.isEmpty ? key : "\(section).\(key)")
+                }
+            }
+        }
+        return keys
     }
 }

@@ -1,0 +1,84 @@
+import Basics
+import FoundationEssentials
+import KeeperMessages
+
+extension Value {
+    private static let maxRate = 1_000_000
+
+    /// Replaces each `${NAME}` and converts the text; `convert` returns nil for text that is not `allowed`.
+    func read<Result>(_ allowed: @autoclosure () -> Allowed, _ convert: (String) -> Result?) -> Result? {
+        guard isGiven || isRequired else { return nil }
+
+        if let written {
+            guard let text = isFromVariable ? written : substitutingVariables(in: written) else { return nil }
+            if let result = convert(text) { return result }
+        }
+        reject(allowed: allowed())
+        return nil
+    }
+
+    /// Reads text that needs no conversion.
+    func text(_ allowed: @autoclosure () -> Allowed, where isAllowed: (String) -> Bool = { _ in true }) -> String? {
+        read(allowed()) { isAllowed($0) ? $0 : nil }
+    }
+
+    func name(punctuation: String = "._-") -> String? {
+        text(.name(punctuation: punctuation)) { $0.isName(punctuation: punctuation) }
+    }
+
+    func word(of words: [String]) -> String? {
+        text(.oneOf(words, insteadOf: written ?? "")) { words.contains($0) }
+    }
+
+    func choice<Choice: RawRepresentable<String>>(of choices: [Choice]) -> Choice? {
+        guard let word = word(of: choices.map(\.rawValue)) else { return nil }
+        return Choice(rawValue: word)
+    }
+
+    func flag() -> Bool? {
+        guard let word = word(of: ["true", "false"]) else { return nil }
+        return word == "true"
+    }
+
+    func duration(in range: ClosedRange<Duration>, orZero: Bool = false) -> Duration? {
+        read(.duration(in: range, orZero: orZero)) { text in
+            guard let duration = Duration(text: text) else { return nil }
+            if orZero && duration == .zero { return duration }
+            return range.contains(duration) ? duration : nil
+        }
+    }
+
+    /// Reads a number per second, such as `100/s`.
+    func rate() -> Int? {
+        read(.rate(max: Self.maxRate)) { text in
+            guard text.hasSuffix("/s"), let count = Int(text.dropLast(2)) else { return nil }
+            return (1...Self.maxRate).contains(count) ? count : nil
+        }
+    }
+
+    /// Reads a date such as `2027-01-31`, and returns the Unix second at which that day ends in UTC.
+    func endOfDay() -> Int? {
+        read(.date) { day in
+            guard let start = Date(rfc3339: day + "T00:00:00Z") else { return nil }
+
+            // A day that does not exist, such as 30 February, comes back as another.
+            guard start.rfc3339(utcOffset: 0).hasPrefix(day + "T") else { return nil }
+            return Int(start.timeIntervalSince1970) + 86_400
+        }
+    }
+
+    func networks(mayBeEmpty: Bool = true) -> [Network] {
+        list(mayBeEmpty: mayBeEmpty).compactMap { item in
+            item.read(.network) { Network($0) }
+        }
+    }
+
+    /// Reads an HTTP URL to which a path can be appended, and returns it without a trailing slash.
+    func baseURL(_ allowed: Allowed, where isAllowed: (HTTPURL) -> Bool) -> String? {
+        read(allowed) { text in
+            guard !text.contains("?") else { return nil }
+            guard let url = try? HTTPURL(text), isAllowed(url) else { return nil }
+            return text.hasSuffix("/") ? String(text.dropLast()) : text
+        }
+    }
+}

@@ -1,0 +1,86 @@
+import Basics
+import KeeperMessages
+
+/// A secret is written as `{ file: … }`, `{ env: … }` or `{ value: … }`, and no part of it reaches a message.
+extension Value {
+    /// Anything shorter can be guessed offline, for example from one message between two nodes.
+    static let minSecretLength = 16
+    private static let maxSecretLength = 512
+    private static let maxSecretFileBytes = 4096
+    private static let secretSources = ["file", "env", "value"]
+
+    /// Reads a secret; pass a lower `minLength` for a password that somebody else chooses.
+    func secret(minLength: Int = minSecretLength) -> Secret? {
+        guard isGiven || isRequired else { return nil }
+        guard let text = secretText() else { return nil }
+
+        let allowedLength = minLength...Self.maxSecretLength
+        if let flaw = Self.flaw(inSecret: text, allowedLength: allowedLength) {
+            reject(found: flaw, allowed: .secret(length: allowedLength))
+            return nil
+        }
+        return Secret(text)
+    }
+
+    /// Reads a client key and returns its SHA-256; the file may also give just that, as `{ sha256: … }`.
+    func keyDigest() -> [UInt8]? {
+        if !isFromVariable {
+            guard let source = onlyKey(of: ["sha256"] + Self.secretSources) else { return nil }
+            if source == "sha256" {
+                return self["sha256"].read(.keyDigest) { $0.utf8.count == 64 ? [UInt8](hex: $0) : nil }
+            }
+        }
+        guard let key = secret() else { return nil }
+        return Crypto.sha256(key.reveal().utf8)
+    }
+
+    /// Reads text that may be written plainly or like a secret, such as a URL with a password.
+    func plainOrSecretText(_ allowed: Allowed) -> String? {
+        isMapping ? secretText() : text(allowed)
+    }
+
+    private static func flaw(inSecret text: String, allowedLength: ClosedRange<Int>) -> Found? {
+        guard text.utf8.allSatisfy(\.isVisible) else { return .unprintableSecret }
+
+        let isQuoted = ["\"", "'"].contains { text.hasPrefix($0) && text.hasSuffix($0) }
+        guard !isQuoted else { return .quotedSecret }
+
+        guard allowedLength.contains(text.utf8.count) else { return .secret(length: text.utf8.count) }
+        return nil
+    }
+
+    private func secretText() -> String? {
+        if isFromVariable { return written }
+        guard let source = onlyKey(of: Self.secretSources) else { return nil }
+
+        let value = self[source]
+        switch source {
+        case "file":
+            return value.file(maxBytes: Self.maxSecretFileBytes, isSecret: true)?.text
+        case "env":
+            guard let name = value.text(.variableName) else { return nil }
+            return lookUpVariable(name)?.trimmed
+        default:
+            let isInFile = value.written?.contains("${") == false
+            if isInFile && reader.owesPublicFileWarning {
+                warn(.publicConfiguration)
+                reader.owesPublicFileWarning = false
+            }
+            return value.text(.anyText)
+        }
+    }
+
+    /// The one of `keys` that this mapping has; anything else is a mistake.
+    private func onlyKey(of keys: [String]) -> String? {
+        let givenKeys = isMapping ? keys.filter { self[$0].isGiven } : []
+        if givenKeys.count == 1 { return givenKeys[0] }
+
+        if written != nil {
+            // Text in this place is probably the secret itself, however short it is.
+            reject(found: .hiddenValue, allowed: .exactlyOne(of: keys))
+        } else {
+            reject(allowed: .exactlyOne(of: keys))
+        }
+        return nil
+    }
+}

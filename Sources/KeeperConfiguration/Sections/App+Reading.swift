@@ -1,0 +1,103 @@
+import Basics
+import KeeperCore
+import KeeperMessages
+
+extension App {
+    static let maxCount = 20_000
+    private static let maxNameLength = 64
+    private static let appidPunctuation = "_-"
+
+    /// The words of `kind`; official accounts and mini programs get their tokens in the same way.
+    private enum Kind: String, CaseIterable {
+        case officialAccount = "official-account"
+        case miniProgram = "mini-program"
+        case wecom
+    }
+
+    /// The words of `api`.
+    private enum API: String, CaseIterable {
+        case stable, classic
+    }
+
+    /// Reads `apps`.
+    ///
+    /// The variables apply to one app: the one that `WXKEEPER_APPID` names, or without that variable the only one.
+    /// If the file has no such app, they add it.
+    static func all(in list: Value, hasRedis: Bool) -> [App] {
+        var sections = list.list(maxCount: maxCount)
+        var overriddenIndex = index(overriddenBy: list.variable("WXKEEPER_APPID"), in: sections)
+
+        let variables = ["WXKEEPER_APPID", "WXKEEPER_APPSECRET", "WXKEEPER_API"].map(list.variable)
+        // Without a file the app is added even if no variable is set, so that the mistakes name the missing ones.
+        let usesVariables = variables.contains(where: \.isGiven) || list.reader.file == nil
+        if usesVariables && overriddenIndex == nil {
+            overriddenIndex = sections.count
+            sections.append(list.item(at: sections.count, nil))
+        }
+
+        if sections.isEmpty && !list.isGiven {
+            list.reject(allowed: .listOfApps)
+        }
+        return sections.enumerated().map { index, section in
+            App(section, takesVariables: index == overriddenIndex, hasRedis: hasRedis)
+        }
+    }
+
+    private static func index(overriddenBy appid: Value, in sections: [Value]) -> Int? {
+        guard appid.isGiven else {
+            return sections.count == 1 ? 0 : nil
+        }
+        return sections.firstIndex { $0["appid"].name(punctuation: appidPunctuation) == appid.written }
+    }
+
+    private init(_ section: Value, takesVariables: Bool, hasRedis: Bool) {
+        let appid = section["appid", or: takesVariables ? "WXKEEPER_APPID" : nil].required
+        let secret = section["secret", or: takesVariables ? "WXKEEPER_APPSECRET" : nil].required
+        let api = section["api", or: takesVariables ? "WXKEEPER_API" : nil]
+
+        self.init(
+            id: AppID(appid.name(punctuation: Self.appidPunctuation) ?? ""),
+            secret: secret.secret() ?? Secret("")
+        )
+        appid.requireUnique(id.rawValue, among: .apps)
+        name = section["name"].text(.displayName(maxLength: Self.maxNameLength), where: Self.isDisplayName) ?? name
+
+        let isWeCom = section["kind"].choice(of: Kind.allCases) == .wecom
+        if isWeCom {
+            line = .wecom
+            corporation = section["corpid"].required.name(punctuation: Self.appidPunctuation)
+            api.forbid(without: "kind: official-account | mini-program")
+        } else {
+            line = api.choice(of: API.allCases) == .classic ? .classic : .stable
+            section["corpid"].forbid(without: "kind: wecom")
+            if id.rawValue.looksLikeCorpID {
+                appid.warn(.appidLooksLikeCorpID)
+            }
+        }
+
+        baseURL = section["base-url"].wechatURL()
+        tickets = Self.tickets(in: section["tickets"], isWeCom: isWeCom)
+        jsDomains = section["js-domains"].list(mayBeEmpty: false).compactMap(Self.jsDomain)
+        takesSecretAsKey = section["drop-in"].word(of: ["appsecret"]) != nil
+        mirrors = MirrorKey.all(in: section["publish"], of: id, isWeCom: isWeCom, hasRedis: hasRedis)
+    }
+
+    /// A name appears in logs and chats, where an invisible character or a line break could forge other text.
+    private static func isDisplayName(_ text: String) -> Bool {
+        let unprintable: [Unicode.GeneralCategory] = [.control, .format, .lineSeparator, .paragraphSeparator]
+        let isPrintable = text.unicodeScalars.allSatisfy { !unprintable.contains($0.properties.generalCategory) }
+        return isPrintable && (1...maxNameLength).contains(text.unicodeScalars.count)
+    }
+
+    /// Returns each ticket once and in a fixed order, however the list is written.
+    private static func tickets(in list: Value, isWeCom: Bool) -> [TicketType] {
+        let offered: [TicketType] = isWeCom ? [.jsapi, .agent] : [.jsapi, .card]
+        let chosen = list.list().compactMap { $0.choice(of: offered) }
+        return offered.filter(chosen.contains)
+    }
+
+    private static func jsDomain(_ value: Value) -> String? {
+        let domain = value.text(.jsDomain) { HostPort($0, defaultPort: 443) != nil }
+        return domain?.lowercased()
+    }
+}

@@ -1,0 +1,62 @@
+package import Basics
+package import KeeperCore
+
+/// A program or an operator with a key, and what it may do.
+package struct Client: Sendable, Equatable {
+    /// The words of `can`, which `docs/keys.md` explains.
+    package enum Right: String, Sendable, CaseIterable {
+        case read, refresh, login, call, observe, operate
+    }
+
+    /// A key, of which only the digest is kept.
+    package struct Key: Sendable, Equatable {
+        /// SHA-256 of the key's bytes.
+        package var digest: [UInt8]
+        /// The Unix second from which the key is refused.
+        package var expiry: Int?
+    }
+
+    /// The id of the client that `WXKEEPER_CLIENT_KEY` is for.
+    static let defaultID = "default"
+
+    package var id: String
+    /// One, or two while a key is being changed.
+    package var keys: [Key]
+    /// Nil means every app.
+    package var apps: Set<AppID>?
+    package var rights: Set<Right>
+    /// The path prefixes that it may call through the gateway; empty means all.
+    package var calls: [String] = []
+    /// Where it may connect from; empty means anywhere.
+    package var networks: [Network] = []
+    package var limits = Limits()
+
+    /// The client of `WXKEEPER_CLIENT_KEY`; it cannot `call`, so that the drop-in paths give it real tokens.
+    package init(defaultKey key: Secret) {
+        id = Self.defaultID
+        keys = [Key(digest: Crypto.sha256(key.reveal().utf8))]
+        rights = [.read, .refresh, .login, .observe, .operate]
+    }
+
+    package func can(_ right: Right) -> Bool {
+        rights.contains(right)
+    }
+
+    package func mayUse(_ app: AppID) -> Bool {
+        guard let apps else { return true }
+        return apps.contains(app)
+    }
+
+    /// Compares bytes, so the caller must already have refused dot segments and percent-encoding.
+    package func mayCall(path: String) -> Bool {
+        guard can(.call) else { return false }
+        return calls.isEmpty || calls.contains { path.utf8.starts(with: $0.utf8) }
+    }
+
+    /// An unknown address passes only if the client has no `from`.
+    package func mayConnect(from address: IPAddress?) -> Bool {
+        if networks.isEmpty { return true }
+        guard let address else { return false }
+        return networks.contains { $0.contains(address) }
+    }
+}

@@ -1,0 +1,15 @@
+package import Basics
+package import RedisClient
+
+/// The section `cluster`: what all nodes of a cluster share.
+package struct ClusterSettings: Sendable {
+    static let defaultName = "default"
+
+    /// Redis keys begin with `wxkeeper:{name}:`.
+    package var name: String
+    package var redis: RedisRoute
+    /// The path of the authorities for Redis's certificate; nil means the system's.
+    var redisCA: String?
+    /// Authenticates nodes to each other and seals the tokens in Redis.
+    package var secret: Secret
+}

@@ -1,0 +1,38 @@
+package import Basics
+package import Certificates
+package import KeeperCore
+
+/// The section `node`: what differs from one node to the next.
+package struct NodeSettings: Sendable, Equatable {
+    /// Unique in the cluster, and the same after a restart.
+    package var id: NodeName
+    package var listen: HostPort
+    /// The URL at which the other nodes reach this one, without a trailing slash.
+    package var advertise: String
+    /// How long the node goes on serving after SIGTERM, so that the load balancer notices.
+    package var drain: Duration
+    /// Nil means plain HTTP.
+    package var tls: TLSIdentity?
+    /// The path of the authorities for other nodes' certificates; nil means the system's.
+    package var peersCA: String?
+    /// The load balancers whose `X-Forwarded-For` is trusted.
+    package var trustedProxies: [Network]
+    /// The folder in which a single node keeps its tokens; it may not exist yet.
+    package var state: String
+
+    /// The folder for `state` if none is configured: systemd's `StateDirectory=`, or else one in the XDG state home.
+    package static func defaultState(_ environment: [String: String]) -> String {
+        // The XDG specification says to ignore a relative path.
+        let absolutePaths = environment.filter { $0.value.hasPrefix("/") }
+
+        if let folders = absolutePaths["STATE_DIRECTORY"] {
+            // systemd separates several folders with colons.
+            return String(folders.prefix { $0 != ":" })
+        }
+        if let stateHome = absolutePaths["XDG_STATE_HOME"] {
+            return "\(stateHome)/wxkeeper"
+        }
+        let home = absolutePaths["HOME"] ?? "."
+        return "\(home)/.local/state/wxkeeper"
+    }
+}

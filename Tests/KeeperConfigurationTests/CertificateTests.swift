@@ -1,0 +1,147 @@
+import FoundationEssentials
+import KeeperConfiguration
+import TestSupport
+import Testing
+
+@Suite struct CertificateTests {
+    /// A folder with `ca.pem` and `leaf.pem`, which that authority has issued.
+    private struct Files {
+        let sandbox: Sandbox
+        let authority: Certificate
+        let leaf: Certificate
+
+        var folder: String { sandbox.path }
+    }
+
+    private func withFiles(_ body: (Files) async throws -> Void) async throws {
+        try await Sandbox.with { sandbox in
+            let authority = try await Certificate.make(in: sandbox, as: "ca")
+            let leaf = try await Certificate.make(in: sandbox, as: "leaf", by: authority)
+            try await body(Files(sandbox: sandbox, authority: authority, leaf: leaf))
+        }
+    }
+
+    /// A `node` section that serves `NAME.pem`, with any further keys.
+    private func node(serving name: String, key: String = "leaf", _ keys: String = "") -> String {
+        "node: { tls: { certificate: \(name).pem, key: \(key).pem.key }, \(keys) }\n"
+    }
+
+    /// A `cluster` section that trusts `NAME.pem`, and shows it to Redis too.
+    private func secureCluster(certificate name: String) -> String {
+        let files = "{ ca: \(name).pem, certificate: \(name).pem, key: \(name).pem.key }"
+        return "cluster: { redis: 'rediss://localhost', secret: { env: S }, redis-tls: \(files) }\n"
+    }
+
+    @Test func aCertificateWithoutItsChainIsAWarning() async throws {
+        try await withFiles { files in
+            let configuration = try read(node(serving: "leaf"), in: files.folder)
+
+            expectOne(configuration.warnings, saying: "without its chain")
+        }
+    }
+
+    @Test func aCertificateWithItsChainIsAccepted() async throws {
+        try await withFiles { files in
+            let chain = try readFile(files.leaf.path) + readFile(files.authority.path)
+            _ = try files.sandbox.write(chain, to: "full.pem")
+
+            let configuration = try read(node(serving: "full"), in: files.folder)
+
+            #expect(configuration.warnings.isEmpty)
+        }
+    }
+
+    @Test func aCertificateFromThePeersAuthorityNeedsNoChain() async throws {
+        try await withFiles { files in
+            let configuration = try read(node(serving: "leaf", "peers-ca: ca.pem"), in: files.folder)
+
+            #expect(configuration.warnings.isEmpty)
+        }
+    }
+
+    @Test func aCertificateThatExpiresSoonIsAWarning() async throws {
+        try await withFiles { files in
+            _ = try await Certificate.make(in: files.sandbox, as: "old", days: 3)
+
+            let configuration = try read(node(serving: "old", key: "old"), in: files.folder)
+
+            expectOne(configuration.warnings, saying: "renew it")
+        }
+    }
+
+    @Test func theKeyOfAnotherCertificateIsAMistake() async throws {
+        try await withFiles { files in
+            expectOne(mistakes(node(serving: "ca", key: "leaf"), in: files.folder), saying: "another certificate")
+        }
+    }
+
+    @Test func aChainThatIsCutOffIsAMistake() async throws {
+        try await withFiles { files in
+            let chain = try readFile(files.leaf.path) + readFile(files.authority.path)
+            _ = try files.sandbox.write(String(chain.dropLast(40)), to: "cut.pem")
+
+            expectOne(mistakes(node(serving: "cut"), in: files.folder), saying: "certificates in PEM")
+        }
+    }
+
+    @Test func aKeyWithAPasswordIsAMistake() async throws {
+        try await withFiles { files in
+            let lockedKey = "\(files.folder)/locked.pem.key"
+            let arguments = ["pkey", "-in", files.leaf.keyPath, "-aes128", "-passout", "pass:1234", "-out", lockedKey]
+            try await Finished(running: "openssl", arguments).checked()
+
+            expectOne(mistakes(node(serving: "leaf", key: "locked"), in: files.folder), saying: "without a password")
+        }
+    }
+
+    @Test func aRelativePathStartsAtTheConfiguration() async throws {
+        try await withFiles { files in
+            let configuration = try read("wechat: { ca: ca.pem }", in: files.folder)
+
+            #expect(configuration.wechat.ca == files.authority.path)
+        }
+    }
+
+    @Test func aPrivateKeyIsNeverPrinted() async throws {
+        try await withFiles { files in
+            let keyLine = try readFile(files.leaf.keyPath).split(separator: "\n")[1]
+            let settings = try read(node(serving: "leaf"), in: files.folder).node
+
+            var printed = String(reflecting: settings)
+            dump(settings, to: &printed)
+
+            #expect(printed.contains(files.leaf.keyPath))
+            #expect(!printed.contains(keyLine))
+        }
+    }
+
+    @Test func theFilesToWatchAreListedWithTheirLinksUnresolved() async throws {
+        try await withFiles { files in
+            let link = "\(files.folder)/link.pem"
+            try FileManager.default.createSymbolicLink(atPath: link, withDestinationPath: files.authority.path)
+            let yaml = node(serving: "leaf", "peers-ca: link.pem") + secureCluster(certificate: "ca")
+
+            let configuration = try read(yaml, in: files.folder)
+
+            let ofNode = [files.leaf.path, files.leaf.keyPath, link]
+            let ofRedis = [files.authority.path, files.authority.keyPath, files.authority.path]
+            #expect(configuration.certificateFiles == ofNode + ofRedis)
+        }
+    }
+
+    @Test func certificatesAreReplacedWithoutARestart() async throws {
+        try await withFiles { files in
+            let before = try read(node(serving: "ca", key: "ca") + secureCluster(certificate: "ca"), in: files.folder)
+            let after = try read(node(serving: "leaf") + secureCluster(certificate: "leaf"), in: files.folder)
+
+            #expect(before.sectionsNeedingRestart(for: after).isEmpty)
+        }
+    }
+
+    @Test func turningTLSOnForRedisNeedsARestart() throws {
+        let before = try read(cluster("redis://h"))
+        let after = try read(cluster("rediss://h"))
+
+        #expect(before.sectionsNeedingRestart(for: after) == ["cluster"])
+    }
+}

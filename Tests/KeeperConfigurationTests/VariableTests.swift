@@ -1,0 +1,67 @@
+import Basics
+import KeeperConfiguration
+import KeeperCore
+import Testing
+
+/// The `WXKEEPER_…` variables, with a file and without one.
+@Suite struct VariableTests {
+    @Test func twoVariablesMakeASingleNode() throws {
+        let configuration = try Configuration(file: nil, environment: oneApp)
+
+        #expect(configuration.cluster == nil)
+        #expect(configuration.clients.isEmpty)
+        #expect(configuration.warnings.isEmpty)
+        #expect(configuration.apps == [App(id: AppID("wx1"), secret: Secret(secret))])
+        #expect(configuration.node.advertise == "http://127.0.0.1:2130")
+    }
+
+    @Test(arguments: [
+        ("HOME", "/home/a", "/home/a/.local/state/wxkeeper"),
+        ("XDG_STATE_HOME", "/x", "/x/wxkeeper"),
+        ("STATE_DIRECTORY", "/var/lib/w:/other", "/var/lib/w"),
+    ])
+    func theStateFolderFollowsTheSystemsVariables(name: String, value: String, state: String) throws {
+        var environment = oneApp
+        environment[name] = value
+
+        let configuration = try Configuration(file: nil, environment: environment)
+
+        #expect(configuration.node.state == state)
+        #expect(configuration.warnings.isEmpty)
+    }
+
+    @Test func withoutAnyConfigurationTheVariablesAreNamed() {
+        let error = #expect(throws: ConfigurationError.self) { try Configuration(file: nil, environment: [:]) }
+
+        #expect(error?.problems.map(\.source) == ["WXKEEPER_APPID", "WXKEEPER_APPSECRET"])
+    }
+
+    @Test func variablesOverrideTheFile() throws {
+        let yaml = """
+            node: { id: a }
+            apps: [{ appid: wx0, secret: { env: S } }, { appid: wx1, secret: { file: missing } }]
+            clients: [{ id: default, key: { file: missing }, apps: [], can: [observe] }]
+            """
+        let variables = ["WXKEEPER_NODE_ID": "b", "WXKEEPER_API": "classic", "WXKEEPER_CLIENT_KEY": secret]
+
+        let configuration = try read(yaml, variables)
+
+        #expect(configuration.node.id == NodeName("b"))
+        #expect(configuration.apps.map(\.line) == [.stable, .classic])
+        #expect(configuration.clients.map(\.rights) == [[.observe]])
+    }
+
+    @Test func aClientKeyAddsTheDefaultClient() throws {
+        let configuration = try read("", ["WXKEEPER_CLIENT_KEY": secret])
+
+        #expect(configuration.clients == [Client(defaultKey: Secret(secret))])
+    }
+
+    @Test func aVariableIsUnknownUnlessTheFileOrKubernetesUsesIt() throws {
+        let variables = ["WXKEEPER_REDIS_URL": "x", "WXKEEPER_SERVICE_HOST": "x", "WXKEEPER_MINE": "x"]
+
+        let configuration = try read("node: { id: '${WXKEEPER_MINE}' }", variables)
+
+        expectOne(configuration.warnings, saying: "mean WXKEEPER_REDIS?")
+    }
+}
