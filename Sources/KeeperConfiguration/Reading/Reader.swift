@@ -34,8 +34,13 @@ final class Reader {
     /// The key path at which each value that must be unique appeared last.
     var uniqueValues: [UniqueValue: String] = [:]
 
-    init(_ bytes: [UInt8], file: String?, folder: String, environment: [String: String], serviceUser: SystemUser? = nil)
-    {
+    init(
+        _ bytes: [UInt8],
+        file: String?,
+        folder: String,
+        environment: [String: String],
+        serviceUser: SystemUser? = nil
+    ) {
         self.bytes = bytes
         self.file = file
         self.folder = folder
