@@ -119,11 +119,27 @@ let package = Package(
             swiftSettings: settings
         ),
         .target(
+            name: "KeeperHTTP",
+            dependencies: [
+                "Basics", "KeeperConfiguration", "KeeperCore", "KeeperMessages", .httpTypes, .hummingbirdCore, .logging,
+                .nioCore,
+            ],
+            swiftSettings: settings
+        ),
+        .target(
+            name: "WeChatGateway",
+            dependencies: [
+                "Basics", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperHTTP", "KeeperMessages",
+                "WeChatAPI", .httpTypes, .hummingbirdCore, .logging, .nioCore, .nioPosix,
+            ],
+            swiftSettings: settings
+        ),
+        .target(
             name: "KeeperServer",
             dependencies: [
-                "Basics", "Certificates", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperMessages",
-                "KeeperNode", "WeChatAPI", .httpTypes, .hummingbirdCore, .logging, .nioCore, .nioHTTP1, .nioHTTPTypes,
-                .nioPosix, .nioSSL,
+                "Basics", "Certificates", "KeeperConfiguration", "KeeperCore", "KeeperHTTP", "KeeperMessages",
+                "KeeperNode", "WeChatAPI", "WeChatGateway", .httpTypes, .hummingbird, .hummingbirdCore, .logging,
+                .nioCore, .nioHTTP1, .nioHTTPTypes, .nioHTTPTypesHTTP1, .nioSSL, .nioTLS,
             ],
             resources: [
                 .embedInCode("openapi.yaml"), .embedInCode("Page/page.html"), .embedInCode("Page/page.css"),
@@ -237,9 +253,10 @@ let package = Package(
         .testTarget(
             name: "KeeperServerTests",
             dependencies: [
-                "Basics", "Certificates", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperMessages",
-                "KeeperNode", "KeeperServer", "TestSupport", "WeChatAPI", "WeChatSimulator", .httpTypes,
-                .hummingbirdCore, .logging, .nioCore, .nioPosix, .nioSSL, .serviceLifecycle,
+                "Basics", "Certificates", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperHTTP",
+                "KeeperMessages", "KeeperNode", "KeeperServer", "TestSupport", "WeChatAPI", "WeChatGateway",
+                "WeChatSimulator", .httpTypes, .hummingbirdCore, .logging, .nioCore, .nioPosix, .nioSSL,
+                .serviceLifecycle,
             ],
             swiftSettings: settings
         ),

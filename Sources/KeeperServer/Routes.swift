@@ -1,175 +1,95 @@
-import Basics
 import HTTPTypes
-import HummingbirdCore
+import Hummingbird
 import KeeperConfiguration
-import KeeperCore
-import KeeperMessages
+import KeeperHTTP
 import KeeperNode
-import Logging
-import NIOCore
+import WeChatGateway
 
-extension KeeperServer {
-    /// Every path that a node answers; any other goes to the gateway.
-    var routes: [Route] {
-        [
-            Route(.get, "/token", .client(.read), ["appid"], token),
-            Route(.post, "/token/refresh", .client(.refresh), [], reportToken),
-            Route(.get, "/ticket", .client(.read), ["appid", "type"], ticket),
-            Route(.get, "/jssdk/config", .client(.read), ["appid", "url", "type"], signPage),
-            Route(.get, "/card/signature", .client(.read), ["appid", "card_id", "code", "openid"], signCard),
-
-            Route(.get, "/cgi-bin/token", .sdk, [], dropInToken),
-            Route(.post, "/cgi-bin/stable_token", .sdk, [], dropInStableToken),
-            Route(.get, "/cgi-bin/gettoken", .sdk, [], dropInWeComToken),
-            Route(.get, "/cgi-bin/ticket/getticket", .sdk, [], dropInTicket(nil)),
-            Route(.get, "/cgi-bin/ticket/get", .sdk, [], dropInTicket(nil)),
-            Route(.get, "/cgi-bin/get_jsapi_ticket", .sdk, [], dropInTicket(.jsapi)),
-
-            Route(.get, "/livez", .anyone, [], livez),
-            Route(.get, "/readyz", .anyone, [], health),
-            Route(.get, "/health", .anyone, [], health),
-            Route(.get, "/leader", .anyone, [], leader),
-            Route(.get, "/openapi.yaml", .anyone, [], openAPI),
-
-            Route(.get, "/", .client(.observe), [], page),
-            Route(.get, "/status", .client(.observe), ["search", "sort", "page", "limit"], status),
-            Route(.get, "/history", .client(.observe), ["appid", "limit"], history),
-            Route(.get, "/metrics", .client(.observe), ["apps"], metrics),
-            Route(.post, "/operate/step-down", .client(.operate), [], stepDown),
-            Route(.post, "/operate/refresh", .client(.operate), [], orderRefresh),
-
-            Route(.post, Peers.path, .anyone, [], answerPeer),
-        ]
-    }
-
-    /// Whether a request's target is in `routes`, with its slashes ignored.
-    func lists(_ target: String) -> Bool {
-        let letters = target.utf8.prefix { !"?#".utf8.contains($0) }.filter { $0 != UInt8(ascii: "/") }
-        return routes.contains { $0.path.utf8.lazy.filter { $0 != UInt8(ascii: "/") }.elementsEqual(letters) }
-    }
-
-    /// Finds the route of each request, and turns whatever is thrown into a response.
-    func makeRouter() -> @Sendable (Request, any Channel) async throws -> Response {
-        let table = Dictionary(uniqueKeysWithValues: routes.map { ($0.path.split(separator: "/"), $0) })
-        return { [self] request, channel in
-            let (path, context) = (request.uri.path, ServerContext(request, on: channel, access: access))
-            do {
-                guard let route = table[path.split(separator: "/")], route.ignoresExtraSlashes || path == route.path
-                else {
-                    return try await serveUnlisted(request, context)
-                }
-                return try await serve(route, request, context)
-            } catch let failure as Failure {
-                note(failure, from: context.address)
-                return failure.response(in: context.language)
-            } catch {
-                guard channel.isActive else { throw error }
-                let message = Message.internalError(error)
-                warn(message)
-                return Failure(.internalServerError, message).response(in: context.language)
-            }
-        }
-    }
-
-    /// Checks what the route's row promises, then runs its handler.
-    private func serve(_ route: Route, _ request: Request, _ context: ServerContext) async throws -> Response {
-        var context = context
-        switch route.audience {
-        case .anyone: break
-        case .sdk: return try await inWeChatStyle(route.handler, request, context)
-        // Wechaty's base URL includes /cgi-bin, so it asks for WeChat's /cgi-bin/token here.
-        case .client
-        where route.path == "/token" && request.headers[.authorization] == nil && context.query["secret"] != nil:
-            return try await inWeChatStyle(dropInToken, request, context)
-        case .client(let right):
-            let client = try context.authenticate(request, isHarmless: right == .observe)
-            context.client = client
-            connections.noteKey(on: context.channel)
-            try client.require(right)
-            try context.query.check(against: route.parameters)
-            // A refresh returns the token too, so it counts as a read.
-            if right == .refresh { try client.require(.read) }
-            if right == .read || right == .refresh { try admit(client, .reads) }
-        }
-        guard route.allowedMethods.contains(request.method) else {
-            let allowed = route.allowedMethods.map(\.rawValue).joined(separator: ", ")
-            let failure = Failure(.methodNotAllowed, .wrongMethod(allowed: allowed))
-            var response = failure.response(in: context.language)
-            response.headers[.allow] = allowed
-            return response
-        }
-        return try await route.handler(request, context)
-    }
-
-    private func inWeChatStyle(
-        _ handler: Route.Handler,
-        _ request: Request,
-        _ context: ServerContext
-    ) async throws -> Response {
-        do { return try await handler(request, context) } catch let failure as Failure { throw failure.inWeChatStyle }
-    }
-
-    private func serveUnlisted(_ request: Request, _ context: ServerContext) async throws -> Response {
-        if let response = try await gateway(request, context) { return response }
-        _ = try context.authenticate(request)
-        let suggestion = Suggestion.closest(to: request.uri.path, among: routes.map(\.path))
-        throw Failure(.notFound, .unknownPath(suggestion: suggestion))
-    }
-
-    private func answerPeer(_ request: Request, _ context: ServerContext) async throws -> Response {
-        let sealed = try await request.boundedBody(limit: Peers.longestRequest)
-        guard let answer = await peers.answer(sealed, provider: provider, logger: logger) else {
-            throw Failure(.unauthorized, .notAPeer)
-        }
-        return Response(answer, type: "application/octet-stream")
-    }
-}
-
-/// One row of the route table.
-struct Route: Sendable {
-    typealias Handler = @Sendable (Request, ServerContext) async throws -> Response
-
-    enum Audience: Equatable {
-        /// Needs no key, and ignores parameters: health checkers add their own.
-        case anyone
-        /// Needs a key with this right, and refuses unknown parameters.
-        case client(Client.Right)
-        /// One of WeChat's paths: the handler checks method and `secret`, and failures come with HTTP 200.
-        case sdk
-    }
-
-    /// The methods that reach the router; others get 501.
-    static let methods: [HTTPRequest.Method] = [.get, .head, .post, .put, .patch, .delete, .options]
-    /// WeChat has nothing below these, so an unlisted path there is a misspelling of ours.
-    static let ownPrefixes = [
+/// Every path that a node answers itself; any other goes to the gateway.
+struct Routes: Sendable {
+    /// WeChat has nothing below these, so a path there that has no route is a misspelling of ours.
+    static let reservedPrefixes = [
         "/token/", "/ticket/", "/jssdk/", "/status/", "/history/", "/metrics/", "/operate/", "/internal/",
     ]
 
-    let method: HTTPRequest.Method
-    let path: String
-    let audience: Audience
-    /// The names that the query may have.
-    let parameters: [String]
-    let handler: Handler
+    let all: [Route]
+    private let dropIn: DropInController
 
     init(
-        _ method: HTTPRequest.Method,
-        _ path: String,
-        _ audience: Audience,
-        _ parameters: [String],
-        _ handler: @escaping Handler
+        tokens: TokenController,
+        signatures: SignatureController,
+        dropIn: DropInController,
+        health: HealthController,
+        status: StatusController,
+        operate: OperateController,
+        peers: PeerController
     ) {
-        (self.method, self.path, self.audience) = (method, path, audience)
-        (self.parameters, self.handler) = (parameters, handler)
+        self.dropIn = dropIn
+        let reader = Route.Audience.client(.read)
+        let observer = Route.Audience.client(.observe)
+        all = [
+            Route(.get, "/token", for: reader, parameters: ["appid"], read: tokens.token),
+            Route(.post, "/token/refresh", for: .client(.refresh), use: tokens.report),
+            Route(.get, "/ticket", for: reader, parameters: ["appid", "type"], read: tokens.ticket),
+            Route(.get, "/jssdk/config", for: reader, parameters: ["appid", "url", "type"], use: signatures.signPage),
+            Route(
+                .get,
+                "/card/signature",
+                for: reader,
+                parameters: ["appid", "card_id", "code", "openid"],
+                use: signatures.signCard
+            ),
+
+            Route(.get, "/cgi-bin/token", for: .sdk, read: dropIn.token),
+            Route(
+                .post,
+                "/cgi-bin/stable_token",
+                for: .sdk,
+                read: dropIn.stableTokenFromMemory,
+                use: dropIn.stableToken
+            ),
+            Route(.get, "/cgi-bin/gettoken", for: .sdk, read: dropIn.weComToken),
+            Route(.get, "/cgi-bin/ticket/getticket", for: .sdk, read: dropIn.ticket),
+            Route(.get, "/cgi-bin/ticket/get", for: .sdk, read: dropIn.ticket),
+            Route(.get, "/cgi-bin/get_jsapi_ticket", for: .sdk, read: dropIn.weComTicket),
+
+            Route(.get, "/livez", for: .anyone, use: health.liveness),
+            Route(.get, "/readyz", for: .anyone, use: health.readiness),
+            Route(.get, "/health", for: .anyone, use: health.readiness),
+            Route(.get, "/leader", for: .anyone, use: health.leadership),
+            Route(.get, "/openapi.yaml", for: .anyone) { _, _ in EmbeddedFiles.openAPI },
+
+            Route(.get, "/", for: observer) { _, _ in EmbeddedFiles.statusPage },
+            Route(.get, "/status", for: observer, parameters: ["search", "sort", "page", "limit"], use: status.status),
+            Route(.get, "/history", for: observer, parameters: ["appid", "limit"], use: status.history),
+            Route(.get, "/metrics", for: observer, parameters: ["apps"], use: status.metrics),
+            Route(.post, "/operate/step-down", for: .client(.operate), use: operate.stepDown),
+            Route(.post, "/operate/refresh", for: .client(.operate), use: operate.forceRefresh),
+
+            Route(.post, Peers.path, for: .peer, use: peers.answer),
+        ]
     }
 
-    /// HAProxy's health check uses OPTIONS by default.
-    var allowedMethods: [HTTPRequest.Method] {
-        method != .get ? [method] : audience == .anyone ? [.get, .head, .options] : [.get, .head]
+    /// Whether a request's target has a route, with its slashes ignored.
+    func contains(target: String) -> Bool {
+        let segments = target.prefix { $0 != "?" && $0 != "#" }.split(separator: "/")
+        return all.contains { $0.path.split(separator: "/") == segments }
     }
 
-    /// Programs join base URLs carelessly, but paths that a proxy may want to block have only one spelling.
-    var ignoresExtraSlashes: Bool {
-        audience != .client(.observe) && audience != .client(.operate) && path != Peers.path
+    func makeRouter(gatekeeper: Gatekeeper, gateway: Gateway) -> RouterResponder<RouteContext> {
+        let router = Router(context: RouteContext.self)
+        router.add(middleware: GatewayMiddleware(gateway: gateway, gatekeeper: gatekeeper, knownPaths: all.map(\.path)))
+        for route in all {
+            let group = router.group()
+            if route.path == "/token" {
+                group.add(middleware: WechatyMiddleware(dropIn: dropIn))
+            }
+            group.add(middleware: AccessMiddleware(route: route, gatekeeper: gatekeeper))
+            // With the wrong method, a request must get 405 here rather than go to the gateway.
+            for method in CheckedHead.methods {
+                group.on(RouterPath(route.path), method: method) { try await route.handler($0, $1) }
+            }
+        }
+        return router.buildResponder()
     }
 }

@@ -84,7 +84,8 @@ package struct WeChatAPI: Sendable {
         before deadline: ContinuousClock.Instant,
         _ make: (HTTPURL) -> CurlRequest
     ) async throws(CurlError) -> CurlResponse {
-        try await route.call(for: app, with: client, before: deadline, make: make) { stream throws(CurlError) in
+        try await route.call(to: WeChatRoute.Destination(of: app), with: client, before: deadline, make: make) {
+            stream throws(CurlError) in
             try await stream.readAll(limit: 256 << 10)
         }.response
     }

@@ -5,6 +5,24 @@ import Synchronization
 
 /// The way to WeChat and WeCom: their domains, the proxy, and which domain answered last.
 package final class WeChatRoute: Sendable {
+    /// Whose servers a call goes to.
+    package enum Destination: Equatable, Sendable {
+        case weChat
+        case weCom
+        /// An app's `base-url`, such as a private WeCom.
+        case own(baseURL: String)
+
+        package init(of app: App) {
+            if let baseURL = app.baseURL {
+                self = .own(baseURL: baseURL)
+            } else {
+                self = app.line == .wecom ? .weCom : .weChat
+            }
+        }
+
+        fileprivate var isOwn: Bool { self != .weChat && self != .weCom }
+    }
+
     private let domains: [HTTPURL]
     private let wecom: HTTPURL
     private let proxy: Secret?
@@ -30,20 +48,20 @@ package final class WeChatRoute: Sendable {
     /// The next domain is tried only if no connection was made. After no answer or an error page, the next call starts
     /// with another domain. If the request `isRelayed`, a status below 500 is its caller's doing and no error page.
     package func call(
-        for app: App,
+        to destination: Destination,
         with client: CurlClient,
         before deadline: ContinuousClock.Instant,
         isRelayed: Bool = false,
         make: (HTTPURL) -> CurlRequest,
         finish: (CurlStream) async throws(CurlError) -> CurlResponse
     ) async throws(CurlError) -> (response: CurlResponse, stream: CurlStream) {
-        var untried = try servers(for: app)
+        var untried = try servers(of: destination)
         while true {
             let domain = untried.removeFirst()
             var request = make(domain)
             request.caFile = caFile
             // The proxy leads out of the network, and would see the secret in a plain request.
-            let isInHouse = app.baseURL != nil && domain.address.isPrivate
+            let isInHouse = destination.isOwn && domain.address.isPrivate
             request.proxy = isInHouse ? nil : proxy
             // Leave time for the response and for other domains, but allow for one lost packet.
             request.connectTimeout = min(request.connectTimeout, max(.seconds(1), (deadline - .now) / 3))
@@ -62,12 +80,12 @@ package final class WeChatRoute: Sendable {
     }
 
     /// In the order in which to try them; an app with a server of its own never falls back to WeChat's.
-    private func servers(for app: App) throws(CurlError) -> [HTTPURL] {
-        if let own = app.baseURL {
+    private func servers(of destination: Destination) throws(CurlError) -> [HTTPURL] {
+        if case .own(let own) = destination {
             guard let url = try? HTTPURL(own) else { throw CurlError(.request, "the app's base-url is not a URL") }
             return [url]
         }
-        if app.line == .wecom { return [wecom] }
+        if destination == .weCom { return [wecom] }
         let first = preferred.withLock { $0 }
         return Array(domains[first...] + domains[..<first])
     }

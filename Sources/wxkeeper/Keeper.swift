@@ -35,9 +35,7 @@ final class Keeper: Sendable {
             let store = try FileStore(folder: configuration.node.state, logger: logger)
             node = try NodeService(configuration, store: store, secret: store.secret, logger: logger)
         }
-        // Callers must not take the descriptors that Redis, WeChat and the gateway need.
-        var limits = ConnectionLimits()
-        limits.count = min(limits.count, descriptorLimit - min(descriptorLimit / 2, 1200))
+        let limits = ConnectionLimits(usesTLS: configuration.node.tls != nil, descriptors: descriptorLimit)
         let formerSecret = configuration.cluster == nil ? nil : FileStore.secret(in: configuration.node.state)
         server = try KeeperServer(
             configuration,

@@ -45,9 +45,9 @@ import WeChatSimulator
             let lines = "HTTP/1.1 403 Not Today\r\nX-Empty:\r\nx-twice: 1\r\nx-twice: 2\r\nX-Wxkeeper-Node: z\r\n"
             let head = Array("\(early)\(lines)X-Name: ".utf8) + nameInGBK
             try relay.wechat.answer("get", bytes: head + Array("\r\nContent-Length: 2\r\n\r\nno".utf8))
-            let answer = try await relay.call("get", "| iconv -f GBK -t UTF-8")
+            let answer = try await relay.call("get")
             #expect(answer.hasPrefix("HTTP/1.1 403 Not Today\r\n"))
-            #expect(answer.contains("X-Empty: \r\nx-twice: 1\r\nx-twice: 2\r\nX-Name: 文件\r\n"))
+            #expect(answer.contains("X-Empty: \r\nx-twice: 1\r\nx-twice: 2\r\nX-Name: %CE%C4%BC%FE\r\n"))
             #expect(!answer.contains("X-Early"))
             #expect(!answer.contains("X-Wxkeeper-Node: z"))
         }

@@ -6,6 +6,7 @@ import NIOCore
 import TestSupport
 import Testing
 
+@testable import KeeperHTTP
 @testable import KeeperServer
 
 @Suite struct AccessTests {
@@ -30,7 +31,7 @@ import Testing
                 #expect(try await wire.ask(http("GET /token?appid=wx1", key: "shop-key")).status == 200)
                 #expect(try await wire.ask(http("GET \(target)", key: key)).status == status, "\(target)")
             }
-            #expect(s.server.refusals == [401: 4, 403: 5, 429: 0])
+            #expect(s.server.log.refusalCounts == [401: 4, 403: 5, 429: 0])
             #expect(s.log.lines.count { $0.contains("code=key-unknown") } == 1)
             #expect(!s.log.lines.joined().contains("shop-kez"))
         }
@@ -92,9 +93,9 @@ import Testing
         ) { s in
             // Use up the next hour, so that the test does not depend on the machine's speed.
             _ = s.server.limiter.wait(
-                for: try #require(s.server.access.client(id: "slow")),
+                for: try #require(s.server.directory.value.client(id: "slow")),
                 .reads,
-                at: .now() + .hours(1)
+                at: .now + .seconds(3600)
             )
             for target in own { #expect(try await s.get(target, key: "slow-key").status == 429) }
             for target in dropIn { #expect(try await s.get(target).errcode == 45_011) }
@@ -109,13 +110,13 @@ import Testing
     @Test func theLimiterAllowsABurstAndThenTheRate() {
         var client = Client(defaultKey: Secret("key"))
         client.limits.reads = 10
-        let (limiter, start) = (RateLimiter(), NIODeadline.now())
-        func admitted(_ kind: RateLimiter.Kind, after seconds: TimeAmount) -> Int {
+        let (limiter, start) = (RateLimiter(), ContinuousClock.now)
+        func admitted(_ kind: RateLimiter.Kind, after seconds: Duration) -> Int {
             (0..<1000).count { _ in limiter.wait(for: client, kind, at: start + seconds) == nil }
         }
         #expect([.reads, .reports, .calls].map { admitted($0, after: .zero) } == [10, 400, 1000])
         #expect(limiter.wait(for: client, .reads, at: start) == .milliseconds(100))
-        #expect([.milliseconds(300), .hours(1)].map { admitted(.reads, after: $0) } == [3, 10])
+        #expect([.milliseconds(300), .seconds(3600)].map { admitted(.reads, after: $0) } == [3, 10])
     }
 
     @Test func aReloadAppliesToOpenConnections() async throws {

@@ -6,6 +6,7 @@ import ServiceLifecycle
 import TestSupport
 import Testing
 
+@testable import KeeperHTTP
 @testable import KeeperServer
 
 @Suite struct ConnectionTests {
@@ -21,13 +22,13 @@ import Testing
         return [
             (read, 200, true), ("\r\n\r\n\r\n" + read, 200, true), (http("HEAD /token", key: "shop-key"), 200, true),
             (http("GET http://other/token", key: "shop-key"), 200, true), (with("X-Empty:", "X-Name: 商城"), 200, true),
-            (http(post, body: read), 200, true), (http(post, upgrade, body: read), 200, true),
+            (http(post, body: read), 200, true), (http(post, upgrade, body: read), 200, false),
             (
                 http(post, chunked) + "\(String(read.utf8.count, radix: 16));x\r\n\(read)\r\n0\r\nX: y\r\n\r\n", 200,
                 true
             ),
-            (http("GET /token", key: "shop-key", upgrade), 200, true), (with("Connection: not-close"), 200, true),
-            (with("Proxy-Connection: upgrade", "Upgrade: h2c"), 200, true),
+            (http("GET /token", key: "shop-key", upgrade), 200, false), (with("Connection: not-close"), 200, true),
+            (with("Proxy-Connection: upgrade", "Upgrade: h2c"), 200, false),
             (with("Connection: TE, Close"), 200, false), (read.replacing("1.1", with: "1.0"), 200, false),
             (http("POST /token/refresh", ["Content-Length: 9999"]), 401, false),
             (read.replacing("\r\n", with: "\n"), 505, false), ("GET /x HTTP/1.1\r\nHost: n\r\nX: " + read, 400, false),
@@ -53,31 +54,32 @@ import Testing
         try await TestServer.with { s in
             for (request, status, goesOn) in Self.corpus {
                 let (wire, label) = (try await s.connect(), Comment(rawValue: request.prefix(120).debugDescription))
-                var bytes = ByteBuffer(string: request + http("GET /token", key: "corp-key"))
+                let following = http("GET /token", key: "corp-key")
+                var bytes = ByteBuffer(string: goesOn ? request : request + following)
                 while inPieces, goesOn, let piece = bytes.readSlice(length: 3) {
                     try await wire.channel.writeAndFlush(piece)
                 }
                 wire.channel.writeAndFlush(bytes, promise: nil)
                 #expect(try await wire.reply(hasBody: !request.hasPrefix("HEAD")).status == status, label)
+                if goesOn { wire.write(following) }
                 let next = try? await wire.reply()
                 #expect(goesOn ? next?.status == 200 && next?["appid"] == "hr" : next == nil, label)
             }
         }
     }
 
-    @Test func pipelinedAnswersKeepTheirOrderEvenAfterAHalfClose() async throws {
+    @Test func aRequestBehindASlowOneEndsTheConnectionAfterTheFirstAnswer() async throws {
         try await TestServer.with { s in
             s.provider.with { $0.isHolding = true }
             let wire = try await s.connect()
-            wire.write(
-                Self.report + String(repeating: http("GET /token", key: "corp-key") + http("GET /token"), count: 50)
-            )
+            wire.write(Self.report + String(repeating: http("GET /token", key: "corp-key"), count: 50))
             try await eventually("the report") { s.provider.with { !$0.requests.isEmpty } }
             try await wire.channel.close(mode: .output)
             s.provider.with { $0.isHolding = false }
-            #expect(try await wire.reply()["refreshed"] == "false")
-            for _ in 0..<50 { #expect(try await [wire.reply()["appid"], wire.reply()["errcode"]] == ["hr", "401"]) }
-            try await wire.closed()
+            let first = try await wire.reply()
+            #expect(first["refreshed"] == "false")
+            #expect(first.header("Connection") == "close")
+            #expect((try? await wire.reply()) == nil)
         }
     }
 
@@ -99,47 +101,35 @@ import Testing
             let wire = try await s.connect()
             try await wire.channel.setOption(.autoRead, value: false).get()
             wire.write(String(repeating: Self.read, count: 100))
-            try await eventually("the server to give up") { s.server.readCount > 0 && s.server.connectionCount == 0 }
-            #expect(s.server.readCount < 25)
+            try await eventually("the server to give up") {
+                s.server.tokens.readCount > 0 && s.server.connections.count == 0
+            }
+            #expect(s.server.tokens.readCount < 25)
         }
     }
 
-    @Test(arguments: ["nothing", "head", "body"])
-    func strangersMakeRoomWithinOneMemoryLimit(unfinished: String) async throws {
-        let filler = String(repeating: "x", count: 4000)
-        let body = http(Self.post, ["X: \(filler)", "Content-Length: 4001"]) + filler
-        let start = ["head": "GET /\(filler) HTTP/1.1\r\nX: \(filler)", "body": body][unfinished] ?? ""
+    @Test(arguments: ["", "GET /", http(post, ["Content-Length: 4000"])])
+    func strangersMakeRoomForAClient(unfinished: String) async throws {
         var limits = ConnectionLimits()
-        (limits.memory, limits.head, limits.transfer) = (20 * 16 << 10, .hours(1), .hours(1))
+        limits.count = 16
         try await TestServer.with(limits: limits) { s in
             let regular = try await s.connect()
             #expect(try await regular.ask(Self.read).status == 200)
             var crowd: [Wire] = []
             for _ in 0..<40 {
                 crowd.append(try await s.connect())
-                if !start.isEmpty { crowd.last?.write(start) }
+                crowd.last?.write(unfinished)
             }
-            try await eventually("evictions") { crowd.count { $0.channel.isActive } < (start.isEmpty ? 20 : 14) }
+            try await eventually("evictions") { crowd.count { $0.channel.isActive } < 16 }
             #expect(try await regular.ask(Self.read).status == 200)
             #expect(try await s.get("/livez").status == 200)
         }
     }
 
-    @Test func anAnsweredHeadStillCountsAsMemory() async throws {
-        var limits = ConnectionLimits()
-        limits.memory = 320 << 10
-        try await TestServer.with(limits: limits) { s in
-            var crowd: [Wire] = []
-            for _ in 0..<10 {
-                crowd.append(try await s.connect())
-                _ = try await crowd.last?.ask(http("GET /livez", ["X: " + String(repeating: "x", count: 8000)]))
-            }
-            try await eventually("evictions") { crowd.count { $0.channel.isActive } <= 6 }
-        }
-    }
-
     @Test func aNewConnectionGetsInAtTheLimit() async throws {
-        try await TestServer.with(limits: ConnectionLimits(count: 4)) { s in
+        var limits = ConnectionLimits()
+        limits.count = 4
+        try await TestServer.with(limits: limits) { s in
             var wires: [Wire] = []
             for _ in 0..<20 {
                 wires.append(try await s.connect())

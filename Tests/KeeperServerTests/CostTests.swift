@@ -1,3 +1,4 @@
+import Basics
 import Glibc
 import KeeperMessages
 import NIOCore

@@ -10,7 +10,9 @@ import Testing
 import WeChatAPI
 import WeChatSimulator
 
+@testable import KeeperHTTP
 @testable import KeeperServer
+@testable import WeChatGateway
 
 private let message = "/cgi-bin/message/custom/send?access_token=bot-key"
 private let hello = #"{"touser":"u","msgtype":"text","text":{"content":"hello"}}"#
@@ -39,11 +41,20 @@ private let hello = #"{"touser":"u","msgtype":"text","text":{"content":"hello"}}
 
     @Test func `what is not allowed gets WeChat's errcode and a log line, and never reaches WeChat`() async throws {
         try await withSimulator { node, wechat in
-            let key = try #require(node.server.access.client(id: "bot")?.keys.first)
-            let expired = Pass(app: "wx1", client: "bot", expiry: 1).signed(for: key, with: node.provider.secret)
-            let foreign = Pass(app: "wx1", client: "bot", expiry: .max).signed(
-                for: key,
-                with: ClusterSecret(Secret("other"), cluster: "test")
+            let key = try #require(node.server.directory.value.client(id: "bot")?.keys.first)
+            let ownKey = node.provider.secret.passKey
+            let otherKey = ClusterSecret(Secret("other"), cluster: "test").passKey
+            let expired = PassIssuer.sign(
+                Pass(app: "wx1", client: "bot", expiry: 1),
+                clientKey: key,
+                app: nil,
+                with: ownKey
+            )
+            let foreign = PassIssuer.sign(
+                Pass(app: "wx1", client: "bot", expiry: .max),
+                clientKey: key,
+                app: nil,
+                with: otherKey
             )
             let credentials: [String: Int] = try await [
                 wechat.token(of: "wx1") ?? "": 40001, expired: 42001, foreign: 42001, "shop-key": 48001,
@@ -84,26 +95,25 @@ private let hello = #"{"touser":"u","msgtype":"text","text":{"content":"hello"}}
     @Test func `one client fills neither the log nor the metrics`() async throws {
         try await withSimulator { node, _ in
             let wire = try await node.connect()
-            wire.write((0..<110).map { http("GET /cgi-bin/media/\($0)", key: "bot-key") }.joined())
-            wire.write(String(repeating: http("GET /a/b?access_token=far-key"), count: 200))
-            for _ in 0..<310 { _ = try await wire.reply() }
-            #expect(node.server.gatewayState.counts.count == 101 && node.log.lines.count < 200)
+            for number in 0..<110 { _ = try await wire.ask(http("GET /cgi-bin/media/\(number)", key: "bot-key")) }
+            for _ in 0..<200 { _ = try await wire.ask(http("GET /a/b?access_token=far-key")) }
+            #expect(node.server.gateway.callCounts.count == 101 && node.log.lines.count < 200)
         }
     }
 
-    @Test func `a small call in flight books little, outlasts strangers and delays a shutdown`() async throws {
+    @Test func `a call in flight outlasts strangers and delays a shutdown`() async throws {
         var limits = ConnectionLimits()
-        limits.memory = 80 << 10
+        limits.count = 4
         try await withRawWeChat("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}", limits: limits) { node in
             let wire = try await node.connect()
             wire.write(http("POST \(message)", ["Content-Length: 2", "X: " + String(repeating: "x", count: 4000)]))
-            try await eventually("the call") { node.server.gatewayState.callsInFlight == 1 }
+            try await eventually("the call") { node.server.gateway.callsInFlight == 1 }
             var crowd: [Wire] = []
             for _ in 0..<10 { crowd.append(try await node.connect()) }
             try await eventually("evictions") { crowd.count { $0.channel.isActive } < 4 }
             let shutdown = Task {
                 try await node.server.waitForCalls()
-                return node.server.gatewayState.callsInFlight
+                return node.server.gateway.callsInFlight
             }
             try await Task.sleep(for: .seconds(2.5))
             #expect(try await wire.ask("{}").body == "{}")
@@ -140,7 +150,7 @@ private let hello = #"{"touser":"u","msgtype":"text","text":{"content":"hello"}}
 
     @Test func `a pass ends with the key that fetched it`() async throws {
         try await withSimulator { node, _ in
-            var configuration = node.server.access.configuration
+            var configuration = node.server.directory.value.configuration
             let bot = try #require(configuration.clients.firstIndex { $0.id == "bot" })
             configuration.clients[bot].keys += Client(defaultKey: Secret("new-key")).keys
             node.server.reload(configuration)
@@ -183,7 +193,8 @@ private let hello = #"{"touser":"u","msgtype":"text","text":{"content":"hello"}}
             #expect(try await attempts(after: .error(-1)) == 1)
             #expect(try await attempts(after: .status(502)) == 1)
             #expect(try await attempts(after: .error(42001)) == 2)
-            let current = try node.server.reading(AppID("wx1")).credential
+            let current = try node.server.tokens.reading(of: node.server.directory.value.configuration.apps[0])
+                .credential
             node.provider.with { $0.answer = .token(current, time: .origin, refreshed: false, stillValid: true) }
             #expect(try await attempts(after: .error(40001)) == 1)
         }
@@ -235,7 +246,7 @@ private let hello = #"{"touser":"u","msgtype":"text","text":{"content":"hello"}}
             try await Task.sleep(for: .seconds(1))
             stream = nil
             try await eventually("the call's end") {
-                node.server.gatewayState.callsInFlight == 0 && wechat.calls.last?.end != nil
+                node.server.gateway.callsInFlight == 0 && wechat.calls.last?.end != nil
             }
             #expect(wechat.calls.last?.ending == .abandoned)
         }
@@ -342,7 +353,7 @@ private let hello = #"{"touser":"u","msgtype":"text","text":{"content":"hello"}}
     private func withSimulator(_ body: (TestServer, SimulatorServer) async throws -> Void) async throws {
         try await SimulatorServer.run(apps: [SimulatedApp(id: "wx1", secret: TestServer.appSecret)]) { wechat in
             try await TestServer.with(yaml("base-url: '\(wechat.url)'")) { node in
-                let configuration = node.server.access.configuration
+                let configuration = node.server.directory.value.configuration
                 _ = try await WeChatAPI(WeChatRoute(configuration)).fetch(
                     configuration.apps[0],
                     .stable,

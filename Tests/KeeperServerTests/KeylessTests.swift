@@ -4,7 +4,9 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
+@testable import KeeperHTTP
 @testable import KeeperServer
+@testable import WeChatGateway
 
 private let userInfo = "/sns/userinfo?access_token=of-a-user&openid=u"
 private let robot = "/cgi-bin/webhook/send?key=of-a-robot"
@@ -95,7 +97,7 @@ private let both = TestServer.client("bot", "apps: [wx1], can: [call, login]")
         try await TestServer.withWeChat(both) { node, _ in
             // Use up the next hour, so that the test does not depend on the machine's speed.
             let flooder = try #require(IPAddress("10.0.0.1"))
-            for _ in 1...200 { _ = node.server.gatewayState.keylessCalls.admits(flooder, at: .now + .seconds(3600)) }
+            for _ in 1...200 { _ = node.server.gateway.keylessCalls.limiter.admits(flooder, at: .now + .seconds(3600)) }
             #expect(try await node.get(userInfo, headers: ["X-Forwarded-For: 10.0.0.1"]).errcode == 45011)
             #expect(try await node.get(userInfo, headers: ["X-Forwarded-For: 10.0.0.2"]).errcode == 40001)
         }

@@ -9,6 +9,7 @@ import Testing
 
 @testable import KeeperConfiguration
 @testable import KeeperCore
+@testable import KeeperHTTP
 @testable import KeeperServer
 
 struct ObservationTests {
@@ -93,20 +94,21 @@ struct ObservationTests {
         try await TestServer.with { server in
             let (started, start) = AsyncStream<Void>.makeStream()
             let gate = DispatchSemaphore(value: 0)
-            async let blocker = server.server.renderQueue.run(for: nil) {
+            let slot = try #require(server.server.renderQueue.slots.take(for: "blocker"))
+            async let blocker = server.server.renderQueue.render(in: slot) {
                 start.finish()
                 _ = gate.wait(timeout: .now() + 60)
                 return Response(status: .ok)
             }
             for await _ in started {}
             try await withThrowingTaskGroup(of: Int.self) { group in
-                for _ in 0...32 { group.addTask { try await server.get("/status", key: "watcher-key").status } }
+                for _ in 0...16 { group.addTask { try await server.get("/status", key: "watcher-key").status } }
                 #expect(try await group.next() == 429)
                 for path in ["/token", "/readyz"] { #expect(try await server.get(path, key: "shop-key").status == 200) }
                 gate.signal()
                 for try await status in group { #expect(status == 200) }
             }
-            _ = try await blocker
+            _ = await blocker
         }
     }
 
@@ -169,7 +171,7 @@ struct ObservationTests {
     @Test func openAPIMatchesTheRouteTable() async throws {
         try await TestServer.with { server in
             let paths = try await YAMLParser(Array(server.get("/openapi.yaml").body.utf8)).document()["paths"]
-            let routes = server.server.routes.filter { $0.path != Peers.path }
+            let routes = server.server.routes.all.filter { $0.path != Peers.path }
             // The gateway answers the paths that have a row in its own table.
             let passedOn = ["/sns/jscode2session", "/sns/oauth2/access_token"]
             #expect(paths?.members.map(\.key).sorted() == (routes.map(\.path) + passedOn).sorted())

@@ -5,6 +5,7 @@ import TestSupport
 import Testing
 
 @testable import KeeperCore
+@testable import KeeperHTTP
 @testable import KeeperServer
 
 @Suite struct TokenTests {
@@ -19,7 +20,7 @@ import Testing
             #expect(
                 ["X-Wxkeeper-Node", "X-Wxkeeper-Epoch", "Cache-Control"].map(fast.header) == ["a", "7", "no-store"]
             )
-            #expect(s.server.readCount == 2)
+            #expect(s.server.tokens.readCount == 2)
         }
     }
 

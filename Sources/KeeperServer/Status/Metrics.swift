@@ -1,36 +1,6 @@
 import Basics
-import HummingbirdCore
 import KeeperCore
 import KeeperNode
-
-extension KeeperServer {
-    /// `GET /metrics`: names the 100 troubled credentials that expire first or, with `apps=all`, every one.
-    func metrics(_ request: Request, _ context: ServerContext) async throws -> Response {
-        let namesAll = try context.choice("apps", among: ["ill", "all"]) == "all"
-        return try await renderQueue.run(for: context.client) { [self] in
-            let status = provider.snapshot.status(at: provider.now)
-            var metrics = Metrics()
-            metrics.add(status)
-            metrics.add(status.apps, namingAll: namesAll, name: context.name)
-            metrics.add(provider.measurements)
-            metrics.add("reads_total", "Tokens and tickets served.", readCount)
-            metrics.add("refused_total", "Requests refused, by HTTP status.", by: "status", refusals)
-            metrics.add("gateway_calls_total", "Calls passed on to WeChat, repeats included.", for: gatewayState.counts)
-            {
-                (["app": $0.key.app, "path": $0.key.path, "errcode": $0.key.errcode], $0.value)
-            }
-            let ids = gatewayState.counts.keys.map(\.app) + (namesAll ? status.apps.map(\.app.rawValue) : [])
-            let apps = Set(ids).sorted().compactMap(context.access.app)
-            metrics.add("app_info", "Always 1; names the apps of gateway calls.", for: apps) {
-                (["app": $0.id.rawValue, "name": $0.name], 1)
-            }
-            metrics.add("gateway_calls_in_flight", "Calls being passed on right now.", gatewayState.callsInFlight)
-            metrics.add("connections", "Open connections.", connectionCount)
-            metrics.add("certificate_left_seconds", "Time until node.tls expires.", certificateLeft?.wholeSeconds)
-            return Response(Array(metrics.text.utf8), type: "text/plain; version=0.0.4; charset=utf-8")
-        }
-    }
-}
 
 /// Prometheus's text format; a name that ends in `_total` is a counter.
 struct Metrics {
@@ -75,7 +45,7 @@ struct Metrics {
         text += "# HELP wxkeeper_\(name) \(help)\n# TYPE wxkeeper_\(name) \(type)\n"
     }
 
-    fileprivate mutating func add(_ status: NodeStatus) {
+    mutating func add(_ status: NodeStatus) {
         let health = status.health
         add("info", "Always 1; the label is the node's name.", by: "node", [health.node: 1])
         add("ready", "Whether callers should be sent to this node.", health.isReady ? 1 : 0)
@@ -94,7 +64,7 @@ struct Metrics {
         add("alarms", "Current alarms; only the leader has those about apps.", by: "kind", alarms)
     }
 
-    fileprivate mutating func add(_ apps: [AppStatus], namingAll: Bool, name: (AppID) -> String?) {
+    mutating func add(_ apps: [AppStatus], namingAll: Bool, name: (AppID) -> String?) {
         var states: [String: [String: Int]] = [:]
         var leastLeft: [String: Int] = [:]
         for app in apps {
@@ -121,7 +91,7 @@ struct Metrics {
         addEach("credential_rotations_today", "Renewals in the current 24 hours.", value: \.rotationsToday)
     }
 
-    fileprivate mutating func add(_ counts: Measurements) {
+    mutating func add(_ counts: Measurements) {
         add("ticks_total", "Heartbeats sent to Redis.", counts.heartbeats.count)
         add("renewals_failed_total", "Heartbeats that failed.", counts.failedHeartbeats)
         add("terms_total", "Terms won, by how the previous one ended.", by: "before", counts.terms)

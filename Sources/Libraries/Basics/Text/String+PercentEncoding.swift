@@ -3,19 +3,7 @@ private let uppercaseHexDigits = Array("0123456789ABCDEF".utf8)
 extension StringProtocol {
     /// Returns the text with `%XX` for every byte that is neither unreserved nor in `kept`.
     package func percentEncoded(keeping kept: String = "") -> String {
-        let bytes = Array(utf8)
-        var encoded: [UInt8] = []
-        encoded.reserveCapacity(bytes.count)
-        for byte in bytes {
-            if byte.isUnreserved || kept.utf8.contains(byte) {
-                encoded.append(byte)
-            } else {
-                encoded.append(UInt8(ascii: "%"))
-                encoded.append(uppercaseHexDigits[Int(byte >> 4)])
-                encoded.append(uppercaseHexDigits[Int(byte & 0x0F)])
-            }
-        }
-        return String(utf8: encoded)
+        String(percentEncoding: Array(utf8)) { $0.isUnreserved || kept.utf8.contains($0) }
     }
 
     /// The text with its `%XX` escapes resolved.
@@ -26,7 +14,29 @@ extension StringProtocol {
     }
 }
 
+extension Sequence<UInt8> {
+    /// The bytes as text, with `%XX` for every one that is not ASCII.
+    package var percentEncodingNonASCII: String {
+        String(percentEncoding: Array(self)) { $0 < 0x80 }
+    }
+}
+
 extension String {
+    fileprivate init(percentEncoding bytes: [UInt8], keeping isKept: (UInt8) -> Bool) {
+        var encoded: [UInt8] = []
+        encoded.reserveCapacity(bytes.count)
+        for byte in bytes {
+            if isKept(byte) {
+                encoded.append(byte)
+            } else {
+                encoded.append(UInt8(ascii: "%"))
+                encoded.append(uppercaseHexDigits[Int(byte >> 4)])
+                encoded.append(uppercaseHexDigits[Int(byte & 0x0F)])
+            }
+        }
+        self.init(utf8: encoded)
+    }
+
     init(percentEncoded bytes: ArraySlice<UInt8>, plusIsSpace: Bool) {
         let needsDecoding = bytes.contains { $0 == UInt8(ascii: "%") || $0 == UInt8(ascii: "+") }
         guard needsDecoding else {

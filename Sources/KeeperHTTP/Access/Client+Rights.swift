@@ -1,0 +1,26 @@
+import Basics
+import HTTPTypes
+package import KeeperConfiguration
+package import KeeperCore
+package import KeeperMessages
+
+extension Client {
+    /// The one client that stands for all who show the app's AppSecret; nil unless this is it and `drop-in` allows that.
+    package init?(appSecret text: String, of app: App) {
+        guard app.takesSecretAsKey, Crypto.isEqual(app.secret.reveal().utf8, text.utf8) else { return nil }
+        self.init(defaultKey: app.secret)
+        id = "appsecret:\(app.id)"
+        apps = [app.id]
+        rights = [.read, .refresh, .login]
+    }
+
+    /// Throws 403 unless the client has the right.
+    package func require(_ right: Right) throws(Failure) {
+        guard can(right) else { throw refusal(.rightMissing(client: id, right: right.rawValue)) }
+    }
+
+    /// The 403 for something that this client may not do.
+    package func refusal(_ message: Message, errcode: Int? = nil) -> Failure {
+        Failure(.forbidden, message, client: id, errcode: errcode)
+    }
+}

@@ -1,0 +1,146 @@
+package import Basics
+import FoundationEssentials
+package import KeeperConfiguration
+package import KeeperCore
+
+/// The clients and apps of one configuration, indexed for requests; a reload replaces it as a whole.
+///
+/// Callers without a key get this far, so every lookup bounds its input. Names that are not ASCII are turned away
+/// before they are hashed, which takes Swift seconds for a few thousand combining marks.
+package final class Directory: Sendable {
+    /// A client, and the one of its keys that was shown.
+    package struct KeyHolder: Sendable {
+        package let client: Client
+        package let key: Client.Key
+    }
+
+    /// Why a client does not get the app that it means.
+    package enum AppRefusal: Error {
+        /// It may use several of the apps that it could mean.
+        case ambiguous
+        /// There is no such app; only a client of all apps is told so.
+        case notKept
+        /// The app is not one of the client's, whether or not it exists.
+        case notAllowed
+    }
+
+    private static let maxKeyBytes = 2048
+
+    package let configuration: Configuration
+    private let holdersByDigest: [[UInt8]: KeyHolder]
+    private let clientsByID: [String: Client]
+    private let appIndicesByID: [String: Int]
+    private let appIndicesByCorporation: [String: [Int]]
+    private let networksByRight: [Client.Right: Set<Network>]
+
+    package init(_ configuration: Configuration) {
+        var holdersByDigest: [[UInt8]: KeyHolder] = [:]
+        var clientsByID: [String: Client] = [:]
+        var networksByRight: [Client.Right: Set<Network>] = [:]
+        for client in configuration.clients {
+            clientsByID[client.id] = client
+            for key in client.keys {
+                holdersByDigest[key.digest] = KeyHolder(client: client, key: key)
+            }
+            let networks = client.networks.isEmpty ? Network.allPrivate : client.networks
+            for right in client.rights {
+                networksByRight[right, default: []].formUnion(networks)
+            }
+        }
+
+        var appIndicesByID: [String: Int] = [:]
+        var appIndicesByCorporation: [String: [Int]] = [:]
+        for (index, app) in configuration.apps.enumerated() {
+            appIndicesByID[app.id.rawValue] = index
+            if let corporation = app.corporation {
+                appIndicesByCorporation[corporation, default: []].append(index)
+            }
+        }
+
+        self.configuration = configuration
+        self.holdersByDigest = holdersByDigest
+        self.clientsByID = clientsByID
+        self.networksByRight = networksByRight
+        self.appIndicesByID = appIndicesByID
+        self.appIndicesByCorporation = appIndicesByCorporation
+    }
+
+    // MARK: Apps
+
+    package func app(id: String) -> App? {
+        guard id.isASCII, let index = appIndicesByID[id] else { return nil }
+        return configuration.apps[index]
+    }
+
+    /// The WeCom applications with this `corpid`.
+    package func apps(ofCorporation id: String) -> [App] {
+        guard id.isASCII, let indices = appIndicesByCorporation[id] else { return [] }
+        return indices.map { configuration.apps[$0] }
+    }
+
+    /// The app with this id if the client may use it; without an id, the client's only app.
+    package func app(id: String?, for client: Client) throws(AppRefusal) -> App {
+        guard let id = id ?? onlyApp(of: client)?.rawValue else { throw .ambiguous }
+        let candidates = app(id: id).map { [$0] } ?? []
+        return try app(among: candidates, for: client)
+    }
+
+    /// The one of the candidates that the client may use; every path asks here whether a client may use an app.
+    package func app(among candidates: [App], for client: Client) throws(AppRefusal) -> App {
+        let mayUseAllApps = client.apps == nil
+        if candidates.isEmpty, mayUseAllApps { throw .notKept }
+        let allowed = candidates.filter { client.mayUse($0.id) }
+        guard let app = allowed.first else { throw .notAllowed }
+        guard allowed.count == 1 else { throw .ambiguous }
+        return app
+    }
+
+    private func onlyApp(of client: Client) -> AppID? {
+        if let apps = client.apps {
+            return apps.count == 1 ? apps.first : nil
+        }
+        return configuration.apps.count == 1 ? configuration.apps[0].id : nil
+    }
+
+    // MARK: Clients
+
+    package func client(id: String) -> Client? {
+        id.isASCII ? clientsByID[id] : nil
+    }
+
+    /// Whose key this is, unless it has expired; a key that was read from a file may end in a newline.
+    package func holder(ofKey key: String) -> KeyHolder? {
+        guard let holder = holderEvenIfExpired(ofKey: key.trimmed) else { return nil }
+        return holder.key.hasExpired ? nil : holder
+    }
+
+    /// The client behind an `Authorization` header.
+    package func client(for authorization: Authorization) -> Client? {
+        guard let client = holder(ofKey: authorization.key)?.client else { return nil }
+        if let id = authorization.basicUser, !id.hasSameBytes(as: client.id) { return nil }
+        return client
+    }
+
+    /// Whether this is a client's key, even one that has expired.
+    package func knows(key: String) -> Bool {
+        holderEvenIfExpired(ofKey: key) != nil
+    }
+
+    /// Whether a client with this right has the address in its `from`, or has no `from` and the address is private.
+    package func hasClient(at address: IPAddress, with right: Client.Right) -> Bool {
+        networksByRight[right, default: []].contains { $0.contains(address) }
+    }
+
+    private func holderEvenIfExpired(ofKey key: String) -> KeyHolder? {
+        guard key.utf8.count <= Self.maxKeyBytes else { return nil }
+        return holdersByDigest[Crypto.sha256(key.utf8)]
+    }
+}
+
+extension Client.Key {
+    /// Whether its `until` has passed.
+    package var hasExpired: Bool {
+        guard let expiry else { return false }
+        return Double(expiry) <= Date.now.timeIntervalSince1970
+    }
+}

@@ -1,0 +1,68 @@
+package import Basics
+package import KeeperConfiguration
+import KeeperMessages
+
+/// Where a request comes from, and the directory as it was when the request arrived.
+package struct Requester: Sendable {
+    /// The caller's address, as far as it can be believed.
+    package struct Origin {
+        package let address: IPAddress
+        /// Whether that address says in `X-Forwarded-For` that it speaks for somebody else, and is not trusted.
+        package let isUntrustedProxy: Bool
+    }
+
+    private static let maxProxies = 16
+
+    package let directory: Directory
+    package let connection: Connection
+    /// All `X-Forwarded-For` headers as one list.
+    private let forwardedFor: String?
+
+    package init(on connection: Connection, forwardedFor: String?, directory: Directory) {
+        self.connection = connection
+        self.forwardedFor = forwardedFor
+        self.directory = directory
+    }
+
+    /// The caller's address, behind any trusted proxies.
+    package var address: IPAddress { origin.address }
+
+    /// Each proxy appends the address that it saw, so the list is believed from its end while a trusted proxy wrote it.
+    package var origin: Origin {
+        var address = connection.peerAddress
+        guard let forwardedFor else { return Origin(address: address, isUntrustedProxy: false) }
+        guard !forwardedFor.isEmpty else { return Origin(address: address, isUntrustedProxy: true) }
+
+        var hops = ArraySlice(forwardedFor.utf8)
+        for _ in 0..<Self.maxProxies {
+            if hops.isEmpty { return Origin(address: address, isUntrustedProxy: false) }
+            guard isTrustedProxy(address) else { return Origin(address: address, isUntrustedProxy: true) }
+            let comma = hops.lastIndex(of: UInt8(ascii: ","))
+            let lastHop = comma.map { hops[($0 + 1)...] } ?? hops
+            address = Self.address(inHop: lastHop)
+            hops = hops[..<(comma ?? hops.startIndex)]
+        }
+        return Origin(address: .unspecified, isUntrustedProxy: true)
+    }
+
+    /// Takes the request for this client's, whose key or pass it has shown.
+    /// - Throws: 403 unless the client's `from` allows the caller's address.
+    package func accept(as client: Client) throws(Failure) {
+        // Most clients have no `from`, and finding the address takes time.
+        guard client.networks.isEmpty || client.mayConnect(from: address) else {
+            throw client.refusal(.addressNotAllowed(client: client.id, address: address))
+        }
+        connection.noteUse(by: client)
+    }
+
+    private func isTrustedProxy(_ address: IPAddress) -> Bool {
+        directory.configuration.node.trustedProxies.contains { $0.contains(address) }
+    }
+
+    /// Some load balancers add the port.
+    private static func address(inHop bytes: ArraySlice<UInt8>) -> IPAddress {
+        let hop = String(utf8: bytes).trimmed.printable()
+        if let address = IPAddress(hop) { return address }
+        return HostPort(hop, defaultPort: 1).flatMap { IPAddress($0.host) } ?? .unspecified
+    }
+}

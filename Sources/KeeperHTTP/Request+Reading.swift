@@ -1,0 +1,60 @@
+import Basics
+package import HTTPTypes
+package import HummingbirdCore
+package import KeeperMessages
+import NIOCore
+
+extension Request {
+    /// The language in which the caller wants to read errors.
+    package var language: Language { Language(tag: headers[.acceptLanguage]) }
+
+    /// Whether a browser may have sent it on behalf of another site's page.
+    package var mayBeCrossSite: Bool {
+        if let site = headers[.secFetchSite] {
+            return site != "same-origin" && site != "none"
+        }
+        // Over plain HTTP, browsers send no Sec-Fetch-Site.
+        if let page = headers[.origin] ?? headers[.referer] {
+            return URLParts(page)?.hosts.lowercased() != head.authority?.lowercased()
+        }
+        // A page can hide where it is, but an HTML form cannot send JSON.
+        let looksLikeForm = headers[.contentType]?.hasPrefix("application/json") == false
+        return looksLikeForm && uri.path.hasPrefix("/operate/")
+    }
+
+    /// The whole body; throws 413 if it has more than `maxBytes`, and 415 if it is compressed.
+    package func collectBody(maxBytes: Int) async throws(Failure) -> [UInt8] {
+        if let encoding = headers[.contentEncoding], !encoding.equalsIgnoringCase("identity") {
+            throw Failure(.unsupportedMediaType, .unsupportedHTTP(name: "Content-Encoding"))
+        }
+        let announcedBytes = headers[.contentLength].map { Int($0) ?? .max } ?? 0
+        guard announcedBytes <= maxBytes, let bytes = try? await body.collect(upTo: maxBytes) else {
+            throw Failure(.contentTooLarge, .bodyTooLarge(maxBytes: maxBytes))
+        }
+        return Array(buffer: bytes)
+    }
+
+    /// The body of a POST that may have its key there; empty for any other method.
+    package func collectKeylessBody() async throws(Failure) -> [UInt8] {
+        guard method == .post else { return [] }
+        return try await collectBody(maxBytes: RequestParameters.maxKeylessBodyBytes)
+    }
+
+    /// The members of a JSON body, which may be left out; throws 400 for anything else, or for a member not in `known`.
+    package func collectJSON(members known: [String]) async throws(Failure) -> RequestParameters {
+        let body = try await collectBody(maxBytes: RequestParameters.maxBodyBytes)
+        if body.isEmpty { return RequestParameters() }
+        guard let members = RequestParameters(json: body) else {
+            throw Failure(.badRequest, .jsonRequired(members: known))
+        }
+        try members.check(against: known)
+        return members
+    }
+}
+
+extension HTTPField.Name {
+    package static let forwarded = Self("Forwarded")!
+    package static let secFetchSite = Self("Sec-Fetch-Site")!
+    package static let xForwardedFor = Self("X-Forwarded-For")!
+    package static let xRealIP = Self("X-Real-IP")!
+}

@@ -1,0 +1,94 @@
+import Basics
+import HTTPTypes
+import KeeperHTTP
+import KeeperMessages
+import NIOHTTP1
+import NIOHTTPTypesHTTP1
+
+/// The head of a request, after the checks that NIO's decoder leaves to us.
+struct CheckedHead {
+    static let maxTargetBytes = 4096
+    /// Of all names and values together.
+    static let maxHeaderBytes = 8192
+    static let maxHeaderCount = 100
+    /// The methods that reach the router; others get 501.
+    static let methods: [HTTPRequest.Method] = [.get, .head, .post, .put, .patch, .delete, .options]
+
+    /// The target is a path with its query, and all header values are ASCII.
+    ///
+    /// So later code may compare these strings freely: Swift takes seconds for a few thousand combining marks.
+    private(set) var head: HTTPRequestHead
+    private(set) var contentLength = 0
+    private(set) var isChunked = false
+    private(set) var expectsContinue = false
+    private(set) var offersUpgrade = false
+
+    /// Throws if the head is too large, asks for what we do not support, or is ambiguous (RFC 9112).
+    init(_ head: HTTPRequestHead) throws(Failure) {
+        self.head = head
+        try checkHeaders()
+        guard head.uri.utf8.count <= Self.maxTargetBytes else { throw Failure(.uriTooLong, .headTooLarge) }
+        guard let method = try? HTTPRequest.Method(head.method), Self.methods.contains(method) else {
+            throw Failure(.notImplemented, .unsupportedHTTP(name: head.method.rawValue))
+        }
+        if head.uri.utf8.first != UInt8(ascii: "/") {
+            self.head.uri = try Self.pathAndQuery(ofAbsoluteTarget: head.uri)
+        }
+    }
+
+    /// Looks at each header once, since every read of a token pays for it.
+    private mutating func checkHeaders() throws(Failure) {
+        var byteCount = 0
+        var hostCount = 0
+        var authorizationCount = 0
+        var isASCII = true
+        for (name, value) in head.headers {
+            byteCount += name.utf8.count + value.utf8.count
+            isASCII = isASCII && value.isASCII
+            if name.equalsIgnoringCase("host") {
+                hostCount += 1
+            } else if name.equalsIgnoringCase("authorization") {
+                authorizationCount += 1
+            } else if name.equalsIgnoringCase("upgrade") {
+                offersUpgrade = true
+            } else if name.equalsIgnoringCase("content-length") {
+                contentLength = Int(value.trimmed) ?? .max
+            } else if name.equalsIgnoringCase("transfer-encoding") {
+                try noteTransferEncoding(value)
+            } else if name.equalsIgnoringCase("expect") {
+                try noteExpectation(value)
+            }
+        }
+
+        guard byteCount <= Self.maxHeaderBytes else { throw Failure(.requestHeaderFieldsTooLarge, .headTooLarge) }
+        guard authorizationCount <= 1 else { throw Failure(.badRequest, .notOnce(name: "Authorization")) }
+        let mayLackHost = head.version == .http1_0 && hostCount == 0
+        guard hostCount == 1 || mayLackHost else { throw Failure(.badRequest, .notOnce(name: "Host")) }
+        if !isASCII {
+            head.headers = HTTPHeaders(head.headers.map { name, value in (name, value.isASCII ? value : "?") })
+        }
+    }
+
+    private mutating func noteTransferEncoding(_ value: String) throws(Failure) {
+        guard value.trimmed.equalsIgnoringCase("chunked"), head.version == .http1_1, !isChunked else {
+            throw Failure(.notImplemented, .unsupportedHTTP(name: "Transfer-Encoding"))
+        }
+        isChunked = true
+    }
+
+    private mutating func noteExpectation(_ value: String) throws(Failure) {
+        guard value.trimmed.equalsIgnoringCase("100-continue") else {
+            throw Failure(.expectationFailed, .unsupportedHTTP(name: "Expect"))
+        }
+        expectsContinue = head.version == .http1_1
+    }
+
+    /// A program that takes us for its proxy sends the whole URL (RFC 9112, 3.2.2).
+    private static func pathAndQuery(ofAbsoluteTarget target: String) throws(Failure) -> String {
+        for scheme in ["http://", "https://"] where target.utf8.starts(with: scheme.utf8) {
+            let rest = target.utf8.dropFirst(scheme.utf8.count).drop { !"/?".utf8.contains($0) }
+            if rest.first == UInt8(ascii: "/") { return String(utf8: rest) }
+        }
+        throw Failure(.badRequest, .malformedRequest)
+    }
+}

@@ -1,0 +1,28 @@
+import NIOCore
+
+/// How many connections a node keeps, and how long it waits for them.
+package struct ConnectionLimits: Sendable {
+    /// Descriptors that callers must leave to Redis, WeChat and the gateway.
+    private static let reservedDescriptors = 1200
+
+    /// The most connections at a time.
+    var count: Int
+    /// Longer than the 600 s of cloud load balancers, so that they never reuse a connection that we are closing.
+    var idle = TimeAmount.seconds(620)
+    /// For a TLS handshake, and for the head of a request from its first byte.
+    var head = TimeAmount.seconds(10)
+    /// For a small body as a whole, and for any progress of a response or of a refused upload.
+    var transfer = TimeAmount.seconds(30)
+    /// For any progress of an upload to WeChat.
+    var upload = TimeAmount.seconds(30)
+
+    /// The limits of a process that may open `descriptors` files.
+    ///
+    /// A connection's buffers, head and body are each bounded, so this count also bounds the memory of them all.
+    /// TLS doubles what one connection can hold.
+    package init(usesTLS: Bool = false, descriptors: Int = 65_536) {
+        let allowedByMemory = usesTLS ? 2048 : 4096
+        let allowedByDescriptors = descriptors - min(descriptors / 2, Self.reservedDescriptors)
+        count = min(allowedByMemory, allowedByDescriptors)
+    }
+}

@@ -1,0 +1,42 @@
+import Basics
+import FoundationEssentials
+import KeeperCore
+import NIOHTTP1
+import Synchronization
+
+/// The headers that every response gets, whoever made it.
+final class StandardHeaders: Sendable {
+    private struct FormattedDate {
+        let second: Int
+        let text: String
+    }
+
+    private let node: NodeName
+    private let latestDate = Mutex<FormattedDate?>(nil)
+
+    init(node: NodeName) {
+        self.node = node
+    }
+
+    func add(to headers: inout HTTPHeaders) {
+        headers.reserveCapacity(headers.count + 5)
+        // Hummingbird has already dated the responses of the router.
+        if !headers.contains(name: "Date") {
+            headers.add(name: "Date", value: date)
+        }
+        headers.add(name: "X-Wxkeeper-Node", value: node.rawValue)
+        headers.add(name: "Cache-Control", value: "no-store")
+        headers.add(name: "X-Content-Type-Options", value: "nosniff")
+    }
+
+    private var date: String {
+        let now = Date.now
+        let second = Int(now.timeIntervalSince1970)
+        return latestDate.withLock { latest in
+            if let latest, latest.second == second { return latest.text }
+            let text = now.httpDate
+            latest = FormattedDate(second: second, text: text)
+            return text
+        }
+    }
+}

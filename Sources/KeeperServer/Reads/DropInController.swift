@@ -1,0 +1,199 @@
+import Basics
+import HTTPTypes
+import HummingbirdCore
+import KeeperConfiguration
+import KeeperCore
+import KeeperHTTP
+import KeeperMessages
+import WeChatGateway
+
+/// WeChat's own paths, for SDKs that only get another base URL: the same parameters, leniency and errcodes.
+///
+/// `secret` is a client key, or the AppSecret where the app allows it. A client that can `call` gets a pass instead of
+/// the token. Unlike at WeChat, only a client of all apps learns which apps exist.
+struct DropInController: Sendable {
+    /// Who has asked for the token of which app.
+    private struct Login {
+        let app: App
+        let client: Client
+        /// Nil if the caller has shown the AppSecret.
+        let keyHolder: Directory.KeyHolder?
+    }
+
+    /// WeChat says 7200 however old a ticket is, and SDKs rely on that: silenceper subtracts 1500 and fails on what is
+    /// left, and PowerWeChat subtracts 500 and takes a negative time to mean for ever.
+    private static let minTicketSeconds: Int64 = 1800
+    /// Only some of WeChat's answers have these members, and some SDKs take any `errcode` in the others for a failure.
+    private static let successMembers = #""errcode":0,"errmsg":"ok","#
+
+    let tokens: Tokens
+    let passes: PassIssuer
+    let callers: Callers
+    let limiter: RateLimiter
+
+    // MARK: Tokens
+
+    /// `GET` or `POST /cgi-bin/token`.
+    func token(_ request: ReadRequest) throws(Failure) -> JSONResponse {
+        try grant(logIn(with: request.parameters, from: request.requester))
+    }
+
+    /// WeCom's `GET /cgi-bin/gettoken`, where the secret alone says which application is meant.
+    func weComToken(_ request: ReadRequest) throws(Failure) -> JSONResponse {
+        let parameters = try request.parameters
+        let apps = request.requester.directory.apps(ofCorporation: try parameters.require("corpid", errcode: 41_002))
+        let secret = try parameters.require("corpsecret", errcode: 41_004)
+        let login = try logIn(to: apps, secret: secret, wrongSecretErrcode: 40_001, from: request.requester)
+        return try grant(login, startingWith: Self.successMembers)
+    }
+
+    /// `POST /cgi-bin/stable_token`; nil with `force_refresh`, which has to wait for the leader.
+    func stableTokenFromMemory(_ request: ReadRequest) throws(Failure) -> JSONResponse? {
+        let (parameters, isForced) = try stableTokenParameters(of: request)
+        if isForced { return nil }
+        return try grant(logIn(with: parameters, from: request.requester))
+    }
+
+    /// `POST /cgi-bin/stable_token`; `force_refresh` reports the current token, and never reaches WeChat.
+    func stableToken(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+        let read = try await ReadRequest(request, to: "/cgi-bin/stable_token", context: context)
+        let (parameters, isForced) = try stableTokenParameters(of: read)
+        let login = try logIn(with: parameters, from: context.requester)
+        // A pass does not depend on the token, so its holder has nothing to report.
+        if isForced, !login.client.can(.call) {
+            try login.client.require(.refresh)
+            try limiter.admit(login.client, .reports)
+            let current = try tokens.reading(of: login.app).credential.fingerprint
+            _ = try await tokens.refresh(
+                login.app,
+                because: .report(current),
+                for: login.client,
+                from: context.requester
+            )
+        }
+        return Response(try grant(login))
+    }
+
+    private func stableTokenParameters(of request: ReadRequest) throws(Failure) -> (RequestParameters, isForced: Bool) {
+        guard request.method == .post else { throw .weChat(43_002, .wrongMethod(allowed: "POST")) }
+        let parameters = RequestParameters(json: request.body)
+        let forceRefresh = parameters?["force_refresh"]?.printable().lowercased() ?? "false"
+        guard let parameters, ["true", "1", "false", "0"].contains(forceRefresh) else {
+            let message = Message.jsonRequired(members: ["grant_type", "appid", "secret", "force_refresh (true/false)"])
+            throw .weChat(request.body.isEmpty ? 44_002 : 47_001, message)
+        }
+        return (parameters, isForced: forceRefresh == "true" || forceRefresh == "1")
+    }
+
+    private func logIn(with parameters: RequestParameters, from requester: Requester) throws(Failure) -> Login {
+        let app = requester.directory.app(id: try parameters.require("appid", errcode: 41_002))
+        guard parameters["grant_type"]?.hasSameBytes(as: "client_credential") == true else {
+            throw .weChat(40_002, .wrongGrantType)
+        }
+        let secret = try parameters.require("secret", errcode: 41_004)
+        return try logIn(to: app.map { [$0] } ?? [], secret: secret, wrongSecretErrcode: 40_125, from: requester)
+    }
+
+    /// Finds the one of `apps` that the secret opens. A key that lacks a right counts as a wrong secret.
+    private func logIn(
+        to apps: [App],
+        secret: String,
+        wrongSecretErrcode errcode: Int,
+        from requester: Requester
+    ) throws(Failure) -> Login {
+        guard let keyHolder = requester.directory.holder(ofKey: secret) else {
+            for app in apps {
+                guard let client = Client(appSecret: secret, of: app) else { continue }
+                try requester.accept(as: client)
+                return Login(app: app, client: client, keyHolder: nil)
+            }
+            throw Failure(.unauthorized, .secretUnknown, errcode: errcode)
+        }
+
+        let client = keyHolder.client
+        do {
+            try requester.accept(as: client)
+            try client.require(client.can(.call) ? .call : .read)
+        } catch {
+            throw client.refusal(error.message, errcode: errcode)
+        }
+        try limiter.admit(client, .reads)
+
+        do {
+            return Login(
+                app: try requester.directory.app(among: apps, for: client),
+                client: client,
+                keyHolder: keyHolder
+            )
+        } catch {
+            switch error {
+            case .notKept: throw .weChat(40_013, .appNotKept)
+            case .notAllowed: throw client.refusal(.appNotAllowed(client: client.id), errcode: errcode)
+            case .ambiguous: throw client.refusal(.keyAmbiguous(client: client.id), errcode: errcode)
+            }
+        }
+    }
+
+    private func grant(_ login: Login, startingWith members: String = "") throws(Failure) -> JSONResponse {
+        if login.client.can(.call), let keyHolder = login.keyHolder {
+            let pass = passes.issue(for: login.app, to: keyHolder)
+            return JSONResponse(#"{\#(members)"access_token":"\#(pass)","expires_in":\#(PassIssuer.announcedSeconds)}"#)
+        }
+        let reading = try tokens.serve(login.app)
+        let token = JSON.quoted(reading.credential.token.secret)
+        let json = #"{\#(members)"access_token":\#(token),"expires_in":\#(reading.expiresIn)}"#
+        return JSONResponse(json, epoch: reading.credential.epoch)
+    }
+
+    // MARK: Tickets
+
+    /// `GET /cgi-bin/ticket/getticket`, and WeCom's `GET /cgi-bin/ticket/get`.
+    func ticket(_ request: ReadRequest) throws(Failure) -> JSONResponse {
+        let parameters = try request.parameters
+        return try ticket(named: parameters["type"], for: request, parameters: parameters)
+    }
+
+    /// WeCom's `GET /cgi-bin/get_jsapi_ticket`.
+    func weComTicket(_ request: ReadRequest) throws(Failure) -> JSONResponse {
+        try ticket(named: TicketType.jsapi.rawValue, for: request, parameters: request.parameters)
+    }
+
+    private func ticket(
+        named name: String?,
+        for request: ReadRequest,
+        parameters: RequestParameters
+    ) throws(Failure) -> JSONResponse {
+        let app = try app(openedBy: parameters.require("access_token", errcode: 41_001), for: request)
+        let reading: Reading
+        do {
+            reading = try tokens.serve(app, ticket: app.ticketType(named: name))
+        } catch {
+            let isCallersMistake = error.status != .serviceUnavailable
+            throw isCallersMistake ? .weChat(40_097, error.message) : error
+        }
+        let ticket = JSON.quoted(reading.credential.token.secret)
+        let seconds = max(reading.expiresIn, Self.minTicketSeconds)
+        let json = #"{\#(Self.successMembers)"ticket":\#(ticket),"expires_in":\#(seconds)}"#
+        return JSONResponse(json, epoch: reading.credential.epoch)
+    }
+
+    /// Tickets are for whoever holds one of our tokens, a pass, or a key that can `call`.
+    private func app(openedBy accessToken: String, for request: ReadRequest) throws(Failure) -> App {
+        let directory = request.requester.directory
+        if let id = tokens.owner(of: Token(accessToken)), let app = directory.app(id: id.rawValue) { return app }
+
+        let isPass = accessToken.utf8.starts(with: Pass.prefix.utf8)
+        guard isPass || directory.holder(ofKey: accessToken)?.client.can(.call) == true else {
+            // 40001 makes an SDK fetch another token.
+            throw .weChat(40_001, .tokenUnknown)
+        }
+        let caller = try callers.caller(showing: accessToken, from: request.requester)
+        let client = caller.client
+        try limiter.admit(client, .reads)
+        guard client.can(.read) || client.mayCall(path: request.path) else {
+            throw client.refusal(.pathNotAllowed(client: client.id, path: request.path))
+        }
+        if let app = caller.passApp { return app }
+        return try directory.app(id: request.query["from_appid"], calledBy: client)
+    }
+}

@@ -1,0 +1,57 @@
+import Basics
+import HummingbirdCore
+import KeeperCore
+import KeeperHTTP
+
+/// What business servers come for: tokens and tickets, and the report of a dead token.
+struct TokenController: Sendable {
+    private static let maxReportedTokenBytes = 8192
+
+    let tokens: Tokens
+    let limiter: RateLimiter
+
+    /// `GET /token`.
+    func token(_ request: ReadRequest) throws(Failure) -> JSONResponse {
+        let app = try request.requester.directory.app(named: request.query["appid"], by: request.client)
+        return response(with: try tokens.serve(app), as: "access_token", of: app)
+    }
+
+    /// `GET /ticket`.
+    func ticket(_ request: ReadRequest) throws(Failure) -> JSONResponse {
+        let app = try request.requester.directory.app(named: request.query["appid"], by: request.client)
+        let type = try app.ticketType(named: request.query["type"])
+        return response(with: try tokens.serve(app, ticket: type), as: "ticket", of: app)
+    }
+
+    /// `POST /token/refresh`: the caller says that WeChat refused this token.
+    func report(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+        let client = try context.requireClient()
+        let body = try await request.collectJSON(members: ["appid", "access_token"])
+        let app = try context.app(named: body["appid"])
+        let token = Token(try body.require("access_token", maxBytes: Self.maxReportedTokenBytes))
+        try limiter.admit(client, .reports)
+
+        let reason = RefreshRequest.Reason.report(tokens.fingerprint(of: token))
+        let result = try await tokens.refresh(app, because: reason, for: client, from: context.requester)
+        var verdict = #","refreshed":\#(result.wasRefreshed)"#
+        if result.isStillValid {
+            verdict += #","still_valid":true"#
+        }
+        return Response(response(with: result.reading, as: "access_token", of: app, adding: verdict))
+    }
+
+    /// Written by hand, because `JSONEncoder` would cost more than all the rest of a read.
+    /// - Parameter members: more of them, each after a comma.
+    private func response(
+        with reading: Reading,
+        as name: String,
+        of app: App,
+        adding members: String = ""
+    ) -> JSONResponse {
+        let appid = JSON.quoted(app.id.rawValue)
+        let secret = JSON.quoted(reading.credential.token.secret)
+        let stale = reading.isStale ? #","stale":true"# : ""
+        let json = #"{"appid":\#(appid),"\#(name)":\#(secret),"expires_in":\#(reading.expiresIn)\#(members)\#(stale)}"#
+        return JSONResponse(json, epoch: reading.credential.epoch)
+    }
+}

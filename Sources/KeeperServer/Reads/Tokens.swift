@@ -1,0 +1,155 @@
+import Basics
+import HTTPTypes
+import KeeperConfiguration
+import KeeperCore
+import KeeperHTTP
+import KeeperMessages
+import KeeperNode
+import Logging
+import Synchronization
+import WeChatGateway
+
+/// The node's tokens and tickets as handlers need them: whatever goes wrong is a `Failure` for the caller.
+final class Tokens: Sendable {
+    /// What came of a refresh that found a token.
+    struct RefreshResult {
+        let reading: Reading
+        let wasRefreshed: Bool
+        /// Whether WeChat says that the reported token still works.
+        let isStillValid: Bool
+    }
+
+    private let provider: any Provider
+    private let logger: Logger
+    private let served = Atomic(0)
+
+    init(provider: any Provider, logger: Logger) {
+        self.provider = provider
+        self.logger = logger
+    }
+
+    /// How many answers held a token, a ticket or a signature.
+    var readCount: Int { served.load(ordering: .relaxed) }
+
+    /// The app's token or ticket; throws 503 with the reason and the time of the next try if there is none.
+    func reading(of app: App, ticket: TicketType? = nil) throws(Failure) -> Reading {
+        let id = ticket.map(app.id.ticket) ?? app.id
+        switch provider.read(id) {
+        case .token(let reading):
+            return reading
+        case .missing(let obstacle, let wait):
+            throw Self.unavailable(id, of: app, cause: obstacle?.message, wait: wait, status: .serviceUnavailable)
+        case .unknownApp:
+            throw Failure(.notFound, .appNotKept)
+        }
+    }
+
+    /// Like `reading`, and counts it as a read.
+    func serve(_ app: App, ticket: TicketType? = nil) throws(Failure) -> Reading {
+        let reading = try reading(of: app, ticket: ticket)
+        served.add(1, ordering: .relaxed)
+        return reading
+    }
+
+    /// The app that has this token, or had it so recently that it still works.
+    func owner(of token: Token) -> AppID? {
+        provider.owner(of: token)
+    }
+
+    func fingerprint(of token: Token) -> Fingerprint {
+        provider.secret.fingerprint(of: token)
+    }
+
+    /// Asks the leader for another token, and waits for it for at most `Schedule.longestWait`.
+    func refresh(
+        _ app: App,
+        because reason: RefreshRequest.Reason,
+        for client: Client,
+        from requester: Requester
+    ) async throws(Failure) -> RefreshResult {
+        let trace = Crypto.randomBytes(8).hex
+        switch await provider.refresh(RefreshRequest(app: app.id, reason: reason, trace: trace), isForwarded: false) {
+        case .token(let credential, _, let wasRefreshed, let isStillValid):
+            if wasRefreshed {
+                let metadata: Logger.Metadata = [
+                    "audit": .stringConvertible(true),
+                    "client": "\(client.id)",
+                    "address": "\(requester.address)",
+                    "app.id": "\(app.id)",
+                    "app.name": "\(app.name)",
+                    "request": "\(trace)",
+                    "token.fingerprint": "\(credential.fingerprint)",
+                ]
+                logger.log(.refreshedForClient, metadata: metadata)
+            }
+            return RefreshResult(reading: try reading(of: app), wasRefreshed: wasRefreshed, isStillValid: isStillValid)
+        case .tooSoon(let wait):
+            throw Failure(.tooManyRequests, .refreshTooSoon(wait: wait), retryAfter: wait)
+        case .refused(let cause, let wait):
+            throw Self.unavailable(app.id, of: app, cause: cause.message, wait: wait, status: .badGateway)
+        case .unreachable(let cause, let wait):
+            throw Self.unavailable(app.id, of: app, cause: cause.message, wait: wait, status: .serviceUnavailable)
+        case .noLeader: throw Self.busy(.refreshNoLeader)
+        case .timedOut: throw Self.busy(.refreshTimedOut)
+        case .tooManyWaiting: throw Self.busy(.refreshQueueFull)
+        case .unknownApp: throw Self.busy(.refreshAppUnknown)
+        }
+    }
+
+    private static func busy(_ message: Message) -> Failure {
+        Failure(.serviceUnavailable, message, retryAfter: .seconds(1))
+    }
+
+    private static func unavailable(
+        _ id: AppID,
+        of app: App,
+        cause: Message?,
+        wait: Duration,
+        status: HTTPResponse.Status
+    ) -> Failure {
+        let message = Message.tokenUnavailable(id, app: app.label, wait: wait, cause: cause)
+        return Failure(status, message, errcode: cause?.errcode, retryAfter: wait)
+    }
+}
+
+extension Tokens: TokenSource {
+    private static let maxFetchWait = Duration.seconds(5)
+    private static let fetchPollInterval = Duration.milliseconds(50)
+
+    func token(of app: App) async throws(Failure) -> Credential {
+        let deadline = ContinuousClock.now + Self.maxFetchWait
+        // A token that is missing without a reason is being fetched right now.
+        while case .missing(nil, _) = provider.read(app.id), .now < deadline, !Task.isCancelled {
+            try? await Task.sleep(for: Self.fetchPollInterval)
+        }
+        return try reading(of: app).credential
+    }
+
+    func replacement(for refused: Credential, of app: App, client: Client, from requester: Requester) async -> Token? {
+        if let token = token(of: app, otherThan: refused.token) { return token }
+        // Not counted against `limits.reports`: the refusal is WeChat's, and the leader asks once for all.
+        _ = try? await refresh(app, because: .report(refused.fingerprint), for: client, from: requester)
+        return token(of: app, otherThan: refused.token)
+    }
+
+    func noteAddressRefusal(_ failure: FetchFailure?, of app: AppID) {
+        provider.noteAddressRefusal(failure, app: app)
+    }
+
+    private func token(of app: App, otherThan refused: Token) -> Token? {
+        guard let token = try? reading(of: app).credential.token, token != refused else { return nil }
+        return token
+    }
+}
+
+extension App {
+    /// The type with this name; throws 400 if it is not one of `known`, and 404 if the app's `tickets` do not list it.
+    func ticketType(named name: String?, among known: [TicketType] = TicketType.allCases) throws(Failure) -> TicketType
+    {
+        guard let type = known.first(where: { $0.rawValue.hasSameBytes(as: name ?? "") }) else {
+            throw Failure(.badRequest, .unknownTicketType(known: known))
+        }
+        guard tickets.contains(type) else { throw Failure(.notFound, .ticketNotKept(type, app: label)) }
+        return type
+    }
+}

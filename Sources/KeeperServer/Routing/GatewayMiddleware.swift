@@ -1,0 +1,38 @@
+import Basics
+import HTTPTypes
+import Hummingbird
+import KeeperHTTP
+import KeeperMessages
+import WeChatGateway
+
+/// Offers every request that has no route to the gateway, and answers 404 if it is not meant for WeChat either.
+struct GatewayMiddleware: RouterMiddleware {
+    let gateway: Gateway
+    let gatekeeper: Gatekeeper
+    /// For the suggestion in a 404.
+    let knownPaths: [String]
+
+    @concurrent
+    func handle(
+        _ request: Request,
+        context: RouteContext,
+        next: @concurrent (Request, RouteContext) async throws -> Response
+    ) async throws -> Response {
+        do {
+            return try await next(request, context)
+        } catch let error as HTTPError where error.status == .notFound {
+            return try await respondWithoutRoute(to: request, context: context)
+        }
+    }
+
+    private func respondWithoutRoute(to request: Request, context: RouteContext) async throws(Failure) -> Response {
+        if let response = await gateway.respond(to: request, query: context.query, from: context.requester) {
+            return response
+        }
+        // Only a client learns which paths exist.
+        let header = request.headers[.authorization]
+        _ = try gatekeeper.authenticate(header, from: context.requester, isCrossSite: request.mayBeCrossSite)
+        let suggestion = Suggestion.closest(to: request.uri.path, among: knownPaths)
+        throw Failure(.notFound, .unknownPath(suggestion: suggestion))
+    }
+}

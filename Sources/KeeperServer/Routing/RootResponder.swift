@@ -1,0 +1,49 @@
+import HTTPTypes
+import Hummingbird
+import KeeperHTTP
+import KeeperMessages
+import Logging
+import NIOCore
+
+/// Gives each request its context, hands it to the router, and turns whatever is thrown into a response.
+struct RootResponder: HTTPResponder {
+    /// All that Hummingbird knows about a request.
+    struct Context: InitializableFromSource {
+        let channel: any Channel
+        let logger: Logger
+
+        init(source: ApplicationRequestContextSource) {
+            channel = source.channel
+            logger = source.logger
+        }
+    }
+
+    let router: RouterResponder<RouteContext>
+    let connections: ConnectionTable
+    let directory: CurrentDirectory
+    let log: RequestLog
+
+    @concurrent
+    func respond(to request: Request, context: Context) async throws -> Response {
+        let channel = context.channel
+        guard let connection = connections.connection(of: channel) else { throw ChannelError.ioOnClosedChannel }
+        let requester = Requester(
+            on: connection,
+            forwardedFor: request.headers[.xForwardedFor],
+            directory: directory.value
+        )
+        let query = RequestParameters(query: (request.uri.query ?? "").utf8)
+        let source = RouteContext.Source(requester: requester, query: query, logger: context.logger)
+
+        do {
+            return try await router.respond(to: request, context: RouteContext(source: source))
+        } catch let failure as Failure {
+            log.note(failure, from: requester.address)
+            return Response(failure, to: request)
+        } catch  where channel.isActive {
+            let message = Message.internalError(error)
+            log.warn(message)
+            return Response(Failure(.internalServerError, message), to: request)
+        }
+    }
+}

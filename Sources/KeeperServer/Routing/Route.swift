@@ -1,0 +1,70 @@
+import HTTPTypes
+import HummingbirdCore
+import KeeperConfiguration
+import KeeperHTTP
+
+/// One row of the route table.
+struct Route: Sendable {
+    typealias Handler = @Sendable (Request, RouteContext) async throws -> Response
+    /// Answers from memory, and so may run on the event loop; nil leaves the request to the `Handler`.
+    typealias Read = @Sendable (ReadRequest) throws(Failure) -> JSONResponse?
+
+    enum Audience: Equatable {
+        /// Needs no key, and ignores parameters: health checkers add their own.
+        case anyone
+        /// Needs a key with this right, and refuses unknown parameters.
+        case client(Client.Right)
+        /// One of WeChat's paths: the handler checks the method and `secret`, and failures come with HTTP 200.
+        case sdk
+        /// Another node, which the handler recognizes by the seal on the body.
+        case peer
+    }
+
+    let method: HTTPRequest.Method
+    let path: String
+    let audience: Audience
+    /// The names that a client's query may have.
+    let parameters: [String]
+    let read: Read?
+    let handler: Handler
+
+    init(
+        _ method: HTTPRequest.Method,
+        _ path: String,
+        for audience: Audience,
+        parameters: [String] = [],
+        read: Read? = nil,
+        use handler: @escaping Handler
+    ) {
+        self.method = method
+        self.path = path
+        self.audience = audience
+        self.parameters = parameters
+        self.read = read
+        self.handler = handler
+    }
+
+    /// A route that always answers from memory.
+    init(
+        _ method: HTTPRequest.Method,
+        _ path: String,
+        for audience: Audience,
+        parameters: [String] = [],
+        read: @escaping @Sendable (ReadRequest) throws(Failure) -> JSONResponse
+    ) {
+        self.init(method, path, for: audience, parameters: parameters, read: read) { request, context in
+            try await Response(read(ReadRequest(request, to: path, context: context)))
+        }
+    }
+
+    var allowedMethods: [HTTPRequest.Method] {
+        guard method == .get else { return [method] }
+        // HAProxy's health check uses OPTIONS by default.
+        return audience == .anyone ? [.get, .head, .options] : [.get, .head]
+    }
+
+    /// Programs join base URLs carelessly, but paths that a proxy may want to block have only one spelling.
+    var toleratesExtraSlashes: Bool {
+        ![.client(.observe), .client(.operate), .peer].contains(audience)
+    }
+}

@@ -1,0 +1,36 @@
+import Hummingbird
+import KeeperConfiguration
+import KeeperCore
+import KeeperHTTP
+import Logging
+
+/// What a handler knows about its request: who asks, from where, and for what.
+struct RouteContext: RequestContext {
+    struct Source: RequestContextSource {
+        let requester: Requester
+        let query: RequestParameters
+        let logger: Logger
+    }
+
+    var coreContext: CoreRequestContextStorage
+    let requester: Requester
+    let query: RequestParameters
+    /// Whose key the request carries; the `AccessMiddleware` sets it on every route for clients.
+    var client: Client?
+
+    init(source: Source) {
+        coreContext = CoreRequestContextStorage(source: source)
+        requester = source.requester
+        query = source.query
+    }
+
+    func requireClient() throws(Failure) -> Client {
+        guard let client else { throw .keyMissing }
+        return client
+    }
+
+    /// The app with this name, or the client's only one; only a client of all apps learns that one does not exist.
+    func app(named name: String?) throws(Failure) -> App {
+        try requester.directory.app(named: name, by: client)
+    }
+}

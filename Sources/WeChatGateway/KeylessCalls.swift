@@ -1,0 +1,68 @@
+import Basics
+import HTTPTypes
+import HummingbirdCore
+import KeeperConfiguration
+import KeeperHTTP
+import KeeperMessages
+
+/// Calls that name no client: those with a user's token, and those to a group robot.
+///
+/// An SDK whose host was changed sends them here too. We are no open relay, so only the addresses of clients get them
+/// passed on. Everybody else is sent to WeChat, where these calls need nothing of ours.
+struct KeylessCalls: Sendable {
+    private static let rateWindow = Duration.seconds(2)
+
+    let upstream: Upstream
+    let slots: Slots
+    let log: RequestLog
+    let limiter = AddressLimiter(200, per: rateWindow)
+
+    func passOn(
+        _ request: Request,
+        to path: WeChatPath,
+        at server: WeChatPath.Server,
+        needing right: Client.Right,
+        from requester: Requester
+    ) async throws(Failure) -> Response {
+        guard let fields = Call.fields(of: request, to: path) else {
+            throw Failure(.forbidden, .malformedCall(client: nil))
+        }
+        let query = fields.filter { $0.mayBePassedOn(requester.directory) }
+        let call = Call(request, to: path, query: query, as: .keyless(server))
+
+        let address = requester.address
+        guard isOwnRequest(request, of: requester), requester.directory.hasClient(at: address, with: right) else {
+            let message = Message.keylessRedirected(address: address, right: right.rawValue)
+            log.warn(message)
+            // The body is for programs that do not follow redirects.
+            var response = Response(Failure(.temporaryRedirect, message, errcode: 48_001), to: request)
+            response.headers[.location] = url(of: call, at: server, in: requester.directory.configuration)
+            return response
+        }
+        guard limiter.admits(address) else {
+            throw Failure(.tooManyRequests, .keylessRateLimited(address: address), retryAfter: Self.rateWindow)
+        }
+
+        let slot = try requester.beginCall(in: slots, as: address.description)
+        let upload = Upload(of: request, on: requester.connection, copyingTo: nil)
+        let answer = try await upstream.send(call, upload, token: nil)
+        return Response(relaying: answer, on: requester.connection, holding: slot)
+    }
+
+    /// A proxy or a browser inside the network lends its address to strangers, so their requests do not count.
+    private func isOwnRequest(_ request: Request, of requester: Requester) -> Bool {
+        let headers = request.headers
+        // We take the caller's address only from X-Forwarded-For.
+        let hasOtherProxyHeader = headers.contains(.forwarded) || headers.contains(.xRealIP)
+        let hasUnreadOrigin = hasOtherProxyHeader && !headers.contains(.xForwardedFor)
+        // The supplied load balancers say so when they overwrite another proxy's X-Forwarded-For.
+        let hasLostOrigin = headers[.forwarded] == "for=unknown"
+        let isProxied = requester.origin.isUntrustedProxy || hasUnreadOrigin || hasLostOrigin
+        return !isProxied && !request.mayBeCrossSite
+    }
+
+    private func url(of call: Call, at server: WeChatPath.Server, in configuration: Configuration) -> String? {
+        let base = server == .weCom ? configuration.wechat.wecomURL : configuration.wechat.baseURL
+        return try? call.url(at: HTTPURL(base), token: nil).text
+    }
+}

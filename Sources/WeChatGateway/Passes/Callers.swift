@@ -1,0 +1,97 @@
+import Basics
+import HTTPTypes
+import HummingbirdCore
+package import KeeperConfiguration
+package import KeeperCore
+package import KeeperHTTP
+import KeeperMessages
+
+/// Who sends a call that needs the app's token.
+package struct Caller {
+    package let client: Client
+    /// The app of its pass; nil if it showed its key.
+    package var passApp: App?
+}
+
+/// Finds out whose pass or key a call carries.
+package struct Callers: Sendable {
+    private let passes: PassIssuer
+    private let reservedPrefixes: [String]
+    /// Counts requests with an `access_token` that is neither a key nor a pass.
+    private let realTokens = AddressLimiter(3, per: .seconds(60))
+
+    /// - Parameter reservedPrefixes: paths under which WeChat has nothing, so that a request there is no call.
+    package init(passes: PassIssuer, reservedPrefixes: [String]) {
+        self.passes = passes
+        self.reservedPrefixes = reservedPrefixes
+    }
+
+    /// The client whose key or pass stands in place of a token.
+    package func caller(showing credential: String, from requester: Requester) throws(Failure) -> Caller {
+        let directory = requester.directory
+        if let client = directory.holder(ofKey: credential)?.client {
+            try requester.accept(as: client)
+            return Caller(client: client)
+        }
+        if credential.utf8.starts(with: Pass.prefix.utf8) {
+            let (pass, client) = try passes.verify(credential, in: directory)
+            try requester.accept(as: client)
+            return Caller(client: client, passApp: try directory.app(id: pass.app, calledBy: client))
+        }
+
+        // A program that had a real token in its cache recovers on 40001. One that fetches its tokens from WeChat
+        // would bring another, without end, and use up the account's quota.
+        let address = requester.address
+        guard realTokens.admits(address) else { throw Failure(.forbidden, .realTokenAgain(address: address)) }
+        throw Failure(.unauthorized, .realToken, errcode: 40_001)
+    }
+
+    /// Nil if the request has no key or pass, or if its path looks like a misspelling of one of ours.
+    func caller(
+        of request: Request,
+        to path: WeChatPath,
+        query: RequestParameters,
+        from requester: Requester
+    ) throws(Failure) -> Caller? {
+        if reservedPrefixes.contains(where: path.hasPrefix) { return nil }
+        if let credential = query["access_token"] { return try caller(showing: credential, from: requester) }
+
+        guard let authorization = request.headers[.authorization].flatMap(Authorization.init) else { return nil }
+        guard let client = requester.directory.client(for: authorization) else { return nil }
+        // All of WeChat's paths have two segments or more; `/tokn` deserves our own 404.
+        guard path.segmentCount >= 2 else { return nil }
+        try requester.accept(as: client)
+        // A client that cannot call is told so only where it surely meant WeChat.
+        guard client.can(.call) || path.hasPrefix("/cgi-bin/") else { return nil }
+        if authorization.isBasic, mayBeBrowser(request, of: client) {
+            throw client.refusal(.basicAuthenticationRefused(client: client.id))
+        }
+        return Caller(client: client)
+    }
+
+    /// Whether a browser may have added the Basic credentials by itself.
+    ///
+    /// Once an operator has logged in to the status page, it adds them to requests from any site, and over plain HTTP
+    /// nothing says where such a request comes from. A browser also keeps a password that the page has refused.
+    private func mayBeBrowser(_ request: Request, of client: Client) -> Bool {
+        let mayUseStatusPage = client.can(.observe) || client.can(.operate)
+        let hasBrowserHeader = [.secFetchSite, .origin, .referer].contains(where: request.headers.contains)
+        let hasBrowserName = request.headers[.userAgent]?.hasPrefix("Mozilla/") == true
+        return mayUseStatusPage || hasBrowserHeader || hasBrowserName
+    }
+}
+
+extension Directory {
+    /// The app that a call is for: the one with this id, or else the client's only one; every refusal is a 403.
+    package func app(id: String?, calledBy client: Client) throws(Failure) -> App {
+        do {
+            return try app(id: id, for: client)
+        } catch {
+            switch error {
+            case .ambiguous: throw client.refusal(.appAmbiguous(client: client.id))
+            case .notKept: throw client.refusal(.appNotKept)
+            case .notAllowed: throw client.refusal(.appNotAllowed(client: client.id))
+            }
+        }
+    }
+}

@@ -1,0 +1,102 @@
+import HTTPTypes
+import HummingbirdCore
+import KeeperConfiguration
+import KeeperCore
+import KeeperHTTP
+import KeeperMessages
+import NIOCore
+import WeChatAPI
+
+/// Calls in which the caller shows a pass or its key, and we put the app's token in its place.
+struct TokenCalls: Sendable {
+    let upstream: Upstream
+    let tokens: any TokenSource
+    let slots: Slots
+    let limiter: RateLimiter
+    let log: RequestLog
+    let spool = Spool()
+
+    func passOn(
+        _ request: Request,
+        to path: WeChatPath,
+        by caller: Caller,
+        from requester: Requester
+    ) async throws(Failure) -> Response {
+        try limiter.admit(caller.client, .calls)
+        let (app, fields) = try check(request, to: path, by: caller, in: requester.directory)
+        let call = Call(request, to: path, query: fields, as: .token(app, client: caller.client))
+
+        let slot = try requester.beginCall(in: slots, as: caller.client.id)
+        let upload = Upload(of: request, on: requester.connection, copyingTo: spool)
+        defer {
+            if let warning = upload.spoolWarning {
+                log.warn(warning)
+            }
+        }
+        let answer = try await send(call, upload, for: app, client: caller.client, from: requester)
+        return Response(relaying: answer, on: requester.connection, holding: slot)
+    }
+
+    /// Repeats the call only if WeChat refused the token, only with a different one, and only once.
+    ///
+    /// WeChat checks the token before it does anything, so such a call has had no effect.
+    private func send(
+        _ call: Call,
+        _ upload: Upload,
+        for app: App,
+        client: Client,
+        from requester: Requester
+    ) async throws(Failure) -> Upstream.Answer {
+        let credential: Credential
+        do {
+            credential = try await tokens.token(of: app)
+        } catch {
+            upstream.counter.count(call, as: .notSent)
+            // Without the errcode of the failed fetch, the caller gets -1: nothing was sent.
+            throw Failure(.serviceUnavailable, error.message, retryAfter: error.retryAfter)
+        }
+
+        let first = try await upstream.send(call, upload, token: credential.token)
+        guard first.reply?.refusesToken == true else { return first }
+        guard let token = await tokens.replacement(for: credential, of: app, client: client, from: requester) else {
+            return first
+        }
+        guard upload.isRepeatable, requester.connection.channel.isActive else { return first }
+        upload.rewind()
+        return try await upstream.send(call, upload, token: token)
+    }
+
+    /// The app that the call is for, and the fields that WeChat may see; throws 403 if the client may not send it.
+    private func check(
+        _ request: Request,
+        to path: WeChatPath,
+        by caller: Caller,
+        in directory: Directory
+    ) throws(Failure) -> (app: App, fields: [QueryField]) {
+        let client = caller.client
+        guard client.can(.call) else { throw client.refusal(.mayNotCall(client: client.id)) }
+        guard let fields = Call.fields(of: request, to: path) else {
+            throw client.refusal(.malformedCall(client: client.id))
+        }
+        guard client.mayCall(path: path.text) else {
+            throw client.refusal(.pathNotAllowed(client: client.id, path: path.text))
+        }
+        if case .tokenIfNamed = path.treatment, !client.calls.contains(path.text) {
+            throw client.refusal(.pathNotNamed(client: client.id, path: path.text))
+        }
+
+        // WeChat might read a second token, or one that is spelled differently, in place of ours.
+        let ownFields = fields.filter(\.isMeantForUs)
+        let isEachOnce = Set(ownFields.map(\.name)).count == ownFields.count
+        guard isEachOnce, ownFields.allSatisfy({ QueryField.ownNames.contains($0.name) }) else {
+            throw client.refusal(.malformedCall(client: client.id))
+        }
+
+        let namedApp = ownFields.first { $0.name == "from_appid" }?.value
+        let app = try directory.app(id: namedApp ?? caller.passApp?.id.rawValue, calledBy: client)
+        if let passApp = caller.passApp, passApp.id != app.id {
+            throw client.refusal(.passForOtherApp(client: client.id, app: passApp.label))
+        }
+        return (app, fields.filter { !$0.isMeantForUs && $0.mayBePassedOn(directory) })
+    }
+}

@@ -1,0 +1,34 @@
+import Basics
+
+/// Hides an AppSecret in WeChat's answer to a login: any part of it, plain or as in a URL, in any case.
+struct SecretMask {
+    /// Short enough to catch a quotation that was cut, and too long to occur in an openid by chance.
+    private static let runLength = 8
+
+    /// Every run of that many bytes in the secret, in lower case.
+    private let runs: Set<ArraySlice<UInt8>>
+
+    init(_ secret: Secret) {
+        let spellings = [secret.reveal(), secret.reveal().percentEncoded()]
+        runs = Set(spellings.flatMap { Self.runs(in: Array($0.utf8)) })
+    }
+
+    /// The bytes with a `*` for each one that belongs to a quotation.
+    func applied(to bytes: [UInt8]) -> [UInt8] {
+        var masked = bytes
+        for run in Self.runs(in: bytes) where runs.contains(run) {
+            masked.replaceSubrange(run.indices, with: repeatElement(UInt8(ascii: "*"), count: run.count))
+        }
+        return masked
+    }
+
+    /// Whether a string, once it is percent-decoded, shows a part of the secret.
+    func findsEscapedQuotation(in text: String) -> Bool {
+        Self.runs(in: Array(text.percentDecoded.utf8)).contains(where: runs.contains)
+    }
+
+    private static func runs(in bytes: [UInt8]) -> [ArraySlice<UInt8>] {
+        let lowercased = bytes.map(\.asciiLowercased)
+        return lowercased.indices.dropLast(runLength - 1).map { lowercased[$0..<$0 + runLength] }
+    }
+}
