@@ -49,13 +49,13 @@ package struct Schedule: Equatable, Sendable {
     /// A node whose loop has not run for this long is stuck.
     package static let stuckAfter = Duration.seconds(10)
     /// The longest that a caller waits for a refresh.
-    package static let longestWait = Duration.seconds(10)
+    package static let maxRefreshWait = Duration.seconds(10)
     /// Without the store, a node fetches for itself once the last leader has not answered for this long.
     package static let answerWait = Duration.seconds(3)
     /// The period of the daily limits, and how long a vanished node stays listed.
     package static let day = Duration.seconds(86_400)
     /// The most credentials that a node works on at once.
-    package static let mostCalls = 64
+    package static let maxConcurrentSteps = 64
 
     /// The same for every `ttl`, so that a node with a long lease does not look dead to one with a short lease.
     static let tickPeriod = Duration.milliseconds(350)
@@ -65,7 +65,8 @@ package struct Schedule: Equatable, Sendable {
     static let callWindowLimit = Schedule(ttl: allowedTTL.upperBound, callTimeout: allowedCallTimeout.upperBound)
         .callWindow
     /// Records are reread in turn, because eviction and tampering do not show up as changes.
-    static let sweep = (records: 64, period: Duration.seconds(1))
+    static let sweepSize = 64
+    static let sweepPeriod = Duration.seconds(1)
     /// The store counts as away when ticks have been failing for this long, which one lost tick never does.
     static let outageAfter = Duration.milliseconds(500)
     /// A node that stands in and cannot reach WeChat asks a peer this often; a WeCom token may be about to end.
@@ -85,9 +86,9 @@ package struct Schedule: Equatable, Sendable {
     /// How long a passing observation, such as foreign data in the store, stays an alarm.
     static let alarmMemory = Duration.seconds(60)
     static let earlyDeathMemory = Duration.seconds(600)
-    static let mostWaiters = 10_000
+    static let maxWaiters = 10_000
     /// The most different tokens of one app that a follower asks the leader about at once.
-    static let mostQuestions = 64
+    static let maxQuestions = 64
     static let earlierTokens = 4
     static let failuresBeforeResigning = 3
     /// A leader that resigned takes the lease back if nobody else has after this long.
@@ -102,7 +103,7 @@ package struct Schedule: Equatable, Sendable {
 
     /// When to renew a credential; `jitter` in `0..<1` spreads apps that started together.
     func dueTime(of credential: Credential, jitter: Double) -> Instant {
-        switch credential.line {
+        switch credential.tokenType {
         case .classic: credential.expiresAt - credential.life.scaled(by: 0.55 - 0.1 * jitter)
         // WeChat renews these only in their last five minutes, so ask five seconds into that window.
         case .stable, .wecom: credential.expiresAt - min(overlap, credential.life.scaled(by: 0.5)).scaled(by: 59 / 60)
@@ -113,7 +114,7 @@ package struct Schedule: Equatable, Sendable {
     /// How soon to ask again when a credential is due and WeChat still returns it: 20 s, or 5 minutes for a ticket.
     func pollPause(for credential: Credential) -> Duration {
         let pause =
-            credential.line.isTicket
+            credential.tokenType.isTicket
             ? min(credential.life.scaled(by: 1 / 24), .seconds(300))
             : min(min(overlap, credential.life).scaled(by: 1 / 15), .seconds(20))
         return max(pause, Self.retryPause)
@@ -146,7 +147,8 @@ package struct Schedule: Equatable, Sendable {
     /// The most unplanned rotations of an app in a day; WeChat allows a new account 2000 calls.
     ///
     /// Doubt can be forged, so it must not use up what dead tokens need.
-    static let dailyRepairs = (inDoubt: 200, dead: 1000)
+    static let maxDailyRepairsInDoubt = 200
+    static let maxDailyRepairsOfDead = 1000
 
     /// The least time between two unplanned rotations of an app, and between two ordered ones (60 s).
     package var repairSpacing: Duration { min(.seconds(60), overlap.scaled(by: 0.2)) }

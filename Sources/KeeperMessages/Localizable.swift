@@ -46,6 +46,10 @@ extension AppID: Localizable {
     package func text(in language: Language) -> String { rawValue.text(in: language) }
 }
 
+extension CredentialID: Localizable {
+    package func text(in language: Language) -> String { description.text(in: language) }
+}
+
 extension NodeName: Localizable {
     package func text(in language: Language) -> String { rawValue.text(in: language) }
 }

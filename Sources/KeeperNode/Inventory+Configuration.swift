@@ -28,7 +28,7 @@ extension Inventory {
 
 extension App {
     fileprivate var settingLines: [String] {
-        var lines = ["api \(line.name)", "corpid \(corporation ?? "")", "base-url \(baseURL ?? "")"]
+        var lines = ["api \(tokenType.name)", "corpid \(corporation ?? "")", "base-url \(baseURL ?? "")"]
         lines.append("drop-in \(takesSecretAsKey)")
         lines += tickets.map { "ticket \($0.rawValue)" }
         lines += jsDomains.map { "js-domain \($0)" }

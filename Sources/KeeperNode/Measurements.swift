@@ -8,7 +8,7 @@ package struct Measurements: Sendable {
 
     // Labelled counters start at zero, or Prometheus's `increase` would miss their first event.
     package private(set) var terms = zeros(Notice.TermEnd.allCases.map(\.rawValue))
-    package private(set) var fetches = zeros(Cause.allCases.map(\.rawValue))
+    package private(set) var fetches = zeros(FetchCause.allCases.map(\.rawValue))
     package private(set) var forwardOutcomes = zeros(["token", "refused", "failed"])
     package private(set) var callOutcomes: [String: [String: Int]] = [:]
     package private(set) var heartbeats = Histogram(), calls = Histogram(), forwards = Histogram()
@@ -26,9 +26,9 @@ package struct Measurements: Sendable {
         case .lostLease: lostLeases += 1
         case .storeReplaced: storeReplacements += 1
         case .fetched(_, let credential, _): fetches[credential.cause.rawValue, default: 0] += 1
-        case .fetchFailed(_, _, _, let mayHaveRotated, _, _):
+        case .fetchFailed(let fetch):
             failedFetches += 1
-            if mayHaveRotated { unknownCalls += 1 }
+            if fetch.mayHaveRotated { unknownCalls += 1 }
         case .diedEarly: earlyDeaths += 1
         case .storedLate: storedLate += 1
         case .restored: restorations += 1
@@ -55,11 +55,14 @@ package struct Measurements: Sendable {
         case .send(.tick):
             heartbeats.note(duration)
             if case .replied(_, .failure) = event { failedHeartbeats += 1 }
-        case .call(_, .classic, _): countCall("classic")
-        case .call(_, .stable, _): countCall("stable")
-        case .call(_, .stableForced, _): countCall("stable_forced")
-        case .call(_, .wecom, _): countCall("wecom")
-        case .call(_, .ticket, _): countCall("ticket")
+        case .call(let call):
+            switch call.kind {
+            case .classic: countCall("classic")
+            case .stable: countCall("stable")
+            case .stableForced: countCall("stable_forced")
+            case .wecom: countCall("wecom")
+            case .ticket: countCall("ticket")
+            }
         case .probe: countCall("probe")
         case .forward:
             forwards.note(duration)

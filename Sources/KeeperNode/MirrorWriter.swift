@@ -30,7 +30,7 @@ final class MirrorWriter: Sendable {
 
     /// Adds apps to the queue; the loop calls this after every event, so a queue resumes as soon as the node leads.
     func update(_ apps: some Sequence<AppID>) {
-        let mirrored = apps.filter { !$0.isTicket && table.app($0)?.mirrors.isEmpty == false }
+        let mirrored = apps.filter { table.app($0)?.mirrors.isEmpty == false }
         let hasWork = pending.withLock { pending in
             pending.formUnion(mirrored)
             return !pending.isEmpty
@@ -86,7 +86,7 @@ final class MirrorWriter: Sendable {
         guard let keys = table.app(app)?.mirrors else { return nil }
         if table.hasTokenOfAnotherAccount(app) { return TokenMirror(token: nil, left: .zero, keys: keys) }
         // Otherwise the keys stay as they are: they may still hold the token of a server that we are replacing.
-        guard case .token(let reading) = table.read(app) else { return nil }
+        guard case .token(let reading) = table.read(CredentialID(app)) else { return nil }
         return TokenMirror(token: reading.credential.token, left: reading.credential.expiresAt - clock.now, keys: keys)
     }
 }

@@ -78,7 +78,7 @@ struct NodeLoop {
                 if notice == .storeReplaced { service.mirrors.updateAll() }
             // The core publishes everything after a takeover, an outage of the store and a reload.
             case .publishAll: service.mirrors.updateAll()
-            case .publish: break
+            case .publish, .unpublish: break
             }
         }
         if !observers.isEmpty {

@@ -1,4 +1,5 @@
 package import Basics
+import FoundationEssentials
 package import KeeperConfiguration
 package import KeeperCore
 import KeeperMessages
@@ -119,22 +120,25 @@ package final class NodeService: Sendable {
             } catch {
                 return .replied(to: command, .failure(error))
             }
-        case .call(let id, let kind, let deadline):
-            guard let app = table.app(id) else { return .called(id, .notSent(FetchFailure(.appRemoved))) }
-            let outcome = await weChat.fetch(app, kind, before: clock[deadline])
+        case .call(let call):
+            let id = call.credentialID
+            guard let app = table.app(id.app) else { return .called(id, .notSent(FetchFailure(.appRemoved))) }
+            let outcome = await weChat.fetch(app, call.kind, before: clock[call.deadline])
             guard case .refused(var refusal) = outcome else { return .called(id, outcome) }
-            refusal.failure = namingThisNode(refusal.failure)
+            refusal.failure = refusal.failure.naming(state.me.name)
             // A reload during the call may have brought the right secret.
-            if refusal.reaction == .stop, table.app(id) != app { refusal.reaction = .backOff }
-            if refusal.reaction != .backOff, kind != .stableForced {
-                refusal.failure.retryAfter = schedule.pause(after: refusal.reaction, failures: 1, jitter: 0)
+            if refusal.reaction == .stop, table.app(id.app) != app { refusal.reaction = .backOff }
+            if refusal.reaction != .backOff, call.kind != .stableForced {
+                let wallTime = Instant.seconds(Date.now.timeIntervalSince1970.rounded(.down))
+                refusal.failure.retryAt = wallTime + schedule.pause(after: refusal.reaction, failures: 1, jitter: 0)
             }
             return .called(id, .refused(refusal))
-        case .probe(let id, let token, let deadline):
-            guard let app = table.app(id) else { return .probed(id, .inconclusive(FetchFailure(.appRemoved))) }
-            let outcome = await weChat.probe(app, token, before: clock[deadline])
+        case .probe(let probe):
+            let id = probe.credentialID
+            guard let app = table.app(id.app) else { return .probed(id, .inconclusive(FetchFailure(.appRemoved))) }
+            let outcome = await weChat.probe(app, probe.token, before: clock[probe.deadline])
             guard case .inconclusive(let failure) = outcome else { return .probed(id, outcome) }
-            return .probed(id, .inconclusive(namingThisNode(failure)))
+            return .probed(id, .inconclusive(failure.naming(state.me.name)))
         case .forward(let forward):
             do {
                 return .forwarded(forward, try await peers.send(forward))
@@ -146,7 +150,7 @@ package final class NodeService: Sendable {
                 }
                 return .forwarded(forward, nil)
             }
-        case .answer, .publish, .publishAll, .note: preconditionFailure("this action needs no I/O")
+        case .answer, .publish, .publishAll, .unpublish, .note: preconditionFailure("this action needs no I/O")
         }
     }
 
@@ -156,17 +160,8 @@ package final class NodeService: Sendable {
         tick.member.inventoryDigest = inventories.digest
         // Every heartbeat carries them, and ten thousand apps may have the same alarm.
         var kinds: Set<Alarm.Kind> = []
-        tick.member.shellAlarms = table.shellAlarms.filter { $0.app == nil || kinds.insert($0.kind).inserted }
+        tick.member.shellAlarms = table.shellAlarms.filter { $0.credentialID == nil || kinds.insert($0.kind).inserted }
         return .tick(tick)
-    }
-
-    /// Other nodes show the failure too, so it has to say whose address was refused.
-    private func namingThisNode(_ failure: FetchFailure) -> FetchFailure {
-        guard var error = failure.weChatError, error.kind.rejectsAddress else { return failure }
-        error.node = state.me.name
-        var named = failure
-        named.reason = .refused(error)
-        return named
     }
 
     @concurrent private func runLoop() async {
@@ -212,10 +207,10 @@ extension NodeService: Provider {
     package var inventoryDigest: Fingerprint { inventories.digest }
     package var measurements: Measurements { reporter.measurements.withLock { $0 } }
 
-    package func read(_ app: AppID) -> TokenReading { table.read(app) }
+    package func read(_ id: CredentialID) -> TokenReading { table.read(id) }
     package func owner(of token: Token) -> AppID? { table.owner(of: secret.fingerprint(of: token)) }
     package func noteAddressRefusal(_ failure: FetchFailure?, app: AppID) {
-        table.setRefusal(failure.map(namingThisNode), of: app)
+        table.setRefusal(failure?.naming(state.me.name), of: app)
     }
 
     /// Asks for another token; answers `noLeader` at once if the task is cancelled or the node has stopped.
@@ -232,14 +227,12 @@ extension NodeService: Provider {
 
     /// Gives up the lease, and waits up to eight seconds for another node to take it.
     package func stepDown() async -> StepDownOutcome {
-        let (before, start) = (table.node, clock.now)
-        guard before.isLeader(at: start) else { return .notLeader(before.leader(at: start), before.epoch) }
-        guard !before.peers.isEmpty else { return .noPeer }
+        let start = clock.now
+        if let refusal = table.node.refusalToStepDown(at: start) { return refusal }
         let after = await withTimeout(Self.longestStepDown) { [self] in
-            await send(.stepDown) { $0.state.leader(at: clock.now).map { $0.name != before.me.name } ?? false }
+            await send(.stepDown) { $0.state.completedStepDown(since: start) != nil }
         }
-        guard let after, let leader = after.leader(at: after.lastEventAt) else { return .timedOut }
-        return .handedOver(to: leader.name, after.epoch, gap: after.lastEventAt - start)
+        return after?.completedStepDown(since: start) ?? .timedOut
     }
 
     /// The cluster's history, at most a second old.
@@ -248,8 +241,9 @@ extension NodeService: Provider {
     }
 
     package func noteOrder(by client: String, app: AppID?) {
-        var entry = HistoryEntry(app == nil ? .orderedStepDown(client: client) : .orderedRefresh(client: client))
-        (entry.client, entry.app) = (client, app)
+        var entry = HistoryEntry(app == nil ? .requestedStepDown(client: client) : .forcedRefresh(client: client))
+        entry.client = client
+        entry.app = app.map { CredentialID($0) }
         inputs.continuation.yield(.order(entry))
     }
 }

@@ -153,7 +153,7 @@ package final class Peers: Sendable {
             case .refresh(let request):
                 logger.debug(
                     "forwarded refresh",
-                    metadata: ["app.id": "\(request.app)", "request": "\(request.trace ?? "")"]
+                    metadata: ["app.id": "\(request.credentialID)", "request": "\(request.trace ?? "")"]
                 )
                 reply = .answer(await provider.refresh(request, isForwarded: true))
             case .inventory: reply = .inventory(provider.inventory)

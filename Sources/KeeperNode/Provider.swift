@@ -6,7 +6,7 @@ package import KeeperCore
 /// cannot delay the lease, and they still work when the loop is stuck.
 package protocol Provider: Sendable {
     /// The token or ticket to serve right now.
-    func read(_ app: AppID) -> TokenReading
+    func read(_ id: CredentialID) -> TokenReading
     /// The app whose token this is: the current one, or the previous one while that still works.
     func owner(of token: Token) -> AppID?
     /// Whether the process is shutting down.
@@ -27,7 +27,7 @@ package protocol Provider: Sendable {
     /// What the node has counted since it started.
     var measurements: Measurements { get }
 
-    /// Answers within `Schedule.longestWait`, or sooner if the task is cancelled.
+    /// Answers within `Schedule.maxRefreshWait`, or sooner if the task is cancelled.
     func refresh(_ request: RefreshRequest, isForwarded: Bool) async -> RefreshAnswer
     /// Gives up the lease, and waits up to eight seconds for another node to take it.
     func stepDown() async -> StepDownOutcome
@@ -37,26 +37,6 @@ package protocol Provider: Sendable {
     func noteOrder(by client: String, app: AppID?)
     /// Raises an alarm because WeChat refused this node's address in a gateway call; nil after a call that it accepted.
     func noteAddressRefusal(_ failure: FetchFailure?, app: AppID)
-}
-
-/// The result of a read.
-package enum TokenReading: Equatable, Sendable {
-    case token(Reading)
-    /// There is no valid one: the reason, if one is known, and the time until the next call, at least a second.
-    case missing(Obstacle?, retryAfter: Duration)
-    case unknownApp
-}
-
-/// What came of asking a node to step down.
-package enum StepDownOutcome: Equatable, Sendable {
-    /// `gap` is how long nobody led, as the old leader saw it.
-    case handedOver(to: NodeName, Epoch, gap: Duration)
-    /// Nothing was done, because another node leads or none does.
-    case notLeader(Member?, Epoch)
-    /// Nothing was done, because no other node could take over.
-    case noPeer
-    /// The lease was released, but no other node has taken it yet.
-    case timedOut
 }
 
 /// Who led and what became of tokens, newest first.
@@ -80,7 +60,7 @@ package struct HistoryEntry: Codable, Equatable, Sendable {
     package var client: String?
     package var epoch: Epoch?
     /// Nil if the event is about the lease.
-    package var app: AppID?
+    package var app: CredentialID?
     package var fingerprint: Fingerprint?
     /// WeChat's code, if it gave one.
     package var errcode: Int?
@@ -94,13 +74,13 @@ package struct HistoryEntry: Codable, Equatable, Sendable {
         case .resigned, .lostLease: .stepDown
         case .fetched, .fetchFailed, .storedLate: .rotation
         case .diedEarly: .repair
-        case .orderedRefresh, .orderedStepDown: .order
+        case .forcedRefresh, .requestedStepDown: .order
         }
     }
 
     package var outcome: Outcome {
         switch event {
-        case .diedEarly, .orderedRefresh, .orderedStepDown: .begun
+        case .diedEarly, .forcedRefresh, .requestedStepDown: .begun
         case .tookLease, .resigned, .lostLease, .fetched: .done
         case .fetchFailed, .storedLate: .failed
         }

@@ -14,7 +14,7 @@ final class Reporter: Sendable {
     private let history: HistoryLog
     private let logger: Logger
     /// The last errcode of each failing app; zero if WeChat gave none.
-    private let errcodes = Mutex<[AppID: Int]>([:])
+    private let errcodes = Mutex<[CredentialID: Int]>([:])
 
     init(table: ReadTable, history: HistoryLog, logger: Logger) {
         (self.table, self.history, self.logger) = (table, history, logger)
@@ -49,12 +49,14 @@ final class Reporter: Sendable {
             entry = HistoryEntry(.fetched(app, credential.cause, life: credential.life))
             (entry.app, entry.fingerprint, entry.tookMs) = (app, credential.fingerprint, took.milliseconds)
             errcodes.withLock { $0[app] = nil }
-        case .fetchFailed(let app, let cause, let failure, _, let failures, let wait):
-            entry = HistoryEntry(.fetchFailed(app, cause, failure, retryAfter: wait))
+        case .fetchFailed(let fetch):
+            let app = fetch.credentialID
+            let failure = fetch.failure
+            entry = HistoryEntry(.fetchFailed(app, fetch.cause, failure, retryAfter: fetch.retryAfter))
             (entry.app, entry.errcode) = (app, failure.errcode)
             // The history is short, so it leaves out a failure that only repeats the previous one.
             let previous = errcodes.withLock { $0.updateValue(failure.errcode ?? 0, forKey: app) }
-            if failures > 1, previous == failure.errcode ?? 0 { return audit(entry) }
+            if fetch.failureCount > 1, previous == failure.errcode ?? 0 { return audit(entry) }
         case .diedEarly(let app, let errcode):
             entry = HistoryEntry(.diedEarly(isSingleNode: table.isSingleNode))
             (entry.app, entry.errcode) = (app, errcode)
@@ -88,9 +90,9 @@ final class Reporter: Sendable {
 
 extension ReadTable {
     /// The fields that name an app in the log.
-    func metadata(of id: AppID?) -> Logger.Metadata {
+    func metadata(of id: CredentialID?) -> Logger.Metadata {
         guard let id else { return [:] }
-        guard let app = app(id), app.name != app.id.rawValue else { return ["app.id": "\(id)"] }
+        guard let app = app(id.app), app.name != app.id.rawValue else { return ["app.id": "\(id)"] }
         return ["app.id": "\(id)", "app.name": "\(app.name)"]
     }
 }

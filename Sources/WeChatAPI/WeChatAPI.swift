@@ -14,7 +14,7 @@ package struct WeChatAPI: Sendable {
 
     /// Asks for a token or a ticket; once sent, anything but a usable credential or a plain refusal is `unknown`.
     package func fetch(_ app: App, _ kind: CallKind, before deadline: ContinuousClock.Instant) async -> CallOutcome {
-        let token: Token? = if case .ticket(_, _, let token) = kind { token } else { nil }
+        let token: Token? = if case .ticket(_, let token) = kind { token } else { nil }
         let response: CurlResponse
         do {
             response = try await send(for: app, before: deadline) { request(app, kind, at: $0) }
@@ -71,10 +71,10 @@ package struct WeChatAPI: Sendable {
             )
         case .wecom:
             return get("/cgi-bin/gettoken", ("corpid", app.corporation ?? appid), ("corpsecret", secret))
-        case .ticket(.jsapi, _, let token) where app.line == .wecom:
+        case .ticket(.jsapi, let token) where app.tokenType == .wecom:
             return get("/cgi-bin/get_jsapi_ticket", ("access_token", token.secret))
-        case .ticket(let type, _, let token):
-            let path = app.line == .wecom ? "/cgi-bin/ticket/get" : "/cgi-bin/ticket/getticket"
+        case .ticket(let type, let token):
+            let path = app.tokenType == .wecom ? "/cgi-bin/ticket/get" : "/cgi-bin/ticket/getticket"
             return get(path, ("access_token", token.secret), ("type", type.rawValue))
         }
     }

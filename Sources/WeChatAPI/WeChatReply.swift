@@ -30,7 +30,7 @@ package struct WeChatReply {
 
     /// Explains the errcode of a call that was made with `token`, or with the app's secret if that is nil.
     package func refusal(for app: App, token: Token?) -> Refusal {
-        var entry = ErrorTable.entry(for: errcode, isWeCom: app.line == .wecom)
+        var entry = ErrorTable.entry(for: errcode, isWeCom: app.tokenType == .wecom)
         if token != nil, refusesToken { entry = (.tokenRejected, .backOff) }
         let errmsg = members.string("errmsg") ?? ""
         let text = errmsg.printable(limit: 1000).redacting([token?.secret ?? app.secret.reveal()])

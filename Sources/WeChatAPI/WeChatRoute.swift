@@ -16,7 +16,7 @@ package final class WeChatRoute: Sendable {
             if let baseURL = app.baseURL {
                 self = .own(baseURL: baseURL)
             } else {
-                self = app.line == .wecom ? .weCom : .weChat
+                self = app.tokenType == .wecom ? .weCom : .weChat
             }
         }
 

@@ -49,7 +49,7 @@ struct Logins: Sendable {
         try limiter.admit(client, .calls)
 
         let app = try directory.app(id: appid, calledBy: client)
-        guard app.line != .wecom else { throw client.refusal(.loginToWeCom(client: client.id)) }
+        guard app.tokenType != .wecom else { throw client.refusal(.loginToWeCom(client: client.id)) }
         return (client, app)
     }
 

@@ -162,12 +162,12 @@ private struct LiveCheck {
     /// WeChat names the address it sees only when it refuses it.
     private func checkSecret(of app: App, at wechat: WeChatAPI) async throws -> String {
         // Never /cgi-bin/token, even for a classic app: these two return the current token, and leave classic ones alone.
-        switch await wechat.fetch(app, app.line == .wecom ? .wecom : .stable, before: .now + .seconds(10)) {
+        switch await wechat.fetch(app, app.tokenType == .wecom ? .wecom : .stable, before: .now + .seconds(10)) {
         case .refused(let refusal): throw refusal.failure
         case .notSent(let failure), .unknown(let failure, _): throw failure
         case .issued(let token, _):
             // WeCom checks the address only when a token is used.
-            if app.line == .wecom,
+            if app.tokenType == .wecom,
                 case .inconclusive(let failure) = await wechat.probe(app, token, before: .now + .seconds(10))
             {
                 throw failure

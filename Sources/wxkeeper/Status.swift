@@ -65,7 +65,8 @@ struct Status: AsyncParsableCommand {
                 case .missing: localized("missing", "不可用")
                 }
             return [
-                label(app.appid, name: app.name), app.line, state, time(app.secondsLeft), time(app.nextAttemptSeconds),
+                label(app.appid, name: app.name), app.line, state, time(app.secondsLeft),
+                time(app.nextAttemptSeconds),
             ]
         }
         let table = Console.table([header("APP|API|STATE|EXPIRES IN|NEXT CALL", "应用|接口|状态|剩余有效期|距下次调用")] + rows)

@@ -44,7 +44,7 @@ import WeChatSimulator
                 }
             }
             let elapsed = ContinuousClock.now - start
-            let minimum = latency * appCount / Schedule.mostCalls
+            let minimum = latency * appCount / Schedule.maxConcurrentSteps
             print("cold start: \(elapsed.milliseconds) ms, \(Int(elapsed / minimum * 100)) % of the minimum")
             #expect(elapsed / minimum <= 1.1)
 

@@ -52,7 +52,7 @@ import Testing
     @Test func appsAreRead() throws {
         let apps = try readEverySection().apps
 
-        #expect(apps.map(\.line) == [.classic, .wecom])
+        #expect(apps.map(\.tokenType) == [.classic, .wecom])
         #expect(apps.map(\.name) == ["商城：测试", "hr"])
         #expect(apps[0].mirrors.map(\.name) == ["wx:access_token:wx1", "${k}"])
         #expect(apps[0].takesSecretAsKey)

@@ -47,7 +47,7 @@ import Testing
         let configuration = try read(yaml, variables)
 
         #expect(configuration.node.id == NodeName("b"))
-        #expect(configuration.apps.map(\.line) == [.stable, .classic])
+        #expect(configuration.apps.map(\.tokenType) == [.stable, .classic])
         #expect(configuration.clients.map(\.rights) == [[.observe]])
     }
 

@@ -11,15 +11,20 @@ final class Cluster {
     private(set) var probes = 0
     private(set) var notices: [Notice] = []
 
-    init(_ apps: [CredentialKey] = [.classic], schedules: [Schedule]? = nil, settles: Bool = true) {
-        world = World(seed: 1, apps: apps, schedules: schedules ?? [Schedule(), Schedule(), Schedule()], life: 7200)
+    init(_ apps: [CredentialSpec] = [.classic], schedules: [Schedule]? = nil, settles: Bool = true) {
+        world = World(
+            seed: 1,
+            credentials: apps,
+            schedules: schedules ?? [Schedule(), Schedule(), Schedule()],
+            life: 7200
+        )
         world.expects.marksOnLostTokens = false
         if settles {
             world.settle(within: 10)
             world.run(for: 10)
         }
         world.observer = { [unowned self] node, action in
-            if case .call(_, let kind, _) = action { calls.append((world.now, kind, node.name)) }
+            if case .call(let call) = action { calls.append((world.now, call.kind, node.name)) }
             if case .probe = action { probes += 1 }
             if case .note(let notice) = action { notices.append(notice) }
         }
@@ -39,16 +44,16 @@ final class Cluster {
 
     /// The classic app's record in Redis.
     var record: Record? {
-        get { world.redis.master.records[CredentialKey.classic.id] }
-        set { world.redis.master.records[CredentialKey.classic.id] = newValue }
+        get { world.redis.master.records[CredentialSpec.classic.id] }
+        set { world.redis.master.records[CredentialSpec.classic.id] = newValue }
     }
 
-    func token(_ app: CredentialKey = .classic) -> Fingerprint {
+    func token(_ app: CredentialSpec = .classic) -> Fingerprint {
         leader.read(app.id)?.credential.fingerprint ?? Fingerprint("none")
     }
 
     /// Whether every running node serves a credential that WeChat accepts.
-    func serves(_ app: CredentialKey = .classic) -> Bool {
+    func serves(_ app: CredentialSpec = .classic) -> Bool {
         running.allSatisfy { $0.serves(app.id) }
     }
 
@@ -71,10 +76,10 @@ final class Cluster {
     }
 
     /// Asks a node, by default a follower, and returns the gist of its answer.
-    func ask(_ reason: RefreshRequest.Reason, _ app: CredentialKey = .classic, at node: SimulatedNode? = nil) -> String
+    func ask(_ reason: RefreshRequest.Reason, _ app: CredentialSpec = .classic, at node: SimulatedNode? = nil) -> String
     {
         var gist = ""
-        (node ?? follower).ask(RefreshRequest(app: app.id, reason: reason)) { gist = $0.gist }
+        (node ?? follower).ask(RefreshRequest(credentialID: app.id, reason: reason)) { gist = $0.gist }
         time { !gist.isEmpty }
         world.run(for: 0.05)
         return gist
@@ -88,7 +93,7 @@ extension SimulatedNode {
 extension RefreshAnswer {
     var gist: String {
         switch self {
-        case .token(_, _, let refreshed, let stillValid): refreshed ? "refreshed" : stillValid ? "valid" : "current"
+        case .token(let grant): grant.isRefreshed ? "refreshed" : grant.isStillValid ? "valid" : "current"
         case .refused(let failure, _): "refused \(failure.errcode ?? 0)"
         default: String("\(self)".prefix { $0 != "(" })
         }

@@ -6,7 +6,7 @@ import Testing
 
 /// The nodes' configurations are not the same, or one has changed.
 struct DifferenceTests {
-    private let app = CredentialKey.stable
+    private let app = CredentialSpec.stable
 
     @Test func aLeaderWithAnOldSecretHandsOverToTheNodeWithTheNewOne() {
         for position in 0..<2 {
@@ -78,11 +78,14 @@ struct DifferenceTests {
     @Test(
         arguments: [
             { $0.corporation = "another" }, { $0.secret = Secret("another application's") },
-            { $0.baseURL = "https://wecom.example" }, { $0.line = .stable },
+            { $0.baseURL = "https://wecom.example" }, { $0.tokenType = .stable },
         ] as [@Sendable (inout App) -> Void]
     )
     func nothingOfThePreviousAccountIsServed(change: @Sendable (inout App) -> Void) {
-        let keys = [.wecom, CredentialKey(ticket: .jsapi, of: CredentialKey.wecom.id)]
+        let keys = [
+            .wecom,
+            CredentialSpec(id: CredentialID(CredentialSpec.wecom.id.app, ticket: .jsapi), tokenType: .ticket(.jsapi)),
+        ]
         let cluster = Cluster(keys)
         var apps = keys.grouped
         change(&apps[0])
@@ -118,7 +121,7 @@ struct DifferenceTests {
             node.hasWrongSecret = !isUpdated(node)
             let others = cluster.running.filter { isUpdated($0) != isUpdated(node) }
             let theirs = Fingerprint(isUpdated(node) ? "old" : secret)
-            let differences = others.map { Difference($0.name, .unequal(.app(app.id), .secret), theirHash: theirs) }
+            let differences = others.map { Difference($0.name, .unequal(.app(app.id.app), .secret), theirHash: theirs) }
             node.handle(.compared(Comparison(differences, on: node.name)))
         }
     }

@@ -16,13 +16,13 @@ struct LeaseTests {
     @Test func aLeavingLeaderHandsOverAtOnceAndFinishesItsCall() {
         let cluster = Cluster()
         let old = cluster.leader
-        old.ask(RefreshRequest(app: CredentialKey.classic.id, reason: .order)) { _ in }
+        old.ask(RefreshRequest(credentialID: CredentialSpec.classic.id, reason: .forced)) { _ in }
         cluster.time { !cluster.calls.isEmpty }
         old.deliver(.leave)
         #expect(cluster.time { cluster.terms == 1 } < 0.05)
         #expect(cluster.time { !old.isRunning } < 1)
         cluster.world.run(for: 30)
-        #expect(cluster.running.allSatisfy { $0.isWell })
+        #expect(cluster.running.allSatisfy { $0.isHealthy })
         #expect(cluster.rotations.count == 1 && cluster.alarms.isEmpty)
     }
 
@@ -36,20 +36,20 @@ struct LeaseTests {
         let cluster = Cluster()
         let (old, world) = (cluster.leader, cluster.world)
         world.weChat.isMute = isFrozen
-        old.ask(RefreshRequest(app: CredentialKey.classic.id, reason: .order)) { _ in }
+        old.ask(RefreshRequest(credentialID: CredentialSpec.classic.id, reason: .forced)) { _ in }
         cluster.time { !world.weChat.callsUnderWay.isEmpty }
         if isFrozen { old.frozenUntil = world.now + 15 } else { old.cutOffUntil = world.now + 15 }
         world.run(for: 1)
         world.weChat.isMute = false
         world.run(for: 100)
-        #expect(cluster.rotations.count == 2 && cluster.running.allSatisfy { $0.isWell })
+        #expect(cluster.rotations.count == 2 && cluster.running.allSatisfy { $0.isHealthy })
     }
 
     @Test func anOrderIsNotRepeatedWhenTheLeaseMovesDuringItsCall() {
         let cluster = Cluster()
         cluster.world.weChat.refusal = Refusal(errcode: 40125, .stop)
         cluster.world.onRotatingCall = { [leader = cluster.leader] in leader.deliver(.stepDown) }
-        cluster.leader.ask(RefreshRequest(app: CredentialKey.classic.id, reason: .order)) { _ in }
+        cluster.leader.ask(RefreshRequest(credentialID: CredentialSpec.classic.id, reason: .forced)) { _ in }
         cluster.world.run(for: 20)
         #expect(cluster.terms == 1 && cluster.calls.count == 1)
     }
@@ -94,7 +94,7 @@ struct LeaseTests {
     @Test func aNodeWithOtherAppsStaysReady() {
         let cluster = Cluster()
         let node = cluster.follower
-        node.deliver(.configured([CredentialKey.classic, .stable].grouped))
+        node.deliver(.configured([CredentialSpec.classic, .stable].grouped))
         cluster.world.run(for: 1)
         #expect(node.health.isReady)
         node.kill()

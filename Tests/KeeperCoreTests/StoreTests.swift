@@ -18,7 +18,7 @@ struct StoreTests {
     @Test func aDeadTokenFromABackupIsCaughtWhenNoNodeKnowsBetter() {
         let cluster = Cluster(schedules: [Schedule(watch: .zero)])
         let backup = cluster.world.redis.master
-        #expect(cluster.ask(.order) == "refreshed")
+        #expect(cluster.ask(.forced) == "refreshed")
         cluster.world.run(for: 400)
         cluster.leader.kill()
         cluster.world.redis.restart(with: backup)
@@ -31,8 +31,8 @@ struct StoreTests {
         let node = cluster.follower
         node.cutOffUntil = .infinity
         cluster.world.run(for: 400)
-        #expect(node.health.isReady && node.read(CredentialKey.classic.id)?.isStale == true)
-        cluster.world.weChat.revoke(CredentialKey.classic.id)
+        #expect(node.health.isReady && node.read(CredentialSpec.classic.id)?.isStale == true)
+        cluster.world.weChat.revoke(CredentialSpec.classic.id)
         #expect(cluster.time { !node.health.isReady } < 14)
         node.cutOffUntil = 0
         #expect(cluster.time { node.health.isReady } < 2)
@@ -43,9 +43,9 @@ struct StoreTests {
         cluster.world.weChat.refusal = Refusal(errcode: 45009, .stop)
         cluster.record?.isInDoubt = true
         cluster.world.run(for: 2)
-        #expect((260...270).contains(cluster.follower.read(CredentialKey.classic.id)?.expiresIn ?? 0))
+        #expect((260...270).contains(cluster.follower.read(CredentialSpec.classic.id)?.expiresIn ?? 0))
         cluster.world.run(for: 280)
-        #expect(cluster.follower.read(CredentialKey.classic.id)?.isStale == true)
+        #expect(cluster.follower.read(CredentialSpec.classic.id)?.isStale == true)
     }
 
     @Test func forgedDoubtCannotUseUpTheQuotaEvenIfTheLeaseMoves() {
@@ -57,24 +57,24 @@ struct StoreTests {
         let times = cluster.rotations
         #expect(times.count == 200 && zip(times, times.dropFirst()).allSatisfy { $1 - $0 > 59.5 })
         #expect(cluster.running.allSatisfy { $0.health.isReady })
-        cluster.world.weChat.revoke(CredentialKey.classic.id)
+        cluster.world.weChat.revoke(CredentialSpec.classic.id)
         #expect(cluster.ask(.report(cluster.token())) == "refreshed")
-        #expect(cluster.ask(.order) == "refreshed")
+        #expect(cluster.ask(.forced) == "refreshed")
     }
 
     @Test func aRecordThatIsPutBackDuringACallLosesNoRotation() {
         let cluster = Cluster()
         let old = cluster.record
-        cluster.leader.ask(RefreshRequest(app: CredentialKey.classic.id, reason: .order)) { _ in }
+        cluster.leader.ask(RefreshRequest(credentialID: CredentialSpec.classic.id, reason: .forced)) { _ in }
         cluster.time { !cluster.calls.isEmpty }
         cluster.run(for: 0.45, every: 0.001) { cluster.record = old }
-        #expect(cluster.time { cluster.running.allSatisfy { $0.isWell } } < 3)
+        #expect(cluster.time { cluster.running.allSatisfy { $0.isHealthy } } < 3)
     }
 
     @Test func aStoreTooSlowForAnnouncementsRaisesAnAlarm() {
         let cluster = Cluster()
         cluster.world.redis.replicaLag = 1
-        #expect(cluster.ask(.order) == "timedOut")
+        #expect(cluster.ask(.forced) == "timedOut")
         #expect(cluster.calls.isEmpty && cluster.alarms == [.failing])
     }
 
@@ -82,7 +82,7 @@ struct StoreTests {
         let cluster = Cluster()
         cluster.world.redis.oldMaster = cluster.world.redis.master
         cluster.world.redis.oldMastersClients = cluster.running.map(\.name)
-        #expect(cluster.ask(.order) == "unreachable")
+        #expect(cluster.ask(.forced) == "unreachable")
         #expect(cluster.calls.isEmpty && cluster.alarms == [.failing])
     }
 
@@ -124,6 +124,6 @@ struct StoreTests {
         node.kill()
         node.start()
         cluster.world.run(for: 1)
-        #expect((6970...7000).contains(node.read(CredentialKey.classic.id)?.expiresIn ?? 0))
+        #expect((6970...7000).contains(node.read(CredentialSpec.classic.id)?.expiresIn ?? 0))
     }
 }

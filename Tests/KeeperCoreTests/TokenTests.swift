@@ -5,9 +5,9 @@ import Testing
 @testable import KeeperCore
 
 struct TokenTests {
-    private static let lines: [CredentialKey] = [.classic, .stable, .wecom]
+    private static let lines: [CredentialSpec] = [.classic, .stable, .wecom]
 
-    @Test(arguments: lines) func tokensAreRenewedWithoutAGap(app: CredentialKey) {
+    @Test(arguments: lines) func tokensAreRenewedWithoutAGap(app: CredentialSpec) {
         let cluster = Cluster([app], schedules: [Schedule(watch: .zero)])
         var (gaps, deadFor) = (0, 0.0)
         cluster.run(for: 15_000, every: 0.1) {
@@ -21,19 +21,19 @@ struct TokenTests {
 
     @Test func aTicketIsTrustedForTwoHoursOnlyAfterItWasSeenToChange() {
         let cluster = Cluster([.classic, .ticket])
-        var left: Int64 { cluster.follower.read(CredentialKey.ticket.id)?.expiresIn ?? 0 }
+        var left: Int64 { cluster.follower.read(CredentialSpec.ticket.id)?.expiresIn ?? 0 }
         cluster.run(for: 7000, every: 50) { #expect((250...600).contains(left)) }
         cluster.world.run(for: 600)
         #expect(left > 6000 && cluster.serves(.ticket))
     }
 
-    @Test(arguments: lines) func manyReportsCostOneQuestionAndOneCall(app: CredentialKey) {
+    @Test(arguments: lines) func manyReportsCostOneQuestionAndOneCall(app: CredentialSpec) {
         let cluster = Cluster([app])
         let dead = cluster.token(app)
         cluster.world.weChat.revoke(app.id)
         var answers: [String] = []
         for number in 0..<300 {
-            let request = RefreshRequest(app: app.id, reason: .report(dead))
+            let request = RefreshRequest(credentialID: app.id, reason: .report(dead))
             cluster.world.nodes[number % 3].ask(request) { answers.append($0.gist) }
         }
         cluster.world.run(for: 1)
@@ -55,7 +55,7 @@ struct TokenTests {
         let cluster = Cluster()
         cluster.leader.frozenUntil = cluster.world.now + 60
         var answers: [String] = []
-        let request = RefreshRequest(app: CredentialKey.classic.id, reason: .report(cluster.token()))
+        let request = RefreshRequest(credentialID: CredentialSpec.classic.id, reason: .report(cluster.token()))
         for node in cluster.running { node.ask(request) { answers.append($0.gist) } }
         cluster.world.run(for: 4.5)
         #expect(answers == ["valid", "valid"])
@@ -70,17 +70,17 @@ struct TokenTests {
         #expect(cluster.rotations.count == 1 && cluster.alarms.isEmpty)
     }
 
-    @Test(arguments: lines) func aTokenThatDiesUnreportedIsReplacedWithOneAlarm(app: CredentialKey) {
+    @Test(arguments: lines) func aTokenThatDiesUnreportedIsReplacedWithOneAlarm(app: CredentialSpec) {
         let cluster = Cluster([app])
         cluster.world.weChat.revoke(app.id)
         #expect(cluster.time { cluster.serves(app) } < 60)
         #expect(cluster.alarms == [.externalRotation])
-        #expect(cluster.running.map { $0.snapshot.apps[0].earlyDeaths } == [1, 1, 1])
+        #expect(cluster.running.map { $0.snapshot.credentials[app.id]?.earlyDeaths } == [1, 1, 1])
     }
 
     @Test func aForeignForcedRefreshIsNoticedBeforeOurTokenDies() {
         let cluster = Cluster([.stable])
-        cluster.world.inject(.foreignFetch, at: cluster.leader, app: .stable)
+        cluster.world.inject(.foreignFetch, at: cluster.leader, credential: CredentialSpec.stable.id)
         cluster.run(for: 400, every: 1) { #expect(cluster.serves(.stable)) }
         #expect(cluster.alarms == [.externalRotation])
     }
@@ -88,10 +88,10 @@ struct TokenTests {
     @Test func anOrderAsksWeChatAtOnceButNotTwice() {
         let cluster = Cluster()
         cluster.world.weChat.refusal = Refusal(errcode: 89503, .slowly)
-        #expect(cluster.ask(.order) == "refused 89503")
+        #expect(cluster.ask(.forced) == "refused 89503")
         cluster.world.weChat.refusal = nil
-        #expect(cluster.ask(.order) == "refreshed")
-        #expect(cluster.ask(.order) == "tooSoon")
+        #expect(cluster.ask(.forced) == "refreshed")
+        #expect(cluster.ask(.forced) == "tooSoon")
         #expect(cluster.calls.count == 2)
     }
 
@@ -99,8 +99,8 @@ struct TokenTests {
         let cluster = Cluster([.stable])
         cluster.world.run(for: 6000)
         cluster.world.weChat.refusal = Refusal(errcode: 45009, .pause(for: .seconds(3600)))
-        #expect(cluster.ask(.order, .stable) == "refused 45009")
-        #expect(cluster.leader.health.ill.first?.nextAttempt ?? .seconds(61) <= .seconds(60))
+        #expect(cluster.ask(.forced, .stable) == "refused 45009")
+        #expect(cluster.leader.health.unhealthy.first?.nextAttempt ?? .seconds(61) <= .seconds(60))
         cluster.world.weChat.refusal = nil
         cluster.world.run(for: 1300)
         #expect(cluster.serves(.stable))
@@ -109,7 +109,7 @@ struct TokenTests {
     @Test func lostAnswersDoNotUseUpTheQuota() {
         let cluster = Cluster()
         cluster.world.weChat.isMute = true
-        #expect(cluster.ask(.order) == "unreachable")
+        #expect(cluster.ask(.forced) == "unreachable")
         cluster.world.run(for: 3 * 3600)
         #expect(cluster.rotations[1] - cluster.rotations[0] < 6.5)
         #expect(cluster.rotations.count * 8 < 2000)
@@ -120,29 +120,29 @@ struct TokenTests {
         cluster.world.weChat.refusesProbes = true
         cluster.world.run(for: 130)
         #expect(cluster.alarms == [.failing])
-        cluster.world.weChat.revoke(CredentialKey.wecom.id)
+        cluster.world.weChat.revoke(CredentialSpec.wecom.id)
         #expect(cluster.time { cluster.serves(.wecom) } < 61)
     }
 
     @Test func whileARepairHasToWaitNoNodeVouchesForTheToken() {
         let cluster = Cluster()
         for answer in ["refreshed", "tooSoon"] {
-            cluster.world.weChat.revoke(CredentialKey.classic.id)
+            cluster.world.weChat.revoke(CredentialSpec.classic.id)
             #expect(cluster.ask(.report(cluster.token())) == answer)
         }
         cluster.world.run(for: 1)
-        #expect(cluster.follower.read(CredentialKey.classic.id)?.expiresIn ?? .max <= 270)
+        #expect(cluster.follower.read(CredentialSpec.classic.id)?.expiresIn ?? .max <= 270)
         #expect((55...61).contains(cluster.time { cluster.serves() }))
     }
 
-    @Test(arguments: lines) func whileARepairFailsNoNodeVouchesForTheToken(app: CredentialKey) {
+    @Test(arguments: lines) func whileARepairFailsNoNodeVouchesForTheToken(app: CredentialSpec) {
         let cluster = Cluster([app])
         cluster.world.weChat.revoke(app.id)
         cluster.world.weChat.refusal = Refusal(errcode: -1, .backOff)
         #expect(cluster.ask(.report(cluster.token(app)), app) == "refused -1")
         cluster.world.run(for: 1)
         #expect(cluster.running.map { $0.read(app.id)?.expiresIn } == [1, 1, 1])
-        #expect(cluster.alarms.contains(.noToken) && cluster.follower.health.ill.map(\.left) == [.zero])
+        #expect(cluster.alarms.contains(.noToken) && cluster.follower.health.unhealthy.map(\.left) == [.zero])
         cluster.world.weChat.refusesProbes = true
         cluster.leader.deliver(.stepDown)
         cluster.world.run(for: 1)
@@ -153,15 +153,18 @@ struct TokenTests {
 
     @Test func forgedCallsCanBlockARepairButNotHideTheDeadToken() {
         let cluster = Cluster()
-        cluster.world.weChat.revoke(CredentialKey.classic.id)
+        cluster.world.weChat.revoke(CredentialSpec.classic.id)
         cluster.run(for: 100, every: 1) {
             cluster.record?.call = OpenCall(id: Int64(cluster.world.now), window: .seconds(60))
         }
-        #expect(cluster.alarms == [.noToken] && cluster.notices.contains(.foundDead(CredentialKey.classic.id)))
+        #expect(cluster.alarms == [.noToken] && cluster.notices.contains(.foundDead(CredentialSpec.classic.id)))
     }
 
     @Test func aWeComSecretForAnotherApplicationBringsItsTokenAndTicket() {
-        let keys = [.wecom, CredentialKey(ticket: .agent, of: CredentialKey.wecom.id)]
+        let keys = [
+            .wecom,
+            CredentialSpec(id: CredentialID(CredentialSpec.wecom.id.app, ticket: .agent), tokenType: .ticket(.agent)),
+        ]
         let cluster = Cluster(keys)
         var apps = keys.grouped
         apps[0].secret = Secret("another application's")
@@ -179,12 +182,12 @@ struct TokenTests {
         cluster.world.run(for: 600)
         #expect(cluster.calls.count == 1 && cluster.alarms.contains(.stopped))
         cluster.world.weChat.refusal = nil
-        cluster.leader.deliver(.configured([CredentialKey.stable].grouped))
+        cluster.leader.deliver(.configured([CredentialSpec.stable].grouped))
         #expect(cluster.time { cluster.serves(.stable) } < 1)
     }
 
     @Test func manyAppsStartSixtyFourAtATimeAndCallersGoFirst() {
-        let apps = (1000..<2000).map { CredentialKey(id: AppID("wx\($0)"), line: .stable) }
+        let apps = (1000..<2000).map { CredentialSpec(id: CredentialID(AppID("wx\($0)")), tokenType: .stable) }
         let cluster = Cluster(apps, settles: false)
         cluster.time { cluster.calls.count >= 64 }
         cluster.world.run(for: 0.015)

@@ -26,7 +26,7 @@ import Testing
     }
 
     @Test func `a message takes the advice and the errcode of its cause`() {
-        let message = Alarm.noToken(shop, quotaExhausted).message
+        let message = Alarm.noToken(CredentialID(shop), quotaExhausted).message
 
         #expect(message.code == "no-token")
         #expect(message.errcode == 45009)
@@ -34,7 +34,7 @@ import Testing
     }
 
     @Test func `a message without a cause has its own advice`() {
-        let message = Alarm.noToken(shop.ticket(.jsapi), nil).message
+        let message = Alarm.noToken(CredentialID(shop, ticket: .jsapi), nil).message
 
         #expect(message.text() == "no valid jsapi ticket")
         #expect(message.advice()?.hasPrefix("getting one takes a few seconds") == true)

@@ -5,9 +5,12 @@ import Testing
 
 /// The book is tested directly, because its promises span hours.
 @Suite struct AlarmBookTests {
-    private let noToken = Alarm.noToken(shop, nil)
-    private let stopped = Alarm.stopped(shop, FetchFailure(refusedWith: WeChatError(.wrongSecret, errcode: 40125)))
-    private let busy = Alarm.failing(shop, FetchFailure(refusedWith: WeChatError(.busy, errcode: -1)))
+    private let noToken = Alarm.noToken(CredentialID(shop), nil)
+    private let stopped = Alarm.stopped(
+        CredentialID(shop),
+        FetchFailure(refusedWith: WeChatError(.wrongSecret, errcode: 40125))
+    )
+    private let busy = Alarm.failing(CredentialID(shop), FetchFailure(refusedWith: WeChatError(.busy, errcode: -1)))
 
     /// Checks every five seconds, and returns one line per group sent.
     private func lines(
@@ -76,7 +79,7 @@ import Testing
     }
 
     @Test func formerLeaderSendsOnlyTheAllClear() {
-        let other = Alarm.noToken(AppID("wx2"), nil)
+        let other = Alarm.noToken(CredentialID(AppID("wx2")), nil)
         let sent = lines(until: 5000, follows: 30..<5000) { $0 <= 4000 ? [stopped, other] : [] }
         #expect(sent == ["0 raised stopped", "4060 cleared stopped"])
         #expect(lines(follows: 100..<300) { _ in [stopped] } == ["0 raised stopped"])
@@ -84,7 +87,7 @@ import Testing
 
     @Test func doesNotClearWhatItCannotSee() {
         #expect(lines { [$0 < 100 ? .noLeader : .storeUnreachable(cause: nil)] }.count == 2)
-        #expect(lines { [$0 < 100 ? .noToken(shop.ticket(.jsapi), nil) : noToken] }.count == 2)
+        #expect(lines { [$0 < 100 ? .noToken(CredentialID(shop, ticket: .jsapi), nil) : noToken] }.count == 2)
     }
 
     @Test func retriesAndClearsWhatMayHaveArrived() {
@@ -96,7 +99,7 @@ import Testing
         let flood = (0..<80).map { number in
             var error = WeChatError(.busy, errcode: -1, app: AppID("wx\(number)"))
             error.requestID = Excerpt("\(number)")
-            return Alarm.failing(AppID("wx\(number)"), FetchFailure(refusedWith: error))
+            return Alarm.failing(CredentialID(AppID("wx\(number)")), FetchFailure(refusedWith: error))
         }
         let sent = lines(until: 400) { flood.prefix($0 / 5 + 1) + ($0 >= 300 ? [stopped] : []) }
         let expected = [60, 70, 90, 130, 210, 370].map { "\($0) raised failing" }

@@ -13,7 +13,9 @@ import WeChatSimulator
     @Test func servesTokensAndTickets() async throws {
         try await TestCluster.run { cluster in
             let node = try cluster.start(apps: [app(tickets: [.jsapi])])
-            let (token, ticket) = try await (node.credential().token, node.credential(shop.ticket(.jsapi)).token)
+            let (token, ticket) = try await (
+                node.credential().token, node.credential(CredentialID(shop, ticket: .jsapi)).token
+            )
             #expect(cluster.weChat.standing(of: token.secret)?.newer == 0)
             #expect(node.service.owner(of: token) == shop && node.service.owner(of: ticket) == nil)
             #expect(node.status.health.role == .leader && node.status.health.isReady)
@@ -41,7 +43,7 @@ import WeChatSimulator
     @Test func everyNodeExplainsAWrongSecretUntilAReloadMendsIt() async throws {
         try await TestCluster.run { cluster in
             let nodes = try ["a", "b"].map { try cluster.start($0, apps: [app(secret: "wrong", tickets: [.jsapi])]) }
-            for (node, id) in nodes.flatMap({ [($0, shop), ($0, shop.ticket(.jsapi))] }) {
+            for (node, id) in nodes.flatMap({ [($0, CredentialID(shop)), ($0, CredentialID(shop, ticket: .jsapi))] }) {
                 try await eventually("the reason and the time of the next attempt") {
                     guard case .missing(.fetchFailed(let failure), let wait) = node.service.read(id) else {
                         return false
@@ -60,7 +62,7 @@ import WeChatSimulator
             let (secret, me) = (Secret("cluster-secret"), node.status.me.incarnation)
             let peers = Peers(secret: ClusterSecret(secret, cluster: "prod"))
             func send(_ nonce: UInt64, in name: String = "prod", to: Incarnation, age: Int = 0) async -> Peers.Reply? {
-                let (seal, request) = (Seal(secret: secret, cluster: name), RefreshRequest(app: blog, reason: .order))
+                let (seal, request) = (Seal(secret: secret, cluster: name), RefreshRequest(app: blog, reason: .forced))
                 let message = Peers.Envelope(
                     question: .refresh(request),
                     recipient: to,
@@ -84,8 +86,8 @@ import WeChatSimulator
             let node = try cluster.start()
             let old = try await node.credential()
             await node.service.configure([app(blog)])
-            #expect(node.service.read(shop) == .unknownApp && node.service.owner(of: old.token) == nil)
-            try await node.credential(blog)
+            #expect(node.service.read(CredentialID(shop)) == .unknownApp && node.service.owner(of: old.token) == nil)
+            try await node.credential(CredentialID(blog))
         }
     }
 
@@ -94,7 +96,7 @@ import WeChatSimulator
             let token = try await cluster.start("a").credential().token
             let node = try cluster.start("b", isStoreDown: true)
             await node.service.waitForFirstRead(within: .milliseconds(50))
-            #expect(node.service.read(shop) == .missing(.alarm(.stateFile(nil)), retryAfter: .seconds(1)))
+            #expect(node.service.read(CredentialID(shop)) == .missing(.alarm(.stateFile(nil)), retryAfter: .seconds(1)))
             node.spy.state.withLock { $0.isDown = false }
             await node.service.waitForFirstRead(within: .seconds(3600))
             #expect(node.reading()?.credential.token == token)
@@ -163,7 +165,7 @@ import WeChatSimulator
             let node = try cluster.start()
             try await node.credential()
             await node.stop()
-            #expect(node.reading() != nil && node.status.apps.count == 1)
+            #expect(node.reading() != nil && node.status.credentials.count == 1)
         }
     }
 }

@@ -76,7 +76,9 @@ import WeChatSimulator
             _ = try await node.history { $0.rotations.count == 3 }
             for most in 3...200 {
                 let history = try await node.service.history(of: shop, most: most)
-                try #require(Set(history.rotations.map(\.app)) == [shop, shop.ticket(.jsapi)])
+                try #require(
+                    Set(history.rotations.map(\.app)) == [CredentialID(shop), CredentialID(shop, ticket: .jsapi)]
+                )
             }
             #expect(node.spy.seen.historyReads < 150)
         }

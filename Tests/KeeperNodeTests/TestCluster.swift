@@ -12,7 +12,12 @@ let shop = AppID("wxshop")
 let blog = AppID("wxblog")
 let appSecret = "app-secret-0123456789"
 
-func app(_ id: AppID = shop, secret: String = appSecret, tickets: [TicketType] = [], mirror: String? = nil) -> App {
+func app(
+    _ id: AppID = shop,
+    secret: String = appSecret,
+    tickets: [TicketType] = [],
+    mirror: String? = nil
+) -> App {
     var app = App(id: id, name: "商城", secret: Secret(secret), tickets: tickets)
     app.mirrors = mirror.map { [MirrorKey($0, .token)] } ?? []
     return app
@@ -72,13 +77,13 @@ struct TestNode {
 
     var status: NodeStatus { service.snapshot.status(at: service.now) }
 
-    func reading(_ app: AppID = shop) -> Reading? {
+    func reading(_ app: CredentialID = CredentialID(shop)) -> Reading? {
         if case .token(let reading) = service.read(app) { reading } else { nil }
     }
 
     /// Waits until the node serves the app.
     @discardableResult
-    func credential(_ app: AppID = shop) async throws -> Credential {
+    func credential(_ app: CredentialID = CredentialID(shop)) async throws -> Credential {
         try await eventually("a credential for \(app)") { reading(app) != nil }
         guard let credential = reading(app)?.credential else { throw CancellationError() }
         return credential
@@ -90,7 +95,7 @@ struct TestNode {
         var new = old
         weChat.revoke(shop.rawValue)
         try await eventually("another token") {
-            if case .token(let credential, _, _, _) = await report(old.fingerprint) { new = credential }
+            if case .token(let grant) = await report(old.fingerprint) { new = grant.credential }
             return new.token != old.token
         }
         return (old, new)

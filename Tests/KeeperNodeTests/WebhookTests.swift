@@ -20,7 +20,10 @@ import Testing
     }
 
     private func group(_ state: AlarmGroup.State = .raised, apps: Int = 1) -> AlarmGroup {
-        AlarmGroup(state: state, alarms: (1...apps).map { .externalRotation(AppID("wx\($0)"), isSingleNode: false) })
+        AlarmGroup(
+            state: state,
+            alarms: (1...apps).map { .externalRotation(CredentialID(AppID("wx\($0)")), isSingleNode: false) }
+        )
     }
 
     @Test func messageFitsARobotAndSaysWhenItIsOver() throws {

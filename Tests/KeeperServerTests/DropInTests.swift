@@ -122,7 +122,7 @@ import Testing
             }
             #expect(try await force("reader-key").errcode == 48_001)
             #expect(try await force("shop-key")["access_token"] == "token-wx1-new")
-            #expect(s.provider.with { $0.requests.map { $0.reason == .order } } == [false])
+            #expect(s.provider.with { $0.requests.map { $0.reason == .forced } } == [false])
             s.provider.with { $0.answer = .noLeader }
             #expect(try await force("shop-key").errcode == -1)
         }

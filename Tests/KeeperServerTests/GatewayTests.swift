@@ -1,7 +1,6 @@
 import Basics
 import CurlClient
 import KeeperConfiguration
-import KeeperCore
 import KeeperNode
 import NIOCore
 import NIOPosix
@@ -10,6 +9,7 @@ import Testing
 import WeChatAPI
 import WeChatSimulator
 
+@testable import KeeperCore
 @testable import KeeperHTTP
 @testable import KeeperServer
 @testable import WeChatGateway
@@ -195,7 +195,9 @@ private let hello = #"{"touser":"u","msgtype":"text","text":{"content":"hello"}}
             #expect(try await attempts(after: .error(42001)) == 2)
             let current = try node.server.tokens.reading(of: node.server.directory.value.configuration.apps[0])
                 .credential
-            node.provider.with { $0.answer = .token(current, time: .origin, refreshed: false, stillValid: true) }
+            node.provider.with {
+                $0.answer = .token(.init(credential: current, time: .origin, isRefreshed: false, isStillValid: true))
+            }
             #expect(try await attempts(after: .error(40001)) == 1)
         }
     }

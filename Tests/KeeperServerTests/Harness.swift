@@ -206,8 +206,8 @@ final class FakeProvider: Provider {
         (node.holder, node.epoch, node.leaseEnd, node.isStoreReachable) = (me, 7, .seconds(103), true)
         (node.confirmedAt, node.lastEventAt) = (.seconds(100), .seconds(100))
         let keys = apps.flatMap { $0.credentials { Fingerprint($0.secret) } }
-        content = Mutex(State(snapshot: Snapshot(node: node, apps: keys.map { AppState(app: $0) })))
-        for key in keys { setToken("token-\(key.id)", of: key.id.rawValue) }
+        content = Mutex(State(snapshot: Snapshot(node: node, credentials: keys.map { CredentialState(spec: $0) })))
+        for key in keys { setToken("token-\(key.id)", of: key.id.description) }
     }
 
     /// Reads or changes the state.
@@ -215,11 +215,11 @@ final class FakeProvider: Provider {
         content.withLock { body(&$0) }
     }
 
-    func change(_ id: String, _ body: (inout AppState) -> Void) {
+    func change(_ id: String, _ body: (inout CredentialState) -> Void) {
         with { state in
-            if let index = state.snapshot.apps.firstIndex(where: { $0.app.id == AppID(id) }) {
-                body(&state.snapshot.apps[index])
-            }
+            guard var changed = state.snapshot.credentials[CredentialID(parsing: id)] else { return }
+            body(&changed)
+            state.snapshot.upsert(changed)
         }
     }
 
@@ -234,7 +234,7 @@ final class FakeProvider: Provider {
                 life: .seconds(7200),
                 fetchedAt: .origin,
                 expiresAt: .seconds(3700),
-                line: $0.app.line,
+                tokenType: $0.spec.tokenType,
                 cause: .due
             )
         }
@@ -245,8 +245,8 @@ final class FakeProvider: Provider {
     var state: NodeState { snapshot.node }
     var isDraining: Bool { state.isDraining }
 
-    func read(_ id: AppID) -> TokenReading {
-        guard let app = snapshot.apps.first(where: { $0.app.id == id }) else { return .unknownApp }
+    func read(_ id: CredentialID) -> TokenReading {
+        guard let app = snapshot.credentials[id] else { return .unknownApp }
         if let reading = app.reading(staleAt: state.staleAt, at: now) { return .token(reading) }
         return .missing(
             app.lastFailure.map(Obstacle.fetchFailed),
@@ -254,17 +254,19 @@ final class FakeProvider: Provider {
         )
     }
 
-    func owner(of token: Token) -> AppID? { snapshot.apps.first { $0.credential?.token == token }?.app.id }
+    func owner(of token: Token) -> AppID? {
+        snapshot.credentials.values.first { !$0.id.isTicket && $0.credential?.token == token }?.id.app
+    }
 
     func refresh(_ request: RefreshRequest, isForwarded: Bool) async -> RefreshAnswer {
         with { $0.requests.append(request) }
         try? await eventually("the test to release the refresh") { with { !$0.isHolding } }
         if let answer = with({ $0.answer }) { return answer }
-        guard case .token(let old) = read(request.app) else { return .unknownApp }
-        let isCurrent = request.reason == .order || request.reason == .report(old.credential.fingerprint)
-        if isCurrent { setToken(old.credential.token.secret + "-new", of: request.app.rawValue) }
-        guard case .token(let new) = read(request.app) else { return .unknownApp }
-        return .token(new.credential, time: now, refreshed: isCurrent, stillValid: false)
+        guard case .token(let old) = read(request.credentialID) else { return .unknownApp }
+        let isCurrent = request.reason == .forced || request.reason == .report(old.credential.fingerprint)
+        if isCurrent { setToken(old.credential.token.secret + "-new", of: request.credentialID.description) }
+        guard case .token(let new) = read(request.credentialID) else { return .unknownApp }
+        return .token(.init(credential: new.credential, time: now, isRefreshed: isCurrent, isStillValid: false))
     }
 
     func stepDown() async -> StepDownOutcome { with { $0.stepDown } }

@@ -80,8 +80,10 @@ struct ObservationTests {
 
     @Test func answersStaySmallWhenTenThousandAppsFail() async throws {
         try await TestServer.with { server in
-            let apps = (0..<10_000).map { AppState(app: CredentialKey(id: AppID("app\($0)"), line: .stable)) }
-            server.provider.with { $0.snapshot.apps = apps }
+            let apps = (0..<10_000).map {
+                CredentialState(spec: CredentialSpec(id: CredentialID(AppID("app\($0)")), tokenType: .stable))
+            }
+            server.provider.with { $0.snapshot = Snapshot(node: $0.snapshot.node, credentials: apps) }
             let status = try await server.status("limit=25")
             #expect(status.concerns.map { [$0.apps.count, $0.appCount] } == [[5, 10_000]])
             #expect(status.listing.pages == 400 && !status.ready)
@@ -114,8 +116,8 @@ struct ObservationTests {
 
     @Test func historyIsTranslatedAndNamesApps() async throws {
         try await TestServer.with { server in
-            var entry = HistoryEntry(.orderedRefresh(client: "admin"))
-            entry.app = AppID("wx1")
+            var entry = HistoryEntry(.forcedRefresh(client: "admin"))
+            entry.app = CredentialID(AppID("wx1"))
             server.provider.with { $0.history = .success(([], [entry])) }
             let body = try await server.get("/history", key: "watcher-key", headers: ["Accept-Language: zh"]).body
             #expect(body.contains(#""name":"商城""#) && body.contains(entry.event.message.text(in: .chinese)))
@@ -188,7 +190,7 @@ struct ObservationTests {
 }
 
 extension YAML {
-    fileprivate var members: [(key: String, value: YAML)] { if case .mapping(let all) = content { all } else { [] } }
+    fileprivate var members: [YAML.Entry] { if case .mapping(let all) = content { all } else { [] } }
     fileprivate var items: [YAML] { if case .list(let all) = content { all } else { [] } }
     fileprivate var text: String? { if case .text(let text) = content { text } else { nil } }
     fileprivate subscript(key: String) -> YAML? { members.first { $0.key == key }?.value }

@@ -62,8 +62,10 @@ import Testing
             #expect(s.log.lines.count { $0.contains("audit=true") && $0.contains("client=shop") } == 1)
             #expect(!s.log.lines.joined().contains("token-wx1"))
 
-            let current = try #require(s.provider.snapshot.apps[0].credential)
-            s.provider.with { $0.answer = .token(current, time: .origin, refreshed: false, stillValid: true) }
+            let current = try #require(s.provider.snapshot.credentials[CredentialID(AppID("wx1"))]?.credential)
+            s.provider.with {
+                $0.answer = .token(.init(credential: current, time: .origin, isRefreshed: false, isStillValid: true))
+            }
             #expect(
                 try await s.post("/token/refresh", #"{"access_token":"x"}"#, key: "shop-key")["still_valid"] == "true"
             )

@@ -52,7 +52,7 @@ extension StoreTests {
 
         @Test(arguments: Backend.all) func changesComeInPagesWithoutGaps(backend: Backend) async throws {
             try await backend.with { store in
-                let apps = (0..<200).map { AppID("wx\($0)") }
+                let apps = (0..<200).map { CredentialID(parsing: "wx\($0)") }
                 try await withThrowingDiscardingTaskGroup { group in
                     for app in apps { group.addTask { try await store.put(for: app) } }
                 }
@@ -105,7 +105,7 @@ private struct Walk {
     private mutating func pick<Value>(_ values: Value...) -> Value { values.randomElement(using: &random)! }
 
     mutating func command(_ step: Int) -> StoreCommand {
-        let app = AppID("wx\(step / 30)" + pick("", "#jsapi"))
+        let app = CredentialID(parsing: "wx\(step / 30)" + pick("", "#jsapi"))
         let (record, heartbeat) = (model.records[app], model.lease.heartbeat)
         let id: Int64 = pick(1, 1 << 52, (1 << 52) - 1, 1_000_000_000_000_000)
         let open = pick(record?.call?.id ?? id, id)
@@ -126,23 +126,27 @@ private struct Walk {
             var stale = Record()
             (stale.version, stale.call) = (pick(record?.version ?? 0, version), pick(record?.call, call(id), nil))
             return .begin(
-                app,
-                call(id),
-                over: pick(record, record, stale, nil)?.revision,
-                holder: pick(model.lease.holder ?? member, member).incarnation,
-                epoch: pick(heartbeat.epoch, heartbeat.epoch, 1),
-                isInDoubt: pick(true, false, false)
+                .init(
+                    app,
+                    call: call(id),
+                    expected: pick(record, record, stale, nil)?.revision,
+                    holder: pick(model.lease.holder ?? member, member).incarnation,
+                    epoch: pick(heartbeat.epoch, heartbeat.epoch, 1),
+                    isInDoubt: pick(true, false, false)
+                )
             )
-        case 3: return .store(app, call: open, credential(version, token: "token-\(step)"))
-        case 4: return .finish(app, call: open)
+        case 3: return .store(.init(app, callID: open, credential: credential(version, token: "token-\(step)")))
+        case 4: return .finish(.init(app, callID: open))
         default:
             return .put(
-                app,
-                pick(nil, credential(version)),
-                pick(nil, FetchFailure(.unreachable(detail: Excerpt("失败 \(step)")))),
-                over: pick(record?.version ?? 0, version),
-                placeholder: call(-id),
-                isInDoubt: pick(true, false, false)
+                .init(
+                    app,
+                    credential: pick(nil, credential(version)),
+                    lastFailure: pick(nil, FetchFailure(.unreachable(detail: Excerpt("失败 \(step)")))),
+                    expectedVersion: pick(record?.version ?? 0, version),
+                    placeholder: call(-id),
+                    isInDoubt: pick(true, false, false)
+                )
             )
         }
     }

@@ -23,7 +23,7 @@ extension StoreTests {
             let begun = try await store.begin(after: leading).records[0]
             #expect(begun?.call == call(1), damage)
             #expect(try await store.put(credential(8), over: begun?.version ?? 0)?.credential == credential(8), damage)
-            try await store.send(.store(shop, call: 1, credential(9)))
+            try await store.send(.store(.init(shop, callID: 1, credential: credential(9))))
             let after = try await store.tick { $0.cursor = leading.cursor }
             #expect(after.changes == [shop] && after.records[0]?.credential == credential(9), damage)
             #expect(after.members.map(\.member) == [alice] && after.heartbeat != leading.heartbeat, damage)
@@ -115,7 +115,7 @@ extension StoreTests {
                 try await server.send("HSET", key("tok:wxshop"), "version", "8")
                 try await server.send("HSET", key("lease"), "holder", "5")
                 try await server.send("HSET", key("nodes"), "c", server.send("HGET", key("nodes"), "a").text)
-                let seen = try await store.tick(bob) { $0.reads.append(AppID("other")) }
+                let seen = try await store.tick(bob) { $0.reads.append(CredentialID(parsing: "other")) }
                 for record in seen.records { #expect(record?.credential == nil && record?.lastFailure == nil) }
                 #expect(seen.holder == nil)
                 #expect(seen.members.count == 1)

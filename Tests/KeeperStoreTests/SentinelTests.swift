@@ -19,9 +19,13 @@ extension StoreTests {
         ) async throws -> [Bool] {
             let tick = try await store.tick()
             return try await withThrowingTaskGroup(of: StoreReply.self) { group in
-                for number in 0..<Schedule.mostCalls {
+                for number in 0..<Schedule.maxConcurrentSteps {
                     group.addTask {
-                        try await store.begin(AppID("\(name)\(number)"), after: tick, before: .now + limit)
+                        try await store.begin(
+                            CredentialID(parsing: "\(name)\(number)"),
+                            after: tick,
+                            before: .now + limit
+                        )
                     }
                 }
                 var results: [Bool] = []

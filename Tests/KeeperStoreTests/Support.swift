@@ -8,7 +8,7 @@ import Testing
 @testable import KeeperStore
 
 let secret = Secret("cluster-secret-0123456789")
-let shop = AppID("wxshop")
+let shop = CredentialID(parsing: "wxshop")
 let alice = Member(name: NodeName("a"), incarnation: .max, address: "http://a:2130")
 let bob = Member(name: NodeName("b"), incarnation: .max - 1, address: "http://b:2130")
 
@@ -25,7 +25,7 @@ func credential(_ version: UInt64, token: String = "plain-token") -> Credential 
         life: .seconds(7200),
         fetchedAt: .seconds(1),
         expiresAt: .never,
-        line: .classic,
+        tokenType: .classic,
         cause: .due
     )
 }
@@ -53,25 +53,33 @@ extension Store {
     }
 
     @discardableResult
-    func put(_ value: Credential = credential(7), for app: AppID = shop, over: UInt64 = 0) async throws -> Record? {
+    func put(
+        _ value: Credential = credential(7),
+        for app: CredentialID = shop,
+        over: UInt64 = 0
+    ) async throws -> Record? {
         let failure = FetchFailure(.unreachable(detail: Excerpt("plain-trouble")))
-        return try await send(.put(app, value, failure, over: over, placeholder: call(-1), isInDoubt: false)).records[0]
+        return try await send(
+            .put(.init(app, credential: value, lastFailure: failure, expectedVersion: over, placeholder: call(-1)))
+        ).records[0]
     }
 
     /// Opens call 1 as Alice.
     @discardableResult
     func begin(
-        _ app: AppID = shop,
+        _ app: CredentialID = shop,
         after tick: StoreReply,
         before deadline: Deadline = .soon
     ) async throws -> StoreReply {
         let command = StoreCommand.begin(
-            app,
-            call(1),
-            over: app == shop ? tick.records[0]?.revision : nil,
-            holder: alice.incarnation,
-            epoch: tick.heartbeat.epoch,
-            isInDoubt: false
+            .init(
+                app,
+                call: call(1),
+                expected: app == shop ? tick.records[0]?.revision : nil,
+                holder: alice.incarnation,
+                epoch: tick.heartbeat.epoch,
+                isInDoubt: false
+            )
         )
         return try await perform(command, before: deadline)
     }

@@ -8,7 +8,7 @@ import WeChatSimulator
 
 private let secret = "0123456789abcdef&secret"
 private let shop = App(id: AppID("wx1"), secret: Secret(secret))
-private let hr = App(id: AppID("hr"), secret: Secret(secret), line: .wecom, corporation: "ww1")
+private let hr = App(id: AppID("hr"), secret: Secret(secret), tokenType: .wecom, corporation: "ww1")
 private let apps = [
     SimulatedApp(id: "wx1", secret: secret), SimulatedApp(id: "hr", secret: secret, corporation: "ww1"),
 ]
@@ -45,7 +45,7 @@ extension WeChatAPI {
                 #expect(wechat.calls.last?.isRotating == kind.rotates)
                 #expect(await api.probe(app, token, before: later) == .alive)
                 for type in [TicketType.jsapi, app == hr ? .agent : .card] {
-                    let outcome = await api.fetch(app, .ticket(type, of: app.id, with: token), before: later)
+                    let outcome = await api.fetch(app, .ticket(type, with: token), before: later)
                     let ticket = try #require(wechat.ticket(of: app.id.rawValue, type: type))
                     #expect(outcome == .issued(token: Token(ticket), life: .seconds(7200)))
                 }

@@ -64,11 +64,11 @@ extension App {
 
         let isWeCom = section["kind"].choice(of: Kind.allCases) == .wecom
         if isWeCom {
-            line = .wecom
+            tokenType = .wecom
             corporation = section["corpid"].required.name(punctuation: Self.appidPunctuation)
             api.forbid(without: "kind: official-account | mini-program")
         } else {
-            line = api.choice(of: API.allCases) == .classic ? .classic : .stable
+            tokenType = api.choice(of: API.allCases) == .classic ? .classic : .stable
             section["corpid"].forbid(without: "kind: wecom")
             if id.rawValue.looksLikeCorpID {
                 appid.warn(.appidLooksLikeCorpID)

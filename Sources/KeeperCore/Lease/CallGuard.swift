@@ -28,7 +28,7 @@ struct CallGuard {
     }
 
     /// The moment from which no earlier call can still be under way: rules 2, 3 and 4.
-    func earliestAnnouncement(_ context: Context) -> Instant {
+    func earliestAnnouncement(_ context: NodeContext) -> Instant {
         let (situation, omitted) = (context.situation, context.schedule.omittedRule)
         var earliest = Instant.origin
         // The window is not sealed, so it is believed only within bounds.
@@ -37,16 +37,16 @@ struct CallGuard {
         }
         // Before our term, another leader may have announced a call in a record that we never saw.
         if revision == nil, omitted != .missingRecordIsOpenCall {
-            earliest = max(openSince, situation.termStart) + situation.longestCallWindow
+            earliest = max(openSince, situation.termStart) + situation.maxCallWindow
         }
         if omitted != .waitAfterStoreChange {
-            earliest = max(earliest, situation.storeChangedAt + situation.longestCallWindow)
+            earliest = max(earliest, situation.storeChangedAt + situation.maxCallWindow)
         }
         return earliest
     }
 
     /// Whether a call that starts now still ends within W (rule 1), and stands in the store that we waited for (rule 4).
-    func allowsCall(announcedAt start: Instant, _ context: Context) -> Bool {
+    func allowsCall(announcedAt start: Instant, _ context: NodeContext) -> Bool {
         let omitted = context.schedule.omittedRule
         return (context.now <= start + context.schedule.commandTimeout || omitted == .announceThenCall)
             && (context.situation.storeChangedAt < start || omitted == .waitAfterStoreChange)

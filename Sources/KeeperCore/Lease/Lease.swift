@@ -41,7 +41,7 @@ struct Lease {
     }
 
     /// Takes in the lease as a tick left it.
-    mutating func observe(_ reply: StoreReply, sentAt: Instant, _ context: inout Context) {
+    mutating func observe(_ reply: StoreReply, sentAt: Instant, _ context: inout NodeContext) {
         let now = context.now
         let showsMe = reply.holder?.incarnation == context.incarnation
         needsRelease = showsMe && now < abstainsUntil
@@ -70,7 +70,7 @@ struct Lease {
     /// Stops leading at once; the release follows the next tick.
     ///
     /// Calls under way may go on, because the successor finds them open in their records.
-    mutating func resign(_ reason: Notice.Resignation, _ context: inout Context) {
+    mutating func resign(_ reason: Notice.Resignation, _ context: inout NodeContext) {
         abstainsUntil = max(abstainsUntil, reason == .leaving ? .never : context.now + Schedule.abstention)
         guard isMine else { return }
         (isMine, holder) = (false, nil)
@@ -79,7 +79,7 @@ struct Lease {
 
     /// Notes how a call to WeChat went.
     /// - Returns: whether another node should try instead.
-    mutating func isUnfit(after contact: Contact, at now: Instant) -> Bool {
+    mutating func noteContact(_ contact: Contact, at now: Instant) -> Bool {
         guard contact != .untried else { return false }
         failedCalls = contact == .failed ? failedCalls + 1 : 0
         guard contact == .addressRejected || failedCalls >= Schedule.failuresBeforeResigning else { return false }

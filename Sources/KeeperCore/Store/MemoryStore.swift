@@ -5,124 +5,201 @@ import Basics
 /// A single node keeps it in a state file, and the simulated worlds use it as their Redis. One conformance suite holds
 /// both implementations to the same behaviour.
 package struct MemoryStore: Sendable {
-    /// The records; all that needs to survive a restart.
-    package var records: [AppID: Record]
-    /// Reported in every reply.
+    package struct Outcome: Sendable {
+        package var reply: StoreReply
+        /// Whether a record was written or the lease changed hands, in which case Redis would publish a hint.
+        package var hasChanged: Bool
+    }
+
+    package struct StoredLease: Sendable {
+        package var heartbeat = Heartbeat.missing
+        /// Nil once the lease was released.
+        package var holder: Member?
+
+        package init() {}
+    }
+
+    private struct Registration {
+        var member: Member
+        var seenAt: Instant
+    }
+
+    private struct Change {
+        var id: CredentialID
+        var position: UInt64
+    }
+
+    /// All that needs to survive a restart.
+    package var records: [CredentialID: Record]
+    /// See `StoreReply.server`.
     package var server: UInt64
-    /// The lease; `holder` is nil once it was released.
-    package var lease: (heartbeat: Heartbeat, holder: Member?) = (Heartbeat(), nil)
+    package var lease = StoredLease()
 
-    private var nodes: [(member: Member, seenAt: Instant)] = []
+    /// Sorted by name.
+    private var nodes: [Registration] = []
     /// Each record's last change, oldest first.
-    private var changes: [(app: AppID, position: UInt64)] = []
+    private var changes: [Change] = []
 
-    /// A store that holds these records and no lease.
-    package init(server: UInt64, records: [AppID: Record] = [:]) { (self.server, self.records) = (server, records) }
+    package init(server: UInt64, records: [CredentialID: Record] = [:]) {
+        self.server = server
+        self.records = records
+    }
 
     /// Runs one command at `time` on the store's clock.
-    /// - Returns: the reply, and whether Redis would publish a hint that the lease or a record has changed.
-    package mutating func perform(_ command: StoreCommand, at time: Instant) -> (reply: StoreReply, hints: Bool) {
+    package mutating func perform(_ command: StoreCommand, at time: Instant) -> Outcome {
         switch command {
-        case .tick(let tick):
-            let isTaken = renewOrTakeLease(tick, at: time)
-            defer { register(tick, at: time) }
-            return (read(tick, at: time), isTaken)
-
-        case .release(let node):
-            let isHolder = lease.holder?.name == node
-            if isHolder { lease.holder = nil }
-            return (StoreReply(server: server, time: time), isHolder)
-
-        case .begin(let app, let call, let seen, let holder, let epoch, let isInDoubt):
-            let isHolder = lease.holder?.incarnation == holder && lease.heartbeat.epoch == epoch
-            return update(app, at: time) { found in
-                guard isHolder, found?.revision == seen else { return nil }
-                var record = found ?? Record()
-                record.call = call
-                if isInDoubt { record.isInDoubt = true }
-                return record
-            }
-
-        case .store(let app, let call, let credential):
-            return update(app, at: time) { found in
-                guard var record = found else { return nil }
-                // Rule 5: store only under the open call.
-                if record.call?.id == call {
-                    record = Record()
-                    (record.version, record.credential) = (credential.version, credential)
-                } else if record.version == credential.version {
-                    return nil  // A retry after a lost reply.
-                } else {
-                    record.isInDoubt = true
-                }
-                return record
-            }
-
-        case .finish(let app, let call):
-            return update(app, at: time) { found in
-                guard var record = found, record.call?.id == call else { return nil }
-                record.call = nil
-                return record
-            }
-
-        case .put(let app, let credential, let failure, let version, let placeholder, let isInDoubt):
-            return update(app, at: time) { found in
-                var record = found ?? Record()
-                guard record.version == version else { return nil }
-                (record.version, record.credential, record.lastFailure) = (
-                    credential?.version ?? 0, credential, failure
-                )
-                if found == nil { record.call = placeholder }
-                if isInDoubt { record.isInDoubt = true }
-                return record
-            }
+        case .tick(let tick): perform(tick, at: time)
+        case .release(let node): release(heldBy: node, at: time)
+        case .begin(let begin): write(record(after: begin), to: begin.credentialID, at: time)
+        case .store(let store): write(record(after: store), to: store.credentialID, at: time)
+        case .finish(let finish): write(record(after: finish), to: finish.credentialID, at: time)
+        case .put(let put): write(record(after: put), to: put.credentialID, at: time)
         }
     }
 
-    /// Writes the record that `change` returns, if any.
-    private mutating func update(_ app: AppID, at time: Instant, _ change: (Record?) -> Record?) -> (StoreReply, Bool) {
-        var reply = StoreReply(server: server, time: time)
-        let found = records[app]
-        let changed = change(found)
-        reply.records = [changed ?? found]
-        guard let changed else { return (reply, false) }
-        records[app] = changed
-        // Positions follow the clock, so that they keep rising after the store was emptied.
-        let position = max(UInt64(time.sinceOrigin.milliseconds) * 1000, (changes.last?.position ?? 0) + 1)
-        if let previous = changes.lastIndex(where: { $0.app == app }) { changes.remove(at: previous) }
-        changes.append((app, position))
-        return (reply, true)
+    // MARK: Records
+
+    // Each of these returns nil if the command leaves the record alone.
+
+    private func record(after begin: StoreCommand.Begin) -> Record? {
+        let found = records[begin.credentialID]
+        let isFromHolder = lease.holder?.incarnation == begin.holder && lease.heartbeat.epoch == begin.epoch
+        guard isFromHolder, found?.revision == begin.expected else { return nil }
+
+        var record = found ?? Record()
+        record.call = begin.call
+        if begin.isInDoubt {
+            record.isInDoubt = true
+        }
+        return record
     }
 
-    private mutating func renewOrTakeLease(_ tick: Tick, at time: Instant) -> Bool {
+    /// This is rule 5 of `CallGuard`: store only under the open call.
+    private func record(after store: StoreCommand.Store) -> Record? {
+        guard var record = records[store.credentialID] else { return nil }
+        let version = Record.version(holding: store.credential)
+
+        if record.call?.id == store.callID {
+            var cleared = Record()
+            cleared.version = version
+            cleared.credential = store.credential
+            return cleared
+        }
+
+        let isRetryAfterLostReply = record.version == version
+        if isRetryAfterLostReply { return nil }
+
+        record.isInDoubt = true
+        return record
+    }
+
+    private func record(after finish: StoreCommand.Finish) -> Record? {
+        guard var record = records[finish.credentialID], record.call?.id == finish.callID else { return nil }
+        record.call = nil
+        return record
+    }
+
+    private func record(after put: StoreCommand.Put) -> Record? {
+        let found = records[put.credentialID]
+        var record = found ?? Record()
+        guard record.version == put.expectedVersion else { return nil }
+
+        record.version = Record.version(holding: put.credential)
+        record.credential = put.credential
+        record.lastFailure = put.lastFailure
+        if found == nil {
+            record.call = put.placeholder
+        }
+        if put.isInDoubt {
+            record.isInDoubt = true
+        }
+        return record
+    }
+
+    /// Writes `record` unless it is nil, and replies with what the store then holds.
+    private mutating func write(_ record: Record?, to id: CredentialID, at time: Instant) -> Outcome {
+        if let record {
+            records[id] = record
+            noteChange(of: id, at: time)
+        }
+        var reply = StoreReply(server: server, time: time)
+        reply.records = [records[id]]
+        return Outcome(reply: reply, hasChanged: record != nil)
+    }
+
+    private mutating func noteChange(of id: CredentialID, at time: Instant) {
+        // Positions follow the clock, so that they keep rising after the store was emptied.
+        let lastPosition = changes.last?.position ?? 0
+        let position = max(UInt64(time.sinceOrigin.milliseconds) * 1000, lastPosition + 1)
+
+        if let previous = changes.lastIndex(where: { $0.id == id }) {
+            changes.remove(at: previous)
+        }
+        changes.append(Change(id: id, position: position))
+    }
+
+    // MARK: The lease and the list of nodes
+
+    private mutating func perform(_ tick: Tick, at time: Instant) -> Outcome {
+        var hasChangedHands = false
         if lease.holder?.incarnation == tick.member.incarnation {
             lease.heartbeat.beat += 1
             lease.holder = tick.member
-            return false
+        } else if mayTakeLease(tick) {
+            // The clock keeps epochs rising even if the store and all nodes have forgotten the last one.
+            let previousEpoch = max(lease.heartbeat.epoch, tick.highestEpoch, Epoch(time.sinceOrigin.wholeSeconds))
+            lease.heartbeat = Heartbeat(epoch: previousEpoch + 1, beat: 1)
+            lease.holder = tick.member
+            hasChangedHands = true
         }
-        let isReleased = lease.holder == nil && lease.heartbeat.epoch != 0
-        guard isReleased && tick.takesReleased || lease.heartbeat == tick.expired else { return false }
-        let epoch = max(lease.heartbeat.epoch, tick.highestEpoch, Epoch(time.sinceOrigin.wholeSeconds)) + 1
-        lease = (Heartbeat(epoch: epoch, beat: 1), tick.member)
-        return true
+
+        let reply = reply(to: tick, at: time)
+        register(tick, at: time)
+        return Outcome(reply: reply, hasChanged: hasChangedHands)
     }
 
-    private func read(_ tick: Tick, at time: Instant) -> StoreReply {
+    private func mayTakeLease(_ tick: Tick) -> Bool {
+        let isReleased = lease.holder == nil && lease.heartbeat.epoch != 0
+        let isExpired = lease.heartbeat == tick.expired
+        return isExpired || (isReleased && tick.takesReleased)
+    }
+
+    private mutating func release(heldBy node: NodeName, at time: Instant) -> Outcome {
+        let isHolder = lease.holder?.name == node
+        if isHolder {
+            lease.holder = nil
+        }
+        return Outcome(reply: StoreReply(server: server, time: time), hasChanged: isHolder)
+    }
+
+    private func reply(to tick: Tick, at time: Instant) -> StoreReply {
+        let page = changes(after: tick.cursor).prefix(Tick.pageSize)
+        let lastChange = page.last ?? changes.last
+
         var reply = StoreReply(server: server, time: time)
-        (reply.heartbeat, reply.isHeld, reply.holder) = (lease.heartbeat, lease.holder != nil, lease.holder)
+        reply.heartbeat = lease.heartbeat
+        reply.isHeld = lease.holder != nil
+        reply.holder = lease.holder
         reply.members = nodes.map { SeenMember($0.member, silence: (time - $0.seenAt).atLeastZero) }
         reply.records = tick.reads.map { records[$0] }
-        let lastSeen = changes.lastIndex { $0.position <= tick.cursor ?? .max } ?? -1
-        let page = changes[(lastSeen + 1)...].prefix(Tick.pageSize)
-        reply.changes = page.map(\.app)
-        reply.cursor = (page.last ?? changes.last)?.position ?? 0
+        reply.changes = page.map(\.id)
+        reply.cursor = lastChange?.position ?? 0
         return reply
     }
 
+    private func changes(after cursor: UInt64?) -> ArraySlice<Change> {
+        guard let cursor else { return [] }
+        guard let lastSeen = changes.lastIndex(where: { $0.position <= cursor }) else { return changes[...] }
+        return changes[(lastSeen + 1)...]
+    }
+
     private mutating func register(_ tick: Tick, at time: Instant) {
-        let oldest = time - Schedule.day
-        nodes.removeAll { $0.member.name == tick.member.name || $0.seenAt < oldest }
+        let name = tick.member.name
+        let oldestListed = time - Schedule.day
+        nodes.removeAll { $0.member.name == name || $0.seenAt < oldestListed }
         guard !tick.isLeaving else { return }
-        nodes.insert((tick.member, time), at: nodes.count { $0.member.name < tick.member.name })
+
+        let position = nodes.count { $0.member.name < name }
+        nodes.insert(Registration(member: tick.member, seenAt: time), at: position)
     }
 }

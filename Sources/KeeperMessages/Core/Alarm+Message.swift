@@ -121,7 +121,7 @@ extension Alarm {
 }
 
 extension Message {
-    fileprivate static func noToken(_ app: AppID, cause: Message?) -> Message {
+    fileprivate static func noToken(_ app: CredentialID, cause: Message?) -> Message {
         Message(
             code: "no-token",
             severity: .critical,
@@ -140,7 +140,7 @@ extension Message {
         )
     }
 
-    fileprivate static func renewalFailed(_ app: AppID, cause: Message) -> Message {
+    fileprivate static func renewalFailed(_ app: CredentialID, cause: Message) -> Message {
         Message(
             code: "failing",
             severity: .warning,

@@ -52,13 +52,13 @@ extension HistoryEvent {
                     zh: "微信响应过慢，token 未能保存，将重新获取"
                 )
             )
-        case .orderedRefresh(let client):
+        case .forcedRefresh(let client):
             Message(
                 code: "ordered-refresh",
                 severity: .info,
                 summary: Localized(en: "\(client) ordered a refresh", zh: "\(client) 发起了手动刷新")
             )
-        case .orderedStepDown(let client):
+        case .requestedStepDown(let client):
             Message(
                 code: "ordered-step-down",
                 severity: .info,
@@ -84,7 +84,7 @@ extension HistoryEvent {
             resignation.reason
         case .fetched(_, let cause, _), .fetchFailed(_, let cause, _, _):
             cause.reason
-        case .tookLease(_, .unknown), .lostLease, .diedEarly, .storedLate, .orderedRefresh, .orderedStepDown:
+        case .tookLease(_, .unknown), .lostLease, .diedEarly, .storedLate, .forcedRefresh, .requestedStepDown:
             nil
         }
     }
@@ -95,7 +95,7 @@ extension Notice.Resignation {
         switch self {
         case .leaving:
             Message.shuttingDown.summary
-        case .ordered:
+        case .requested:
             Localized(en: "an operator asked", zh: "手动切换 leader")
         case .cannotReachWeChat:
             Localized(en: "the node cannot reach WeChat, or its address is refused", zh: "该节点调用微信接口失败")
@@ -108,7 +108,7 @@ extension Notice.Resignation {
     }
 }
 
-extension Cause {
+extension FetchCause {
     fileprivate var reason: Localized {
         switch self {
         case .missing:
@@ -121,7 +121,7 @@ extension Cause {
             Localized(en: "the previous one ended early", zh: "原 token 提前失效")
         case .reported:
             Localized(en: "the previous one was reported as invalid", zh: "原 token 被上报为失效")
-        case .ordered:
+        case .forced:
             Localized(en: "an operator asked", zh: "手动刷新")
         case .watch:
             Localized(en: "routine check", zh: "定时校验 token")

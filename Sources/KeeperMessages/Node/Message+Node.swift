@@ -45,7 +45,7 @@ extension Message {
         )
     )
 
-    package static func restored(_ app: AppID) -> Message {
+    package static func restored(_ app: CredentialID) -> Message {
         Message(
             code: "restored",
             severity: .info,

@@ -5,7 +5,12 @@ extension Message {
     // MARK: Reads
 
     /// `app` is the label of the app that the credential belongs to.
-    package static func tokenUnavailable(_ credential: AppID, app: String, wait: Duration, cause: Message?) -> Message {
+    package static func tokenUnavailable(
+        _ credential: CredentialID,
+        app: String,
+        wait: Duration,
+        cause: Message?
+    ) -> Message {
         let noun = credential.isTicket ? "ticket" : "access_token"
         return Message(
             code: "token-unavailable",

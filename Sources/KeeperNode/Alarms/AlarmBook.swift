@@ -62,7 +62,7 @@ struct AlarmBook {
 
         let silent = Set((alarms + unowned).flatMap(\.hiddenSubjects) + unowned.map(Subject.init))
         // If a stopped app has no token either, the first message must say so.
-        let stopped = Set(alarms.filter { $0.kind == .stopped }.map { Subject($0.app, .noToken) })
+        let stopped = Set(alarms.filter { $0.kind == .stopped }.map { Subject($0.credentialID, .noToken) })
         var due: [AlarmGroup.State: [Alarm]] = [:]
         for (subject, entry) in entries where !silent.contains(subject) {
             if entry.lastSeen < now {
@@ -105,7 +105,7 @@ struct AlarmBook {
     }
 
     private static func grouped(_ alarms: [Alarm]) -> [[Alarm]] {
-        let sorted = alarms.sorted { $0.app?.rawValue ?? "" < $1.app?.rawValue ?? "" }
+        let sorted = alarms.sorted { $0.credentialID?.description ?? "" < $1.credentialID?.description ?? "" }
         return Alarm.Kind.allCases.flatMap { kind in
             Dictionary(grouping: sorted.filter { $0.kind == kind }, by: GroupKey.init).values.sorted(by: isMoreUrgent)
         }
@@ -136,7 +136,7 @@ private struct GroupKey: Hashable {
 
     init(_ alarm: Alarm) {
         subjectName = alarm.subjectName
-        noun = alarm.app?.noun
+        noun = alarm.credentialID?.noun
         failure = alarm.failure?.signature
         rejectedNode = alarm.failure?.weChatError?.node
         rejectedAddress = alarm.failure?.weChatError?.address
@@ -146,16 +146,16 @@ private struct GroupKey: Hashable {
 
 /// What an alarm is about; kinds that turn into each other share a subject, so there is no false all-clear between them.
 struct Subject: Hashable {
-    let app: AppID?
+    let app: CredentialID?
     let kind: Alarm.Kind
     private var name: String?
 
     init(_ alarm: Alarm) {
-        self.init(alarm.app, alarm.kind)
+        self.init(alarm.credentialID, alarm.kind)
         name = alarm.subjectName
     }
 
-    init(_ app: AppID?, _ kind: Alarm.Kind) {
+    init(_ app: CredentialID?, _ kind: Alarm.Kind) {
         self.app = app
         self.kind =
             switch kind {
@@ -183,8 +183,10 @@ extension Alarm {
     /// What `Snapshot.alarms` leaves out while this alarm lasts, although it may not be over.
     fileprivate var hiddenSubjects: [Subject] {
         if Subject(self).kind == .storeUnreachable { return [Subject(nil, .noLeader)] }
-        guard kind == .noToken, let app else { return [] }
-        let tickets = TicketType.allCases.map(app.ticket).flatMap { [Subject($0, .noToken), Subject($0, .failing)] }
+        guard kind == .noToken, let app = credentialID, !app.isTicket else { return [] }
+        let tickets = TicketType.allCases.map { CredentialID(app.app, ticket: $0) }.flatMap {
+            [Subject($0, .noToken), Subject($0, .failing)]
+        }
         return tickets + [Subject(app, .classicExpiring)]
     }
 

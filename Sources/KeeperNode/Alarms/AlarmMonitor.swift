@@ -28,7 +28,7 @@ struct AlarmMonitor {
             guard !table.isDraining else { return }
             let loggable = alarms.filter { Self.loggedKinds.contains($0.kind) }
             for alarm in loggable where !logged.contains(Subject(alarm)) {
-                logger.log(alarm.message, metadata: table.metadata(of: alarm.app))
+                logger.log(alarm.message, metadata: table.metadata(of: alarm.credentialID))
             }
             logged = Set(loggable.map(Subject.init))
 

@@ -86,7 +86,7 @@ struct Webhook {
         for group in groups {
             // "No token" already gives the reason.
             let tokenless = groups.filter { $0.state == group.state && $0.alarms[0].kind == .noToken }
-            let isRepeat = tokenless.contains { $0.alarms.map(\.app) == group.alarms.map(\.app) }
+            let isRepeat = tokenless.contains { $0.alarms.map(\.credentialID) == group.alarms.map(\.credentialID) }
             if isRepeat, Subject(group.alarms[0]).kind == .failing { continue }
             let message = group.alarms[0].message
             lines += [blank, headline(of: group, saying: message)]
@@ -98,8 +98,8 @@ struct Webhook {
     }
 
     private func headline(of group: AlarmGroup, saying message: Message) -> Localized {
-        let ids = group.alarms.compactMap(\.app)
-        let names = ids.prefix(Self.mostNames).map { app($0)?.label ?? $0.rawValue }
+        let ids = group.alarms.compactMap(\.credentialID)
+        let names = ids.prefix(Self.mostNames).map { app($0.app)?.label ?? $0.description }
         let apps = ids.isEmpty ? nil : Localized.appList(names, total: ids.count)
         return switch group.state {
         case .raised: .alarmRaised(message, apps: apps)
@@ -132,8 +132,8 @@ struct Webhook {
                     severity: message.severity.rawValue,
                     summary: message.text(in: settings.language),
                     advice: message.advice(in: settings.language),
-                    appid: alarm.app?.rawValue,
-                    name: alarm.app.flatMap(app)?.name,
+                    appid: alarm.credentialID?.description,
+                    name: alarm.credentialID.flatMap { app($0.app) }?.name,
                     errcode: message.errcode
                 )
             }

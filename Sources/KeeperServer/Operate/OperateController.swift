@@ -47,7 +47,7 @@ struct OperateController: Sendable {
 
         try context.requester.connection.keepOpen()
         provider.noteOrder(by: client.id, app: app.id)
-        let result = try await tokens.refresh(app, because: .order, for: client, from: context.requester)
+        let result = try await tokens.refresh(app, because: .forced, for: client, from: context.requester)
         let credential = result.reading.credential
         let refreshed = Refreshed(
             appid: app.id,

@@ -33,7 +33,7 @@ final class Tokens: Sendable {
 
     /// The app's token or ticket; throws 503 with the reason and the time of the next try if there is none.
     func reading(of app: App, ticket: TicketType? = nil) throws(Failure) -> Reading {
-        let id = ticket.map(app.id.ticket) ?? app.id
+        let id = CredentialID(app.id, ticket: ticket)
         switch provider.read(id) {
         case .token(let reading):
             return reading
@@ -60,7 +60,7 @@ final class Tokens: Sendable {
         provider.secret.fingerprint(of: token)
     }
 
-    /// Asks the leader for another token, and waits for it for at most `Schedule.longestWait`.
+    /// Asks the leader for another token, and waits for it for at most `Schedule.maxRefreshWait`.
     func refresh(
         _ app: App,
         because reason: RefreshRequest.Reason,
@@ -69,8 +69,8 @@ final class Tokens: Sendable {
     ) async throws(Failure) -> RefreshResult {
         let trace = Crypto.randomBytes(8).hex
         switch await provider.refresh(RefreshRequest(app: app.id, reason: reason, trace: trace), isForwarded: false) {
-        case .token(let credential, _, let wasRefreshed, let isStillValid):
-            if wasRefreshed {
+        case .token(let grant):
+            if grant.isRefreshed {
                 let metadata: Logger.Metadata = [
                     "audit": .stringConvertible(true),
                     "client": "\(client.id)",
@@ -78,17 +78,27 @@ final class Tokens: Sendable {
                     "app.id": "\(app.id)",
                     "app.name": "\(app.name)",
                     "request": "\(trace)",
-                    "token.fingerprint": "\(credential.fingerprint)",
+                    "token.fingerprint": "\(grant.credential.fingerprint)",
                 ]
                 logger.log(.refreshedForClient, metadata: metadata)
             }
-            return RefreshResult(reading: try reading(of: app), wasRefreshed: wasRefreshed, isStillValid: isStillValid)
+            return RefreshResult(
+                reading: try reading(of: app),
+                wasRefreshed: grant.isRefreshed,
+                isStillValid: grant.isStillValid
+            )
         case .tooSoon(let wait):
             throw Failure(.tooManyRequests, .refreshTooSoon(wait: wait), retryAfter: wait)
         case .refused(let cause, let wait):
-            throw Self.unavailable(app.id, of: app, cause: cause.message, wait: wait, status: .badGateway)
+            throw Self.unavailable(CredentialID(app.id), of: app, cause: cause.message, wait: wait, status: .badGateway)
         case .unreachable(let cause, let wait):
-            throw Self.unavailable(app.id, of: app, cause: cause.message, wait: wait, status: .serviceUnavailable)
+            throw Self.unavailable(
+                CredentialID(app.id),
+                of: app,
+                cause: cause.message,
+                wait: wait,
+                status: .serviceUnavailable
+            )
         case .noLeader: throw Self.busy(.refreshNoLeader)
         case .timedOut: throw Self.busy(.refreshTimedOut)
         case .tooManyWaiting: throw Self.busy(.refreshQueueFull)
@@ -101,7 +111,7 @@ final class Tokens: Sendable {
     }
 
     private static func unavailable(
-        _ id: AppID,
+        _ id: CredentialID,
         of app: App,
         cause: Message?,
         wait: Duration,
@@ -119,7 +129,7 @@ extension Tokens: TokenSource {
     func token(of app: App) async throws(Failure) -> Credential {
         let deadline = ContinuousClock.now + Self.maxFetchWait
         // A token that is missing without a reason is being fetched right now.
-        while case .missing(nil, _) = provider.read(app.id), .now < deadline, !Task.isCancelled {
+        while case .missing(nil, _) = provider.read(CredentialID(app.id)), .now < deadline, !Task.isCancelled {
             try? await Task.sleep(for: Self.fetchPollInterval)
         }
         return try reading(of: app).credential

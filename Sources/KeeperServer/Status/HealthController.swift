@@ -38,7 +38,7 @@ final class HealthCache: Sendable {
             if let latest, now < latest.until { return latest.answer }
             let snapshot = provider.snapshot
             let answer = Task { Self.render(snapshot, at: now) }
-            latest = (answer, now + Self.life.least + Self.life.perApp * snapshot.apps.count)
+            latest = (answer, now + Self.life.least + Self.life.perApp * snapshot.credentials.count)
             return answer
         }.value
     }
@@ -60,7 +60,10 @@ final class HealthCache: Sendable {
             redis: snapshot.redisState(health),
             syncAgeMs: health.syncAge?.milliseconds,
             stale: health.isStale,
-            apps: ["total": health.appCount, "well": health.appCount - health.illCount, "ill": health.illCount]
+            apps: [
+                "total": health.appCount, "well": health.appCount - health.unhealthyAppCount,
+                "ill": health.unhealthyAppCount,
+            ]
         )
         return Response(json: body, status: health.isReady ? .ok : .serviceUnavailable)
     }

@@ -55,7 +55,7 @@ struct Metrics {
         add("stale", "Whether this node cannot confirm that it is up to date.", health.isStale ? 1 : 0)
         add("nodes", "Nodes seen in the last five seconds.", status.members.count { !$0.isMissing })
         add("apps", "Configured apps.", health.appCount)
-        add("apps_ill", "Apps whose token or ticket needs attention.", health.illCount)
+        add("apps_ill", "Apps whose token or ticket needs attention.", health.unhealthyAppCount)
         add("uptime_seconds", "Time since this node started.", status.uptime.inSeconds)
         add("sync_age_seconds", "Time since Redis last confirmed this node's data.", health.syncAge?.inSeconds)
         add("lease_left_seconds", "Time left on the leader's lease.", health.leaseLeft?.inSeconds)
@@ -64,11 +64,11 @@ struct Metrics {
         add("alarms", "Current alarms; only the leader has those about apps.", by: "kind", alarms)
     }
 
-    mutating func add(_ apps: [AppStatus], namingAll: Bool, name: (AppID) -> String?) {
+    mutating func add(_ apps: [CredentialStatus], namingAll: Bool, name: (CredentialID) -> String?) {
         var states: [String: [String: Int]] = [:]
         var leastLeft: [String: Int] = [:]
         for app in apps {
-            let (line, left) = (app.line.name, Int(app.secondsLeft))
+            let (line, left) = (app.tokenType.name, Int(app.secondsLeft))
             states[line, default: zeros(StatusDocument.State.allCases.map(\.rawValue))][app.state.rawValue]? += 1
             if left > 0 { leastLeft[line] = min(left, leastLeft[line] ?? left) }
         }
@@ -77,9 +77,9 @@ struct Metrics {
 
         let troubled = apps.filter { $0.state != .well || $0.externalRotations != nil }
         let named = namingAll ? apps[...] : troubled.sorted { $0.secondsLeft < $1.secondsLeft }.prefix(100)
-        func addEach(_ metric: String, _ help: String, value: (AppStatus) -> Int) {
+        func addEach(_ metric: String, _ help: String, value: (CredentialStatus) -> Int) {
             add(metric, help, for: named) {
-                (["app": $0.app.rawValue, "line": $0.line.name, "name": name($0.app) ?? ""], value($0))
+                (["app": $0.id.description, "line": $0.tokenType.name, "name": name($0.id) ?? ""], value($0))
             }
         }
         addEach("credential_left_seconds", "Time until it expires; 0 if there is none.") { Int($0.secondsLeft) }

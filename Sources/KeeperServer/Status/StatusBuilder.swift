@@ -8,7 +8,7 @@ struct StatusBuilder {
     let snapshot: Snapshot
     let now: Instant
     let language: Language
-    let name: (AppID) -> String?
+    let name: (CredentialID) -> String?
 
     private static let mostConcerns = 20
     private static let mostAppsInConcern = 5
@@ -27,7 +27,7 @@ struct StatusBuilder {
     /// Something that is wrong, with all the apps that it affects.
     private struct Finding {
         let message: Message
-        var apps: [AppID] = []
+        var apps: [CredentialID] = []
     }
 
     func document(
@@ -38,8 +38,8 @@ struct StatusBuilder {
     ) -> StatusDocument {
         let status = snapshot.status(at: now)
         let health = status.health
-        let concerns = concerns(from: findings(in: status), among: status.apps)
-        let (apps, listing) = list(selection, of: status.apps)
+        let concerns = concerns(from: findings(in: status), among: status.credentials)
+        let (apps, listing) = list(selection, of: status.credentials)
         func peer(_ seen: SeenMember) -> StatusDocument.Peer {
             let differences = snapshot.node.comparison.alarmsByPeer[seen.member.name, default: []]
             return StatusDocument.Peer(
@@ -57,7 +57,7 @@ struct StatusBuilder {
             summary: concerns.first?.summary ?? Message.allWell.text(in: language),
             concerns: concerns,
             cluster: cluster,
-            node: StatusDocument.Node(
+            node: StatusDocument.NodeEntry(
                 name: health.node.rawValue,
                 address: status.me.address,
                 role: health.role.rawValue,
@@ -75,8 +75,8 @@ struct StatusBuilder {
             nodesMissing: status.members.filter(\.isMissing).map(peer),
             counters: StatusDocument.Counters(
                 apps: health.appCount,
-                appsIll: health.illCount,
-                secondsLeft: status.apps.lazy.filter { !$0.line.isTicket }.map(\.secondsLeft).min(),
+                appsIll: health.unhealthyAppCount,
+                secondsLeft: status.credentials.lazy.filter { !$0.tokenType.isTicket }.map(\.secondsLeft).min(),
                 reads: reads,
                 refreshesDone: measurements.fetchCount,
                 refreshesFailed: measurements.failedFetches
@@ -95,15 +95,16 @@ struct StatusBuilder {
         alarms += snapshot.node.comparison.alarms
         // A concern is worded after its first app, which should be the one with the least time.
         alarms.sort { ($0.timeLeft ?? .zero) < ($1.timeLeft ?? .zero) }
-        let tokenless = Set(alarms.lazy.filter { $0.kind == .noToken }.map(\.app))
+        let tokenless = Set(alarms.lazy.filter { $0.kind == .noToken }.map(\.credentialID))
         alarms.removeAll { alarm in
-            let isRepeated = (alarm.kind == .failing || alarm.kind == .stopped) && tokenless.contains(alarm.app)
+            let isRepeated =
+                (alarm.kind == .failing || alarm.kind == .stopped) && tokenless.contains(alarm.credentialID)
             return isRepeated || alarm.kind == .notReady
         }
 
         let own = status.health.reasonsNotReady.filter { [.draining, .stuck, .outOfStep].contains($0) }
         var findings = own.map { Finding(message: $0.message) } + Self.grouped(alarms)
-        let uncertain = status.apps.filter { $0.state == .uncertain }.map(\.app)
+        let uncertain = status.credentials.filter { $0.state == .uncertain }.map(\.id)
         if !uncertain.isEmpty {
             findings.append(Finding(message: .inDoubt, apps: uncertain))
         }
@@ -118,7 +119,7 @@ struct StatusBuilder {
     private static func grouped(_ alarms: [Alarm]) -> [Finding] {
         var groups: [[Alarm]] = []
         for alarm in alarms {
-            if alarm.app != nil, let index = groups.firstIndex(where: { $0[0].isLike(alarm) }) {
+            if alarm.credentialID != nil, let index = groups.firstIndex(where: { $0[0].isLike(alarm) }) {
                 groups[index].append(alarm)
             } else {
                 groups.append([alarm])
@@ -126,11 +127,11 @@ struct StatusBuilder {
         }
         return groups.map { group in
             let alarm = group[0].generalized(forManyApps: group.count > 1)
-            return Finding(message: alarm.message, apps: group.compactMap(\.app))
+            return Finding(message: alarm.message, apps: group.compactMap(\.credentialID))
         }
     }
 
-    private func concerns(from findings: [Finding], among apps: [AppStatus]) -> [StatusDocument.Concern] {
+    private func concerns(from findings: [Finding], among apps: [CredentialStatus]) -> [StatusDocument.Concern] {
         let gravestFirst = findings.sorted { $0.message.severity > $1.message.severity }
         return gravestFirst.prefix(Self.mostConcerns).map { finding in
             let message = finding.message
@@ -141,7 +142,7 @@ struct StatusBuilder {
                 errcode: message.errcode,
                 summary: message.text(in: language),
                 advice: message.advice(in: language),
-                apps: apps.filter { named.contains($0.app) }.map(credential),
+                apps: apps.filter { named.contains($0.id) }.map(credential),
                 appCount: finding.apps.count
             )
         }
@@ -149,15 +150,15 @@ struct StatusBuilder {
 
     private func list(
         _ selection: Selection,
-        of apps: [AppStatus]
+        of apps: [CredentialStatus]
     ) -> ([StatusDocument.Credential], StatusDocument.Listing) {
         let search = Array(selection.search.lowercased().utf8)
-        func matches(_ app: AppStatus) -> Bool {
-            let text = Array("\(app.app) \(name(app.app) ?? "")".lowercased().utf8)
+        func matches(_ app: CredentialStatus) -> Bool {
+            let text = Array("\(app.id) \(name(app.id) ?? "")".lowercased().utf8)
             return text.indices.contains { text[$0...].starts(with: search) }
                 || app.lastFailure?.errcode?.description == selection.search
         }
-        let rank: (AppStatus) -> Int =
+        let rank: (CredentialStatus) -> Int =
             switch selection.order {
             case .state: { StatusDocument.State.allCases.firstIndex(of: $0.state) ?? 0 }
             case .left: { Int($0.secondsLeft) }
@@ -182,12 +183,12 @@ struct StatusBuilder {
         )
     }
 
-    private func credential(_ app: AppStatus) -> StatusDocument.Credential {
+    private func credential(_ app: CredentialStatus) -> StatusDocument.Credential {
         StatusDocument.Credential(
-            appid: app.app.rawValue,
-            name: name(app.app),
-            line: app.line.name,
-            well: app.isWell,
+            appid: app.id.description,
+            name: name(app.id),
+            line: app.tokenType.name,
+            well: app.isHealthy,
             state: app.state,
             version: app.version,
             fingerprint: app.fingerprint?.rawValue,
@@ -203,7 +204,7 @@ struct StatusBuilder {
     }
 }
 
-extension AppStatus {
+extension CredentialStatus {
     var secondsLeft: Int64 { left?.wholeSeconds ?? 0 }
 
     var state: StatusDocument.State {
@@ -223,7 +224,9 @@ extension Alarm {
 
     /// Whether one concern can stand for both alarms.
     fileprivate func isLike(_ other: Alarm) -> Bool {
-        guard failure?.signature == other.failure?.signature, app?.noun == other.app?.noun else { return false }
+        guard failure?.signature == other.failure?.signature, credentialID?.noun == other.credentialID?.noun else {
+            return false
+        }
         switch (self, other) {
         case (.stopped, .failing), (.failing, .stopped):
             return true

@@ -86,14 +86,14 @@ struct StatusController: Sendable {
             let calls = gateway.callCounts
             var metrics = Metrics()
             metrics.add(status)
-            metrics.add(status.apps, namingAll: namesAll, name: directory.name)
+            metrics.add(status.credentials, namingAll: namesAll, name: directory.name)
             metrics.add(provider.measurements)
             metrics.add("reads_total", "Tokens and tickets served.", tokens.readCount)
             metrics.add("refused_total", "Requests refused, by HTTP status.", by: "status", log.refusalCounts)
             metrics.add("gateway_calls_total", "Calls passed on to WeChat, repeats included.", for: calls) {
                 (["app": $0.key.app, "path": $0.key.path, "errcode": $0.key.errcode], $0.value)
             }
-            let ids = calls.keys.map(\.app) + (namesAll ? status.apps.map(\.app.rawValue) : [])
+            let ids = calls.keys.map(\.app) + (namesAll ? status.credentials.map(\.id.description) : [])
             let apps = Set(ids).sorted().compactMap(directory.app(id:))
             metrics.add("app_info", "Always 1; names the apps of gateway calls.", for: apps) {
                 (["app": $0.id.rawValue, "name": $0.name], 1)
@@ -118,7 +118,7 @@ struct StatusController: Sendable {
             summary: entry.event.message.text(in: language),
             reason: entry.event.reason?.text(in: language),
             client: entry.client,
-            appid: entry.app?.rawValue,
+            appid: entry.app?.description,
             name: entry.app.flatMap(directory.name),
             fingerprint: entry.fingerprint?.rawValue,
             epoch: entry.epoch,
@@ -140,7 +140,7 @@ extension App {
 
 extension Directory {
     /// The name of a credential's app, if it has one besides its appid.
-    fileprivate func name(of id: AppID) -> String? {
+    fileprivate func name(of id: CredentialID) -> String? {
         app(id: id.app.rawValue)?.nameBesidesID
     }
 }

@@ -12,7 +12,7 @@ package struct StatusDocument: Codable, Sendable {
     package var concerns: [Concern]
     /// `cluster.name`; nil for a single node.
     package var cluster: String?
-    package var node: Node
+    package var node: NodeEntry
     package var leader: String?
     package var epoch: UInt64
     package var leaseLeftMs: Int64?
@@ -50,7 +50,7 @@ package struct StatusDocument: Codable, Sendable {
     }
 
     /// The node that answers.
-    package struct Node: Codable, Sendable {
+    package struct NodeEntry: Codable, Sendable {
         package var name: String
         package var address: String
         package var role: String

@@ -53,13 +53,14 @@ package actor FileStore: Store {
         before deadline: ContinuousClock.Instant
     ) async throws(StoreError) -> StoreReply {
         let now = Instant(.milliseconds(Int64(Date.now.timeIntervalSince1970 * 1000)))
-        var (reply, hasChanged) = memory.perform(command, at: now)
+        let outcome = memory.perform(command, at: now)
+        var reply = outcome.reply
         switch command {
         case .tick(let tick): reply.records = tick.reads.map { saved.records[$0] }
         case .release: break
         case .begin, .store, .finish, .put: try await save(before: deadline)
         }
-        if hasChanged { hint.yield() }
+        if outcome.hasChanged { hint.yield() }
         return reply
     }
 

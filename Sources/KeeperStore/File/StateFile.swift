@@ -8,13 +8,13 @@ import Synchronization
 /// The file behind `FileStore`: lines of JSON, sealed as a whole and replaced atomically.
 final class StateFile: Sendable {
     struct Contents {
-        var records: [AppID: Record] = [:]
+        var records: [CredentialID: Record] = [:]
         /// Newest first.
         var history: [HistoryList: [Data]] = [:]
     }
 
     private enum Line: Codable {
-        case record(AppID, Record)
+        case record(CredentialID, Record)
         case history([HistoryList: [Data]])
     }
 
@@ -28,7 +28,7 @@ final class StateFile: Sendable {
     private let lock: Descriptor
     private let queue = DispatchQueue(label: "state-file")
     /// Encoding thousands of unchanged records would take longer than writing them.
-    private let encoded = Mutex<[AppID: (record: Record, line: Data)]>([:])
+    private let encoded = Mutex<[CredentialID: (record: Record, line: Data)]>([:])
 
     /// Takes the lock, then reads or creates the secret.
     init(folder: String) throws(StoreError) {

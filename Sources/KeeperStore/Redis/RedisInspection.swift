@@ -55,8 +55,8 @@ package struct RedisInspection: Sendable {
     ) async -> StoreError? {
         let scratch = Scripts(cluster: cluster, secret: secret, scratch: "check:\(UInt32.random(in: 0 ... .max)):")
         let store = RedisStore(scratch, route: route, logger: Logger(label: "check") { _ in SwiftLogNoOpLogHandler() })
-        let app = AppID("check")
-        let mirrorKey = MirrorKey(scratch.key(of: AppID("mirror")), .token)
+        let app = CredentialID(AppID("check"))
+        let mirrorKey = MirrorKey(scratch.key(of: CredentialID(AppID("mirror"))), .token)
         var failure: StoreError?
         do throws(StoreError) {
             let connection = try await store.commands.connection(before: deadline)
@@ -85,7 +85,7 @@ package struct RedisInspection: Sendable {
         return failure
     }
 
-    private func runScripts(in store: RedisStore, on app: AppID) async throws(StoreError) {
+    private func runScripts(in store: RedisStore, on app: CredentialID) async throws(StoreError) {
         let me = Member(name: NodeName("check"), incarnation: 1, address: "")
         let call = OpenCall(id: 1, window: .zero)
         var tick = Tick(member: me)
@@ -94,8 +94,9 @@ package struct RedisInspection: Sendable {
         tick.isLeaving = false
         // `store` needs a real token, and uses no command of Redis that `put` does not.
         let commands: [StoreCommand] = [
-            .tick(tick), .begin(app, call, over: nil, holder: 1, epoch: first.heartbeat.epoch, isInDoubt: false),
-            .finish(app, call: call.id), .put(app, nil, nil, over: 0, placeholder: call, isInDoubt: false),
+            .tick(tick), .begin(.init(app, call: call, expected: nil, holder: 1, epoch: first.heartbeat.epoch)),
+            .finish(.init(app, callID: call.id)),
+            .put(.init(app, credential: nil, expectedVersion: 0, placeholder: call)),
             .tick(tick), .release(me.name),
         ]
         for command in commands {

@@ -80,9 +80,12 @@ package final class RedisStore: Store {
     ) async throws(StoreError) -> StoreReply {
         let (answer, connection) = try await evaluate(scripts.encode(command), before: deadline)
         var reply = try scripts.decode(answer, for: command, connection: connection)
-        if let replicas, case .begin(let app, let call, _, _, _, _) = command, reply.records[0]?.call?.id == call.id {
+        if let replicas, case .begin(let begin) = command, reply.writtenRecord?.call?.id == begin.call.id {
             do {
-                reply.isReplicated = try await replicas.isReplicated(scripts.confirm(call, of: app), before: deadline)
+                reply.isReplicated = try await replicas.isReplicated(
+                    scripts.confirm(begin.call, of: begin.credentialID),
+                    before: deadline
+                )
             } catch {
                 // The call is open all the same, and the node must learn that to close it.
                 reply.isReplicated = false

@@ -24,7 +24,7 @@ final class Scripts: Sendable {
 
     var channel: String { prefix + "hints" }
     var sharedKeys: [String] { [prefix + "lease", prefix + "nodes", prefix + "changes"] }
-    func key(of app: AppID) -> String { "\(prefix)tok:\(app)" }
+    func key(of app: CredentialID) -> String { "\(prefix)tok:\(app)" }
     func key(of list: HistoryList) -> String { "\(prefix)history:\(list.rawValue)" }
 
     // MARK: Commands
@@ -42,30 +42,35 @@ final class Scripts: Sendable {
         case .release(let node):
             return script("release", [], [node.rawValue])
 
-        case .begin(let app, let call, let seen, let holder, let epoch, let isInDoubt):
-            let conditions = [text(seen?.version), text(seen?.call ?? 0), text(holder), text(epoch)]
-            return write("begin", app, fields(of: call), conditions, [flag(isInDoubt)])
+        case .begin(let begin):
+            let seen = begin.expected
+            let conditions = [text(seen?.version), text(seen?.call ?? 0), text(begin.holder), text(begin.epoch)]
+            return write("begin", begin.credentialID, fields(of: begin.call), conditions, [flag(begin.isInDoubt)])
 
-        case .store(let app, let call, let credential):
-            return write("store", app, [text(call)], fields(of: credential, app))
+        case .store(let store):
+            let app = store.credentialID
+            return write("store", app, [text(store.callID)], fields(of: store.credential, app))
 
-        case .finish(let app, let call):
-            return write("finish", app, [text(call)])
+        case .finish(let finish):
+            return write("finish", finish.credentialID, [text(finish.callID)])
 
-        case .put(let app, let credential, let failure, let version, let placeholder, let isInDoubt):
-            let failure = seal.seal(failure, for: Purpose.failure(app, credential?.version ?? 0))
+        case .put(let put):
+            let app = put.credentialID
+            let failure = seal.seal(put.lastFailure, for: Purpose.failure(app, Record.version(holding: put.credential)))
             return write(
                 "put",
                 app,
-                fields(of: credential, app),
-                [failure, text(version)],
-                fields(of: placeholder),
-                [flag(isInDoubt)]
+                fields(of: put.credential, app),
+                [failure, text(put.expectedVersion)],
+                fields(of: put.placeholder),
+                [flag(put.isInDoubt)]
             )
         }
     }
 
-    func confirm(_ call: OpenCall, of app: AppID) -> RedisCommand { script("confirm", [key(of: app)], [text(call.id)]) }
+    func confirm(_ call: OpenCall, of app: CredentialID) -> RedisCommand {
+        script("confirm", [key(of: app)], [text(call.id)])
+    }
 
     func append(_ entry: [UInt8], to list: HistoryList) -> RedisCommand {
         let sealed = seal.seal(bytes: Data(entry), for: Purpose.history(list))
@@ -85,15 +90,15 @@ final class Scripts: Sendable {
         return ["EVALSHA", Self.digest, text(keys.count)] + keys + [name, channel] + arguments
     }
 
-    private func write(_ name: String, _ app: AppID, _ arguments: [String]...) -> RedisCommand {
-        script(name, [key(of: app)], [app.rawValue] + arguments.joined())
+    private func write(_ name: String, _ app: CredentialID, _ arguments: [String]...) -> RedisCommand {
+        script(name, [key(of: app)], [app.description] + arguments.joined())
     }
 
     private func flag(_ isSet: Bool) -> String { isSet ? "1" : "0" }
     private func text(_ number: (some BinaryInteger)?) -> String { number?.description ?? "" }
     private func fields(of call: OpenCall) -> [String] { [text(call.id), text(call.window.milliseconds)] }
 
-    private func fields(of credential: Credential?, _ app: AppID) -> [String] {
+    private func fields(of credential: Credential?, _ app: CredentialID) -> [String] {
         let version = credential?.version ?? 0
         let sealed = seal.seal(credential, for: Purpose.token(app, version))
         return [text(version), sealed, credential?.fingerprint.rawValue ?? ""]
@@ -125,8 +130,8 @@ final class Scripts: Sendable {
         switch command {
         case .release:
             break
-        case .begin(let app, _, _, _, _, _), .store(let app, _, _), .finish(let app, _), .put(let app, _, _, _, _, _):
-            decoded.records = [try record(result, of: app)]
+        case .begin, .store, .finish, .put:
+            if let app = command.credentialID { decoded.records = [try record(result, of: app)] }
         case .tick(let tick):
             let (holder, sealedHolder) = (result[2].text, result[3].text)
             let (nodes, changes, records) = (result[4].elements, result[5].elements, result[7].elements)
@@ -135,7 +140,7 @@ final class Scripts: Sendable {
             decoded.isHeld = !holder.isEmpty
             decoded.holder = self.holder(holder, sealed: sealedHolder)
             decoded.members = try nodes.map(member).compactMap { $0 }.sorted { $0.member.name < $1.member.name }
-            decoded.changes = changes.map { AppID($0.text) }
+            decoded.changes = changes.map { CredentialID(parsing: $0.text) }
             decoded.cursor = try result[6].counter
             for (app, fields) in zip(tick.reads, records) { decoded.records.append(try record(fields, of: app)) }
         }
@@ -154,7 +159,7 @@ final class Scripts: Sendable {
         return zip(entries, marks).compactMap { entry, mark in mark == UInt8(ascii: "1") ? nil : entry }
     }
 
-    func credential(_ sealed: String, of app: AppID, version: UInt64) -> Credential? {
+    func credential(_ sealed: String, of app: CredentialID, version: UInt64) -> Credential? {
         seal.open(sealed, for: Purpose.token(app, version))
     }
 
@@ -165,7 +170,7 @@ final class Scripts: Sendable {
         return SeenMember(member, silence: try fields[1].milliseconds)
     }
 
-    private func record(_ fields: RedisReply, of app: AppID) throws(StoreError) -> Record? {
+    private func record(_ fields: RedisReply, of app: CredentialID) throws(StoreError) -> Record? {
         guard fields != .null else { return nil }
         var record = Record()
         record.version = try fields[0].counter
@@ -180,8 +185,8 @@ final class Scripts: Sendable {
 
 /// What each sealed value is bound to.
 private enum Purpose {
-    static func token(_ app: AppID, _ version: UInt64) -> String { "token \(version) \(app)" }
-    static func failure(_ app: AppID, _ version: UInt64) -> String { "trouble \(version) \(app)" }
+    static func token(_ app: CredentialID, _ version: UInt64) -> String { "token \(version) \(app)" }
+    static func failure(_ app: CredentialID, _ version: UInt64) -> String { "trouble \(version) \(app)" }
     static func holder(_ incarnation: String) -> String { "holder \(incarnation)" }
     static func node(_ name: String) -> String { "node \(name)" }
     static func history(_ list: HistoryList) -> String { "history \(list.rawValue)" }

@@ -18,7 +18,7 @@ enum Fault: CaseIterable {
 
 extension World {
     /// Lets a fault happen; it ends by itself.
-    func inject(_ fault: Fault, at node: SimulatedNode, app: CredentialKey) {
+    func inject(_ fault: Fault, at node: SimulatedNode, credential id: CredentialID) {
         if Fault.dataLoss.contains(fault) && fault != .deleteLease || fault == .foreignFetch {
             expects.marksOnLostTokens = false
         }
@@ -35,7 +35,7 @@ extension World {
 
         case .reload:
             // A freeze can swap the two events, but a real node never applies an older file over a newer one.
-            var apps = node.apps.filter { $0 != app && $0.owner != app.id }
+            var apps = node.apps.filter { $0.id != id && $0.id.parent != id }
             node.after(0) { node.handle(.configured(apps.grouped)) }
             node.after(between(0.1, 2)) {
                 node.after(0.01) {
@@ -53,9 +53,9 @@ extension World {
             redis.restart(with: fault == .rollBack ? pick(redis.backups.suffix(8) + [redis.master]) : redis.master)
             redis.downUntil = now + between(0.05, 2)
         case .wipe: redis.wipe()
-        case .deleteLease: redis.master.lease = (Heartbeat(), nil)
-        case .deleteRecord: redis.master.records[app.id] = nil
-        case .garbleRecord: redis.master.records[app.id]?.credential = nil
+        case .deleteLease: redis.master.lease = MemoryStore.StoredLease()
+        case .deleteRecord: redis.master.records[id] = nil
+        case .garbleRecord: redis.master.records[id]?.credential = nil
         case .failOver:
             guard redis.oldMastersClients.isEmpty else { return }
             redis.oldMaster = redis.master
@@ -64,9 +64,9 @@ extension World {
             redis.downUntil = now + between(0.1, 3)
             after(between(3, 20)) { self.redis.oldMastersClients = [] }
 
-        case .revoke: weChat.revoke(app.owner ?? app.id)
-        case .foreignFetch: _ = weChat.fetch(app.owner ?? app.id, .classic, at: now)
-        case .forgeDoubt: redis.master.records[app.id]?.isInDoubt = true
+        case .revoke: weChat.revoke(CredentialID(id.app))
+        case .foreignFetch: _ = weChat.fetch(CredentialID(id.app), .classic, at: now)
+        case .forgeDoubt: redis.master.records[id]?.isInDoubt = true
         case .jumpRedisClock:
             redis.clockOffset += pick([-3600, -20, 20, 3600])
             expects.trueExpiry = false

@@ -5,7 +5,7 @@ import KeeperCore
 final class SimulatedNode {
     let name: NodeName
     let schedule: Schedule
-    var apps: [CredentialKey]
+    var apps: [CredentialSpec]
     var frozenUntil = 0.0
     /// For how long it freezes just after its next `begin`.
     var freezeAtNextAnnouncement: Double?
@@ -27,47 +27,52 @@ final class SimulatedNode {
     private var life = 0
     private var startedAt = 0.0
     private var wakeUp = Instant.never
-    private var served: [AppState] = []
+    private var served: Snapshot
     private var callers: [WaiterID: (RefreshAnswer) -> Void] = [:]
     private var lastCaller: WaiterID = 0
     /// The app whose announcement Redis has confirmed in the event that is being handled.
-    private var announced: AppID?
+    private var announced: CredentialID?
 
-    init(_ name: NodeName, apps: [CredentialKey], schedule: Schedule, in world: World) {
+    init(_ name: NodeName, apps: [CredentialSpec], schedule: Schedule, in world: World) {
         (self.name, self.apps, self.schedule, self.world) = (name, apps, schedule, world)
         clockRate = world.between(0.995, 1.005)
         core = Self.process(name, apps, schedule, seed: 0)
+        served = core.snapshot
     }
 
     var now: Instant { .seconds((world.now - startedAt) * clockRate) }
     var isLeader: Bool { isRunning && core.state.isLeader(at: now) }
     var reachesRedis: Bool { world.now >= max(cutOffUntil, cutFromRedisUntil) }
     var reachesPeers: Bool { world.now >= max(cutOffUntil, cutFromPeersUntil) }
-    var snapshot: Snapshot { Snapshot(node: core.state, apps: served) }
+    var snapshot: Snapshot {
+        var snapshot = served
+        snapshot.node = core.state
+        return snapshot
+    }
 
-    var isWell: Bool {
-        guard isRunning, callers.isEmpty, served.allSatisfy(isNewest) else { return false }
+    var isHealthy: Bool {
+        guard isRunning, callers.isEmpty, served.credentials.values.allSatisfy(isNewest) else { return false }
         let health = snapshot.health(at: now)
-        return health.isReady && !health.isStale && health.illCount == 0
+        return health.isReady && !health.isStale && health.unhealthyAppCount == 0
     }
 
     /// What `GET /token` would answer.
-    func read(_ app: AppID) -> Reading? {
-        served.first { $0.app.id == app }?.reading(staleAt: core.state.staleAt, at: now)
+    func read(_ app: CredentialID) -> Reading? {
+        served.credentials[app]?.reading(staleAt: core.state.staleAt, at: now)
     }
 
     /// Whether it serves a credential for `app` that WeChat accepts.
-    func serves(_ app: AppID) -> Bool {
+    func serves(_ app: CredentialID) -> Bool {
         guard let reading = read(app) else { return false }
         return world.weChat.accepts(reading.credential.token, at: world.now)
     }
 
-    private func isNewest(_ state: AppState) -> Bool {
-        guard let credential = state.credential, !credential.isProvisional, state.promisedUntil == nil else {
+    private func isNewest(_ state: CredentialState) -> Bool {
+        guard let credential = state.credential, !credential.isProvisional, state.trust == .trusted else {
             return false
         }
         let token = credential.token
-        return token == world.weChat.newest(state.app.id) && world.weChat.accepts(token, at: world.now)
+        return token == world.weChat.newest(state.id) && world.weChat.accepts(token, at: world.now)
     }
 
     // MARK: The process
@@ -76,13 +81,18 @@ final class SimulatedNode {
         guard !isRunning else { return }
         (life, startedAt, wakeUp) = (life + 1, world.now, .never)
         core = Self.process(name, apps, schedule, seed: world.random.next())
-        (isRunning, served) = (true, core.snapshot.apps)
+        (isRunning, served) = (true, core.snapshot)
         deliver(.woke, after: world.latency())
     }
 
-    func kill() { (isRunning, life, frozenUntil, callers, served) = (false, life + 1, 0, [:], []) }
+    func kill() {
+        (isRunning, life, frozenUntil, callers, served) = (
+            false, life + 1, 0, [:], Snapshot(node: core.state, credentials: [])
+        )
+    }
 
-    private static func process(_ name: NodeName, _ apps: [CredentialKey], _ schedule: Schedule, seed: UInt64) -> Node {
+    private static func process(_ name: NodeName, _ apps: [CredentialSpec], _ schedule: Schedule, seed: UInt64) -> Node
+    {
         let me = Member(name: name, incarnation: seed | 1, address: name.rawValue)
         return Node(me: me, apps: apps.grouped, schedule: schedule, seed: seed) { Fingerprint($0.secret) }
     }
@@ -101,13 +111,13 @@ final class SimulatedNode {
 
     func ask(_ request: RefreshRequest, isForwarded: Bool = false, then: @escaping (RefreshAnswer) -> Void) {
         after(0) { [self] in
-            let limit = world.now + Schedule.longestWait.inSeconds / clockRate
+            let limit = world.now + Schedule.maxRefreshWait.inSeconds / clockRate
             lastCaller += 1
             callers[lastCaller] = { [unowned self] answer in
                 world.expect(world.now < max(limit, frozenUntil) + 0.1, "\(name) kept a caller waiting too long")
-                if case .token(let credential, _, _, stillValid: false) = answer {
+                if case .token(let grant) = answer, !grant.isStillValid {
                     world.expect(
-                        request.reason != .report(credential.fingerprint),
+                        request.reason != .report(grant.credential.fingerprint),
                         "\(name) handed back a reported token unchecked"
                     )
                 }
@@ -120,10 +130,10 @@ final class SimulatedNode {
     func handle(_ event: Event) {
         // A confirmation is good only for a call that follows it at once.
         announced = nil
-        if case .replied(.begin(let app, let call, _, _, _, _), .success(let reply)) = event,
-            reply.records.first??.call == call
+        if case .replied(.begin(let begin), .success(let reply)) = event,
+            reply.writtenRecord?.call == begin.call
         {
-            announced = app
+            announced = begin.credentialID
         }
         for action in core.handle(event, at: now) { perform(action) }
         if core.hasLeft {
@@ -154,29 +164,32 @@ final class SimulatedNode {
                 } as Exchange<StoreReply>
             world.send(command, from: self, exchange)
             if case .begin = command, let length = freezeAtNextAnnouncement.take() { frozenUntil = world.now + length }
-        case .call(let app, let kind, let deadline):
+        case .call(let request):
+            let app = request.credentialID
+            let kind = request.kind
             world.expect(!kind.rotates || announced == app, "\(name) rotates \(app) without Redis")
-            call(app, kind, deadline: deadline)
-        case .probe(let app, let token, _):
+            call(app, kind, deadline: request.deadline)
+        case .probe(let probe):
             after(world.between(0.01, 0.2)) { [self] in
-                let outcome = obstacle.map { .inconclusive($0) } ?? world.weChat.probe(token, at: world.now)
-                deliver(.probed(app, outcome), after: world.latency())
+                let outcome = obstacle.map { .inconclusive($0) } ?? world.weChat.probe(probe.token, at: world.now)
+                deliver(.probed(probe.credentialID, outcome), after: world.latency())
             }
         case .forward(let forward): self.forward(forward)
         case .answer(let caller, let answer):
             world.expect(callers[caller] != nil, "\(name) answered a caller twice")
             callers.removeValue(forKey: caller)?(answer)
-        case .publish(let index, let state):
-            check(state, after: served[index])
-            served[index] = state
+        case .publish(let state):
+            check(state)
+            served.apply(action)
         case .publishAll(let states):
-            for (new, old) in zip(states, served) where new.app == old.app { check(new, after: old) }
-            served = states
+            states.forEach(check)
+            served.apply(action)
+        case .unpublish: served.apply(action)
         case .note: break
         }
     }
 
-    private func call(_ app: AppID, _ kind: CallKind, deadline: Instant) {
+    private func call(_ app: CredentialID, _ kind: CallKind, deadline: Instant) {
         after(world.between(0.005, 0.1)) { [self] in
             if let obstacle, obstacle.contact == .addressRejected {
                 return handle(.called(app, .refused(Refusal(failure: obstacle, reaction: .slowly))))
@@ -203,32 +216,33 @@ final class SimulatedNode {
         }
     }
 
-    private func check(_ new: AppState, after old: AppState) {
+    private func check(_ new: CredentialState) {
+        guard let old = served.credentials[new.id], old.spec == new.spec else { return }
         let (version, oldVersion) = (new.credential?.version ?? 0, old.credential?.version ?? 0)
         let hasVersions = new.credential?.isProvisional != true && old.credential?.isProvisional != true
         if hasVersions {
-            world.expect(version >= oldVersion, "\(name) went back to an older \(new.app.id)")
+            world.expect(version >= oldVersion, "\(name) went back to an older \(new.id)")
         } else if let previous = old.credential, let next = new.credential, now < previous.expiresAt {
             // Versions follow Redis's clock, so after it was set back an old record can outrank the leader's result.
             let mayBeMisordered = !next.isProvisional && !world.expects.trueExpiry
             world.expect(
                 mayBeMisordered || !world.weChat.hasIssued(next.token, before: previous.token),
-                "\(name) went back to an older \(new.app.id) without a version"
+                "\(name) went back to an older \(new.id) without a version"
             )
         }
         if world.expects.noRotation, old.credential != nil {
             let works = new.reading(staleAt: .never, at: now).map {
                 world.weChat.accepts($0.credential.token, at: world.now)
             }
-            world.expect(works == true, "\(name) stopped serving a working \(new.app.id)")
+            world.expect(works == true, "\(name) stopped serving a working \(new.id)")
         }
         let isNew = hasVersions ? version > oldVersion : new.credential != old.credential
         guard isNew, world.expects.trueExpiry, let credential = new.credential else { return }
         // Clocks drift, and a ticket of unknown age is trusted for a twelfth of its nominal life.
-        let slack = 0.5 + world.weChat.life * (new.app.line.isTicket ? 0.1 : 0.01)
+        let slack = 0.5 + world.weChat.life * (new.spec.tokenType.isTicket ? 0.1 : 0.01)
         world.expect(
             world.now + seconds(until: credential.expiresAt) <= world.weChat.expiry(of: credential.token) + slack,
-            "\(name) promises \(new.app.id) for longer than it lives"
+            "\(name) promises \(new.id) for longer than it lives"
         )
     }
 
@@ -257,13 +271,13 @@ extension FetchFailure {
     static let addressRejected = FetchFailure(refusedWith: WeChatError(.addressRejected, errcode: 40164))
 }
 
-extension [CredentialKey] {
+extension [CredentialSpec] {
     /// The apps that have these tokens and tickets.
     var grouped: [App] {
         let all = Set(map(\.id))
-        return filter { $0.owner == nil }.map { key in
-            let tickets = TicketType.allCases.filter { all.contains(key.id.ticket($0)) }
-            return App(id: key.id, secret: Secret(""), line: key.line, tickets: tickets)
+        return filter { $0.id.parent == nil }.map { key in
+            let tickets = TicketType.allCases.filter { all.contains(CredentialID(key.id.app, ticket: $0)) }
+            return App(id: key.id.app, secret: Secret(""), tokenType: key.tokenType, tickets: tickets)
         }
     }
 }

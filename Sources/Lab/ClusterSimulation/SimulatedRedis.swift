@@ -57,34 +57,38 @@ extension World {
     func perform(_ command: StoreCommand) -> StoreReply {
         var command = command
         switch command {
-        case .store(let app, _, let credential), .put(let app, let credential?, _, _, _, _):
-            expect(!credential.isProvisional, "a provisional \(app) was written to Redis")
+        case .store(let store):
+            expect(!store.credential.isProvisional, "a provisional \(store.credentialID) was written to Redis")
+        case .put(let put):
+            expect(put.credential?.isProvisional != true, "a provisional \(put.credentialID) was written to Redis")
         default: break
         }
-        if redis.omitsRule5, case .store(let app, _, let credential) = command {
-            command = .store(app, call: redis.master.records[app]?.call?.id ?? 0, credential)
+        if redis.omitsRule5, case .store(var store) = command {
+            store.callID = redis.master.records[store.credentialID]?.call?.id ?? 0
+            command = .store(store)
         }
-        let (reply, hasChanged) = redis.master.perform(command, at: redisTime)
-        guard hasChanged else { return reply }
+        let outcome = redis.master.perform(command, at: redisTime)
+        let reply = outcome.reply
+        guard outcome.hasChanged else { return reply }
         let copy = redis.master
         redis.backups.append(copy)
         if let lag = redis.replicaLag {
             after(lag) { [self] in if redis.master.server == copy.server { redis.replica = copy } }
         }
         for node in nodes where node.reachesRedis && !chance(loss) { node.deliver(.hinted, after: latency()) }
-        if case .store(let app, _, _) = command { expectNoSilentLoss(of: app) }
-        if case .finish(let app, _) = command { expectNoSilentLoss(of: app) }
+        if case .store(let store) = command { expectNoSilentLoss(of: store.credentialID) }
+        if case .finish(let finish) = command { expectNoSilentLoss(of: finish.credentialID) }
         return reply
     }
 
     /// A classic record holds WeChat's newest token, or says that it may not.
-    func expectNoSilentLoss(of app: AppID) {
+    func expectNoSilentLoss(of app: CredentialID) {
         guard expects.marksOnLostTokens, let record = redis.master.records[app], let stored = record.credential else {
             return
         }
         let isMarked = record.call != nil || record.isInDoubt
         expect(
-            isMarked || stored.line != .classic || stored.token == weChat.newest(app),
+            isMarked || stored.tokenType != .classic || stored.token == weChat.newest(app),
             "the record of \(app) hides a lost rotation"
         )
     }

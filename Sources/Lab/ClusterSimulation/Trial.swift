@@ -29,8 +29,8 @@ package struct Trial: Sendable {
     private static let recoveryLimit = 90.0
 
     /// What a world keeps beside one classic app.
-    private static let otherApps: [[CredentialKey]] = [[], [.stable], [.wecom], [.ticket], [.otherClassic, .stable]]
-    private static let appsForOutages: [[CredentialKey]] = [[.stable], [.wecom], [.stable, .stableTicket]]
+    private static let otherApps: [[CredentialSpec]] = [[], [.stable], [.wecom], [.ticket], [.otherClassic, .stable]]
+    private static let appsForOutages: [[CredentialSpec]] = [[.stable], [.wecom], [.stable, .stableTicket]]
 
     private let kind: Kind
     private let omittedRule: Rule?
@@ -57,7 +57,7 @@ package struct Trial: Sendable {
             return schedule
         }
         let others = random.pick(kind == .outage ? Self.appsForOutages : Self.otherApps)
-        let apps = [.classic] + others.filter { life > 8 || !$0.line.isTicket }
+        let apps = [.classic] + others.filter { life > 8 || !$0.tokenType.isTicket }
         var faults = Fault.allCases.filter {
             $0 != .failOver && !spared.contains($0) && !(isQuiet && Fault.tokenLoss.contains($0))
         }
@@ -65,7 +65,7 @@ package struct Trial: Sendable {
         if random.pick([true, false]) { faults = (0..<5).map { _ in random.pick(faults) } }
         if kind == .replicas { faults += Array(repeating: .failOver, count: faults.count / 2) }
 
-        let world = World(seed: random.next(), apps: apps, schedules: schedules, life: life)
+        let world = World(seed: random.next(), credentials: apps, schedules: schedules, life: life)
         defer { world.end() }
         if kind == .replicas { world.redis.replicaLag = world.between(0.001, 0.2) }
         if let trace {
@@ -82,7 +82,7 @@ package struct Trial: Sendable {
         let count = storm(world, with: faults, apps: apps, trace: trace)
         if kind == .outage {
             // WeChat may end a ticket at any time, and nothing watches tickets.
-            let renewable = apps.filter { $0.line != .classic && !$0.line.isTicket }
+            let renewable = apps.filter { $0.tokenType != .classic && !$0.tokenType.isTicket }
             world.awaitService(of: renewable.map(\.id), within: Self.recoveryLimit)
             trace?("\(world.now) Redis is back")
             world.redis.isAway = false
@@ -101,7 +101,8 @@ package struct Trial: Sendable {
         }
     }
 
-    private func storm(_ world: World, with faults: [Fault], apps: [CredentialKey], trace: ((String) -> Void)?) -> Int {
+    private func storm(_ world: World, with faults: [Fault], apps: [CredentialSpec], trace: ((String) -> Void)?) -> Int
+    {
         (world.loss, world.lateCalls) = kind == .harsh ? (0.25, 0.7) : (0.01, world.pick([0.1, 0.7]))
         defer { (world.loss, world.lateCalls, world.onRotatingCall) = (0, 0, nil) }
         var count = 0
@@ -109,7 +110,7 @@ package struct Trial: Sendable {
             let (fault, app, anyNode) = (world.pick(faults), world.pick(apps), world.pick(world.nodes))
             let node = world.chance(0.5) ? world.leader ?? anyNode : anyNode
             trace?("\(world.now) fault: \(fault) (\(node.name), \(app.id))")
-            world.inject(fault, at: node, app: app)
+            world.inject(fault, at: node, credential: app.id)
             count += 1
         }
         // The worst moment for a fault is during a call.
@@ -121,10 +122,10 @@ package struct Trial: Sendable {
             if world.chance(0.5) {
                 injectFault()
             } else if world.chance(0.3), !world.expects.noRotation {
-                anyNode.ask(RefreshRequest(app: app.owner ?? app.id, reason: .order)) { _ in }
-            } else if let held = anyNode.read(app.owner ?? app.id)?.credential.fingerprint {
+                anyNode.ask(RefreshRequest(app: app.id.app, reason: .forced)) { _ in }
+            } else if let held = anyNode.read(CredentialID(app.id.app))?.credential.fingerprint {
                 for node in world.nodes {
-                    node.ask(RefreshRequest(app: app.owner ?? app.id, reason: .report(held))) { _ in }
+                    node.ask(RefreshRequest(app: app.id.app, reason: .report(held))) { _ in }
                 }
             }
         }
@@ -132,13 +133,16 @@ package struct Trial: Sendable {
     }
 }
 
-extension CredentialKey {
-    static let classic = CredentialKey(id: AppID("classic"), line: .classic)
-    static let otherClassic = CredentialKey(id: AppID("other"), line: .classic)
-    static let stable = CredentialKey(id: AppID("stable"), line: .stable)
-    static let wecom = CredentialKey(id: AppID("wecom"), line: .wecom)
-    static let ticket = CredentialKey(ticket: .jsapi, of: classic.id)
-    static let stableTicket = CredentialKey(ticket: .jsapi, of: stable.id)
+extension CredentialSpec {
+    static let classic = CredentialSpec(id: CredentialID(AppID("classic")), tokenType: .classic)
+    static let otherClassic = CredentialSpec(id: CredentialID(AppID("other")), tokenType: .classic)
+    static let stable = CredentialSpec(id: CredentialID(AppID("stable")), tokenType: .stable)
+    static let wecom = CredentialSpec(id: CredentialID(AppID("wecom")), tokenType: .wecom)
+    static let ticket = CredentialSpec(id: CredentialID(classic.id.app, ticket: .jsapi), tokenType: .ticket(.jsapi))
+    static let stableTicket = CredentialSpec(
+        id: CredentialID(stable.id.app, ticket: .jsapi),
+        tokenType: .ticket(.jsapi)
+    )
 }
 
 extension Action {
@@ -146,10 +150,10 @@ extension Action {
     fileprivate var summary: String? {
         switch self {
         case .send(.tick), .publishAll: nil
-        case .publish(_, let state):
-            "serves \(state.app.id) \(state.credential.map { "\($0.fingerprint), version \($0.version)" } ?? "nothing")"
+        case .publish(let state):
+            "serves \(state.id) \(state.credential.map { "\($0.fingerprint), version \($0.version ?? 0)" } ?? "nothing")"
                 + (state.credential?.isProvisional == true ? ", provisional" : "")
-                + (state.promisedUntil == nil ? "" : ", in doubt")
+                + (state.trust == .trusted ? "" : ", in doubt")
         default: "\(self)".replacing("KeeperCore.", with: "")
         }
     }

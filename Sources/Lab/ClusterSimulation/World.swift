@@ -16,7 +16,7 @@ package final class World {
     var random: SplitMix64
     var nodes: [SimulatedNode] = []
     var redis = SimulatedRedis()
-    var weChat: SimulatedWeChat
+    var weChat: WeChatModel
     /// The share of messages that are lost.
     var loss = 0.0
     /// The share of calls that WeChat carries out late, up to the limit that the protocol assumes.
@@ -32,9 +32,9 @@ package final class World {
     private var agenda: [(time: Double, happen: () -> Void)] = []
 
     /// Starts one node for each schedule.
-    init(seed: UInt64, apps: [CredentialKey], schedules: [Schedule], life: Double) {
+    init(seed: UInt64, credentials apps: [CredentialSpec], schedules: [Schedule], life: Double) {
         random = SplitMix64(seed: seed)
-        weChat = SimulatedWeChat(life: life, overlap: schedules[0].overlap.inSeconds)
+        weChat = WeChatModel(life: life, overlap: schedules[0].overlap.inSeconds)
         redis.omitsRule5 = schedules[0].omittedRule == .storeUnderOpenCall
         nodes = zip("abcde", schedules).map { SimulatedNode(NodeName("\($0)"), apps: apps, schedule: $1, in: self) }
         for node in nodes { node.start() }
@@ -60,14 +60,14 @@ package final class World {
     /// Runs until one node leads, and every node is ready and serves WeChat's newest credentials without doubt.
     func settle(within limit: Double) {
         let end = now + limit
-        while violation == nil, nodes.count(where: \.isLeader) != 1 || !nodes.allSatisfy(\.isWell) {
+        while violation == nil, nodes.count(where: \.isLeader) != 1 || !nodes.allSatisfy(\.isHealthy) {
             expect(now < end, "the cluster did not recover within \(limit) s")
             run(for: 0.5)
         }
     }
 
     /// Runs until every node serves a working credential for each of `apps`, which needs no leader.
-    func awaitService(of apps: [AppID], within limit: Double) {
+    func awaitService(of apps: [CredentialID], within limit: Double) {
         let end = now + limit
         while violation == nil, !nodes.allSatisfy({ apps.allSatisfy($0.serves) }) {
             expect(now < end, "without Redis, the nodes did not recover within \(limit) s")

@@ -42,7 +42,7 @@ package struct SimulatedApp: Sendable {
     }
 
     var isWeCom: Bool { corporation != nil }
-    var tokenTypes: [CredentialLine] { isWeCom ? [.wecom] : [.classic, .stable] }
+    var tokenTypes: [TokenType] { isWeCom ? [.wecom] : [.classic, .stable] }
     var ticketTypes: [TicketType] { isWeCom ? [.jsapi, .agent] : [.jsapi, .card] }
 
     func admits(_ address: String) -> Bool {

@@ -13,7 +13,7 @@ package struct LabApp: Sendable {
     /// `settings` are more YAML fields, such as `tickets: [jsapi], publish: [seed]`.
     package init(
         _ id: String,
-        _ type: CredentialLine = .stable,
+        _ type: TokenType = .stable,
         corporation: String = "wwcorporation",
         secret: String = Crypto.randomBytes(16).hex,
         settings: String = ""

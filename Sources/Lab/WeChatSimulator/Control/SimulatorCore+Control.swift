@@ -152,7 +152,7 @@ extension SimulatorCore {
         return summary
     }
 
-    private func describeNewest(_ type: CredentialLine, of app: SimulatedApp) -> OrderedJSON {
+    private func describeNewest(_ type: TokenType, of app: SimulatedApp) -> OrderedJSON {
         guard let newest = issuer.newest(type, of: app) else { return ["issued": 0] }
         let field = type.isTicket ? "ticket" : "access_token"
         return [field: newest.value, "fingerprint": fingerprint(newest.value), "issued": newest.number]

@@ -5,7 +5,7 @@ package import KeeperCore
 package struct CredentialStanding: Sendable {
     /// Its app, or the corporation of a WeCom jsapi ticket.
     package let owner: String
-    package let type: CredentialLine
+    package let type: TokenType
     /// How much longer WeChat accepts it, or zero once it is dead.
     package let remaining: Duration
     /// What is left of the `expires_in` that it was issued with.
@@ -39,9 +39,9 @@ struct CredentialIssuer: Sendable {
     /// Credentials that replace each other.
     private struct Series: Hashable {
         let owner: String
-        let type: CredentialLine
+        let type: TokenType
 
-        init(_ app: SimulatedApp, _ type: CredentialLine) {
+        init(_ app: SimulatedApp, _ type: TokenType) {
             self.type = type
             if type == .ticket(.jsapi), let corporation = app.corporation {
                 // All apps of a corporation share one jsapi ticket.
@@ -76,7 +76,7 @@ struct CredentialIssuer: Sendable {
     /// The minimum time between two forced refreshes.
     var minForceInterval: Duration { min(.seconds(30), overlap / 10) }
 
-    func newest(_ type: CredentialLine, of app: SimulatedApp) -> Issued? {
+    func newest(_ type: TokenType, of app: SimulatedApp) -> Issued? {
         issued[Series(app, type)]?.last
     }
 
@@ -102,7 +102,7 @@ struct CredentialIssuer: Sendable {
     /// Issues a credential and starts the overlap of the previous one.
     @discardableResult
     mutating func issue(
-        _ type: CredentialLine,
+        _ type: TokenType,
         to app: SimulatedApp,
         isForced: Bool = false,
         at now: Instant
@@ -136,7 +136,7 @@ struct CredentialIssuer: Sendable {
 
     /// Kills the app's newest token of each of these types, and returns those tokens.
     @discardableResult
-    mutating func revoke(_ types: [CredentialLine], of app: SimulatedApp) -> [String] {
+    mutating func revoke(_ types: [TokenType], of app: SimulatedApp) -> [String] {
         var revoked: [String] = []
         for type in types {
             let series = Series(app, type)

@@ -9,7 +9,7 @@ struct QuotaLedger: Sendable {
         case classicPerDay
         case stablePerDay
         case forcedPerDay
-        case perMinute(CredentialLine)
+        case perMinute(TokenType)
 
         fileprivate var isDaily: Bool {
             switch self {

@@ -114,7 +114,7 @@ extension SimulatorCore {
     ///
     /// It follows https://developers.weixin.qq.com/doc/service/api/base/api_getstableaccesstoken and its sister pages.
     private mutating func token(
-        _ type: CredentialLine,
+        _ type: TokenType,
         of app: SimulatedApp,
         call: inout SimulatedCall,
         at now: Instant
@@ -145,7 +145,7 @@ extension SimulatorCore {
     }
 
     private mutating func spendQuotas(
-        for type: CredentialLine,
+        for type: TokenType,
         of app: SimulatedApp,
         isForced: Bool,
         at now: Instant

@@ -1,0 +1,18 @@
+/// A request to WeChat for a credential.
+package enum CallKind: Hashable, Sendable {
+    case classic
+    case stable
+    /// `stable_token` with `force_refresh`; only when an operator forces a refresh.
+    case stableForced
+    case wecom
+    /// A ticket, fetched with its app's token.
+    case ticket(TicketType, with: Token)
+
+    /// Whether the call retires the current token, so that two such calls must never overlap.
+    package var rotates: Bool {
+        switch self {
+        case .classic, .stableForced: true
+        case .stable, .wecom, .ticket: false
+        }
+    }
+}

@@ -1,0 +1,22 @@
+/// Why a node asks WeChat for a credential; the raw values appear in records and metrics.
+package enum FetchCause: String, Codable, Sendable, CaseIterable {
+    /// There is none, or it has expired.
+    case missing
+    /// It is time to renew it.
+    case due
+    /// A call whose outcome is unknown may have replaced it.
+    case doubt
+    /// It ended early, although no node of this cluster replaced it.
+    case dead
+    /// It is dead, or a caller says so and WeChat refuses to check, but nothing points to another program.
+    case reported
+    /// An operator forced a refresh.
+    case forced = "ordered"
+    /// The routine check of a stable token, which also shows whether another program sent `force_refresh`.
+    case watch
+    /// After an outage of the store, only WeChat can say which of the nodes' credentials is the newest.
+    case reconcile
+
+    /// Whether the fetch replaces a token that is dead or in doubt; `RotationLimiter` rations those.
+    var isRepair: Bool { self == .doubt || self == .dead || self == .reported }
+}

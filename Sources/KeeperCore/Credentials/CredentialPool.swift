@@ -1,0 +1,222 @@
+/// All credentials of a node: gives each its turn, answers its callers and publishes its state.
+///
+/// At most `Schedule.maxConcurrentSteps` credentials are busy at once, and those that callers wait for go first.
+struct CredentialPool {
+    /// The configured credentials, sorted.
+    private(set) var ids: [CredentialID] = []
+
+    private var entries: [CredentialID: Entry] = [:]
+    private var busyCount = 0
+    /// When each credential's next step is due.
+    private var steps = TimerQueue()
+    /// When each credential's callers next need attention.
+    private var waiterTimers = TimerQueue()
+
+    /// Also finds a credential that was removed while it was busy.
+    subscript(id: CredentialID) -> CredentialKeeper? { entries[id]?.keeper }
+
+    func contains(_ id: CredentialID) -> Bool { entries.keys.contains(id) }
+
+    var nextWakeUp: Instant { min(hasRoomForStep ? steps.earliest : .never, waiterTimers.earliest) }
+
+    /// Whether no step is under way, and no call of ours has yet to be closed in the store.
+    var isIdle: Bool {
+        busyCount == 0 && !entries.values.contains { $0.isConfigured && $0.keeper.hasPendingClose }
+    }
+
+    var hasProvisional: Bool { entries.values.contains { $0.isConfigured && $0.keeper.isProvisional } }
+
+    func states(_ context: NodeContext) -> [CredentialState] {
+        ids.compactMap { entries[$0]?.keeper.state(context) }
+    }
+
+    func first(withDuty duty: Duty, _ context: NodeContext) -> CredentialKeeper? {
+        ids.lazy.compactMap { self[$0] }.first { $0.duty(context) == duty }
+    }
+
+    private var hasRoomForStep: Bool { busyCount < Schedule.maxConcurrentSteps }
+
+    private func isConfigured(_ id: CredentialID) -> Bool { entries[id]?.isConfigured == true }
+
+    // MARK: Adding and removing
+
+    /// Keeps exactly these credentials from now on; those that were there before keep their state.
+    /// - Parameters:
+    ///   - specs: sorted by id.
+    ///   - isStarting: whether the node is not ready until it has tried to get their tokens.
+    ///   - context: receives the actions.
+    /// - Returns: the credentials that were removed.
+    mutating func configure(_ specs: [CredentialSpec], isStarting: Bool, _ context: inout NodeContext) -> [CredentialID]
+    {
+        ids = specs.map(\.id)
+        entries.reserveCapacity(specs.count)
+        for spec in specs {
+            upsert(spec, isStarting: isStarting, &context)
+        }
+
+        let removed = Set(entries.keys).subtracting(ids).sorted()
+        for id in removed {
+            remove(id, &context)
+        }
+        return removed
+    }
+
+    private mutating func upsert(_ spec: CredentialSpec, isStarting: Bool, _ context: inout NodeContext) {
+        if entries[spec.id] == nil {
+            let isAwaited = isStarting && !spec.id.isTicket
+            let keeper = CredentialKeeper(spec, isAwaited: isAwaited, jitter: context.random.nextUnit())
+            entries[spec.id] = Entry(keeper: keeper)
+        } else {
+            entries[spec.id]?.isConfigured = true
+            entries[spec.id]?.keeper.configure(spec)
+        }
+    }
+
+    private mutating func remove(_ id: CredentialID, _ context: inout NodeContext) {
+        guard var entry = entries.removeValue(forKey: id) else { return }
+        steps.remove(id)
+        waiterTimers.remove(id)
+        entry.waiters.answerAll(.unknownApp, &context)
+        context.actions.append(.unpublish(id))
+
+        // A call that is under way must still store its result, because other nodes may go on serving the app.
+        if entry.keeper.isBusy {
+            entry.isConfigured = false
+            entries[id] = entry
+        }
+    }
+
+    // MARK: Events
+
+    /// Attends to the callers and starts the steps whose time has come.
+    mutating func runTimers(_ context: inout NodeContext) {
+        while let id = waiterTimers.pop(at: context.now) {
+            settle(id, &context)
+        }
+        while hasRoomForStep, let id = steps.pop(at: context.now) {
+            update(id, &context) { keeper, context in keeper.startDueStep(&context) }
+        }
+    }
+
+    /// Lets a keeper take in an event, and then draws the consequences.
+    mutating func update(
+        _ id: CredentialID,
+        _ context: inout NodeContext,
+        change: (inout CredentialKeeper, inout NodeContext) -> Void
+    ) {
+        guard let index = entries.index(forKey: id) else { return }
+        if entries.values[index].keeper.isBusy { busyCount -= 1 }
+        change(&entries.values[index].keeper, &context)
+        if entries.values[index].keeper.isBusy { busyCount += 1 }
+        settle(id, &context)
+    }
+
+    /// Takes in a record that a tick has read.
+    mutating func read(_ reading: RecordReading, of id: CredentialID, _ context: inout NodeContext) {
+        let hasChanged = entries[id]?.keeper.read(reading, context) == true
+        if hasChanged {
+            settle(id, &context)
+        }
+    }
+
+    mutating func ask(_ waiter: WaiterID, _ request: RefreshRequest, isForwarded: Bool, _ context: inout NodeContext) {
+        context.waiterCount += 1
+        let id = request.credentialID
+        let isAllowed = !id.isTicket || request.reason.isBetweenNodes
+        guard isConfigured(id), isAllowed else {
+            context.answer(waiter, .unknownApp)
+            return
+        }
+
+        entries[id]?.waiters.add(waiter, request, isForwarded: isForwarded, &context)
+        settle(id, &context)
+    }
+
+    /// Takes in another node's answer; nil if there was none.
+    mutating func forwarded(_ forward: Forward, _ answer: RefreshAnswer?, _ context: inout NodeContext) {
+        let id = forward.request.credentialID
+        update(id, &context) { keeper, context in keeper.forwarded(forward, answer, context) }
+
+        // If the leader cannot do it and this node can, the callers wait for our own attempt.
+        let takesOver = answer?.showsInability == true && self[id]?.duty(context) == .standIn
+        entries[id]?.waiters.forwarded(forward, takesOver ? nil : answer, &context)
+        settle(id, &context)
+    }
+
+    /// Asks for a check of every token, spread out so that WeChat does not get them all at once.
+    mutating func checkAll(_ context: NodeContext) {
+        for (position, id) in ids.enumerated() {
+            entries[id]?.keeper.check(at: context.now + Schedule.checkSpacing * position, context.schedule)
+        }
+    }
+
+    // MARK: Settling
+
+    /// Publishes every credential and has it plan again, because something has changed that concerns them all.
+    mutating func settleAll(_ context: inout NodeContext) {
+        context.actions.append(.publishAll(states(context)))
+        for id in ids {
+            settle(id, publishes: false, &context)
+        }
+    }
+
+    /// Publishes a credential's state, answers its callers and sets its timers.
+    private mutating func settle(_ id: CredentialID, publishes: Bool = true, _ context: inout NodeContext) {
+        guard let index = entries.index(forKey: id), entries.values[index].isConfigured else { return }
+        if publishes {
+            entries.values[index].publish(&context)
+        }
+        entries.values[index].answerCallers(&context)
+
+        let entry = entries.values[index]
+        setTimers(for: entry, context)
+        if !id.isTicket {
+            passOn(entry.keeper.tokenForTickets, toTicketsOf: id.app, &context)
+        }
+    }
+
+    private mutating func setTimers(for entry: Entry, _ context: NodeContext) {
+        let id = entry.keeper.id
+        let nextStep = entry.keeper.plan(context).time
+
+        // What callers are waiting for goes ahead of routine work, as soon as it is due.
+        if entry.waiters.isEmpty {
+            steps.set(id, to: nextStep)
+            waiterTimers.remove(id)
+        } else if nextStep <= context.now {
+            steps.setUrgent(id)
+            waiterTimers.set(id, to: entry.waiters.nextWakeUp)
+        } else {
+            steps.set(id, to: nextStep)
+            waiterTimers.set(id, to: min(entry.waiters.nextWakeUp, nextStep))
+        }
+    }
+
+    private mutating func passOn(_ token: Token?, toTicketsOf app: AppID, _ context: inout NodeContext) {
+        for type in TicketType.allCases {
+            let id = CredentialID(app, ticket: type)
+            guard isConfigured(id), entries[id]?.keeper.parentToken != token else { continue }
+            entries[id]?.keeper.parentToken = token
+            settle(id, &context)
+        }
+    }
+}
+
+extension CredentialPool {
+    private struct Entry {
+        var keeper: CredentialKeeper
+        var waiters = Waiters()
+        /// False if it was removed while busy. It then only finishes what it began, and goes with the next reload.
+        var isConfigured = true
+
+        func publish(_ context: inout NodeContext) {
+            guard !keeper.isStoringResult else { return }
+            context.actions.append(.publish(keeper.state(context)))
+        }
+
+        mutating func answerCallers(_ context: inout NodeContext) {
+            waiters.advance(with: keeper, &context)
+            keeper.demand = waiters.demand(on: keeper)
+        }
+    }
+}

@@ -1,0 +1,33 @@
+/// The WeChat endpoint that a credential comes from; `TokenPolicy` says what follows from it.
+package enum TokenType: Hashable, Codable, Sendable {
+    /// `GET /cgi-bin/token`: every call issues a new token and retires the previous one five minutes later.
+    case classic
+    /// `POST /cgi-bin/stable_token`: returns the same token until five minutes before it expires.
+    case stable
+    /// WeCom's `GET /cgi-bin/gettoken`: usually returns the same token until it expires.
+    case wecom
+    /// Returns the same ticket until WeChat replaces it, and claims 7200 s every time.
+    case ticket(TicketType)
+
+    package var isTicket: Bool {
+        guard case .ticket = self else { return false }
+        return true
+    }
+
+    /// The name in JSON and metrics.
+    package var name: String {
+        switch self {
+        case .classic: "classic"
+        case .stable: "stable"
+        case .wecom: "wecom"
+        case .ticket: "ticket"
+        }
+    }
+}
+
+/// The kinds of ticket, under WeChat's names.
+package enum TicketType: String, Codable, Sendable, CaseIterable {
+    case jsapi
+    case card = "wx_card"
+    case agent = "agent_config"
+}

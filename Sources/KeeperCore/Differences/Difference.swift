@@ -1,0 +1,37 @@
+/// One way in which another node's configuration differs from this node's.
+package struct Difference: Hashable, Sendable {
+    package enum Kind: Hashable, Codable, Sendable {
+        case onlyHere(Inventory.Item)
+        case onlyThere(Inventory.Item)
+        /// Both nodes have the item; this is the gravest aspect in which it differs.
+        case unequal(Inventory.Item, Inventory.Aspect)
+        /// The digests differ, but the other node cannot be asked for its inventory.
+        case unknown
+    }
+
+    package var peer: NodeName
+    package var kind: Kind
+    /// For `unequal`, the other node's hash of that aspect.
+    var theirHash: Fingerprint?
+
+    package init(_ peer: NodeName, _ kind: Kind, theirHash: Fingerprint? = nil) {
+        self.peer = peer
+        self.kind = kind
+        self.theirHash = theirHash
+    }
+}
+
+extension Difference.Kind {
+    var alarmKind: Alarm.Kind {
+        guard case .client = item else { return .appsDiffer }
+        return .clientsDiffer
+    }
+
+    /// The app or client that differs; nil if that is unknown.
+    package var item: Inventory.Item? {
+        switch self {
+        case .onlyHere(let item), .onlyThere(let item), .unequal(let item, _): item
+        case .unknown: nil
+        }
+    }
+}

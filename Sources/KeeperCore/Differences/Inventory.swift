@@ -1,0 +1,49 @@
+/// A node's apps and clients as keyed hashes, so that two nodes can find out where they differ without showing a secret.
+package struct Inventory: Equatable, Codable, Sendable {
+    package enum Item: Hashable, Comparable, Codable, Sendable {
+        case app(AppID)
+        case client(String)
+
+        /// The appid or the client's id.
+        package var name: String {
+            switch self {
+            case .app(let id): id.rawValue
+            case .client(let id): id
+            }
+        }
+    }
+
+    /// A part of an app's or a client's configuration, the gravest first.
+    package enum Aspect: String, CaseIterable, Codable, CodingKeyRepresentable, Sendable {
+        /// An app's AppSecret.
+        case secret
+        /// A client's keys, and when they end.
+        case keys
+        /// A client's `can`, `apps`, `calls` and `from`.
+        case rights
+        /// Whatever else changes its behaviour.
+        case settings
+    }
+
+    /// The hash of each aspect of each item.
+    package var items: [Item: [Aspect: Fingerprint]]
+    /// A hash of all of them, which every heartbeat carries.
+    package var digest: Fingerprint
+
+    /// Wraps hashes that the shell made under the cluster secret.
+    package init(items: [Item: [Aspect: Fingerprint]], digest: Fingerprint) {
+        self.items = items
+        self.digest = digest
+    }
+
+    /// One difference for each item that is not the same on `peer`: apps first, then clients, each by name.
+    package func differences(from theirs: Inventory, of peer: NodeName) -> [Difference] {
+        let all = Set(items.keys).union(theirs.items.keys)
+        return all.sorted().compactMap { item in
+            guard let ourHashes = items[item] else { return Difference(peer, .onlyThere(item)) }
+            guard let theirHashes = theirs.items[item] else { return Difference(peer, .onlyHere(item)) }
+            let aspect = Aspect.allCases.first { ourHashes[$0] != theirHashes[$0] }
+            return aspect.map { Difference(peer, .unequal(item, $0), theirHash: theirHashes[$0]) }
+        }
+    }
+}

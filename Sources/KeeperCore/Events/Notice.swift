@@ -1,0 +1,51 @@
+/// Something worth a line in the log, the history or the metrics.
+package enum Notice: Hashable, Sendable {
+    case tookLease(Epoch, from: NodeName?, TermEnd)
+    case resigned(Epoch, Resignation)
+    case lostLease(Epoch)
+    case follows(Member, Epoch)
+
+    /// The store stopped answering, or refuses for a new reason.
+    case storeFailed(StoreError)
+    case storeRecovered
+    /// The store was restarted, failed over or emptied.
+    case storeReplaced
+
+    /// WeChat returned a different credential than before.
+    case fetched(CredentialID, Credential, took: Duration)
+    case fetchFailed(FailedFetch)
+    /// A token ended although no node of this cluster replaced it.
+    case diedEarly(CredentialID, errcode: Int?)
+    /// A token that was in doubt turned out to be dead.
+    case foundDead(CredentialID)
+    /// Our call was no longer the open one when its token arrived; see rule 5 of `CallGuard`.
+    case storedLate(CredentialID)
+    /// The store had lost a credential, and this node wrote it back.
+    case restored(CredentialID)
+
+    /// How the previous term ended.
+    package enum TermEnd: String, Codable, Sendable, CaseIterable {
+        case expired, released, unknown
+    }
+
+    /// Why a leader gives up the lease.
+    package enum Resignation: String, Codable, Sendable {
+        case leaving
+        /// An operator asked it to step down.
+        case requested = "ordered"
+        case cannotReachWeChat
+        case secretRefused
+    }
+
+    package struct FailedFetch: Hashable, Sendable {
+        package var credentialID: CredentialID
+        package var cause: FetchCause
+        package var failure: FetchFailure
+        /// Whether WeChat may have retired the current token all the same.
+        package var mayHaveRotated: Bool
+        /// The calls that have failed in a row, including this one.
+        package var failureCount: Int
+        /// The next call comes no sooner than this.
+        package var retryAfter: Duration
+    }
+}

@@ -1,0 +1,10 @@
+/// A request on its way to another node.
+package struct Forward: Hashable, Sendable {
+    package var request: RefreshRequest
+    /// The recipient: the node that led last or, for a lookup, any peer.
+    package var node: Member
+    var sentAt: Instant
+
+    /// How long to wait for the answer.
+    package var timeout: Duration { request.reason.isBetweenNodes ? Schedule.answerWait : Schedule.maxRefreshWait }
+}

@@ -1,0 +1,158 @@
+import Basics
+
+/// One token or ticket in a snapshot.
+package struct CredentialState: Equatable, Sendable {
+    /// How far the node vouches for its credential.
+    package enum Trust: Equatable, Sendable {
+        /// It works until it expires.
+        case trusted
+        /// A call may have replaced it, so it is only certain to work until `promisedUntil`.
+        ///
+        /// Every rotating call puts the token in doubt for a moment, so operators are told only from `shownAt` on.
+        case inDoubt(promisedUntil: Instant, shownAt: Instant)
+        /// WeChat has refused it. It is normally still served, in case that verdict was wrong.
+        case dead
+    }
+
+    package var spec: CredentialSpec
+    /// The newest one known; it may have expired.
+    package var credential: Credential?
+    /// Whether the only one known belongs to another account than the configured one, so that `credential` is nil.
+    package var isOfAnotherAccount = false
+    package var trust = Trust.trusted
+    /// Why the last call failed.
+    package var lastFailure: FetchFailure?
+    /// When the next call is due; a follower knows it only after WeChat has refused one.
+    package var nextAttempt: Instant?
+
+    var rotationsToday = 0
+    var earlyDeaths = 0
+    var lastEarlyDeath: Instant?
+    /// Whether WeChat rejects the app's configuration.
+    var isStopped = false
+    /// Whether the node has heard neither a token nor a failure for this app since it started.
+    var isAwaited = false
+    /// Whether the store has been away for more than a moment.
+    var isWithoutStore = false
+    /// Whether the token is dead and the node is isolated.
+    ///
+    /// Other nodes may have a new one, and a load balancer asks them only if this node answers with an error.
+    var isWithheld = false
+    /// Whether the node is isolated and cannot check the token, or has found it dead and hears from no other node.
+    var isOutOfStep = false
+
+    package var id: CredentialID { spec.id }
+    var policy: TokenPolicy { spec.tokenType.policy }
+
+    /// The current token and the one before it, which WeChat may still accept; empty for a ticket.
+    var recentTokens: [Fingerprint] {
+        guard let credential, !id.isTicket else { return [] }
+        return [credential.fingerprint] + credential.earlier.prefix(1)
+    }
+
+    // MARK: What callers see
+
+    /// What to serve; nil if there is no valid credential.
+    /// - Parameters:
+    ///   - staleAt: `NodeState.staleAt`.
+    ///   - now: the moment of the read.
+    package func reading(staleAt: Instant, at now: Instant) -> Reading? {
+        guard let credential, isValid(at: now) else { return nil }
+        // A dead token together with a wrong AppSecret means that the secret was reset, and callers need that reason.
+        if trust == .dead, lastFailure?.weChatError?.kind == .wrongSecret { return nil }
+
+        let timeLeft = promisedTimeLeft(of: credential, at: now)
+        guard timeLeft > .zero else { return Reading(credential: credential, expiresIn: 1, isStale: true) }
+
+        let minSeconds: Int64 = trust == .trusted ? 0 : 1
+        let expiresIn = max(timeLeft.wholeSeconds, minSeconds)
+        return Reading(credential: credential, expiresIn: expiresIn, isStale: now >= staleAt)
+    }
+
+    /// Whether there is a credential to serve, even if it counts as dead.
+    func isValid(at now: Instant) -> Bool {
+        guard let credential, !isWithheld else { return false }
+        return now < credential.expiresAt + gracePeriod
+    }
+
+    /// Whether there is a credential to serve that does not count as dead.
+    func works(at now: Instant) -> Bool { isValid(at: now) && trust != .dead }
+
+    /// How long the credential is served after it has expired, because its successor cannot be fetched any sooner.
+    private var gracePeriod: Duration {
+        guard policy.hasGapAtExpiry else { return .zero }
+        // If the last leader dies just as the token ends, we have to wait for its answer before we may fetch.
+        return isWithoutStore ? Schedule.weComGrace + Schedule.answerWait : Schedule.weComGrace
+    }
+
+    private func promisedTimeLeft(of credential: Credential, at now: Instant) -> Duration {
+        switch trust {
+        case .trusted: (credential.expiresAt - now).atLeastZero
+        case .inDoubt(let promisedUntil, _): (min(promisedUntil, credential.expiresAt) - now).atLeastZero
+        case .dead: .zero
+        }
+    }
+
+    // MARK: What operators see
+
+    func isHealthy(at now: Instant) -> Bool { isValid(at: now) && !showsDoubt(at: now) && lastFailure == nil }
+
+    package func status(at now: Instant) -> CredentialStatus {
+        CredentialStatus(
+            id: id,
+            tokenType: spec.tokenType,
+            version: Record.version(holding: credential),
+            epoch: credential?.epoch ?? 0,
+            fingerprint: credential?.fingerprint,
+            left: lifeLeft(at: now),
+            life: credential?.life,
+            age: credential.map { now - $0.fetchedAt },
+            isInDoubt: showsDoubt(at: now),
+            lastFailure: lastFailure,
+            nextAttempt: nextAttempt.map { ($0 - now).atLeastZero },
+            rotationsToday: rotationsToday,
+            externalRotations: externalRotations(at: now)
+        )
+    }
+
+    func alarms(isSingleNode: Bool, at now: Instant) -> [Alarm] {
+        var alarms: [Alarm] = []
+        let waitsForRedis = policy.fetchRotates && isWithoutStore && !isSingleNode
+        if !works(at: now) {
+            alarms.append(.noToken(id, waitsForRedis ? FetchFailure(.needsStore) : reasonForNoToken))
+        } else if let credential, waitsForRedis {
+            alarms.append(.classicExpiring(id, timeLeft: promisedTimeLeft(of: credential, at: now)))
+        }
+
+        if let lastFailure {
+            alarms.append(isStopped ? .stopped(id, lastFailure) : .failing(id, lastFailure))
+        }
+        if let lastEarlyDeath, now - lastEarlyDeath < Schedule.earlyDeathMemory {
+            alarms.append(.externalRotation(id, isSingleNode: isSingleNode))
+        }
+        return alarms
+    }
+
+    private var reasonForNoToken: FetchFailure? {
+        if let lastFailure { return lastFailure }
+        return isOfAnotherAccount ? FetchFailure(.otherAccount) : nil
+    }
+
+    private func showsDoubt(at now: Instant) -> Bool {
+        switch trust {
+        case .trusted: false
+        case .inDoubt(_, let shownAt): now >= shownAt
+        case .dead: true
+        }
+    }
+
+    private func lifeLeft(at now: Instant) -> Duration? {
+        guard let credential else { return nil }
+        return works(at: now) ? (credential.expiresAt - now).atLeastZero : .zero
+    }
+
+    private func externalRotations(at now: Instant) -> ExternalRotations? {
+        guard let lastEarlyDeath, now - lastEarlyDeath < Schedule.day else { return nil }
+        return ExternalRotations(count: earlyDeaths, age: now - lastEarlyDeath)
+    }
+}

@@ -1,0 +1,50 @@
+/// What health checks and load balancers need to know about a node.
+package struct NodeHealth: Equatable, Sendable {
+    package enum Role: String, Sendable {
+        case follower, leader
+    }
+
+    /// Why callers should not be sent to a node.
+    package enum ReasonNotReady: String, Codable, Sendable, CaseIterable {
+        /// It is shutting down.
+        case draining
+        /// Its loop has stopped.
+        case stuck
+        /// It has not read the store yet.
+        case starting
+        /// The leader has not yet tried to fetch every token.
+        case appsNotAskedYet
+        case noValidToken
+        /// It has lost the store, and cannot check its classic tokens, or has a dead one and reaches no peer.
+        case outOfStep
+    }
+
+    package static let maxUnhealthyListed = 20
+
+    package var node: NodeName
+    package var role: Role
+    package var leader: NodeName?
+    /// The current term.
+    package var epoch: Epoch
+    /// What is left of the leader's lease.
+    package var leaseLeft: Duration?
+    /// Whether the last tick succeeded.
+    package var isStoreReachable: Bool
+    /// The error that the store answers with.
+    package var storeRefusal: StoreRefusal?
+    /// The time since the store last confirmed what the node knows; nil if it never has.
+    package var syncAge: Duration?
+    /// Empty if the node is ready.
+    package var reasonsNotReady: [ReasonNotReady]
+    /// Whether its answers say `stale`.
+    package var isStale: Bool
+    /// The number of apps, without their tickets.
+    package var appCount: Int
+    /// The first `maxUnhealthyListed` tokens and tickets that are not healthy, by id.
+    package var unhealthy: [CredentialStatus]
+    /// The number of apps with a token or ticket that is not healthy.
+    package var unhealthyAppCount: Int
+
+    /// Whether callers should be sent here.
+    package var isReady: Bool { reasonsNotReady.isEmpty }
+}

@@ -1,0 +1,51 @@
+/// The records that the next ticks are to read.
+///
+/// The store lists the records that have changed, and those go first. Eviction and tampering do not show up as
+/// changes, so all records are also read again in turn.
+struct ReadQueue {
+    /// How far we have followed the store's list of changes; nil until the store has answered a tick.
+    private(set) var cursor: UInt64?
+
+    private var unread = TimerQueue()
+    private var sweepPosition = 0
+    private var nextSweep = Instant.origin
+
+    var isEmpty: Bool { unread.isEmpty }
+
+    /// Whether the store's list of changes ends before our cursor, which shows that it has lost data.
+    func isAhead(of reply: StoreReply) -> Bool {
+        guard let cursor else { return false }
+        return reply.cursor < cursor
+    }
+
+    mutating func advanceCursor(past reply: StoreReply) { cursor = reply.cursor }
+
+    mutating func addFirst(_ id: CredentialID) { unread.setUrgent(id) }
+
+    mutating func remove(_ id: CredentialID) { unread.remove(id) }
+
+    mutating func addAll(_ ids: [CredentialID], at now: Instant) {
+        for id in ids {
+            unread.set(id, to: now)
+        }
+    }
+
+    /// Adds the next few of `ids`, if the sweep is due.
+    mutating func sweep(_ ids: [CredentialID], at now: Instant) {
+        guard nextSweep <= now, !ids.isEmpty else { return }
+        nextSweep = now + Schedule.sweepPeriod
+        for _ in 0..<min(ids.count, Schedule.sweepSize) {
+            sweepPosition = (sweepPosition + 1) % ids.count
+            unread.set(ids[sweepPosition], to: now)
+        }
+    }
+
+    /// Removes and returns as many records as one tick may read.
+    mutating func nextPage(at now: Instant) -> [CredentialID] {
+        var page: [CredentialID] = []
+        while page.count < Tick.pageSize, let id = unread.pop(at: now) {
+            page.append(id)
+        }
+        return page
+    }
+}

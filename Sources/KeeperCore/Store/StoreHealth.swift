@@ -1,0 +1,51 @@
+/// Whether the store answers and, if not, why.
+struct StoreHealth {
+    /// Whether the last tick succeeded.
+    private(set) var isReachable = false
+    /// Whether ticks have been failing for `Schedule.outageAfter`.
+    private(set) var isAway = false
+    private(set) var tickError: StoreError?
+    /// The error with which the store refused the last tick or a recent write.
+    private(set) var refusal: StoreRefusal?
+
+    private var failingSince: Instant?
+    /// A store that is out of memory still answers ticks, so those must not clear the refusal of a write at once.
+    private var writeRefusal: StoreRefusal?
+    private var writeRefusalEnd = Instant.origin
+
+    mutating func tickSucceeded(_ context: inout NodeContext) {
+        if tickError != nil {
+            context.note(.storeRecovered)
+        }
+        isReachable = true
+        isAway = false
+        tickError = nil
+        refusal = recentWriteRefusal(at: context.now)
+        failingSince = nil
+    }
+
+    mutating func tickFailed(_ error: StoreError, _ context: inout NodeContext) {
+        let isNewRefusal = error.refusal != nil && error.refusal != tickError?.refusal
+        if tickError == nil || isNewRefusal {
+            context.note(.storeFailed(error))
+        }
+
+        let since = failingSince ?? context.now
+        isReachable = false
+        isAway = context.now - since >= Schedule.outageAfter
+        tickError = error
+        refusal = error.refusal ?? recentWriteRefusal(at: context.now)
+        failingSince = since
+    }
+
+    mutating func writeWasRefused(_ newRefusal: StoreRefusal, _ context: inout NodeContext) {
+        if newRefusal != refusal {
+            context.note(.storeFailed(.rejected(newRefusal)))
+        }
+        refusal = newRefusal
+        writeRefusal = newRefusal
+        writeRefusalEnd = context.now + Schedule.staleAfter
+    }
+
+    private func recentWriteRefusal(at now: Instant) -> StoreRefusal? { now < writeRefusalEnd ? writeRefusal : nil }
+}

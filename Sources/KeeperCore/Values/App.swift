@@ -1,0 +1,81 @@
+package import Basics
+
+/// An Official Account, a Mini Program or a WeCom application, as the configuration describes it.
+package struct App: Equatable, Sendable {
+    /// The appid; for WeCom, any name that the operator chose.
+    package var id: AppID
+    /// What people call it; the appid if it has no other name.
+    package var name: String
+    package var secret: Secret
+    /// The endpoint that its token comes from; never `ticket`.
+    package var tokenType: TokenType
+    /// The `corpid` of a WeCom application; nil for all others.
+    package var corporation: String?
+    /// The app's own server, such as a private WeCom, without a trailing slash; nil for that of the `wechat` section.
+    package var baseURL: String?
+    /// The tickets to keep beside the token, each once.
+    package var tickets: [TicketType]
+    /// The Redis keys where other programs read the token.
+    package var mirrors: [MirrorKey] = []
+    /// The hosts whose pages `/jssdk/config` signs; empty for any.
+    package var jsDomains: [String] = []
+    /// Whether the drop-in paths accept the AppSecret as well as client keys.
+    package var takesSecretAsKey = false
+
+    package init(
+        id: AppID,
+        name: String? = nil,
+        secret: Secret,
+        tokenType: TokenType = .stable,
+        corporation: String? = nil,
+        tickets: [TicketType] = []
+    ) {
+        self.id = id
+        self.name = name ?? id.rawValue
+        self.secret = secret
+        self.tokenType = tokenType
+        self.corporation = corporation
+        self.tickets = tickets
+    }
+
+    /// `name (appid)`, or the appid alone.
+    package var label: String { name == id.rawValue ? name : "\(name) (\(id))" }
+
+    /// Its token, then its tickets.
+    func credentials(fingerprint: (Token) -> Fingerprint) -> [CredentialSpec] {
+        let account = accountIdentity.map { fingerprint(Token($0)) }
+        let tokenSpec = CredentialSpec(id: CredentialID(id), tokenType: tokenType, account: account)
+        let ticketSpecs = tickets.map { ticket in
+            CredentialSpec(id: CredentialID(id, ticket: ticket), tokenType: .ticket(ticket), account: account)
+        }
+        return [tokenSpec] + ticketSpecs
+    }
+
+    /// What selects the account besides the appid; nil if nothing does.
+    ///
+    /// A WeCom application has no id of its own: its corporation and its secret tell it from the others.
+    private var accountIdentity: String? {
+        guard tokenType == .wecom else { return baseURL }
+        return [baseURL, corporation, secret.reveal()].compactMap(\.self).joined(separator: " ")
+    }
+}
+
+/// A Redis key that holds a plain copy of a token, or its expiry.
+package struct MirrorKey: Hashable, Sendable {
+    package enum Content: Hashable, Sendable {
+        case token
+        /// The token as a JSON string.
+        case quotedToken
+        /// The token's expiry minus a margin, in Unix seconds.
+        case end(lessSeconds: Int)
+    }
+
+    /// The full name; no prefix is added.
+    package var name: String
+    package var content: Content
+
+    package init(_ name: String, _ content: Content) {
+        self.name = name
+        self.content = content
+    }
+}

@@ -1,0 +1,18 @@
+/// A seeded generator, so that a simulated world can be replayed; not for secrets.
+///
+/// The constants are those of Sebastiano Vigna's reference implementation.
+package struct SplitMix64: RandomNumberGenerator, Sendable {
+    private var state: UInt64
+
+    package init(seed: UInt64) { state = seed }
+
+    package mutating func next() -> UInt64 {
+        state &+= 0x9E37_79B9_7F4A_7C15
+        var mixed = (state ^ (state >> 30)) &* 0xBF58_476D_1CE4_E5B9
+        mixed = (mixed ^ (mixed >> 27)) &* 0x94D0_49BB_1331_11EB
+        return mixed ^ (mixed >> 31)
+    }
+
+    /// A number in `0..<1`, made of the 53 bits that a `Double` can hold.
+    package mutating func nextUnit() -> Double { Double(next() >> 11) * 0x1p-53 }
+}
