@@ -85,7 +85,7 @@ let package = Package(
         ),
         .target(
             name: "RedisClient",
-            dependencies: ["Basics", "Certificates"],
+            dependencies: ["Basics", "Certificates", "CHiredis", "Threads", .nioCore, .nioPosix, .nioSSL],
             path: "Sources/Libraries/RedisClient",
             swiftSettings: settings
         ),
@@ -104,8 +104,7 @@ let package = Package(
         .target(
             name: "KeeperStore",
             dependencies: [
-                "Basics", "Certificates", "CHiredis", "KeeperCore", "KeeperMessages", "RedisClient", "Threads",
-                .logging, .nioCore, .nioPosix, .nioSSL,
+                "Basics", "Certificates", "KeeperCore", "KeeperMessages", "RedisClient", "Threads", .logging, .nioCore,
             ],
             resources: [.embedInCode("Redis/scripts.lua")],
             swiftSettings: settings
@@ -212,6 +211,11 @@ let package = Package(
             swiftSettings: settings
         ),
         .testTarget(
+            name: "RedisClientTests",
+            dependencies: ["RedisClient", "TestSupport", .nioCore, .nioPosix],
+            swiftSettings: settings
+        ),
+        .testTarget(
             name: "KeeperCoreTests",
             dependencies: ["Basics", "ClusterSimulation", "KeeperCore"],
             swiftSettings: settings
@@ -225,7 +229,6 @@ let package = Package(
             name: "KeeperStoreTests",
             dependencies: [
                 "Basics", "Certificates", "KeeperCore", "KeeperMessages", "KeeperStore", "RedisClient", "TestSupport",
-                .nioCore, .nioPosix,
             ],
             swiftSettings: settings
         ),

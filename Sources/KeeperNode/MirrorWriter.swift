@@ -84,9 +84,13 @@ final class MirrorWriter: Sendable {
     /// Doubt does not shorten a mirror's life: a program that finds no token fetches its own, which is worse.
     private func mirror(of app: AppID) -> TokenMirror? {
         guard let keys = table.app(app)?.mirrors else { return nil }
-        if table.hasTokenOfAnotherAccount(app) { return TokenMirror(token: nil, left: .zero, keys: keys) }
+        if table.hasTokenOfAnotherAccount(app) { return TokenMirror(token: nil, timeLeft: .zero, keys: keys) }
         // Otherwise the keys stay as they are: they may still hold the token of a server that we are replacing.
         guard case .token(let reading) = table.read(CredentialID(app)) else { return nil }
-        return TokenMirror(token: reading.credential.token, left: reading.credential.expiresAt - clock.now, keys: keys)
+        return TokenMirror(
+            token: reading.credential.token,
+            timeLeft: reading.credential.expiresAt - clock.now,
+            keys: keys
+        )
     }
 }

@@ -1,8 +1,7 @@
 package import Basics
 import FoundationEssentials
-import KeeperCore
 
-/// AES-256-GCM under a key derived from the cluster's secret and name.
+/// Encrypts and authenticates values with AES-256-GCM, under a key derived from the cluster's secret and name.
 ///
 /// A value opens only for the purpose that it was sealed for, so it cannot be moved to another app, version or key.
 package struct Seal: Sendable {
@@ -12,21 +11,24 @@ package struct Seal: Sendable {
         key = Crypto.deriveKey(from: secret.reveal().utf8, purpose: "wxkeeper store \(cluster)")
     }
 
-    func seal(bytes: Data, for purpose: String) -> Data { Data(Crypto.seal(bytes, key: key, context: purpose)) }
-
-    func open(bytes: Data, for purpose: String) -> Data? {
-        Crypto.open(bytes, key: key, context: purpose).map { Data($0) }
-    }
-
     /// The value as sealed JSON in base64; empty for nil.
     package func seal(_ value: (some Encodable)?, for purpose: String) -> String {
         guard let value, let json = try? JSONEncoder().encode(value) else { return "" }
         return seal(bytes: json, for: purpose).base64EncodedString()
     }
 
-    /// Nil unless a node of this cluster sealed the text for this purpose.
+    /// The value in `text`; nil unless a node of this cluster sealed it for this purpose.
     package func open<Value: Decodable>(_ text: String, for purpose: String) -> Value? {
-        guard let sealed = Data(base64Encoded: text), let json = open(bytes: sealed, for: purpose) else { return nil }
+        guard let sealed = Data(base64Encoded: text) else { return nil }
+        guard let json = open(bytes: sealed, for: purpose) else { return nil }
         return try? JSONDecoder().decode(Value.self, from: json)
+    }
+
+    func seal(bytes: Data, for purpose: String) -> Data {
+        Data(Crypto.seal(bytes, key: key, context: purpose))
+    }
+
+    func open(bytes: Data, for purpose: String) -> Data? {
+        Crypto.open(bytes, key: key, context: purpose).map { Data($0) }
     }
 }

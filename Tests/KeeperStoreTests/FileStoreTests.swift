@@ -8,75 +8,96 @@ import Testing
 extension StoreTests {
     @Suite struct File {
         private let log = LogBook()
-
-        private func open(_ path: String) throws -> FileStore {
-            try FileStore(folder: path, logger: log.logger)
-        }
-
-        private func withFile(_ body: (FileStore, String) async throws -> Void) async throws {
-            try await Sandbox.with { folder in try await body(open(folder.path + "/node"), folder.path + "/node") }
-        }
+        private var files: FileManager { .default }
 
         @Test func recordsAndHistoryAreOnDiskByTheReplyButTheLeaseIsNot() async throws {
-            try await withFile { store, path in
+            try await withFileStore { store, folder in
                 try await store.put()
                 await store.append([1], to: .terms, before: .soon)
                 let begun = try await store.begin(after: store.tick())
-                try FileManager.default.copyItem(atPath: path, toPath: path + "-at-crash")
-                let restarted = try open(path + "-at-crash")
+
+                let folderAtCrash = folder + "-at-crash"
+                try files.copyItem(atPath: folder, toPath: folderAtCrash)
+                let restarted = try open(folderAtCrash)
                 let seen = try await restarted.tick(bob)
-                #expect(seen.records == begun.records && seen.holder == bob && seen.server != begun.server)
+
+                #expect(seen.records == begun.records)
+                #expect(seen.holder == bob)
+                #expect(seen.server != begun.server)
                 #expect(await restarted.history(.terms, limit: 9, before: .soon) == [[1]])
             }
         }
 
         @Test func fileIsPrivateAndSealed() async throws {
-            try await withFile { store, path in
+            try await withFileStore { store, folder in
                 try await store.put()
-                for file in [path + "/state", path + "/secret"] {
-                    let mode = try FileManager.default.attributesOfItem(atPath: file)[.posixPermissions] as? NSNumber
+
+                for name in ["state", "secret"] {
+                    let mode = try files.attributesOfItem(atPath: "\(folder)/\(name)")[.posixPermissions] as? NSNumber
                     #expect(mode?.intValue == 0o600)
                 }
-                #expect(try !String(contentsOfFile: path + "/state", encoding: .isoLatin1).contains("plain-token"))
+                let state = try String(contentsOfFile: folder + "/state", encoding: .isoLatin1)
+                #expect(!state.contains("plain-token"))
             }
         }
 
         @Test func secondStoreIsLockedOutUntilTheFirstCloses() async throws {
-            try await withFile { store, path in
+            try await withFileStore { store, folder in
                 try await store.put()
-                #expect(throws: StoreError.rejected(.file(.locked, path: path))) { try open(path) }
+                #expect(throws: StoreError.rejected(.file(.locked, path: folder))) { try open(folder) }
+
                 await store.close()
-                _ = try open(path)
-                await #expect(throws: StoreError.closed) { try await store.put() }
+
+                _ = try open(folder)
+                await #expect(throws: StoreError.unreachable(.closed)) { try await store.put() }
             }
         }
 
         @Test func damagedFileCountsAsEmpty() async throws {
-            try await withFile { store, path in
+            try await withFileStore { store, folder in
                 try await store.put()
                 await store.close()
-                try Data(contentsOf: URL(fileURLWithPath: path + "/state")).dropLast().write(
-                    to: URL(fileURLWithPath: path + "/state")
-                )
-                #expect(try await open(path).put(credential(1))?.version == 1)
+                let stateFile = URL(fileURLWithPath: folder + "/state")
+                try Data(contentsOf: stateFile).dropLast().write(to: stateFile)
+
+                let record = try await open(folder).put(credential(version: 1))
+
+                #expect(record?.version == 1)
                 #expect(log.lines.count == 1)
             }
         }
 
         @Test func unreadableFileIsAnError() async throws {
-            try await withFile { _, path in
-                try FileManager.default.createDirectory(atPath: path + "2/state", withIntermediateDirectories: true)
-                #expect(throws: StoreError.file(path + "2/state", code: 0)) { try open(path + "2") }
+            try await Sandbox.with { sandbox in
+                let path = sandbox.path + "/state"
+                try files.createDirectory(atPath: path, withIntermediateDirectories: false)
+
+                #expect(throws: StoreError.rejected(.file(.inaccessible, path: path))) { try open(sandbox.path) }
             }
         }
 
         @Test func failedWriteIsRefusedAndChangesNothing() async throws {
-            try await withFile { store, path in
-                try FileManager.default.createDirectory(atPath: path + "/state.new", withIntermediateDirectories: false)
-                await #expect(throws: StoreError.file(path + "/state.new", code: 0)) { try await store.put() }
+            try await withFileStore { store, folder in
+                // A folder in the place of the draft makes every write fail.
+                let draft = folder + "/state.new"
+                try files.createDirectory(atPath: draft, withIntermediateDirectories: false)
+
+                await #expect(throws: StoreError.rejected(.file(.inaccessible, path: draft))) { try await store.put() }
                 #expect(try await store.tick().records[0] == nil)
-                try FileManager.default.removeItem(atPath: path + "/state.new")
-                #expect(try await store.put(credential(1))?.version == 1)
+
+                try files.removeItem(atPath: draft)
+                #expect(try await store.put(credential(version: 1))?.version == 1)
+            }
+        }
+
+        private func open(_ folder: String) throws -> FileStore {
+            try FileStore(folder: folder, logger: log.logger)
+        }
+
+        private func withFileStore(_ body: (FileStore, _ folder: String) async throws -> Void) async throws {
+            try await Sandbox.with { sandbox in
+                let folder = sandbox.path + "/node"
+                try await body(open(folder), folder)
             }
         }
     }

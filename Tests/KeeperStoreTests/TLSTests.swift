@@ -9,50 +9,6 @@ import Testing
 
 @testable import KeeperStore
 
-/// A Redis whose certificate is its own authority.
-private struct TLSServer {
-    let port: Int
-    let identity: TLSIdentity
-
-    /// Settings that trust the server.
-    var trusted: TLSClientSettings { TLSClientSettings(authorities: identity.chain) }
-
-    static func run(
-        for names: String = "IP:127.0.0.1",
-        isExpired: Bool = false,
-        wantsClientCertificate: Bool = false,
-        protocols: String = "TLSv1.2 TLSv1.3",
-        _ body: (TLSServer) async throws -> Void
-    ) async throws {
-        try await Sandbox.with { sandbox in
-            let certificate = try await Certificate.make(for: names, in: sandbox, isExpired: isExpired)
-            let files = TLSIdentity.Files(certificate: certificate.path, key: certificate.keyPath)
-            let server = try TLSServer(port: sandbox.port(), identity: TLSIdentity(reading: files))
-            let arguments = [
-                "--tls-port", "\(server.port)",
-                "--tls-cert-file", files.certificate,
-                "--tls-key-file", files.key,
-                "--tls-ca-cert-file", files.certificate,
-                "--tls-auth-clients", wantsClientCertificate ? "yes" : "no",
-                "--tls-protocols", protocols,
-            ]
-            try await withRedisServer(arguments) { _ in try await body(server) }
-        }
-    }
-
-    /// Connects to 127.0.0.1 under the name `host`, and returns what an operator would read; nil if all went well.
-    func complaint(host: String = "127.0.0.1", using settings: TLSClientSettings) async -> String? {
-        let endpoint = RedisEndpoint(host: host, port: port)
-        do throws(StoreError) {
-            let connection = try await RedisConnection(to: endpoint, tls: RedisTLS(settings)) { _ in ["127.0.0.1"] }
-            await connection.close()
-            return nil
-        } catch {
-            return error.message.text()
-        }
-    }
-}
-
 extension StoreTests {
     /// `rediss://` against a real server.
     @Suite struct TLS {
@@ -141,6 +97,83 @@ extension StoreTests {
                 settings.identity = server.identity
                 #expect(await server.complaint(using: settings) == nil)
             }
+        }
+
+        @Test func sentinelsAreVerifiedAndGetRenewedAuthoritiesToo() async throws {
+            try await TLSServer.run { server in
+                let sentinel = try await server.startSentinel(masterName: "main")
+                let login = RedisEndpoint(host: "", tls: TLSClientSettings())
+
+                try await withStore(.sentinel(master: "main", sentinels: [sentinel], server: login)) { store in
+                    let untrusted = StoreError.unreachable(.tls(.unknownAuthority))
+                    let cause = StoreError.unreachable(.server(address: sentinel.address, cause: untrusted))
+                    await #expect(throws: StoreError.unreachable(.noSentinel(cause: cause))) { try await store.tick() }
+
+                    store.renewTLS(server.trusted)
+
+                    try await eventually("the store reaches the master") { (try? await store.tick()) != nil }
+                }
+            }
+        }
+    }
+}
+
+/// A Redis whose certificate is its own authority.
+private struct TLSServer {
+    let port: Int
+    let identity: TLSIdentity
+    private let sandbox: Sandbox
+    /// The command-line arguments that set up TLS, except for the port.
+    private let tlsArguments: [String]
+
+    /// Settings that trust the server.
+    var trusted: TLSClientSettings { TLSClientSettings(authorities: identity.chain) }
+
+    static func run(
+        for names: String = "IP:127.0.0.1",
+        isExpired: Bool = false,
+        wantsClientCertificate: Bool = false,
+        protocols: String = "TLSv1.2 TLSv1.3",
+        _ body: (TLSServer) async throws -> Void
+    ) async throws {
+        try await Sandbox.with { sandbox in
+            let certificate = try await Certificate.make(for: names, in: sandbox, isExpired: isExpired)
+            let files = TLSIdentity.Files(certificate: certificate.path, key: certificate.keyPath)
+            let tlsArguments = [
+                "--tls-cert-file", files.certificate,
+                "--tls-key-file", files.key,
+                "--tls-ca-cert-file", files.certificate,
+                "--tls-auth-clients", wantsClientCertificate ? "yes" : "no",
+                "--tls-protocols", protocols,
+            ]
+            let port = try sandbox.port()
+            _ = try await RedisServer(["--tls-port", "\(port)"] + tlsArguments, in: sandbox)
+
+            let identity = try TLSIdentity(reading: files)
+            try await body(TLSServer(port: port, identity: identity, sandbox: sandbox, tlsArguments: tlsArguments))
+        }
+    }
+
+    /// Starts a sentinel that has the server's certificate and names its TLS port.
+    func startSentinel(masterName: String) async throws -> RedisEndpoint {
+        let sentinelPort = try sandbox.port()
+        _ = try await RedisServer(
+            ["--sentinel", "--tls-port", "\(sentinelPort)", "--tls-replication", "yes"] + tlsArguments,
+            settings: ["sentinel monitor \(masterName) 127.0.0.1 \(port) 1"],
+            in: sandbox
+        )
+        return RedisEndpoint(host: "127.0.0.1", port: sentinelPort)
+    }
+
+    /// Connects to 127.0.0.1 under the name `host`, and returns what an operator would read; nil if all went well.
+    func complaint(host: String = "127.0.0.1", using settings: TLSClientSettings) async -> String? {
+        let endpoint = RedisEndpoint(host: host, port: port)
+        do {
+            let connection = try await RedisConnector(tls: settings).connect(to: endpoint, at: "127.0.0.1")
+            await connection.close()
+            return nil
+        } catch {
+            return StoreError(error).message.text()
         }
     }
 }

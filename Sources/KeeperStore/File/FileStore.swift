@@ -3,123 +3,167 @@ import FoundationEssentials
 package import KeeperCore
 import KeeperMessages
 package import Logging
+import NIOCore
+import Threads
 
 /// The store of a single node without Redis: a `MemoryStore` whose records and history are kept in one sealed file.
 ///
 /// A record is on disk before any reply shows it. The lease is not saved, and ticks never wait for the disk.
 package actor FileStore: Store {
-    private typealias Save = Task<StoreError?, Never>
+    private typealias SaveOutcome = Result<Void, StoreError>
 
-    /// See `Store`.
+    /// The store has a thread of its own, so that a tick never queues behind HTTP requests.
+    private static let thread = TaskThread()
+
     package nonisolated let hints: AsyncStream<Void>
-    /// What a single node has in place of `cluster.secret`.
-    package nonisolated var secret: Secret { file.secret }
 
-    private let hint: AsyncStream<Void>.Continuation
+    private let hintContinuation: AsyncStream<Void>.Continuation
     private let file: StateFile
+    /// The lease and the records, including changes that have not reached the disk yet.
     private var memory: MemoryStore
+    /// Each list has its newest entry first.
     private var history: [HistoryList: [Data]]
+    /// What the file holds.
     private var saved: StateFile.Contents
-    private var lastSave: Save?
-    /// Whether `lastSave` has yet to start, so that further changes can join it.
-    private var isSaveQueued = false
+    /// The save that has yet to start, which all changes until then share.
+    private var queuedSave: EventLoopPromise<SaveOutcome>?
+    /// The task that writes the file; nil while there is nothing to write.
+    private var writer: Task<Void, Never>?
     private var isClosed = false
-
-    /// The store's own thread, so that a tick never queues behind HTTP requests.
-    package nonisolated var unownedExecutor: UnownedSerialExecutor {
-        // SAFETY: that executor lasts as long as the process.
-        unsafe StoreActor.shared.unownedExecutor
-    }
-
-    /// The secret that a single node has left in `folder`; nil if there is none or it cannot be read.
-    package static func secret(in folder: String) -> Secret? { try? StateFile.secret(in: folder) }
 
     /// Locks `folder` and reads the files `state` and `secret` in it, creating whatever is missing.
     ///
     /// A damaged state file counts as empty.
+    ///
+    /// - Throws: `rejected` if another process holds the lock, or a file cannot be read or created.
     package init(folder: String, logger: Logger) throws(StoreError) {
         let file = try StateFile(folder: folder)
         let found = try file.read()
-        if found == nil { logger.log(.stateDamaged(path: folder)) }
+        if found == nil {
+            logger.log(.stateDamaged(path: folder))
+        }
         let contents = found ?? StateFile.Contents()
-        (self.file, saved, history) = (file, contents, contents.history)
+
+        self.file = file
+        saved = contents
+        history = contents.history
         memory = MemoryStore(server: .random(in: 1 ... .max), records: contents.records)
-        (hints, hint) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
+
+        let (stream, continuation) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+        hints = stream
+        hintContinuation = continuation
     }
 
-    /// See `Store`.
+    package nonisolated var unownedExecutor: UnownedSerialExecutor {
+        // SAFETY: The thread and its executor last as long as the process.
+        unsafe Self.thread.unownedExecutor
+    }
+
+    /// What a single node has in place of `cluster.secret`.
+    package nonisolated var secret: Secret { file.secret }
+
+    /// The secret that a single node has left in `folder`; nil if there is none or it cannot be read.
+    package static func secret(in folder: String) -> Secret? {
+        try? StateFile.readSecret(in: folder)
+    }
+
+    // MARK: Store
+
     package func perform(
         _ command: StoreCommand,
         before deadline: ContinuousClock.Instant
     ) async throws(StoreError) -> StoreReply {
-        let now = Instant(.milliseconds(Int64(Date.now.timeIntervalSince1970 * 1000)))
-        let outcome = memory.perform(command, at: now)
+        let unixMilliseconds = Int64(Date.now.timeIntervalSince1970 * 1000)
+        let outcome = memory.perform(command, at: Instant(.milliseconds(unixMilliseconds)))
         var reply = outcome.reply
+
         switch command {
-        case .tick(let tick): reply.records = tick.reads.map { saved.records[$0] }
-        case .release: break
-        case .begin, .store, .finish, .put: try await save(before: deadline)
+        case .tick(let tick):
+            // A tick must not show a record whose save may yet fail.
+            reply.records = tick.reads.map { saved.records[$0] }
+        case .release:
+            break
+        case .begin, .store, .finish, .put:
+            try await save(before: deadline)
         }
-        if outcome.hasChanged { hint.yield() }
+
+        if outcome.hasChanged {
+            hintContinuation.yield()
+        }
         return reply
     }
 
     /// Returns without waiting for the disk.
     package func append(_ entry: [UInt8], to list: HistoryList, before deadline: ContinuousClock.Instant) {
-        guard entry.count <= HistoryList.longestEntry, !isClosed else { return }
-        history[list] = [Data(entry)] + history[list, default: []].prefix(list.capacity - 1)
+        guard !isClosed, entry.count <= HistoryList.maxEntryBytes else { return }
+
+        let keptEntries = history[list, default: []].prefix(list.capacity - 1)
+        history[list] = [Data(entry)] + keptEntries
         queueSave()
     }
 
-    /// See `Store`.
     package func history(_ list: HistoryList, limit: Int, before deadline: ContinuousClock.Instant) -> [[UInt8]] {
-        history[list, default: []].prefix(max(limit, 0)).map(Array.init)
+        guard limit > 0 else { return [] }
+        return history[list, default: []].prefix(limit).map(Array.init)
     }
 
-    /// Does nothing: mirrors need Redis.
+    /// Does nothing, because mirrors need Redis.
     package func mirror(_ mirrors: [TokenMirror], before deadline: ContinuousClock.Instant) {}
 
-    /// See `Store`.
     package func run() async {
-        while !Task.isCancelled { try? await Task.sleep(for: Schedule.day) }
+        await Task.waitForCancellation()
         await close()
     }
 
-    /// Finishes writing and unlocks the file; only needed if `run()` is never called.
+    /// Finishes writing and unlocks the folder; only needed if `run()` is never called.
     package func close() async {
         isClosed = true
-        _ = await lastSave?.value
+        await writer?.value
         file.unlock()
-        hint.finish()
+        hintContinuation.finish()
     }
 
-    private func save(before deadline: Deadline) async throws(StoreError) {
+    // MARK: Saving
+
+    /// Returns once all changes so far are on disk.
+    private func save(before deadline: ContinuousClock.Instant) async throws(StoreError) {
         guard !isClosed else { throw .closed }
-        queueSave()
-        guard let lastSave, let outcome = await lastSave.value(before: deadline) else { throw .timedOut }
-        if let failure = outcome { throw failure }
+        guard let outcome = await queueSave().value(before: deadline) else { throw .timedOut }
+        try outcome.get()
     }
 
-    private func queueSave() {
-        guard !isSaveQueued else { return }
-        isSaveQueued = true
-        lastSave = Task { [previous = lastSave] in
-            let previousFailure = await previous?.value
-            return Task.isCancelled ? previousFailure : await write()
+    @discardableResult
+    private func queueSave() -> EventLoopFuture<SaveOutcome> {
+        let save = queuedSave ?? Self.thread.loop.makePromise()
+        queuedSave = save
+
+        // A write serves many commands and must go on when one of them times out, so it has a task of its own.
+        // `close()` waits for that task.
+        if writer == nil {
+            writer = Task { await writeQueuedSaves() }
         }
+        return save.futureResult
     }
 
-    private func write() async -> StoreError? {
-        isSaveQueued = false
-        let contents = StateFile.Contents(records: memory.records, history: history)
-        guard let failure = await file.write(contents) else {
-            saved = contents
-            return nil
+    /// Writes the file again and again, one write at a time, until no save is queued.
+    private func writeQueuedSaves() async {
+        while let save = queuedSave {
+            queuedSave = nil
+            let contents = StateFile.Contents(records: memory.records, history: history)
+            let outcome = await file.write(contents)
+
+            switch outcome {
+            case .success:
+                saved = contents
+            case .failure:
+                // As in Redis, a refused command changes nothing. Commands that arrived during the write have built on
+                // its changes, so they are undone and fail too.
+                memory.records = saved.records
+                queuedSave?.succeed(outcome)
+                queuedSave = nil
+            }
+            save.succeed(outcome)
         }
-        // As in Redis, a refused command changes nothing. The queued ones built on it, so they fail too.
-        memory.records = saved.records
-        lastSave?.cancel()
-        isSaveQueued = false
-        return failure
+        writer = nil
     }
 }

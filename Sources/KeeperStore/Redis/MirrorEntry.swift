@@ -1,28 +1,32 @@
 import Basics
 import FoundationEssentials
 import KeeperCore
+import RedisClient
 
 /// One key of a mirror as it should stand in Redis.
 struct MirrorEntry {
     let key: String
     let value: String
-    /// In milliseconds.
-    let ttl: Int64
+    let ttlMilliseconds: Int64
 
-    var write: RedisCommand { ["SET", key, value, "PX", "\(ttl)"] }
+    var setCommand: RedisCommand {
+        ["SET", key, value, "PX", "\(ttlMilliseconds)"]
+    }
 
-    /// The keys of a mirror; none unless it has a token that has not expired.
+    /// The entries of a mirror; none unless it has a token that has not expired.
     static func all(of mirror: TokenMirror) -> [MirrorEntry] {
-        let ttl = mirror.left.milliseconds
+        let ttl = mirror.timeLeft.milliseconds
         guard let token = mirror.token, ttl > 0 else { return [] }
+        let unixExpiry = Int(Date.now.timeIntervalSince1970 + mirror.timeLeft.inSeconds)
+
         return mirror.keys.map { key in
             let value =
                 switch key.content {
                 case .token: token.secret
                 case .quotedToken: JSON.quoted(token.secret)
-                case .end(let margin): "\(Int(Date.now.timeIntervalSince1970 + mirror.left.inSeconds) - margin)"
+                case .end(let marginSeconds): "\(unixExpiry - marginSeconds)"
                 }
-            return MirrorEntry(key: key.name, value: value, ttl: ttl)
+            return MirrorEntry(key: key.name, value: value, ttlMilliseconds: ttl)
         }
     }
 }

@@ -4,166 +4,107 @@ package import KeeperCore
 import KeeperMessages
 package import Logging
 package import RedisClient
-import Synchronization
+import Threads
 
 /// The store of a cluster: `scripts.lua` in one Redis, behind an address or found through Sentinel.
 ///
-/// The protocol's commands have a connection to themselves. Whatever may be slow or may block has another, so that it
-/// cannot cost the lease.
+/// `RedisSession` carries out the commands. This type turns their errors into `StoreError`s, which are safe to show,
+/// and does the background work.
 package final class RedisStore: Store {
-    /// See `Store`.
+    /// What `INFO` said on one connection.
+    private struct Review {
+        let info: ServerInfo
+        let connectionID: UInt64
+        let expiry: ContinuousClock.Instant
+
+        func isCurrent(for connection: RedisConnection) -> Bool {
+            connection.id == connectionID && .now < expiry
+        }
+    }
+
+    /// How soon the background work notices that a connection has ended or was replaced.
+    private static let checkPeriod = Duration.seconds(1)
+
     package let hints: AsyncStream<Void>
 
-    let scripts: Scripts
-    let commands: RedisLink
-    /// History, mirrors and `INFO`.
-    private let chores: RedisLink
-    private let subscription: RedisLink
-    private let sentinels: Sentinels?
-    private let replicas: ReplicaWait?
-    private let hint: AsyncStream<Void>.Continuation
-    private let lookup: RedisConnection.Lookup
+    let session: RedisSession
+    private let hintContinuation: AsyncStream<Void>.Continuation
+    private let logger: TopicLogger
+    /// How often the server's settings and its host name are looked at again.
     private let reviewPeriod: Duration
-    private let tls: RedisTLS?
-    private let logger: Logger
-    private let hasMirrors = Atomic(false)
-    /// The last line on each topic, so that none is repeated.
-    private let logged = Mutex<[String: Message]>([:])
 
-    /// A store that connects with its first command.
+    /// Makes a store that connects with its first command.
     ///
     /// Its keys begin with `wxkeeper:{cluster}:`.
     package convenience init(cluster: String, route: RedisRoute, secret: Secret, logger: Logger) {
-        self.init(Scripts(cluster: cluster, secret: secret), route: route, logger: logger)
+        self.init(
+            scripts: Scripts(cluster: cluster, secret: secret),
+            master: RedisMaster(route: route),
+            logger: logger,
+            reviewPeriod: .seconds(60)
+        )
     }
 
-    init(
-        _ scripts: Scripts,
-        route: RedisRoute,
-        logger: Logger,
-        reviewPeriod: Duration = .seconds(60),
-        lookup: @escaping RedisConnection.Lookup = RedisConnection.dns
-    ) {
-        (self.scripts, self.logger, self.reviewPeriod, self.lookup) = (scripts, logger, reviewPeriod, lookup)
-        (hints, hint) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
-        let tls = route.tls.map(RedisTLS.init)
-        self.tls = tls
-        switch route {
-        case .address(let endpoint):
-            commands = RedisLink { () throws(StoreError) in
-                try await RedisConnection(to: endpoint, tls: tls, lookup: lookup)
-            }
-            (sentinels, replicas) = (nil, nil)
-        case .sentinel(let name, let endpoints, let server):
-            let sentinels = Sentinels(endpoints, name: name, server: server, tls: tls)
-            commands = RedisLink { () throws(StoreError) in
-                try await RedisConnection(to: sentinels.master(), tls: tls, lookup: lookup)
-            }
-            (self.sentinels, replicas) = (sentinels, ReplicaWait(beside: commands))
-        }
-        (chores, subscription) = (RedisLink(beside: commands), RedisLink(beside: commands))
+    init(scripts: Scripts, master: RedisMaster, logger: Logger, reviewPeriod: Duration) {
+        self.logger = TopicLogger(logger)
+        self.reviewPeriod = reviewPeriod
+        session = RedisSession(scripts: scripts, master: master, logger: self.logger)
+
+        let (stream, continuation) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+        hints = stream
+        hintContinuation = continuation
     }
 
     /// Uses these certificates from the next connection on, to the server and to every sentinel.
     ///
     /// A store that was made without TLS stays without it.
     package func renewTLS(_ settings: TLSClientSettings) {
-        tls?.renew(settings)
+        session.master.renewTLS(settings)
     }
 
     // MARK: Commands
 
-    /// See `Store`.
     package func perform(
         _ command: StoreCommand,
         before deadline: ContinuousClock.Instant
     ) async throws(StoreError) -> StoreReply {
-        let (answer, connection) = try await evaluate(scripts.encode(command), before: deadline)
-        var reply = try scripts.decode(answer, for: command, connection: connection)
-        if let replicas, case .begin(let begin) = command, reply.writtenRecord?.call?.id == begin.call.id {
-            do {
-                reply.isReplicated = try await replicas.isReplicated(
-                    scripts.confirm(begin.call, of: begin.credentialID),
-                    before: deadline
-                )
-            } catch {
-                // The call is open all the same, and the node must learn that to close it.
-                reply.isReplicated = false
-                if case .rejected(let refusal) = error { log(refusal.message, on: "wait") }
-            }
-        }
-        return reply
-    }
-
-    @StoreActor private func evaluate(
-        _ script: RedisCommand,
-        before deadline: Deadline
-    ) async throws(StoreError) -> (RedisReply, connection: UInt64) {
-        let connection = try await commands.connection(before: deadline)
         do {
-            return (try await connection.evaluate(script, before: deadline), connection.id)
+            return try await session.perform(command, before: deadline)
         } catch {
-            // A new connection logs in again, and may lead to the new master.
-            if [.readOnly, .passwordRequired, .tooFewReplicas].contains(error.refusal?.redisReason) {
-                connection.retire()
-            }
-            throw error
+            throw StoreError(error)
         }
     }
 
-    /// See `Store`.
     package func append(
         _ entry: [UInt8],
         to list: HistoryList,
         before deadline: ContinuousClock.Instant
     ) async throws(StoreError) {
-        guard entry.count <= HistoryList.longestEntry else { return }
-        _ = try await chores.connection(before: deadline).evaluate(scripts.append(entry, to: list), before: deadline)
+        do {
+            try await session.append(entry, to: list, before: deadline)
+        } catch {
+            throw StoreError(error)
+        }
     }
 
-    /// See `Store`.
     package func history(
         _ list: HistoryList,
         limit: Int,
         before deadline: ContinuousClock.Instant
     ) async throws(StoreError) -> [[UInt8]] {
-        guard limit > 0 else { return [] }
-        let connection = try await chores.connection(before: deadline)
-        let reply = try await connection.evaluate(scripts.history(list, limit: limit), before: deadline)
-        return scripts.entries(in: reply, of: list)
-    }
-
-    /// See `Store`.
-    package func mirror(_ mirrors: [TokenMirror], before deadline: ContinuousClock.Instant) async throws(StoreError) {
-        let entries = mirrors.flatMap(MirrorEntry.all)
-        let deletions = mirrors.filter { $0.token == nil }.flatMap(\.keys).map { ["UNLINK", $0.name] }
-        guard !entries.isEmpty || !deletions.isEmpty else { return }
-        hasMirrors.store(true, ordering: .relaxed)
-        let connection = try await chores.connection(before: deadline)
-        let writes = try await damaged(among: entries, on: connection, before: deadline).map(\.write)
-        for reply in try await connection.pipeline(deletions + writes, before: deadline) { _ = try reply.get() }
-    }
-
-    /// Lets Redis compare, so that mirrors which are in order cost neither a write nor a reply each.
-    ///
-    /// Where Redis refuses to, for example because one of the keys is denied, all of them count as damaged.
-    private func damaged(
-        among entries: [MirrorEntry],
-        on connection: RedisConnection,
-        before deadline: Deadline
-    ) async throws(StoreError) -> [MirrorEntry] {
-        var damaged: [MirrorEntry] = []
-        for start in stride(from: 0, to: entries.count, by: Scripts.mostMirrors) {
-            let batch = entries[start...].prefix(Scripts.mostMirrors)
-            do {
-                let reply = try await connection.evaluate(scripts.compare(batch), before: deadline)
-                damaged += scripts.damaged(among: batch, in: reply)
-            } catch {
-                guard case .rejected = error else { throw error }
-                damaged += batch
-            }
+        do {
+            return try await session.history(list, limit: limit, before: deadline)
+        } catch {
+            throw StoreError(error)
         }
-        return damaged
+    }
+
+    package func mirror(_ mirrors: [TokenMirror], before deadline: ContinuousClock.Instant) async throws(StoreError) {
+        do {
+            try await session.mirror(mirrors, before: deadline)
+        } catch {
+            throw StoreError(error)
+        }
     }
 
     // MARK: Background work
@@ -171,78 +112,60 @@ package final class RedisStore: Store {
     /// Listens for hints, follows the master, and warns of risky settings.
     package func run() async {
         await withDiscardingTaskGroup { group in
-            group.addTask(executorPreference: StoreActor.thread) { await self.listen() }
-            group.addTask(executorPreference: StoreActor.thread) { await self.followSentinels() }
-            group.addTask(executorPreference: StoreActor.thread) { await self.followHostName() }
-            group.addTask(executorPreference: StoreActor.thread) { await self.reviewSettings() }
-            while await pause(for: Schedule.day) {}
+            group.addTask(executorPreference: RedisActor.thread) { await self.keepSubscribed() }
+            group.addTask(executorPreference: RedisActor.thread) { await self.followMaster() }
+            group.addTask(executorPreference: RedisActor.thread) { await self.reviewServer() }
+
+            // Commands ignore cancellation, so closing their connections is what lets the tasks above end at once.
+            await Task.waitForCancellation()
             await close()
         }
     }
 
     /// Closes all connections for good; only needed if `run()` is never called.
     package func close() async {
-        for link in [commands, chores, subscription, replicas?.link] { await link?.close() }
-        await sentinels?.close()
-        hint.finish()
+        await session.close()
+        hintContinuation.finish()
     }
 
-    func subscribe() async throws(StoreError) {
-        try await subscription.connection().subscribe(to: scripts.channel) { [hint] in hint.yield() }
-    }
-
-    func serverInfo() async throws(StoreError) -> ServerInfo {
-        do {
-            return ServerInfo(try await chores.connection().send(["INFO"]).text)
-        } catch {
-            guard error.isDenial else { throw error }
-            return ServerInfo("")
-        }
-    }
-
-    private func listen() async {
+    /// Subscribes again and again, which renews a lost subscription and detects a connection that has gone silent.
+    private func keepSubscribed() async {
         repeat {
-            do { try await subscribe() } catch { if error.isDenial { log(ServerInfo.noHints, on: "hints") } }
-        } while await pause(for: .seconds(1))
+            do {
+                try await session.subscribeToHints { [hintContinuation] in hintContinuation.yield() }
+            } catch {
+                // Any other error also hits the node's ticks, and is reported there.
+                if error.isDenial {
+                    logger.log(.redisWithoutSubscribe, on: .subscription)
+                }
+            }
+        } while await Task.pause(for: Self.checkPeriod)
     }
 
-    /// An old master may go on answering, so no error would tell us of a failover.
-    @StoreActor private func followSentinels() async {
-        while let sentinels, await pause(for: .milliseconds(250)) {
-            guard let master = try? await sentinels.master(), let connection = commands.current else { continue }
-            guard connection.isUsable, connection.endpoint.address != master.address else { continue }
-            connection.retire()
-            hint.yield()
-        }
+    /// A failover counts as a hint, so that the node looks at the new master without waiting for its next tick.
+    private func followMaster() async {
+        await session.master.follow(lookupPeriod: reviewPeriod) { [hintContinuation] in hintContinuation.yield() }
     }
 
-    /// Stays as long as the name lists our address, in whatever order, or cannot be looked up.
-    @StoreActor private func followHostName() async {
-        while await pause(for: reviewPeriod) {
-            guard let connection = commands.current, connection.endpoint.hasHostName else { continue }
-            guard let addresses = try? await lookup(connection.endpoint.host) else { continue }
-            if !addresses.contains(connection.ip) { connection.retire() }
-        }
-    }
-
-    /// Reads `INFO` for each new connection and once a minute.
-    @StoreActor private func reviewSettings() async {
-        var last: (connection: UInt64, info: ServerInfo, expiry: Deadline)?
+    /// Logs which server we talk to, and reads its settings for each new connection and every `reviewPeriod`.
+    private func reviewServer() async {
+        var review: Review?
         repeat {
-            guard let connection = try? await commands.connection() else { continue }
-            let ip = connection.endpoint.hasHostName ? " (\(connection.ip))" : ""
-            log(.redisConnected(address: connection.endpoint.address + ip), on: "address")
-            let isCurrent = last.map { $0.connection == connection.id && .now < $0.expiry } ?? false
-            if !isCurrent, let info = try? await serverInfo() { last = (connection.id, info, .now + reviewPeriod) }
-            log(last?.info.warning(hasMirrors: hasMirrors.load(ordering: .relaxed)), on: "settings")
-        } while await pause(for: min(reviewPeriod, .seconds(1)))
+            guard let connection = try? await session.master.mainLink.connection() else { continue }
+            logger.log(.redisConnected(address: Self.displayAddress(of: connection)), on: .address)
+
+            let isReviewDue = review?.isCurrent(for: connection) != true
+            if isReviewDue, let info = try? await session.serverInfo() {
+                review = Review(info: info, connectionID: connection.id, expiry: .now + reviewPeriod)
+            }
+
+            // The first mirror can make the same settings risky, so they are judged in every round.
+            logger.log(review?.info.warning(hasMirrors: session.hasMirrors), on: .settings)
+        } while await Task.pause(for: min(reviewPeriod, Self.checkPeriod))
     }
 
-    /// Returns false if the task was cancelled.
-    private func pause(for duration: Duration) async -> Bool { (try? await Task.sleep(for: duration)) != nil }
-
-    private func log(_ message: Message?, on topic: String) {
-        let previous = logged.withLock { exchange(&$0[topic], with: message) }
-        if let message, message != previous { logger.log(message) }
+    private static func displayAddress(of connection: RedisConnection) -> String {
+        let endpoint = connection.endpoint
+        return endpoint.hasHostName ? "\(endpoint.address) (\(connection.ipAddress))" : endpoint.address
     }
 }

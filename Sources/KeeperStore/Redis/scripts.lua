@@ -2,24 +2,32 @@
 --
 -- KeeperCore/MemoryStore.swift does the same in Swift. What this file adds is distrust: anyone may have written to
 -- these keys. Replies and comparisons use the same readers, so a node can always overwrite what it was shown.
+--
+-- Scripts/Scripts.swift makes the arguments, and Scripts/ScriptReply.swift reads the replies, both by position.
 
 local leaseKey, nodesKey, changesKey = KEYS[1], KEYS[2], KEYS[3]
 local ownKey = KEYS[4] -- The record or list that the script is about; a tick has any number of records here.
 local scriptName, channel = ARGV[1], ARGV[2]
 
 local clock = redis.call('TIME')
-local now = clock[1] * 1000 + math.floor(clock[2] / 1000)
+local now = clock[1] * 1000 + math.floor(clock[2] / 1000) -- All times are in milliseconds.
 
 local DAY = 86400 * 1000
-local MOST_NODES, MOST_CHANGES = 256, 200000
-local LONGEST_NAME, LONGEST_MEMBER, LONGEST_ENTRY, LONGEST_FIELD = 256, 8192, 6000, 32768
+
+-- No node writes more than this, so whatever exceeds a limit is somebody else's and is deleted.
+local MAX_NODES = 256
+local MAX_CHANGES = 200000
+local MAX_NAME_BYTES = 256
+local MAX_MEMBER_BYTES = 8192
+local MAX_ENTRY_BYTES = 6000
+local MAX_FIELD_BYTES = 32768
 
 -- Reading with distrust ----------------------------------------------------------------------------------------------
 
 -- A whole number within bounds; anything else is zero.
-local function integer(text, least, most)
+local function integer(text, min, max)
   local number = #text <= 17 and text:match('^%-?%d+$') and tonumber(text)
-  return number and number >= least and number <= most and number or 0
+  return number and number >= min and number <= max and number or 0
 end
 
 -- An epoch, beat or version. The bound rises with the clock, so a forged value always leaves room for the next one.
@@ -44,7 +52,7 @@ local function readHash(key, names)
   if not checkType(key, 'hash') then return nil end
   local hash = {}
   for index, value in ipairs(redis.call('HMGET', key, unpack(names))) do
-    if value and #value > LONGEST_FIELD then
+    if value and #value > MAX_FIELD_BYTES then
       redis.call('HDEL', key, names[index])
       value = nil
     end
@@ -76,13 +84,15 @@ local function readLease()
   return lease
 end
 
+-- Returns the lease as it is afterwards. A new epoch is at least the Unix time in seconds, so that epochs keep rising
+-- after Redis was emptied.
 local function renewOrTakeLease(me, takesReleased, expiredEpoch, expiredBeat, highestEpoch)
   local lease = readLease()
   local isReleased = lease.holder == '' and lease.epoch ~= 0
   local isExpired = lease.epoch == expiredEpoch and lease.beat == expiredBeat
   if lease.holder == me.holder then
     me.epoch, me.beat = lease.epoch, lease.beat + 1
-  elseif isReleased and takesReleased or isExpired then
+  elseif (isReleased and takesReleased) or isExpired then
     me.epoch, me.beat = math.max(lease.epoch, highestEpoch, math.floor(now / 1000)) + 1, 1
   else
     return lease
@@ -94,12 +104,12 @@ end
 
 -- Lists { name, silence, sealed member } for each node, and forgets those not seen for a day.
 local function readNodes()
-  if checkType(nodesKey, 'hash') and redis.call('HLEN', nodesKey) > MOST_NODES then redis.call('UNLINK', nodesKey) end
+  if checkType(nodesKey, 'hash') and redis.call('HLEN', nodesKey) > MAX_NODES then redis.call('UNLINK', nodesKey) end
   local nodes, fields = {}, redis.call('HGETALL', nodesKey)
   for index = 1, #fields, 2 do
     local name, entry = fields[index], fields[index + 1]
     local seenAt, member
-    if #name <= LONGEST_NAME and #entry <= LONGEST_MEMBER then seenAt, member = entry:match('^(%d+) (.+)$') end
+    if #name <= MAX_NAME_BYTES and #entry <= MAX_MEMBER_BYTES then seenAt, member = entry:match('^(%d+) (.+)$') end
     seenAt = integer(seenAt or '', 0, now + DAY)
     if seenAt ~= 0 then table.insert(nodes, { name, math.max(now - seenAt, 0), member }) end
     if seenAt < now - DAY then redis.call('HDEL', nodesKey, name) end
@@ -117,13 +127,14 @@ end
 -- Repairs the list if need be, and returns the position of its newest change.
 local function newestChange()
   if not checkType(changesKey, 'zset') then return 0 end
-  if redis.call('ZCARD', changesKey) > MOST_CHANGES then redis.call('UNLINK', changesKey) end
+  if redis.call('ZCARD', changesKey) > MAX_CHANGES then redis.call('UNLINK', changesKey) end
+  -- A position is a time in microseconds, and '(' makes a bound exclusive.
   local future = '(' .. digits((now + DAY) * 1000)
   if redis.call('ZCOUNT', changesKey, future, '+inf') > 0 then
     redis.call('ZREMRANGEBYSCORE', changesKey, future, '+inf')
   end
   local newest = redis.call('ZRANGE', changesKey, -1, -1, 'WITHSCORES')
-  if newest[1] and #newest[1] > LONGEST_NAME then redis.call('ZREM', changesKey, newest[1]) end
+  if newest[1] and #newest[1] > MAX_NAME_BYTES then redis.call('ZREM', changesKey, newest[1]) end
   return position(newest[2])
 end
 
@@ -134,7 +145,7 @@ local function readChanges(after, pageSize)
   local page = redis.call('ZRANGEBYSCORE', changesKey, '(' .. after, '+inf', 'WITHSCORES', 'LIMIT', 0, pageSize)
   for index = 1, #page, 2 do
     local app = page[index]
-    if #app <= LONGEST_NAME then table.insert(apps, app) else redis.call('ZREM', changesKey, app) end
+    if #app <= MAX_NAME_BYTES then table.insert(apps, app) else redis.call('ZREM', changesKey, app) end
     cursor = position(page[index + 1])
   end
   return apps, cursor
@@ -142,6 +153,7 @@ end
 
 -- Records ------------------------------------------------------------------------------------------------------------
 
+-- The field `trouble` holds the sealed failure of the last call.
 local function readRecord(key)
   local record = readHash(key, { 'version', 'token', 'trouble', 'call', 'window', 'doubt' })
   if not record then return nil end
@@ -150,6 +162,7 @@ local function readRecord(key)
   return record
 end
 
+-- Redis sends false as null, whereas nil would cut short the list that holds it.
 local function recordReply(key)
   local record = readRecord(key)
   if not record then return false end
@@ -227,10 +240,10 @@ function scripts.finish(app, call)
   return recordReply(ownKey)
 end
 
-function scripts.put(app, version, token, fingerprint, trouble, seenVersion, placeholder, window, isInDoubt)
+function scripts.put(app, version, token, fingerprint, failure, seenVersion, placeholder, window, isInDoubt)
   local record = readRecord(ownKey)
   if (record and record.version or 0) == tonumber(seenVersion) then
-    local fields = { version = version, token = token, fingerprint = fingerprint, trouble = trouble }
+    local fields = { version = version, token = token, fingerprint = fingerprint, trouble = failure }
     if not record then fields.call, fields.window = placeholder, window end
     if isInDoubt == '1' then fields.doubt = 1 end
     update(app, fields)
@@ -259,7 +272,7 @@ function scripts.history(limit)
   local entries = {}
   checkType(ownKey, 'list')
   for index, entry in ipairs(redis.call('LRANGE', ownKey, 0, limit - 1)) do
-    if #entry <= LONGEST_ENTRY then table.insert(entries, entry) else redis.call('LSET', ownKey, index - 1, '') end
+    if #entry <= MAX_ENTRY_BYTES then table.insert(entries, entry) else redis.call('LSET', ownKey, index - 1, '') end
   end
   return entries
 end
@@ -269,7 +282,7 @@ local function isMirrored(key, expected, ttl)
   local found = redis.pcall('GET', key) -- A key of another type gives an error, which is a table.
   if type(found) ~= 'string' then return false end
   local expiry = integer(expected, 1, 2 ^ 40)
-  local isSame = found == expected or expiry ~= 0 and math.abs(integer(found, 1, 2 ^ 40) - expiry) <= 1
+  local isSame = found == expected or (expiry ~= 0 and math.abs(integer(found, 1, 2 ^ 40) - expiry) <= 1)
   if not isSame then return false end
   local left = redis.call('PTTL', key)
   return left >= 0 and math.abs(left - ttl) <= 2000

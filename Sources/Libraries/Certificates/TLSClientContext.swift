@@ -42,6 +42,9 @@ package struct TLSClientContext: Sendable {
     /// to, which whoever controls DNS can choose. And it refuses names with an underscore, which containers often have.
     package func makeHandler(host: String) throws -> NIOSSLClientHandler {
         let server = Server(host: host)
+
+        // Only this underscored function runs a check in addition to BoringSSL's verification of the chain. NIOSSL's
+        // stable callbacks replace that verification, so with them we would have to validate the chain ourselves.
         return try NIOSSLClientHandler._makeSSLClientHandler(
             context: context,
             serverHostname: server.nameIndication

@@ -1,5 +1,6 @@
 package import Basics
 package import Certificates
+import NIOCore
 
 /// The address of a server or sentinel, and how to log in there.
 package struct RedisEndpoint: Sendable, Hashable {
@@ -34,5 +35,10 @@ package struct RedisEndpoint: Sendable, Hashable {
     /// `host:port`, with brackets around an IPv6 address.
     package var address: String {
         HostPort(host: host, port: port).description
+    }
+
+    /// Whether the host is a name rather than an IP address.
+    package var hasHostName: Bool {
+        (try? SocketAddress(ipAddress: host, port: 0)) == nil
     }
 }

@@ -18,6 +18,12 @@ package final class TaskThread: TaskExecutor {
         loop.execute { clinux_set_time_slice(Self.timeSliceNanoseconds) }
     }
 
+    /// The executor for an actor that lives on this thread.
+    package var unownedExecutor: UnownedSerialExecutor {
+        // SAFETY: NIO's event loop is its own executor, and its thread keeps it alive until the process ends.
+        unsafe loop.executor.asUnownedSerialExecutor()
+    }
+
     package func enqueue(_ job: consuming ExecutorJob) {
         let job = UnownedJob(job)
         // SAFETY: The job runs once, and the closure keeps its executor alive until then.

@@ -1,0 +1,16 @@
+/// One of the two lists of the history, which are separate so that many rotations cannot push out the few terms.
+package enum HistoryList: String, Codable, Sendable, CaseIterable {
+    /// The changes of leader.
+    case terms
+    case rotations
+
+    package static let maxEntryBytes = 4096
+
+    /// The number of entries that the list keeps.
+    package var capacity: Int {
+        switch self {
+        case .terms: 200
+        case .rotations: 2000
+        }
+    }
+}

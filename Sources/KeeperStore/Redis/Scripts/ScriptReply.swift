@@ -1,0 +1,132 @@
+import KeeperCore
+import RedisClient
+
+// The replies of `scripts.lua`, with a name for each field. Their sealed values are still closed; `Scripts` opens them.
+
+/// What every script returns.
+struct ScriptReply: Sendable {
+    /// Redis's clock.
+    let time: Instant
+    /// Changes whenever Redis may have lost writes; comparable only within this process.
+    let server: UInt64
+    /// What the script's own function returned.
+    let result: RedisReply
+
+    init(_ reply: RedisReply, connectionID: UInt64) throws(RedisError) {
+        var fields = FieldReader(reply)
+        time = Instant(try fields.milliseconds())
+        let runID = fields.text()
+        let replicationID = fields.text()
+        result = fields.next()
+
+        // A restart changes the first id, and a failover the second. If `INFO` is denied they are empty, and then every
+        // new connection must count as another server.
+        var hasher = Hasher()
+        hasher.combine(runID)
+        hasher.combine(replicationID)
+        if runID.isEmpty || replicationID.isEmpty {
+            hasher.combine(connectionID)
+        }
+        server = UInt64(truncatingIfNeeded: hasher.finalize())
+    }
+}
+
+/// The result of the script `tick`.
+struct TickResult {
+    let heartbeat: Heartbeat
+    /// The incarnation of the lease's holder; empty if there is none.
+    let holder: String
+    let sealedHolder: String
+    let nodes: [StoredNode]
+    let changes: [CredentialID]
+    let cursor: UInt64
+    /// One for each record that the tick asked for; null where it is missing.
+    let records: [RedisReply]
+
+    init(_ result: RedisReply) throws(RedisError) {
+        var fields = FieldReader(result)
+        heartbeat = try Heartbeat(epoch: fields.counter(), beat: fields.counter())
+        holder = fields.text()
+        sealedHolder = fields.text()
+        nodes = try fields.list().map(StoredNode.init)
+        changes = fields.list().map { CredentialID(parsing: $0.text) }
+        cursor = try fields.counter()
+        records = fields.list()
+    }
+}
+
+/// An entry in the list of nodes.
+struct StoredNode {
+    let name: String
+    /// The time since its last tick.
+    let silence: Duration
+    let sealedMember: String
+
+    init(_ reply: RedisReply) throws(RedisError) {
+        var fields = FieldReader(reply)
+        name = fields.text()
+        silence = try fields.milliseconds()
+        sealedMember = fields.text()
+    }
+}
+
+/// A record as `recordReply` in `scripts.lua` lists it.
+struct StoredRecord {
+    let version: UInt64
+    let sealedCredential: String
+    let sealedFailure: String
+    let call: OpenCall?
+    let isInDoubt: Bool
+
+    init(_ reply: RedisReply) throws(RedisError) {
+        var fields = FieldReader(reply)
+        version = try fields.counter()
+        sealedCredential = fields.text()
+        sealedFailure = fields.text()
+        let callID = try fields.callID()
+        let window = try fields.milliseconds()
+        isInDoubt = fields.flag()
+
+        call = callID == 0 ? nil : OpenCall(id: callID, window: window)
+    }
+}
+
+/// Reads the elements of an array one after the other.
+///
+/// The scripts keep their numbers within bounds, but whatever answers at the address may not be running them. So the
+/// bounds are checked again here, and no number can overflow in the core's arithmetic.
+private struct FieldReader {
+    /// Lua's numbers are doubles, which are exact up to here.
+    private static let maxCounter: Int64 = 1 << 53
+    private static let maxCallID: Int64 = 1 << 52
+    /// As a Unix time, this is the year 2109.
+    private static let maxMilliseconds: Int64 = 1 << 42
+
+    private var remaining: ArraySlice<RedisReply>
+
+    init(_ array: RedisReply) {
+        remaining = ArraySlice(array.elements)
+    }
+
+    mutating func next() -> RedisReply { remaining.popFirst() ?? .null }
+    mutating func text() -> String { next().text }
+    mutating func list() -> [RedisReply] { next().elements }
+    mutating func flag() -> Bool { next() == .integer(1) }
+
+    mutating func counter() throws(RedisError) -> UInt64 {
+        UInt64(try integer(in: 0...Self.maxCounter))
+    }
+
+    mutating func callID() throws(RedisError) -> OpenCall.ID {
+        try integer(in: -Self.maxCallID...Self.maxCallID)
+    }
+
+    mutating func milliseconds() throws(RedisError) -> Duration {
+        .milliseconds(try integer(in: 0...Self.maxMilliseconds))
+    }
+
+    private mutating func integer(in bounds: ClosedRange<Int64>) throws(RedisError) -> Int64 {
+        guard let value = next().integer, bounds.contains(value) else { throw .unexpectedReply }
+        return value
+    }
+}

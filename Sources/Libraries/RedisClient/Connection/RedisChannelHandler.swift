@@ -1,0 +1,152 @@
+import Basics
+import Certificates
+import NIOCore
+
+/// The end of a connection's pipeline: the queue of requests that wait for replies.
+///
+/// Redis answers in order, and a reply does not name its command. So a request stays in the queue until its reply
+/// comes, even if its caller has given up, and an overdue reply ends the connection.
+final class RedisChannelHandler: ChannelInboundHandler {
+    typealias InboundIn = ByteBuffer
+    typealias OutboundOut = ByteBuffer
+    typealias Outcome = Result<[RedisReply], RedisError>
+
+    /// Commands that were written together.
+    private struct Request {
+        let commandCount: Int
+        let deadline: ContinuousClock.Instant
+        /// Closes the connection when the replies are overdue.
+        let watchdog: Scheduled<Void>
+        let promise: EventLoopPromise<Outcome>
+        var replies: [RedisReply] = []
+
+        func finish(with outcome: Outcome) {
+            watchdog.cancel()
+            promise.succeed(outcome)
+        }
+    }
+
+    private static let maxRequests = 4096
+    /// How long the server may take to answer, however near the deadline is.
+    ///
+    /// A command may have spent most of its time waiting for this connection, which is no reason to close it.
+    private static let minReplyTime = Duration.milliseconds(500)
+
+    /// Called for each published message; set it before sending `SUBSCRIBE`.
+    var onMessage: (() -> Void)?
+    /// Why the connection has ended; nil while it is open.
+    private(set) var closeReason: RedisError?
+
+    private let decoder = RedisReplyDecoder()
+    private var requests = CircularBuffer<Request>()
+    /// Nil once the connection has ended.
+    private var context: ChannelHandlerContext?
+
+    /// Writes one or more commands, or throws without having written any.
+    ///
+    /// - Returns: A future that never fails, and may complete after the deadline.
+    func send(
+        _ commands: [RedisCommand],
+        before deadline: ContinuousClock.Instant
+    ) throws(RedisError) -> EventLoopFuture<Outcome> {
+        guard let context else { throw closeReason ?? .closed }
+        let timeLeft = deadline - .now
+        guard timeLeft > .zero else { throw .timedOut }
+        guard requests.count < Self.maxRequests else { throw .timedOut }
+
+        let replyTime = TimeAmount(max(timeLeft, Self.minReplyTime))
+        let watchdog = context.eventLoop.assumeIsolated().scheduleTask(in: replyTime) {
+            self.close(because: .noAnswer)
+        }
+        let promise = context.eventLoop.makePromise(of: Outcome.self)
+        requests.append(Request(commandCount: commands.count, deadline: deadline, watchdog: watchdog, promise: promise))
+
+        var buffer = context.channel.allocator.buffer(capacity: 1024)
+        for command in commands {
+            buffer.writeCommand(command)
+        }
+        context.writeAndFlush(wrapOutboundOut(buffer), promise: nil)
+        return promise.futureResult
+    }
+
+    /// Ends the connection; the first reason counts.
+    ///
+    /// Commands that were sent may still run, so they fail with `timedOut` whatever the reason is.
+    func close(because reason: RedisError) {
+        guard let context else { return }
+        self.context = nil
+        closeReason = reason
+
+        while let request = requests.popFirst() {
+            request.finish(with: .failure(.timedOut))
+        }
+        context.close(promise: nil)
+    }
+
+    // MARK: Events of the channel
+
+    func handlerAdded(context: ChannelHandlerContext) {
+        self.context = context
+    }
+
+    func handlerRemoved(context: ChannelHandlerContext) {
+        close(because: .closed)
+    }
+
+    func channelInactive(context: ChannelHandlerContext) {
+        close(because: .closed)
+    }
+
+    func errorCaught(context: ChannelHandlerContext, error: any Error) {
+        if let failure = TLSFailure(error, in: context.pipeline) {
+            close(because: .tls(failure))
+        } else {
+            close(because: .system("\(error)"))
+        }
+    }
+
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+        do {
+            try decoder.feed(unwrapInboundIn(data))
+            while let reply = try decoder.next() {
+                deliver(reply)
+            }
+        } catch {
+            close(because: error)
+        }
+    }
+
+    // MARK: Replies
+
+    private func deliver(_ reply: RedisReply) {
+        // A published message can arrive between a command and its reply, so only its first element identifies it.
+        if let onMessage, reply[0].text == "message" {
+            onMessage()
+        } else if requests.isEmpty {
+            close(afterUnsolicited: reply)
+        } else {
+            addToOldestRequest(reply)
+        }
+    }
+
+    private func addToOldestRequest(_ reply: RedisReply) {
+        let oldest = requests.startIndex
+        requests[oldest].replies.append(reply)
+        guard requests[oldest].replies.count == requests[oldest].commandCount else { return }
+
+        // NIO's timers stand still while the machine is suspended, and the deadline's clock does not. So replies can be
+        // late although no timer has fired.
+        let request = requests.removeFirst()
+        let isInTime = ContinuousClock.now < request.deadline
+        request.finish(with: isInTime ? .success(request.replies) : .failure(.timedOut))
+    }
+
+    private func close(afterUnsolicited reply: RedisReply) {
+        // A Redis that has too many clients, or is in protected mode, says so without being asked.
+        if case .error(let text) = reply {
+            close(because: .errorReply(Secret(text)))
+        } else {
+            close(because: .protocolViolation)
+        }
+    }
+}

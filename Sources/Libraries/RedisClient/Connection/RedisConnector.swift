@@ -1,0 +1,156 @@
+import Basics
+package import Certificates
+import Glibc
+import NIOCore
+import NIOPosix
+import NIOSSL
+import Synchronization
+import Threads
+
+/// Opens connections, all with the same TLS context, so that new certificates reach the server and every sentinel.
+package final class RedisConnector: Sendable {
+    /// Finds the IP addresses of a host name.
+    package typealias Lookup = @Sendable (String) async throws -> [String]
+
+    private struct TLS {
+        let settings: TLSClientSettings
+        /// Made when a connection first needs it, so that a failure is reported like any other failure to connect.
+        var context: TLSClientContext?
+    }
+
+    /// Asks the system's resolver.
+    package static let systemLookup: Lookup = { host in
+        try await HostNames.shared.addresses(of: host, within: RedisConnection.timeout / 2)
+    }
+
+    /// Firewalls forget an idle connection after minutes, and Linux would send its first probe after two hours.
+    private static let keepAliveSeconds: SocketOptionValue = 60
+
+    let lookup: Lookup
+    private let tls: Mutex<TLS?>
+
+    /// Makes a connector that uses plain TCP if `tls` is nil.
+    package init(tls settings: TLSClientSettings?, lookup: @escaping Lookup = systemLookup) {
+        self.lookup = lookup
+        tls = Mutex(settings.map { TLS(settings: $0) })
+    }
+
+    /// Uses these certificates from the next connection on; a connector that was made without TLS stays without it.
+    package func renewTLS(_ settings: TLSClientSettings) {
+        tls.withLock { tls in
+            guard tls != nil else { return }
+            tls = TLS(settings: settings)
+        }
+    }
+
+    /// Connects to the endpoint's host, or to `ipAddress` under that host's name, and logs in.
+    ///
+    /// - Throws: `errorReply` if the server refuses the login, and `cannotConnect` for anything else.
+    @RedisActor package func connect(
+        to endpoint: RedisEndpoint,
+        at ipAddress: String? = nil
+    ) async throws(RedisError) -> RedisConnection {
+        let socket: Socket
+        do {
+            let addresses = try await addresses(of: endpoint, pinnedTo: ipAddress)
+            socket = try await Self.openSocket(to: endpoint, at: addresses, tls: tlsContext())
+        } catch {
+            throw .cannotConnect(address: endpoint.address, cause: RedisError(connecting: error))
+        }
+
+        let peer = socket.channel.remoteAddress?.ipAddress ?? endpoint.host
+        let connection = RedisConnection(to: endpoint, at: peer, handler: socket.handler)
+        try await connection.logIn()
+        return connection
+    }
+
+    private func addresses(of endpoint: RedisEndpoint, pinnedTo ipAddress: String?) async throws -> [String] {
+        guard endpoint.hasHostName else { return [endpoint.host] }
+        if let ipAddress { return [ipAddress] }
+        return try await lookup(endpoint.host)
+    }
+
+    private func tlsContext() throws -> TLSClientContext? {
+        try tls.withLock { tls in
+            guard let current = tls else { return nil }
+            let context = try current.context ?? TLSClientContext(current.settings)
+            tls?.context = context
+            return context
+        }
+    }
+
+    private static func openSocket(
+        to endpoint: RedisEndpoint,
+        at addresses: [String],
+        tls: TLSClientContext?
+    ) async throws -> Socket {
+        let bootstrap = ClientBootstrap(group: RedisActor.thread.loop)
+            .channelOption(.tcpOption(.tcp_nodelay), value: 1)
+            .channelOption(.socketOption(.so_keepalive), value: 1)
+            .channelOption(.tcpOption(.init(rawValue: TCP_KEEPIDLE)), value: keepAliveSeconds)
+            .connectTimeout(TimeAmount(RedisConnection.timeout))
+            .resolver(KnownAddresses(addresses, port: endpoint.port))
+
+        return try await bootstrap.connect(host: endpoint.host, port: endpoint.port) { channel in
+            channel.eventLoop.makeCompletedFuture {
+                let pipeline = channel.pipeline.syncOperations
+                if let tls {
+                    try pipeline.addHandler(tls.makeHandler(host: endpoint.host))
+                }
+                let handler = RedisChannelHandler()
+                try pipeline.addHandler(handler)
+                return Socket(channel: channel, handler: NIOLoopBound(handler, eventLoop: channel.eventLoop))
+            }
+        }
+    }
+}
+
+/// A connection that has not logged in yet.
+private struct Socket: Sendable {
+    let channel: any Channel
+    let handler: NIOLoopBound<RedisChannelHandler>
+}
+
+/// Hands NIO addresses that were already looked up, so that it tries them side by side (RFC 8305).
+private struct KnownAddresses: Resolver, Sendable {
+    private let addresses: [SocketAddress]
+
+    init(_ ipAddresses: [String], port: Int) {
+        addresses = ipAddresses.compactMap { try? SocketAddress(ipAddress: $0, port: port) }
+    }
+
+    func initiateAQuery(host: String, port: Int) -> EventLoopFuture<[SocketAddress]> {
+        answer(for: .inet)
+    }
+
+    func initiateAAAAQuery(host: String, port: Int) -> EventLoopFuture<[SocketAddress]> {
+        answer(for: .inet6)
+    }
+
+    func cancelQueries() {}
+
+    private func answer(for family: NIOBSDSocket.ProtocolFamily) -> EventLoopFuture<[SocketAddress]> {
+        RedisActor.thread.loop.makeSucceededFuture(addresses.filter { $0.protocol == family })
+    }
+}
+
+extension RedisError {
+    /// Classifies an error from looking up a host, setting up TLS or opening a socket.
+    fileprivate init(connecting error: any Error) {
+        switch error {
+        case is HostNames.Failure:
+            self = .hostUnknown
+        case let failure as TLSFailure:
+            self = .tls(failure)
+        case let attempts as NIOConnectionError:
+            // NIO lists an error for each address that it has tried.
+            self = attempts.connectionErrors.last.map { RedisError(connecting: $0.error) } ?? .hostUnknown
+        case let error as IOError where error.errnoCode == ECONNREFUSED:
+            self = .connectionRefused
+        case ChannelError.connectTimeout:
+            self = .noAnswer
+        default:
+            self = .system("\(error)")
+        }
+    }
+}

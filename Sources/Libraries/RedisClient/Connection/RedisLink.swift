@@ -1,0 +1,119 @@
+import NIOCore
+import Threads
+
+/// A connection that is opened on demand, and again after it has ended.
+@RedisActor package final class RedisLink {
+    enum Destination {
+        case server(RedisEndpoint)
+        /// The master that the sentinels name at the time of connecting.
+        case master(of: Sentinels)
+        /// The same IP address as another link, whose every new connection replaces ours too.
+        case sameServer(as: RedisLink)
+    }
+
+    private typealias Outcome = Result<RedisConnection, RedisError>
+
+    private struct Failure {
+        let error: RedisError
+        let retryAt: ContinuousClock.Instant
+    }
+
+    /// After a failed attempt, callers get its error for this long.
+    private static let retryPause = Duration.milliseconds(100)
+
+    /// The last connection that was opened; it may have ended since.
+    package private(set) var current: RedisConnection?
+
+    private let destination: Destination
+    private let connector: RedisConnector
+    /// The `id` of the parent's connection at the time when `current` was opened.
+    private var parentConnectionID: UInt64?
+    /// The attempt to connect that is under way.
+    private var attempt: EventLoopFuture<Outcome>?
+    /// Nil unless the last attempt has failed.
+    private var lastFailure: Failure?
+    private var isClosed = false
+
+    nonisolated init(to destination: Destination, connector: RedisConnector) {
+        self.destination = destination
+        self.connector = connector
+    }
+
+    /// Returns a usable connection, after opening one if need be.
+    package func connection(
+        before deadline: ContinuousClock.Instant = .now + RedisConnection.timeout
+    ) async throws(RedisError) -> RedisConnection {
+        let parentConnection = try await parent?.connection(before: deadline)
+        guard !isClosed else { throw .closed }
+
+        let hasParentMoved = parentConnection?.id != parentConnectionID
+        if let current, current.isUsable, !hasParentMoved { return current }
+        if let lastFailure, .now < lastFailure.retryAt { throw lastFailure.error }
+
+        let attempt = attempt ?? startAttempt()
+        guard let outcome = await attempt.value(before: deadline) else {
+            // The attempt goes on. If the one before it failed, its error says more than a timeout does.
+            throw lastFailure?.error ?? .noAnswer
+        }
+        return try outcome.get()
+    }
+
+    /// Closes the link for good.
+    package func close() {
+        isClosed = true
+        current?.close()
+    }
+
+    /// The link that this one follows.
+    private var parent: RedisLink? {
+        guard case .sameServer(let parent) = destination else { return nil }
+        return parent
+    }
+
+    /// Starts the attempt that all callers share.
+    ///
+    /// It has a task of its own because it must outlive their deadlines, or a distant server would never be reached.
+    /// Each of its steps has a time limit, so the task ends by itself.
+    private func startAttempt() -> EventLoopFuture<Outcome> {
+        let promise = RedisActor.thread.loop.makePromise(of: Outcome.self)
+        attempt = promise.futureResult
+        Task {
+            let outcome = await reconnect()
+            attempt = nil
+            promise.succeed(outcome)
+        }
+        return promise.futureResult
+    }
+
+    private func reconnect() async -> Outcome {
+        current?.retire()
+        parentConnectionID = parent?.current?.id
+
+        do {
+            let connection = try await connect()
+            current = connection
+            lastFailure = nil
+
+            // The link may have been closed while we were connecting.
+            if isClosed {
+                connection.close()
+            }
+            return .success(connection)
+        } catch {
+            lastFailure = Failure(error: error, retryAt: .now + Self.retryPause)
+            return .failure(error)
+        }
+    }
+
+    private func connect() async throws(RedisError) -> RedisConnection {
+        switch destination {
+        case .server(let endpoint):
+            return try await connector.connect(to: endpoint)
+        case .master(let sentinels):
+            return try await connector.connect(to: sentinels.master())
+        case .sameServer(let parent):
+            guard let parentConnection = parent.current else { throw .closed }
+            return try await connector.connect(to: parentConnection.endpoint, at: parentConnection.ipAddress)
+        }
+    }
+}

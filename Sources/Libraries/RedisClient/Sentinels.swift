@@ -1,0 +1,127 @@
+/// Asks the sentinels where the master is.
+@RedisActor final class Sentinels {
+    /// What one sentinel says.
+    private struct Answer: Equatable {
+        var master: RedisEndpoint
+        /// The `config-epoch`, which counts failovers, so a sentinel that names a lower one is behind.
+        var epoch: Int
+    }
+
+    private struct Poll {
+        var answers: [Answer] = []
+        var lastError = RedisError.timedOut
+    }
+
+    /// How long we keep to a master that none of the answering sentinels names.
+    private static let catchUpTime = Duration.seconds(3)
+
+    private let masterName: String
+    /// The login for the master, whose host and port come from the sentinels.
+    private let server: RedisEndpoint
+    private let links: [RedisLink]
+    /// The answer that we follow.
+    private var accepted: Answer?
+    /// Since when no sentinel has given the accepted answer; nil while one does.
+    private var disputedSince: ContinuousClock.Instant?
+
+    nonisolated init(
+        _ sentinels: [RedisEndpoint],
+        masterName: String,
+        server: RedisEndpoint,
+        connector: RedisConnector
+    ) {
+        self.masterName = masterName
+        self.server = server
+        links = sentinels.map { RedisLink(to: .server($0), connector: connector) }
+    }
+
+    /// The master of the latest failover that any sentinel has reported.
+    ///
+    /// A higher epoch wins at once. A lower one usually comes from a sentinel that has yet to hear of a failover, and
+    /// must not lead us back to the old master. But sentinels that were set up anew count from zero again, so a lower
+    /// epoch does win once no sentinel has confirmed ours for `catchUpTime`.
+    func master() async throws(RedisError) -> RedisEndpoint {
+        let poll = await pollMajority()
+        guard let latest = poll.answers.max(by: { $0.epoch < $1.epoch }) else {
+            if case .errorReply = poll.lastError { throw .sentinelsRefuse }
+            throw .noSentinel(cause: poll.lastError)
+        }
+
+        if let accepted, latest.epoch <= accepted.epoch {
+            if poll.answers.contains(accepted) {
+                disputedSince = nil
+                return accepted.master
+            }
+
+            let disputeStart = disputedSince ?? .now
+            disputedSince = disputeStart
+            if .now < disputeStart + Self.catchUpTime { return accepted.master }
+        }
+
+        accepted = latest
+        disputedSince = nil
+        return latest.master
+    }
+
+    func close() {
+        for link in links {
+            link.close()
+        }
+    }
+
+    /// Asks all sentinels, and returns as soon as a majority has answered or all have finished.
+    private func pollMajority() async -> Poll {
+        // A task group would wait for a silent sentinel. These tasks end by themselves, as each step has a time limit.
+        let (results, continuation) = AsyncStream.makeStream(of: Result<Answer, RedisError>.self)
+        for link in links {
+            Task {
+                do throws(RedisError) {
+                    continuation.yield(.success(try await ask(link)))
+                } catch {
+                    continuation.yield(.failure(error))
+                }
+            }
+        }
+
+        var poll = Poll()
+        for await result in results.prefix(links.count) {
+            switch result {
+            case .success(let answer): poll.answers.append(answer)
+            case .failure(let error): poll.lastError = error
+            }
+            if poll.answers.count > links.count / 2 { break }
+        }
+        return poll
+    }
+
+    private func ask(_ link: RedisLink) async throws(RedisError) -> Answer {
+        // The first reply has an address too, but late in a failover only the second names the new master.
+        let commands = [
+            ["SENTINEL", "MASTER", masterName],
+            ["SENTINEL", "GET-MASTER-ADDR-BY-NAME", masterName],
+        ]
+        let sentinel = try await link.connection()
+        let replies = try await sentinel.pipeline(commands, before: .now + RedisConnection.timeout)
+
+        let master = try endpoint(fromAddress: replies[1].get())
+        let epoch = try Self.epoch(fromState: replies[0].get())
+        return Answer(master: master, epoch: epoch)
+    }
+
+    /// Reads a host and a port; a sentinel that does not know the master sends null instead.
+    private func endpoint(fromAddress reply: RedisReply) throws(RedisError) -> RedisEndpoint {
+        let host = reply[0].text
+        guard host.isPlainWord, let port = UInt16(reply[1].text) else { throw .unknownMaster(name: masterName) }
+
+        var master = server
+        master.host = host
+        master.port = Int(port)
+        return master
+    }
+
+    /// Finds the epoch in a list in which names and values alternate; zero if it is missing.
+    private static func epoch(fromState reply: RedisReply) -> Int {
+        guard let nameIndex = reply.elements.firstIndex(of: .string("config-epoch")) else { return 0 }
+        return Int(reply[nameIndex + 1].text) ?? 0
+    }
+}

@@ -1,0 +1,47 @@
+import Basics
+import Testing
+
+@testable import KeeperCore
+
+/// The suites take turns, because all stores of a process share one thread and have one second to connect.
+@Suite(.serialized) enum StoreTests {}
+
+let secret = Secret("cluster-secret-0123456789")
+let shop = CredentialID(AppID("wxshop"))
+
+// Their incarnations are too large for Lua's numbers, which cannot tell the two apart.
+let alice = Member(name: NodeName("a"), incarnation: .max, address: "http://a:2130")
+let bob = Member(name: NodeName("b"), incarnation: .max - 1, address: "http://b:2130")
+
+/// The full name of one of the test cluster's keys.
+func key(_ name: String) -> String {
+    "wxkeeper:{test}:\(name)"
+}
+
+func call(_ id: Int64) -> OpenCall {
+    OpenCall(id: id, window: .milliseconds(5805))
+}
+
+func credential(version: UInt64, token: String = "plain-token") -> Credential {
+    Credential(
+        version: version,
+        epoch: 1,
+        token: Token(token),
+        fingerprint: Fingerprint("0123456789abcdef"),
+        earlier: [],
+        life: .seconds(7200),
+        fetchedAt: .seconds(1),
+        expiresAt: .never,
+        tokenType: .classic,
+        cause: .due
+    )
+}
+
+func refused(_ reason: StoreRefusal.RedisReason, command: String? = nil) -> StoreError {
+    .rejected(.redis(reason, command: command))
+}
+
+extension ContinuousClock.Instant {
+    /// A deadline that only a fault reaches.
+    static var soon: Self { .now + .seconds(20) }
+}

@@ -1,0 +1,67 @@
+import KeeperCore
+import KeeperStore
+
+extension Store {
+    @discardableResult
+    func send(_ command: StoreCommand) async throws -> StoreReply {
+        try await perform(command, before: .soon)
+    }
+
+    /// Sends a tick that reads the shop's record and takes a lease that is missing, unless `change` says otherwise.
+    @discardableResult
+    func tick(_ member: Member = alice, _ change: (inout Tick) -> Void = { _ in }) async throws -> StoreReply {
+        var tick = Tick(member: member)
+        tick.expired = Heartbeat()
+        tick.reads = [shop]
+        change(&tick)
+        return try await send(.tick(tick))
+    }
+
+    /// Writes a credential together with a failure, and returns the record as it is afterwards.
+    @discardableResult
+    func put(
+        _ credential: Credential = credential(version: 7),
+        for id: CredentialID = shop,
+        over version: UInt64 = 0
+    ) async throws -> Record? {
+        let put = StoreCommand.Put(
+            id,
+            credential: credential,
+            lastFailure: FetchFailure(.unreachable(detail: Excerpt("plain-failure"))),
+            expectedVersion: version,
+            placeholder: call(-1)
+        )
+        return try await send(.put(put)).writtenRecord
+    }
+
+    /// Opens call 1 as Alice, who has seen the reply to `tick`.
+    @discardableResult
+    func begin(
+        _ id: CredentialID = shop,
+        after tick: StoreReply,
+        before deadline: ContinuousClock.Instant = .soon
+    ) async throws -> StoreReply {
+        let seenRecord = id == shop ? tick.records[0] : nil
+        let begin = StoreCommand.Begin(
+            id,
+            call: call(1),
+            expected: seenRecord?.revision,
+            holder: alice.incarnation,
+            epoch: tick.heartbeat.epoch
+        )
+        return try await perform(.begin(begin), before: deadline)
+    }
+
+    /// Whether a hint is waiting, or comes soon.
+    func nextHint() async -> Bool {
+        await withTaskGroup(of: Bool.self) { group in
+            group.addTask { await hints.contains { true } }
+            group.addTask {
+                try? await Task.sleep(until: .soon)
+                return false
+            }
+            defer { group.cancelAll() }
+            return await group.next() == true
+        }
+    }
+}

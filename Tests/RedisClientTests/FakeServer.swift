@@ -1,0 +1,33 @@
+import NIOCore
+import NIOPosix
+import RedisClient
+
+/// Runs `body` with a server that accepts the login and then sends one answer for each request.
+///
+/// Every connection gets the answers from the start.
+func withFakeServer(_ answers: [String], _ body: (RedisEndpoint) async throws -> Void) async throws {
+    let bootstrap = ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton).childChannelInitializer { channel in
+        channel.eventLoop.makeCompletedFuture {
+            try channel.pipeline.syncOperations.addHandler(CannedAnswers(["+PONG\r\n"] + answers))
+        }
+    }
+    let server = try await bootstrap.bind(host: "127.0.0.1", port: 0).get()
+    defer { server.close(promise: nil) }
+
+    try await body(RedisEndpoint(host: "127.0.0.1", port: server.localAddress?.port ?? 0))
+}
+
+private final class CannedAnswers: ChannelInboundHandler {
+    typealias InboundIn = ByteBuffer
+
+    private var answers: ArraySlice<String>
+
+    init(_ answers: [String]) {
+        self.answers = ArraySlice(answers)
+    }
+
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+        let answer = answers.popFirst() ?? ""
+        context.channel.writeAndFlush(ByteBuffer(string: answer), promise: nil)
+    }
+}

@@ -1,0 +1,30 @@
+import Testing
+
+@testable import RedisClient
+
+struct SentinelsTests {
+    @Test func sentinelThatIsBehindDoesNotLeadBackToTheOldMaster() async throws {
+        let answers = [
+            answer(master: "old", epoch: 1),
+            answer(master: "new", epoch: 2),
+            answer(master: "old", epoch: 1),
+        ]
+        try await withFakeServer(answers) { endpoint in
+            let connector = RedisConnector(tls: nil)
+            let sentinels = Sentinels([endpoint], masterName: "m", server: endpoint, connector: connector)
+
+            for expectedHost in ["old", "new", "new"] {
+                let master = try await sentinels.master()
+                #expect(master.host == expectedHost)
+            }
+            await sentinels.close()
+        }
+    }
+
+    /// The replies to `SENTINEL MASTER` and `SENTINEL GET-MASTER-ADDR-BY-NAME`.
+    private func answer(master host: String, epoch: Int) -> String {
+        let state = "*2\r\n+config-epoch\r\n+\(epoch)\r\n"
+        let address = "*2\r\n+\(host)\r\n+6379\r\n"
+        return state + address
+    }
+}
