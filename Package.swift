@@ -149,9 +149,9 @@ let package = Package(
         .executableTarget(
             name: "wxkeeper",
             dependencies: [
-                "Basics", "CLinux", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperMessages", "KeeperNode",
-                "KeeperServer", "KeeperStore", "RedisClient", "WeChatAPI", .argumentParser, .logging, .nioCore,
-                .serviceLifecycle,
+                "Basics", "Certificates", "CLinux", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperMessages",
+                "KeeperNode", "KeeperServer", "KeeperStore", "RedisClient", "WeChatAPI", .argumentParser, .logging,
+                .nioCore, .serviceLifecycle, .unixSignals,
             ],
             swiftSettings: settings,
             plugins: ["CommitPlugin"]

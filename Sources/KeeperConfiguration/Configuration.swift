@@ -1,7 +1,4 @@
-import Certificates
-import FoundationEssentials
 package import KeeperCore
-import RedisClient
 
 /// Everything that an operator decides about one node; `docs/keys.md` describes each key.
 ///
@@ -24,18 +21,4 @@ package struct Configuration: Sendable {
 
     /// The name in alarms and seals, which a single node has too.
     package var clusterName: String { cluster?.name ?? ClusterSettings.defaultName }
-
-    /// The absolute paths of the files in `node.tls`, `node.peers-ca` and `cluster.redis-tls`.
-    ///
-    /// Symbolic links are not resolved, because Kubernetes and certbot renew a certificate by swapping a link.
-    package var certificateFiles: [String] {
-        let server = node.tls?.files
-        let redis = cluster?.redis.tls?.identity?.files
-        let paths = [server?.certificate, server?.key, node.peersCA, redis?.certificate, redis?.key, cluster?.redisCA]
-
-        let workingFolder = FileManager.default.currentDirectoryPath
-        return paths.compactMap(\.self).map { path in
-            path.hasPrefix("/") ? path : "\(workingFolder)/\(path)"
-        }
-    }
 }

@@ -4,22 +4,28 @@ import Testing
 import WeChatSimulator
 
 @Suite(.serialized) struct ServeTests {
+    // MARK: Starting
+
     @Test func oneLineGivesATokenAndTheSameOneAfterKill9() async throws {
         try await Machine.with { machine in
-            let line =
-                "WXKEEPER_APPID=\(appid) WXKEEPER_APPSECRET=\(appSecret) WXKEEPER_API=classic "
-                + "WXKEEPER_LISTEN=\(machine.address) WXKEEPER_STATE=\"it's here\" wxkeeper serve"
-            let node = try await machine.serve(line)
+            let command = """
+                WXKEEPER_APPID=\(appid) WXKEEPER_APPSECRET=\(appSecret) WXKEEPER_API=classic \
+                WXKEEPER_LISTEN=\(machine.address) WXKEEPER_STATE="it's here" wxkeeper serve
+                """
+            let node = try await machine.serve(command)
             try await node.waitFor("curl")
-            let curl = String(try #require(node.output.firstMatch(of: /curl .*/)).0)
+            let printedCurl = String(try #require(node.output.firstMatch(of: /curl .*/)).output)
             let token = try #require(machine.wechat.token(of: appid))
-            #expect(try await machine.run(curl).output.contains(token))
+
+            #expect(try await machine.run(printedCurl).output.contains(token))
             #expect(try await machine.run("stat -c %a it*/client.key it*/").output == "600\n700\n")
-            for secret in ["wxk_", appSecret, token] { #expect(!node.output.contains(secret)) }
+            for secret in ["wxk_", appSecret, token] {
+                #expect(!node.output.contains(secret))
+            }
 
             await node.kill()
-            try await machine.serve(line)
-            #expect(try await machine.run(curl).output.contains(token))
+            try await machine.serve(command)
+            #expect(try await machine.run(printedCurl).output.contains(token))
         }
     }
 
@@ -27,8 +33,10 @@ import WeChatSimulator
         try await Machine.with { machine in
             try machine.configure()
             let start = ContinuousClock.now
+
             try await machine.serve()
             try await machine.run("wxkeeper token").checked()
+
             #expect(.now - start < .seconds(3))
         }
     }
@@ -37,9 +45,85 @@ import WeChatSimulator
         try await Machine.with { machine in
             try machine.configure()
             let taken = "127.0.0.1:\(machine.wechat.port)"
+
             let result = try await machine.run("WXKEEPER_LISTEN=\(taken) wxkeeper serve --config a.yaml")
+
             #expect(result.errors.contains("cannot listen on \(taken): address already in use"))
-            #expect(machine.wechat.calls.isEmpty && !result.errors.contains("took-lease"))
+            #expect(!result.errors.contains("took-lease"))
+            #expect(machine.wechat.calls.isEmpty)
+        }
+    }
+
+    @Test func aNodeWhosePortIsTakenDuringItsStartFailsWithoutDraining() async throws {
+        try await Machine.with { machine in
+            // This Redis never answers, and takes the node's port as soon as the node connects to it.
+            let redisPort = try machine.sandbox.port()
+            let script = """
+                import socket, time
+                redis = socket.create_server(("127.0.0.1", \(redisPort)))
+                print("bound")
+                connection = redis.accept()
+                thief = socket.create_server(("127.0.0.1", \(machine.port)))
+                time.sleep(600)
+                """
+            try await machine.start("python3 -uc '\(script)'").waitFor("bound")
+            let cluster = "cluster: { redis: 'redis://127.0.0.1:\(redisPort)', secret: { value: \(clientKey) } }"
+            try machine.configure(drain: "5m", cluster)
+
+            let node = try await machine.start()
+
+            #expect(try await node.ended() == .exited(1))
+        }
+    }
+
+    @Test func aSandboxThatRefusesClone3GetsOneSentence() async throws {
+        try await Machine.with { machine in
+            // Where clone3 is missing, glibc falls back to clone, so the filter refuses both.
+            try await machine.compileEarly(
+                """
+                struct sock_filter rules[] = {
+                    BPF_STMT(BPF_LD | BPF_W | BPF_ABS, 0),
+                    BPF_JUMP(BPF_JMP | BPF_JEQ, SYS_clone3, 1, 0),
+                    BPF_JUMP(BPF_JMP | BPF_JEQ, SYS_clone, 0, 1),
+                    BPF_STMT(BPF_RET, SECCOMP_RET_ERRNO | EPERM),
+                    BPF_STMT(BPF_RET, SECCOMP_RET_ALLOW),
+                };
+                prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
+                prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &(struct sock_fprog){5, rules});
+                """
+            )
+
+            let result = try await machine.run("LD_PRELOAD=./early.so wxkeeper version")
+
+            #expect(result.ending == .exited(1))
+            #expect(result.errors.wholeMatch(of: /.*Docker.*20\.10\.10.*\n/) != nil)
+        }
+    }
+
+    @Test func theNodeRaisesItsDescriptorLimitAndForbidsCoreDumps() async throws {
+        try await Machine.with { machine in
+            try machine.configure()
+            let node = try await machine.serve("prlimit --nofile=256:1024 wxkeeper serve --config a.yaml")
+
+            let limits = try await machine.run("cat /proc/\(node.processID)/limits").output
+
+            #expect(limits.contains(/open files +1024\s/))
+            #expect(limits.contains(/core file size +0 +0\s/))
+        }
+    }
+
+    // MARK: The generated key
+
+    @Test func theGeneratedKeyLogsUsersIn() async throws {
+        try await Machine.with { machine in
+            try machine.configure()
+            try await machine.serve("WXKEEPER_STATE=state wxkeeper serve --config a.yaml")
+            let code = machine.wechat.issueCode(for: appid)
+            let query = "appid=\(appid)&secret=$(cat state/client.key)&grant_type=authorization_code&js_code=\(code)"
+
+            let login = try await machine.run("curl -s \"http://\(machine.address)/sns/jscode2session?\(query)\"")
+
+            #expect(login.output.contains("session_key"))
         }
     }
 
@@ -47,8 +131,11 @@ import WeChatSimulator
         try await Machine.with { machine in
             try machine.configure()
             try await machine.serve().kill()
-            try machine.configure(clusterSection(await RedisServer(in: machine.sandbox)))
+
+            let redis = try await RedisServer(in: machine.sandbox)
+            try machine.configure(clusterSection(redis))
             try await machine.serve()
+
             try await machine.run("wxkeeper token").checked()
         }
     }
@@ -58,117 +145,27 @@ import WeChatSimulator
     func aPassStillWorksAfterAddingACluster(makingTheSecret: String) async throws {
         try await Machine.with { machine in
             let serve = "WXKEEPER_STATE=state wxkeeper serve --config a.yaml"
-            let url = "http://\(machine.address)/cgi-bin"
+            let api = "http://\(machine.address)/cgi-bin"
             let client = clientSection.replacing("read", with: "call")
             try machine.configure(client)
-            let single = try await machine.serve(serve)
-            let login = "\(url)/token?grant_type=client_credential&appid=\(appid)&secret=\(clientKey)"
-            let pass = try #require(await machine.run("curl -s '\(login)'").output.firstMatch(of: /wxp_\w+/)).0
-            await single.kill()
+            let singleNode = try await machine.serve(serve)
+            let tokenURL = "\(api)/token?grant_type=client_credential&appid=\(appid)&secret=\(clientKey)"
+            let reply = try await machine.run("curl -s '\(tokenURL)'").output
+            let pass = try #require(reply.firstMatch(of: /wxp_\w+/)).output
+            await singleNode.kill()
 
             try await machine.run("umask 077 && \(makingTheSecret)").checked()
             let redis = try await RedisServer(in: machine.sandbox)
-            try machine.configure(
-                client + "cluster: { name: prod, redis: '\(redis.url)', secret: { file: cluster-secret } }"
-            )
+            let cluster = "cluster: { name: prod, redis: '\(redis.url)', secret: { file: cluster-secret } }"
+            try machine.configure(client + cluster)
             try await machine.serve(serve)
-            let call = try await machine.run("curl -s '\(url)/get_api_domain_ip?access_token=\(pass)'")
+
+            let call = try await machine.run("curl -s '\(api)/get_api_domain_ip?access_token=\(pass)'")
             #expect(call.output.contains("ip_list"))
         }
     }
 
-    @Test func theGeneratedKeyLogsUsersIn() async throws {
-        try await Machine.with { machine in
-            try machine.configure()
-            try await machine.serve("WXKEEPER_STATE=state wxkeeper serve --config a.yaml")
-            let code = machine.wechat.issueCode(for: appid)
-            let query = "appid=\(appid)&secret=$(cat state/client.key)&grant_type=authorization_code&js_code=\(code)"
-            let login = try await machine.run("curl -s \"http://\(machine.address)/sns/jscode2session?\(query)\"")
-            #expect(login.output.contains("session_key"))
-        }
-    }
-
-    @Test(.enabled { await canUnshare() }) func sigtermBeforeMainEndsPID1() async throws {
-        try await Machine.with { machine in
-            try machine.configure()
-            try await machine.compileEarly("if (getpid() != 1) _exit(2); kill(1, SIGTERM);")
-            let node = try await machine.start("unshare -Urpf env LD_PRELOAD=./early.so wxkeeper serve --config a.yaml")
-            #expect(try await node.ended() == .exited(0))
-        }
-    }
-
-    @Test func sighupBeforeMainBecomesAReload() async throws {
-        try await Machine.with { machine in
-            try machine.configure()
-            try await machine.compileEarly("kill(getpid(), SIGHUP);")
-            try await machine.start("LD_PRELOAD=./early.so wxkeeper serve --config a.yaml").waitFor("code=reloaded")
-        }
-    }
-
-    @Test func aSandboxThatRefusesClone3GetsOneSentence() async throws {
-        try await Machine.with { machine in
-            // Where clone3 is missing, glibc falls back to clone, so refuse both.
-            try await machine.compileEarly(
-                """
-                struct sock_filter rules[] = {
-                    BPF_STMT(BPF_LD | BPF_W | BPF_ABS, 0),
-                    BPF_JUMP(BPF_JMP | BPF_JEQ, SYS_clone3, 1, 0), BPF_JUMP(BPF_JMP | BPF_JEQ, SYS_clone, 0, 1),
-                    BPF_STMT(BPF_RET, SECCOMP_RET_ERRNO | EPERM), BPF_STMT(BPF_RET, SECCOMP_RET_ALLOW)};
-                prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
-                prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &(struct sock_fprog){5, rules});
-                """
-            )
-            let result = try await machine.run("LD_PRELOAD=./early.so wxkeeper version")
-            #expect(result.ending == .exited(1))
-            #expect(result.errors.wholeMatch(of: /.*Docker.*20\.10\.10.*\n/) != nil)
-        }
-    }
-
-    @Test func aReloadRejectsAMistakeAndNeverRevivesTheDefaultKey() async throws {
-        try await Machine.with { machine in
-            try machine.configure()
-            let node = try await machine.serve()
-            try machine.configure("clinets: []")
-            node.send(.hangUp)
-            try await node.waitFor("a.yaml:4")
-            try await machine.run("wxkeeper token").checked()
-
-            try machine.configure(clientSection)
-            node.send(.hangUp)
-            try await node.waitFor("code=reloaded")
-            try await machine.run("WXKEEPER_KEY=\(clientKey) wxkeeper token").checked()
-            #expect(try await machine.run("wxkeeper token").errors.contains("401"))
-            #expect(node.output.contains("client.key no longer works"))
-
-            try machine.configure()
-            node.send(.hangUp)
-            try await node.waitFor("has no clients")
-            #expect(try await machine.run("wxkeeper token").errors.contains("401"))
-        }
-    }
-
-    @Test func aReloadCannotLockEverybodyOut() async throws {
-        try await Machine.with { machine in
-            try machine.configure(clientSection)
-            let node = try await machine.serve()
-            try machine.configure()
-            node.send(.hangUp)
-            try await node.waitFor("reload failed")
-            try await machine.run("WXKEEPER_KEY=\(clientKey) wxkeeper token").checked()
-        }
-    }
-
-    @Test func sigtermDrainsAndASecondOneExits() async throws {
-        try await Machine.with { machine in
-            try machine.configure(drain: "5m")
-            let node = try await machine.serve()
-            node.send(.terminate)
-            try await node.waitUntil("it drains") { try await machine.run("wxkeeper health").ending == .exited(1) }
-            try await machine.run("wxkeeper token && wxkeeper health --live").checked()
-            node.send(.terminate)
-            #expect(try await node.ended() == .exited(0))
-        }
-    }
+    // MARK: The log
 
     @Test(arguments: ["text", "json"]) func logTimesCarryDateAndZone(format: String) async throws {
         try await Machine.with { machine in
@@ -177,15 +174,23 @@ import WeChatSimulator
             node.send(.hangUp)
             try await node.waitFor(format == "json" ? #""audit":true"# : "audit=true")
             await node.kill()
-            struct Line: Decodable { let time: String }
+
             for line in node.output.split(separator: "\n") {
-                let time =
-                    format == "json"
-                    ? try JSONDecoder().decode(Line.self, from: Data(line.utf8)).time : String(line.prefix(29))
+                let time = try time(of: line, format: format)
                 let date = try Date.ISO8601FormatStyle(includingFractionalSeconds: true).parse(time)
-                #expect(time.hasSuffix("+08:00") && abs(date.timeIntervalSinceNow) < 3600)
+                #expect(time.hasSuffix("+08:00"))
+                #expect(abs(date.timeIntervalSinceNow) < 3600)
             }
         }
+    }
+
+    private func time(of line: Substring, format: String) throws -> String {
+        struct Entry: Decodable {
+            let time: String
+        }
+
+        guard format == "json" else { return String(line.prefix { $0 != " " }) }
+        return try JSONDecoder().decode(Entry.self, from: Data(line.utf8)).time
     }
 
     @Test func aLogThatNobodyReadsStopsNeitherServingNorExiting() async throws {
@@ -197,37 +202,35 @@ import WeChatSimulator
                 exec wxkeeper serve --config a.yaml
                 """
             let node = try await machine.serve("sh -c '\(script)'")
+
             node.send(.terminate)
+
             #expect(try await node.ended() == .exited(0))
         }
     }
+
+    // MARK: systemd
 
     @Test func systemdHearsOfReadinessLivenessAndStopping() async throws {
         try await Machine.with { machine in
             try machine.configure()
             let script = """
-                from socket import *
-                s = socket(AF_UNIX, SOCK_DGRAM); s.bind("notify"); print("bound")
-                while True: print(s.recv(999))
+                import socket
+                systemd = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
+                systemd.bind("notify")
+                print("bound")
+                while True: print(systemd.recv(999))
                 """
             let systemd = try await machine.start("python3 -uc '\(script)'")
             try await systemd.waitFor("bound")
-            let node = try await machine.start(
-                "NOTIFY_SOCKET=notify WATCHDOG_USEC=3000000 wxkeeper serve --config a.yaml"
-            )
-            for message in ["READY=1", "WATCHDOG=1"] { try await systemd.waitFor(message) }
+
+            let variables = "NOTIFY_SOCKET=notify WATCHDOG_USEC=3000000"
+            let node = try await machine.start("\(variables) wxkeeper serve --config a.yaml")
+            try await systemd.waitFor("READY=1")
+            try await systemd.waitFor("WATCHDOG=1")
+
             node.send(.terminate)
             try await systemd.waitFor("STOPPING=1")
-        }
-    }
-
-    @Test func theNodeRaisesItsDescriptorLimitAndForbidsCoreDumps() async throws {
-        try await Machine.with { machine in
-            try machine.configure()
-            let node = try await machine.serve("prlimit --nofile=256:1024 wxkeeper serve --config a.yaml")
-            let limits = try await machine.run("cat /proc/\(node.processID)/limits").output
-            #expect(limits.contains(/open files +1024\s/))
-            #expect(limits.contains(/core file size +0 +0\s/))
         }
     }
 
@@ -236,13 +239,18 @@ import WeChatSimulator
             let redis = try await RedisServer(in: machine.sandbox)
             try machine.configure(clusterSection(redis))
             try await machine.serve().kill()
+            // A mistake in another section must not keep the command from working.
             try machine.configure(app: "api: mistaken", clusterSection(redis))
-            for node in ["b", "a"] {
-                try await machine.run("WXKEEPER_NODE_ID=\(node) wxkeeper release --config a.yaml").checked()
-                #expect(try await redis.run("HGET", "wxkeeper:{prod}:lease", "holder").isEmpty == (node == "a"))
-            }
+            let release = "wxkeeper release --config a.yaml"
+
+            try await machine.run("WXKEEPER_NODE_ID=b \(release)").checked()
+            #expect(try await redis.run("HGET", "wxkeeper:{prod}:lease", "holder") != "")
+
+            try await machine.run("WXKEEPER_NODE_ID=a \(release)").checked()
+            #expect(try await redis.run("HGET", "wxkeeper:{prod}:lease", "holder") == "")
+
             await redis.stop()
-            #expect(try await machine.run("wxkeeper release --config a.yaml").ending == .exited(69))
+            #expect(try await machine.run(release).ending == .exited(69))
         }
     }
 }

@@ -1,3 +1,4 @@
+import Certificates
 import FoundationEssentials
 import KeeperConfiguration
 import TestSupport
@@ -115,17 +116,17 @@ import Testing
         }
     }
 
-    @Test func theFilesToWatchAreListedWithTheirLinksUnresolved() async throws {
+    @Test func thePathsOfCertificatesKeepTheirLinks() async throws {
         try await withFiles { files in
             let link = "\(files.folder)/link.pem"
-            try FileManager.default.createSymbolicLink(atPath: link, withDestinationPath: files.authority.path)
-            let yaml = node(serving: "leaf", "peers-ca: link.pem") + secureCluster(certificate: "ca")
+            try FileManager.default.createSymbolicLink(atPath: link, withDestinationPath: files.leaf.path)
+            let yaml =
+                node(serving: "leaf").replacing("leaf.pem,", with: "link.pem,") + secureCluster(certificate: "ca")
 
             let configuration = try read(yaml, in: files.folder)
 
-            let ofNode = [files.leaf.path, files.leaf.keyPath, link]
-            let ofRedis = [files.authority.path, files.authority.keyPath, files.authority.path]
-            #expect(configuration.certificateFiles == ofNode + ofRedis)
+            #expect(configuration.node.tls?.files.certificate == link)
+            #expect(configuration.cluster?.redisCA == files.authority.path)
         }
     }
 

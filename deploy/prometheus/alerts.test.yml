@@ -53,7 +53,9 @@ tests:
       - { series: 'wxkeeper_alarms{job="reload-failed",kind="reload-failed"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="clients-differ",kind="clients-differ"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="name-contested",kind="name-contested"}', values: '0x3 1x60' }
-      - { series: 'wxkeeper_certificate_left_seconds{job="certificate-ending"}', values: '700000x3 604000x60' }
+      - { series: 'wxkeeper_alarms{job="certificate-expiring",kind="certificate-expiring"}', values: '0x3 1x60' }
+      - { series: 'wxkeeper_alarms{job="certificate-expired",kind="certificate-expired"}', values: '0x3 1x60' }
+      - { series: 'wxkeeper_alarms{job="certificate-unusable",kind="certificate-unusable"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="address-refused",kind="address-refused"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="state-file",kind="state-file"}', values: '0x3 1x60' }
     promql_expr_test:
@@ -65,7 +67,8 @@ tests:
           - { labels: '{job="apps-differ"}', value: 1 }
           - { labels: '{job="clients-differ"}', value: 1 }
           - { labels: '{job="calls-failing"}', value: 1 }
-          - { labels: '{job="certificate-ending"}', value: 1 }
+          - { labels: '{job="certificate-expiring"}', value: 1 }
+          - { labels: '{job="certificate-unusable"}', value: 1 }
           - { labels: '{job="name-contested"}', value: 1 }
           - { labels: '{job="no-token"}', value: 1 }
           - { labels: '{job="node-missing"}', value: 1 }
@@ -94,7 +97,9 @@ tests:
           - { labels: '{alertname="WxkeeperReloadFailed",job="reload-failed",severity="critical"}', value: 1 }
           - { labels: '{alertname="WxkeeperClientsDiffer",job="clients-differ",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperNameContested",job="name-contested",severity="warning"}', value: 1 }
-          - { labels: '{alertname="WxkeeperCertificateEnding",job="certificate-ending",severity="warning"}', value: 1 }
+          - { labels: '{alertname="WxkeeperCertificateExpiring",job="certificate-expiring",severity="warning"}', value: 1 }
+          - { labels: '{alertname="WxkeeperCertificateExpired",job="certificate-expired",severity="critical"}', value: 1 }
+          - { labels: '{alertname="WxkeeperCertificateUnusable",job="certificate-unusable",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperAddressRefused",job="address-refused",severity="critical"}', value: 1 }
           - { labels: '{alertname="WxkeeperStateFile",job="state-file",severity="critical"}', value: 1 }
     alert_rule_test:

@@ -197,13 +197,30 @@ groups:
           description: Give each node its own node.id.
           runbook: docs/operating.md#alarms
 
-      - alert: WxkeeperCertificateEnding
-        expr: min by (namespace, job) (wxkeeper_certificate_left_seconds) < 7 * 86400
+      - alert: WxkeeperCertificateExpiring
+        expr: wxkeeper_alarms{kind="certificate-expiring"} > 0
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: A node's TLS certificate expires within a week
-          description: Replace the files under node.tls and reload.
+          summary: 'A certificate of the node at {{ $labels.instance }} expires within 14 days'
+          description: The status page says which. Replace its files; the node picks them up by itself.
+          runbook: docs/operating.md#alarms
+
+      - alert: WxkeeperCertificateExpired
+        expr: wxkeeper_alarms{kind="certificate-expired"} > 0
+        labels: { severity: critical }
+        annotations:
+          summary: 'A certificate of the node at {{ $labels.instance }} has expired'
+          description: The status page says which. Replace its files; the node picks them up by itself.
+          runbook: docs/operating.md#alarms
+
+      - alert: WxkeeperCertificateUnusable
+        expr: wxkeeper_alarms{kind="certificate-unusable"} > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The node at {{ $labels.instance }} cannot use its certificate files'
+          description: It keeps the previous certificate, and would not start again. The status page says what is wrong.
           runbook: docs/operating.md#alarms
 
       - alert: WxkeeperAddressRefused

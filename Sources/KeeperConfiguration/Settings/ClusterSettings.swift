@@ -9,7 +9,7 @@ package struct ClusterSettings: Sendable {
     package var name: String
     package var redis: RedisRoute
     /// The path of the authorities for Redis's certificate; nil means the system's.
-    var redisCA: String?
+    package var redisCA: String?
     /// Authenticates nodes to each other and seals the tokens in Redis.
     package var secret: Secret
 }

@@ -1,5 +1,6 @@
 // The parts of Linux that Swift cannot reach: variadic functions, macros, and code that runs before main.
 #pragma once
+#include <errno.h>
 #include <fcntl.h>
 #include <malloc.h>
 #include <pthread.h>
@@ -35,15 +36,21 @@ static inline void clinux_block_signals(int count, char **arguments) {
     if (is_serving) sigprocmask(SIG_BLOCK, &set, NULL);
 }
 
-/// Waits for SIGTERM, SIGINT or SIGHUP in `wxkeeper serve`.
+/// Waits for SIGTERM or SIGINT in `wxkeeper serve`, and returns false after the timeout; a negative one means none.
 ///
-/// Linking this function blocks them before any library is initialised. A blocked signal stays pending, even for PID 1.
-static inline int clinux_next_signal(void) {
+/// Linking this function blocks them and SIGHUP before any library is initialised. A blocked signal stays pending, even
+/// for PID 1.
+static inline _Bool clinux_wait_for_stop_signal(int64_t milliseconds) {
     __attribute__((section(".preinit_array"), used)) static void (*first)(int, char **) = clinux_block_signals;
     sigset_t set = clinux_node_signals();
-    int number = 0;
-    sigwait(&set, &number);
-    return number;
+    sigdelset(&set, SIGHUP);
+
+    struct timespec timeout = {.tv_sec = milliseconds / 1000, .tv_nsec = milliseconds % 1000 * 1000000};
+    while (sigtimedwait(&set, NULL, milliseconds < 0 ? NULL : &timeout) < 0) {
+        // Suspending and resuming the process interrupts the wait.
+        if (errno != EINTR) return 0;
+    }
+    return 1;
 }
 
 // MARK: The process

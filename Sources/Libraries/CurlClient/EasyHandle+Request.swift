@@ -4,7 +4,9 @@ import CCurl
 extension EasyHandle {
     /// We drop an idle connection before a server or a NAT is likely to, which is usually after a minute.
     private static let maxIdleSeconds = 25
-    private static let caCacheSeconds = 300
+    private static let systemCACacheSeconds = 300
+    /// Short enough that a renewed file of authorities applies within a minute.
+    private static let ownCACacheSeconds = 30
     /// A far deadline is cut to this, so that it fits into libcurl's count of milliseconds.
     private static let maxTimeout = Duration.seconds(86_400)
 
@@ -69,8 +71,11 @@ extension EasyHandle {
 
         // The system's file is too large to parse for each connection. The caller's own is read anew where connections
         // are not kept, so that a change to it applies at once.
-        let cachesFile = caFile == nil || keepsConnection
-        try set(CURLOPT_CA_CACHE_TIMEOUT, to: cachesFile ? Self.caCacheSeconds : 0)
+        if caFile == nil {
+            try set(CURLOPT_CA_CACHE_TIMEOUT, to: Self.systemCACacheSeconds)
+        } else {
+            try set(CURLOPT_CA_CACHE_TIMEOUT, to: keepsConnection ? Self.ownCACacheSeconds : 0)
+        }
     }
 
     private func setRequestLine(of request: CurlRequest) throws(CurlError) {

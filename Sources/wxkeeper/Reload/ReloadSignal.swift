@@ -1,0 +1,25 @@
+import KeeperMessages
+import ServiceLifecycle
+import UnixSignals
+
+/// Reloads on SIGHUP; several that arrive during a reload count as one.
+///
+/// The signal is blocked before `main` (see CLinux), so one that comes early waits for this service.
+struct ReloadSignal: Service {
+    let reloader: Reloader
+
+    func run() async throws {
+        let (pendingReloads, continuation) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+
+        try await withThrowingDiscardingTaskGroup { group in
+            group.addTask {
+                for await _ in await UnixSignalsSequence(trapping: .sighup) {
+                    continuation.yield()
+                }
+            }
+            for await _ in pendingReloads {
+                try await reloader.reload(answeringIn: .english)
+            }
+        }
+    }
+}

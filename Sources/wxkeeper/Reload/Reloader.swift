@@ -1,0 +1,137 @@
+import Basics
+import KeeperConfiguration
+import KeeperCore
+import KeeperMessages
+import KeeperNode
+import Logging
+import ServiceLifecycle
+
+/// Reads a running node's configuration again, for SIGHUP and `wxkeeper reload`, one request at a time.
+final class Reloader: Service {
+    private struct Request {
+        let language: Language
+        let reply: AsyncStream<ReloadVerdict>.Continuation
+    }
+
+    /// A file on a disk that hangs must not block every later reload, nor go unnoticed.
+    static let readTimeout = Duration.seconds(30)
+    /// No more mistakes than this, and no more warnings, are logged or sent to the command.
+    private static let maxProblems = 1000
+    /// The alarm names the place of the first mistake, and has to fit into the node's entry in Redis.
+    private static let maxPlaceBytes = 160
+
+    private let source: ConfigOption
+    private let activeConfiguration: ActiveConfiguration
+    private let node: NodeService
+    private let defaultClient: DefaultClient
+    private let startedWithClients: Bool
+    private let logger: Logger
+
+    /// Holds two at most, because `ReloadSignal` and `ReloadListener` each wait for their answer.
+    private let requests = AsyncStream.makeStream(of: Request.self)
+    /// Has no elements, and finishes when the node has started.
+    private let startUp = AsyncStream.makeStream(of: Never.self)
+
+    init(
+        source: ConfigOption,
+        activeConfiguration: ActiveConfiguration,
+        node: NodeService,
+        defaultClient: DefaultClient,
+        startedWithClients: Bool,
+        logger: Logger
+    ) {
+        self.source = source
+        self.activeConfiguration = activeConfiguration
+        self.node = node
+        self.defaultClient = defaultClient
+        self.startedWithClients = startedWithClients
+        self.logger = logger
+    }
+
+    /// Requests wait until this is called, because a reload ends by telling systemd that the node is ready.
+    func startAcceptingRequests() {
+        startUp.continuation.finish()
+    }
+
+    /// Returns once the node has applied or refused its files, and throws only if the task is cancelled.
+    @discardableResult
+    func reload(answeringIn language: Language) async throws -> ReloadVerdict {
+        let (verdicts, reply) = AsyncStream.makeStream(of: ReloadVerdict.self)
+        requests.continuation.yield(Request(language: language, reply: reply))
+        for await verdict in verdicts {
+            return verdict
+        }
+        throw CancellationError()
+    }
+
+    func run() async throws {
+        for await _ in startUp.stream {}
+        try Task.checkCancellation()
+
+        // A file that is only half written must not lock everybody out, or bring the default key back.
+        var requiresClients = startedWithClients
+
+        for await request in requests.stream {
+            Systemd.notifyReloading()
+            let verdict: ReloadVerdict
+            switch try await readConfiguration() {
+            case nil:
+                verdict = refuse(.timedOut(after: Self.readTimeout), in: request.language)
+            case .failure(let error):
+                verdict = refuse(error.problems, in: request.language)
+            case .success(let next) where requiresClients && next.clients.isEmpty:
+                verdict = refuse(.noClients, in: request.language)
+            case .success(let next):
+                verdict = await apply(next, in: request.language)
+                requiresClients = !next.clients.isEmpty
+            }
+            Systemd.notifyReady()
+            request.reply.yield(verdict)
+        }
+    }
+
+    /// Nil if reading takes too long.
+    private func readConfiguration() async throws -> Result<Configuration, ConfigurationError>? {
+        try await BlockingWork.run(within: Self.readTimeout) { [source] in
+            Result { () throws(ConfigurationError) in try source.load() }
+        }
+    }
+
+    private func apply(_ loaded: Configuration, in language: Language) async -> ReloadVerdict {
+        logger.logWarnings(of: loaded)
+        let next = defaultClient.added(to: loaded, logger: logger)
+        await activeConfiguration.apply(next)
+
+        let summary = Message.reloaded(apps: next.apps.count, clients: next.clients.count)
+        logger.log(summary, metadata: ["audit": .stringConvertible(true), "what": "reload"])
+
+        var warnings = next.warnings.prefix(Self.maxProblems).map { $0.text(in: language) }
+        let unappliedSections = activeConfiguration.sectionsNeedingRestart(for: next)
+        if !unappliedSections.isEmpty {
+            let needsRestart = Message.needsRestart(sections: unappliedSections.joined(separator: ", "))
+            logger.log(needsRestart)
+            warnings.append(needsRestart.sentence(in: language))
+        }
+        return .applied(summary: summary.text(in: language), warnings: warnings)
+    }
+
+    private func refuse(_ problems: [Problem], in language: Language) -> ReloadVerdict {
+        let listed = problems.prefix(Self.maxProblems)
+        for problem in listed {
+            logger.log(.reloadFailed(mistake: "\(problem)"))
+        }
+
+        // The end of a place has the line and the key, which say more than the beginning of a long path.
+        let firstPlace = problems.first?.place.withoutControls() ?? ""
+        let shortened = String(utf8: firstPlace.utf8.suffix(Self.maxPlaceBytes))
+        node.noteFailedReload(.mistakes(firstPlace: Excerpt(shortened), count: problems.count))
+
+        return .refused(reasons: listed.map { $0.text(in: language) })
+    }
+
+    private func refuse(_ failure: ReloadFailure, in language: Language) -> ReloadVerdict {
+        logger.log(.reloadFailed(cause: failure.message))
+        node.noteFailedReload(failure)
+        return .refused(reasons: [failure.message.sentence(in: language)])
+    }
+}

@@ -1,0 +1,27 @@
+import ArgumentParser
+import Basics
+import CurlClient
+import KeeperMessages
+
+struct HealthCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "health",
+        abstract: Localized(en: "Exit with 0 if a node is ready; needs no key.", zh: "节点就绪时返回 0，不需要密钥。").translated
+    )
+
+    @Flag(
+        help: ArgumentHelp(
+            en: "Only check that it is not stuck; use this to decide on restarts.",
+            zh: "只检查节点是否卡死，用于判断是否需要重启。"
+        )
+    )
+    var live = false
+
+    @OptionGroup var node: RemoteOptions
+
+    func run() async throws {
+        let response = try await node.get(live ? "/livez" : "/health", needsKey: false)
+        try Console.print(response.text.trimmed)
+        guard response.status == 200 else { throw ExitCode.failure }
+    }
+}

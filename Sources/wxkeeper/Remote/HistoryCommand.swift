@@ -1,0 +1,45 @@
+import ArgumentParser
+import Basics
+import FoundationEssentials
+import KeeperMessages
+import KeeperServer
+
+struct HistoryCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "history",
+        abstract: Localized(
+            en: "Show changes of leader and of tokens.",
+            zh: "查看 leader 切换和 token 刷新记录。"
+        ).translated
+    )
+
+    @Argument(help: ArgumentHelp(en: "Show only this app's tokens.", zh: "只显示该应用的 token 记录。"))
+    var appid: String?
+
+    @Option(help: ArgumentHelp(en: "Entries of each kind, 1 to 2000.", zh: "每类记录的条数，1 到 2000。"))
+    var limit = 20
+
+    @OptionGroup var node: RemoteOptions
+
+    func run() async throws {
+        let response = try await node.get("/history", query: ["appid": appid, "limit": "\(limit)"])
+        try node.print(response, describe: describe)
+    }
+
+    private func describe(_ history: HistoryDocument) -> String {
+        let newestFirst = (history.terms + history.rotations).sorted { $0.atMs > $1.atMs }
+
+        var table = TextTable(columns: RemotePhrase.historyColumns)
+        for entry in newestFirst {
+            let date = Date(timeIntervalSince1970: Double(entry.atMs / 1000))
+            table.add(
+                date.rfc3339(utcOffset: date.localUTCOffset, withMilliseconds: false),
+                entry.node,
+                appLabel(appid: entry.appid ?? "-", name: entry.name),
+                entry.client ?? "-",
+                RemotePhrase.historyEvent(entry.summary, reason: entry.reason).translated
+            )
+        }
+        return table.text
+    }
+}

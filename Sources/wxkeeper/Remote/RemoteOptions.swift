@@ -1,0 +1,128 @@
+import ArgumentParser
+import Basics
+import CurlClient
+import KeeperConfiguration
+import KeeperMessages
+
+/// How a command reaches a running node over HTTP; the key is never an argument, which other users could see.
+struct RemoteOptions: ParsableArguments {
+    private static let getTimeout = Duration.seconds(10)
+    /// The node may have to wait for a leader, and for WeChat.
+    private static let postTimeout = Duration.seconds(70)
+
+    @Option(help: ArgumentHelp(en: "The URL of any node; also WXKEEPER_URL.", zh: "任一节点的 URL，也可以设置 WXKEEPER_URL。"))
+    var url = ProcessEnvironment.value(of: "WXKEEPER_URL") ?? "http://127.0.0.1:2130"
+
+    @Option(
+        help: ArgumentHelp(
+            en: "The file with the client key; or set WXKEEPER_KEY.",
+            zh: "客户端密钥文件，也可以设置 WXKEEPER_KEY。"
+        )
+    )
+    var keyFile: String?
+
+    @Option(help: ArgumentHelp(en: "The CA that signed the node's certificate.", zh: "签发节点证书的 CA 文件。"))
+    var caFile: String?
+
+    @OptionGroup var output: OutputOption
+
+    /// Sends a GET; parameters that are nil are left out.
+    func get(
+        _ path: String,
+        query: KeyValuePairs<String, String?> = [:],
+        needsKey: Bool = true
+    ) async throws
+        -> CurlResponse
+    {
+        let node = try nodeURL()
+        var parameters: [(name: String, value: String)] = []
+        for case (let name, let value?) in query {
+            parameters.append((name, value))
+        }
+
+        let request = CurlRequest(
+            node.appending(path: path, query: parameters),
+            headers: try headers(for: node, needsKey: needsKey),
+            caFile: caFile
+        )
+        return try await send(request, to: node, timeout: Self.getTimeout)
+    }
+
+    /// Posts a JSON object.
+    func post(_ path: String, body: [String: String] = [:]) async throws -> CurlResponse {
+        let node = try nodeURL()
+        let request = CurlRequest(
+            node.appending(path: path),
+            method: "POST",
+            headers: try headers(for: node, needsKey: true),
+            body: JSON.encode(body),
+            caFile: caFile
+        )
+        return try await send(request, to: node, timeout: Self.postTimeout)
+    }
+
+    /// Prints the response as it is with `--json`, or else as `describe` words its body.
+    ///
+    /// - Throws: The node's error, or one that says that the response is not a node's.
+    func print<Body: Decodable>(_ response: CurlResponse, describe: (Body) -> String) throws(CommandError) {
+        guard response.status == 200, let body = try? JSON.decode(Body.self, from: response.body, snakeCase: true)
+        else { throw error(in: response) }
+
+        try Console.print(output.json ? response.text.trimmed : describe(body))
+    }
+
+    private func error(in response: CurlResponse) -> CommandError {
+        struct ErrorBody: Decodable {
+            let errmsg: String
+        }
+
+        let body = try? JSON.decode(ErrorBody.self, from: response.body)
+        let reason = body?.errmsg ?? RemotePhrase.unexpectedResponse.translated
+        return CommandError(.failed, translated: "HTTP \(response.status): \(reason)")
+    }
+
+    private func nodeURL() throws(CommandError) -> HTTPURL {
+        do {
+            return try HTTPURL(url)
+        } catch {
+            throw CommandError(.usage, translated: "--url: \(error)")
+        }
+    }
+
+    private func headers(for node: HTTPURL, needsKey: Bool) throws(CommandError) -> [String: String] {
+        var headers = ["Accept-Language": Language.user.rawValue, "Content-Type": "application/json"]
+        if needsKey {
+            headers["Authorization"] = "Bearer \(try key(for: node).reveal())"
+        }
+        return headers
+    }
+
+    private func key(for node: HTTPURL) throws(CommandError) -> Secret {
+        if let keyFile {
+            return try Secret(file: keyFile, source: "--key-file")
+        }
+        if let key = ProcessEnvironment.value(of: "WXKEEPER_KEY") {
+            return try Secret(word: key.trimmed, source: "WXKEEPER_KEY")
+        }
+
+        // The key that a node has made on this machine is never sent to another.
+        let usualStateFolder = NodeSettings.defaultState(ProcessEnvironment.variables)
+        let defaultKey = DefaultKey(stateFolder: ProcessEnvironment.value(of: "WXKEEPER_STATE") ?? usualStateFolder)
+        guard node.address.isLoopback, defaultKey.exists else { throw CommandError(.usage, RemotePhrase.noKey) }
+        return try defaultKey.load()
+    }
+
+    private func send(_ request: CurlRequest, to node: HTTPURL, timeout: Duration) async throws -> CurlResponse {
+        do {
+            return try await CurlClient.shared.send(request, timeout: timeout)
+        } catch {
+            throw CommandError(.unreachable, RemotePhrase.unreachable(url: "\(node)", reason: "\(error)"))
+        }
+    }
+}
+
+extension ArgumentHelp {
+    static var optionalAppID: ArgumentHelp {
+        ArgumentHelp(en: "Optional if the key is for one app.", zh: "密钥只对应一个应用时可以省略。")
+    }
+}

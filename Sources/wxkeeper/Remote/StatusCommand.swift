@@ -1,0 +1,43 @@
+import ArgumentParser
+import KeeperMessages
+import KeeperServer
+
+struct StatusCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "status",
+        abstract: Localized(
+            en: "Show what is wrong, the nodes and the tokens.",
+            zh: "查看当前故障、节点和 token 状态。"
+        ).translated
+    )
+
+    @Argument(help: ArgumentHelp(en: "Show only apps whose appid or name contains this.", zh: "按 AppID 或名称筛选应用。"))
+    var search: String?
+
+    @Flag(help: ArgumentHelp(en: "Update every second.", zh: "每秒刷新一次。"))
+    var watch = false
+
+    @OptionGroup var node: RemoteOptions
+
+    func run() async throws {
+        try await show()
+
+        // Once the node has answered, we go on watching through its restarts.
+        while watch {
+            try await Task.sleep(for: .seconds(1))
+            do {
+                try await show()
+            } catch let error as CommandError {
+                Console.error(error.message)
+            }
+        }
+    }
+
+    private func show() async throws {
+        let response = try await node.get("/status", query: ["search": search])
+        if watch, !node.output.json {
+            Console.clearScreen()
+        }
+        try node.print(response, describe: \StatusDocument.consoleText)
+    }
+}

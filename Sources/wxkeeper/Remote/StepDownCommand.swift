@@ -1,0 +1,23 @@
+import ArgumentParser
+import KeeperMessages
+
+struct StepDownCommand: AsyncParsableCommand {
+    private struct Reply: Decodable {
+        let leader: String
+        let tookMs: Int
+    }
+
+    static let configuration = CommandConfiguration(
+        commandName: "step-down",
+        abstract: Localized(en: "Make the leader hand over to another node.", zh: "把 leader 切换到其他节点。").translated
+    )
+
+    @OptionGroup var node: RemoteOptions
+
+    func run() async throws {
+        let response = try await node.post("/operate/step-down")
+        try node.print(response) { (reply: Reply) in
+            RemotePhrase.tookOver(node: reply.leader, milliseconds: reply.tookMs).translated
+        }
+    }
+}

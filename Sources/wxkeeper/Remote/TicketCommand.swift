@@ -1,0 +1,22 @@
+import ArgumentParser
+import KeeperMessages
+
+struct TicketCommand: AsyncParsableCommand {
+    private struct Reply: Decodable {
+        let ticket: String
+    }
+
+    static let configuration = CommandConfiguration(
+        commandName: "ticket",
+        abstract: Localized(en: "Print an app's ticket.", zh: "输出应用的 ticket。").translated
+    )
+
+    @Argument(help: .optionalAppID) var appid: String?
+    @Option(help: "jsapi, wx_card, agent_config") var type = "jsapi"
+    @OptionGroup var node: RemoteOptions
+
+    func run() async throws {
+        let response = try await node.get("/ticket", query: ["appid": appid, "type": type])
+        try node.print(response, describe: \Reply.ticket)
+    }
+}

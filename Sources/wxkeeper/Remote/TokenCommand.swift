@@ -1,0 +1,21 @@
+import ArgumentParser
+import KeeperMessages
+
+struct TokenCommand: AsyncParsableCommand {
+    private struct Reply: Decodable {
+        let accessToken: String
+    }
+
+    static let configuration = CommandConfiguration(
+        commandName: "token",
+        abstract: Localized(en: "Print an app's access token.", zh: "输出应用的 access_token。").translated
+    )
+
+    @Argument(help: .optionalAppID) var appid: String?
+    @OptionGroup var node: RemoteOptions
+
+    func run() async throws {
+        let response = try await node.get("/token", query: ["appid": appid])
+        try node.print(response, describe: \Reply.accessToken)
+    }
+}

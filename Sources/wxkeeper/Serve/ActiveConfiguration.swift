@@ -1,0 +1,90 @@
+import Certificates
+import KeeperConfiguration
+import KeeperCore
+import KeeperNode
+import KeeperServer
+import KeeperStore
+import Synchronization
+
+/// The configuration that is in force, and the only way to change it while the node runs.
+///
+/// Reloads and renewals of certificates come from different tasks. Each passes its change on while it holds the lock,
+/// so neither can undo the other's.
+final class ActiveConfiguration: Sendable {
+    private struct State {
+        var configuration: Configuration
+        /// Has the same roles for as long as the node runs, because turning TLS on or off needs a restart.
+        var certificates: [CertificateRole: LoadedCertificates]
+    }
+
+    private let state: Mutex<State>
+    private let node: NodeService
+    private let server: KeeperServer
+    /// Nil on a single node.
+    private let redisStore: RedisStore?
+
+    init(_ configuration: Configuration, node: NodeService, server: KeeperServer, redisStore: RedisStore?) {
+        state = Mutex(State(configuration: configuration, certificates: configuration.certificatesByRole))
+        self.node = node
+        self.server = server
+        self.redisStore = redisStore
+    }
+
+    // MARK: Reloading
+
+    /// Applies the apps, clients and certificates of `next`, and clears the alarm about a reload that failed.
+    func apply(_ next: Configuration) async {
+        // The node comes first. If an app now names another account, callers must not get the previous one's token.
+        await node.configure(next.apps)
+
+        let applied = state.withLock { state in
+            state.configuration.apps = next.apps
+            state.configuration.clients = next.clients
+            for (role, certificates) in next.certificatesByRole where state.certificates[role] != nil {
+                state.certificates[role] = certificates
+                switch certificates {
+                case .server(let identity): state.configuration.node.tls = identity
+                case .redis(let settings, _): redisStore?.renewTLS(settings)
+                }
+            }
+            server.reload(state.configuration)
+            return state.configuration
+        }
+        node.noteReload(applied)
+    }
+
+    /// The sections in which `next` differs by more than `apply` can change.
+    func sectionsNeedingRestart(for next: Configuration) -> [String] {
+        state.withLock { $0.configuration.sectionsNeedingRestart(for: next) }
+    }
+
+    // MARK: Certificates
+
+    var certificateRoles: [CertificateRole] {
+        CertificateRole.allCases.filter { certificates(for: $0) != nil }
+    }
+
+    /// Nil if the node does not use TLS in this role.
+    func certificates(for role: CertificateRole) -> LoadedCertificates? {
+        state.withLock { $0.certificates[role] }
+    }
+
+    /// Uses `renewed` for new connections, and changes nothing else.
+    ///
+    /// - Returns: False if a reload has replaced `previous` meanwhile. The reload wins, because it may name other files.
+    func replace(_ previous: LoadedCertificates, with renewed: LoadedCertificates) -> Bool {
+        state.withLock { state in
+            guard state.certificates[renewed.role] == previous else { return false }
+            state.certificates[renewed.role] = renewed
+
+            switch renewed {
+            case .server(let identity):
+                state.configuration.node.tls = identity
+                server.reload(state.configuration)
+            case .redis(let settings, _):
+                redisStore?.renewTLS(settings)
+            }
+            return true
+        }
+    }
+}

@@ -1,0 +1,103 @@
+import Certificates
+import FoundationEssentials
+import KeeperCore
+import KeeperMessages
+import KeeperNode
+import Logging
+import ServiceLifecycle
+import Synchronization
+
+/// Puts the renewed certificate files of one role to use, and raises the alarms about them.
+///
+/// It reads only those files and never the configuration, so an edit that is under way there neither goes live nor
+/// holds up a renewal. It polls, because inotify sees neither a swapped link further up the path nor a change on NFS.
+final class CertificateWatcher: Service {
+    private static let interval = Duration.seconds(5)
+    private static let expiryWarning = Duration.seconds(14 * 86_400)
+    /// A renewal writes its files one after the other, so they may be unusable for a moment without any fault.
+    private static let gracePeriod = Duration.seconds(8)
+    private static let readTimeout = Duration.seconds(10)
+    /// Each read that hangs costs a thread, but a few more are worth trying, as the path may lead elsewhere now.
+    private static let maxUnfinishedReads = 32
+
+    private let role: CertificateRole
+    private let activeConfiguration: ActiveConfiguration
+    private let node: NodeService
+    private let logger: Logger
+    private let unfinishedReads = Atomic(0)
+
+    init(role: CertificateRole, activeConfiguration: ActiveConfiguration, node: NodeService, logger: Logger) {
+        self.role = role
+        self.activeConfiguration = activeConfiguration
+        self.node = node
+        self.logger = logger
+    }
+
+    func run() async throws {
+        var lastSuccess = ContinuousClock.now
+        var loggedKinds: Set<Alarm.Kind> = []
+
+        while true {
+            var alarms: [Alarm] = []
+            do {
+                try await renewIfChanged()
+                lastSuccess = .now
+            } catch let failure as CertificateFailure {
+                if lastSuccess.duration(to: .now) > Self.gracePeriod {
+                    alarms.append(.certificateUnusable(node.state.me.name, role, failure))
+                }
+            }
+            if let expiryAlarm {
+                alarms.append(expiryAlarm)
+            }
+
+            node.setCertificateAlarms(alarms, for: role)
+            for alarm in alarms where !loggedKinds.contains(alarm.kind) {
+                logger.log(alarm.message)
+            }
+            loggedKinds = Set(alarms.map(\.kind))
+
+            try await Task.sleep(for: Self.interval)
+        }
+    }
+
+    /// Throws a `CertificateFailure` if the files cannot be used; the previous certificates then stay in use.
+    private func renewIfChanged() async throws {
+        guard let inUse = activeConfiguration.certificates(for: role) else { return }
+        let onDisk = try await readAgain(inUse)
+
+        // Applying the same certificate again would make a new TLS context, in which no session can be resumed.
+        guard onDisk != inUse else { return }
+
+        if activeConfiguration.replace(inUse, with: onDisk) {
+            logger.log(.certificatesRenewed(role: role))
+        }
+    }
+
+    private func readAgain(_ certificates: LoadedCertificates) async throws -> LoadedCertificates {
+        let hasTooManyHangingReads = unfinishedReads.load(ordering: .relaxed) >= Self.maxUnfinishedReads
+        if hasTooManyHangingReads { throw CertificateFailure.timedOut }
+
+        unfinishedReads.add(1, ordering: .relaxed)
+        let result = try await BlockingWork.run(within: Self.readTimeout) { [self] in
+            defer { unfinishedReads.subtract(1, ordering: .relaxed) }
+            return Result { try certificates.readAgain() }
+        }
+        guard let result else { throw CertificateFailure.timedOut }
+        return try result.get()
+    }
+
+    /// Judges the certificate that is in use, which is not the one in the files while those are unusable.
+    private var expiryAlarm: Alarm? {
+        guard let identity = activeConfiguration.certificates(for: role)?.identity else { return nil }
+        let timeLeft = Duration.seconds(identity.expiry - Int(Date.now.timeIntervalSince1970))
+
+        if timeLeft <= .zero {
+            return .certificateExpired(node.state.me.name, role)
+        }
+        if timeLeft <= Self.expiryWarning {
+            return .certificateExpiring(node.state.me.name, role, timeLeft: timeLeft)
+        }
+        return nil
+    }
+}

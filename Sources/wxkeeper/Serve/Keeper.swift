@@ -1,0 +1,142 @@
+import Basics
+import KeeperConfiguration
+import KeeperCore
+import KeeperMessages
+import KeeperNode
+import KeeperServer
+import KeeperStore
+import Logging
+import ServiceLifecycle
+
+/// A whole node: the only place that wires the store, the loop around the core and the HTTP server together.
+struct Keeper {
+    private typealias GroupMember = ServiceGroupConfiguration.ServiceConfiguration
+
+    /// What a shutdown may take beyond the waits that the configuration sets.
+    private static let shutdownMargin = Duration.seconds(15)
+
+    private let node: NodeService
+    private let server: KeeperServer
+    private let activeConfiguration: ActiveConfiguration
+    private let reloader: Reloader
+    /// Nil if the system does not allow it.
+    private let reloadListener: ReloadListener?
+    private let drain: Duration
+    private let shutdownTimeout: Duration
+    private let logger: Logger
+
+    /// Opens the store and the reload socket; nothing else happens until `run`.
+    ///
+    /// - Throws: A `StoreError` if a single node cannot use its folder.
+    init(
+        _ loaded: Configuration,
+        source: ConfigOption,
+        defaultClient: DefaultClient,
+        descriptorLimit: Int,
+        logger: Logger
+    ) throws {
+        logger.logWarnings(of: loaded)
+        let configuration = defaultClient.added(to: loaded, logger: logger)
+
+        var redisStore: RedisStore?
+        var formerSecret: Secret?
+        if let cluster = configuration.cluster {
+            let store = RedisStore(cluster: cluster.name, route: cluster.redis, secret: cluster.secret, logger: logger)
+            node = try NodeService(configuration, store: store, secret: cluster.secret, logger: logger)
+            redisStore = store
+            // If this was a single node before, the passes that it signed then go on working.
+            formerSecret = FileStore.secret(in: configuration.node.state)
+        } else {
+            let store = try FileStore(folder: configuration.node.state, logger: logger)
+            node = try NodeService(configuration, store: store, secret: store.secret, logger: logger)
+        }
+
+        server = try KeeperServer(
+            configuration,
+            provider: node,
+            limits: ConnectionLimits(usesTLS: configuration.node.tls != nil, descriptors: descriptorLimit),
+            formerSecret: formerSecret,
+            logger: logger
+        )
+
+        activeConfiguration = ActiveConfiguration(configuration, node: node, server: server, redisStore: redisStore)
+        reloader = Reloader(
+            source: source,
+            activeConfiguration: activeConfiguration,
+            node: node,
+            defaultClient: defaultClient,
+            startedWithClients: !loaded.clients.isEmpty,
+            logger: logger
+        )
+        reloadListener = ReloadListener(configurationFile: source.file, reloader: reloader)
+        if reloadListener == nil {
+            logger.log(.noReloadSocket)
+        }
+
+        // The handover waits for a call to WeChat that is under way, and the server for gateway calls.
+        drain = configuration.node.drain
+        let callWaits = configuration.schedule.callTimeout + configuration.wechat.gatewayDrain
+        shutdownTimeout = drain + callWaits + Self.shutdownMargin
+        self.logger = logger
+    }
+
+    /// Runs the node until SIGTERM or SIGINT, and returns when it has shut down.
+    ///
+    /// - Throws: If the server cannot listen; the lease is released first.
+    func run(onListening: @escaping @Sendable () -> Void) async throws {
+        let stopRequests = StopSignals.requestShutdown(timeout: shutdownTimeout, logger: logger)
+        let handover = Handover(stopRequests: stopRequests, node: node, drain: drain, logger: logger)
+        let listener = Listener(node: node, server: server) { [reloader] in
+            onListening()
+            reloader.startAcceptingRequests()
+        }
+
+        // The group stops its services one by one, from the last to the first. So the node hands over while it still
+        // serves, and its loop runs until the last request has been answered.
+        var members = [essential(NodeRunner(node: node))]
+        members += backgroundServices.map(background)
+        members += [essential(listener), essential(handover)]
+
+        let group = ServiceGroup(configuration: ServiceGroupConfiguration(services: members, logger: logger))
+        try await group.run()
+    }
+
+    private var backgroundServices: [any Service] {
+        var services: [any Service] = [MemoryTrimmer(), reloader, ReloadSignal(reloader: reloader)]
+        if let reloadListener {
+            services.append(reloadListener)
+        }
+        if let timeout = Systemd.watchdogTimeout {
+            services.append(Watchdog(node: node, timeout: timeout))
+        }
+        for role in activeConfiguration.certificateRoles {
+            let watcher = CertificateWatcher(
+                role: role,
+                activeConfiguration: activeConfiguration,
+                node: node,
+                logger: logger
+            )
+            services.append(watcher)
+        }
+        return services
+    }
+
+    /// When such a service ends, for whatever reason, the others shut down in their order.
+    private func essential(_ service: some Service) -> GroupMember {
+        GroupMember(
+            service: service,
+            successTerminationBehavior: .gracefullyShutdownGroup,
+            failureTerminationBehavior: .gracefullyShutdownGroup,
+            serviceName: name(of: service)
+        )
+    }
+
+    private func background(_ service: any Service) -> GroupMember {
+        GroupMember(service: CancelledOnShutdown(service: service), serviceName: name(of: service))
+    }
+
+    /// The group's default name for a service is its description, which has all its fields and might have a secret.
+    private func name(of service: any Service) -> String {
+        "\(type(of: service))"
+    }
+}

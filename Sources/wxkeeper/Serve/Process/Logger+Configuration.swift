@@ -1,0 +1,10 @@
+import KeeperConfiguration
+import Logging
+
+extension Logger {
+    func logWarnings(of configuration: Configuration) {
+        for problem in configuration.warnings {
+            warning("\(problem)")
+        }
+    }
+}

@@ -1,0 +1,32 @@
+import ArgumentParser
+import KeeperConfiguration
+import KeeperCore
+import KeeperMessages
+import KeeperStore
+import Logging
+
+struct ReleaseCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "release",
+        abstract: Localized(
+            en: "Give up the lease of a node that has died.",
+            zh: "释放已退出节点的租约，让其他节点立即接管。"
+        ).translated
+    )
+
+    private static let timeout = Duration.seconds(3)
+
+    @OptionGroup var config: ConfigOption
+
+    func run() async throws {
+        let membership = try Configuration.membership(file: config.file, environment: ProcessEnvironment.variables)
+
+        // A single node has no lease that anybody else could be waiting for.
+        guard let membership else { return }
+
+        let cluster = membership.cluster
+        let silent = Logger(label: "wxkeeper") { _ in SwiftLogNoOpLogHandler() }
+        let store = RedisStore(cluster: cluster.name, route: cluster.redis, secret: cluster.secret, logger: silent)
+        _ = try await store.perform(.release(membership.node), before: .now + Self.timeout)
+    }
+}

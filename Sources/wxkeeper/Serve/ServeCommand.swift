@@ -1,0 +1,116 @@
+import ArgumentParser
+import Basics
+import CLinux
+import Glibc
+import KeeperConfiguration
+import KeeperCore
+import KeeperMessages
+import Logging
+import NIOCore
+
+struct ServeCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "serve",
+        abstract: Localized(en: "Run one node in the foreground.", zh: "在前台运行一个节点。").translated,
+        discussion: Localized(
+            en: """
+                SIGHUP reloads apps, clients and certificates. SIGTERM hands over and exits; a second one exits at once.
+                """,
+            zh: "SIGHUP：重新加载应用、客户端和证书。SIGTERM：交接后退出；再发一次则立即退出。"
+        ).translated
+    )
+
+    /// A lower limit on open files is worth a warning.
+    private static let minDescriptors = 1024
+
+    @OptionGroup var config: ConfigOption
+
+    @Option(help: ArgumentHelp(en: "Threads that serve requests, 1 to 64.", zh: "处理请求的线程数，1 到 64。"))
+    var eventLoops = min(max(1, System.coreCount - 1), 4)
+
+    @Option(help: ArgumentHelp(en: "The format of the log on standard error.", zh: "日志格式，日志写到标准错误。"))
+    var logFormat = LogFormat.text
+
+    @Option(help: ArgumentHelp(en: "The lowest level that is logged.", zh: "最低日志级别。"))
+    var logLevel = Logger.Level.notice
+
+    @Flag(
+        help: ArgumentHelp(
+            en: "Allow debuggers and core dumps, which expose secrets.",
+            zh: "允许调试器和 core dump（会暴露密钥）。"
+        )
+    )
+    var inspectable = false
+
+    func validate() throws {
+        guard (1...64).contains(eventLoops) else {
+            throw ValidationError(CommandPhrase.eventLoopsOutOfRange.translated)
+        }
+    }
+
+    func run() async throws {
+        // Log rotation scripts often send SIGUSR1 or SIGUSR2.
+        for ignored in [SIGPIPE, SIGUSR1, SIGUSR2] {
+            signal(ignored, SIG_IGN)
+        }
+        NIOSingletons.groupLoopCountSuggestion = eventLoops
+
+        // This comes before the first secret is read, and so before there is a log to complain to.
+        var hasFailedToForbidDumps = false
+        if !inspectable {
+            hasFailedToForbidDumps = !forbidDumps()
+        }
+
+        let configuration = try config.load()
+        let log = NodeLog(format: logFormat, node: configuration.node.id.rawValue)
+        defer { log.flush() }
+        let logger = log.makeLogger(level: logLevel)
+        if hasFailedToForbidDumps {
+            logger.log(.dumpsAllowed)
+        }
+
+        do {
+            try await serve(configuration, logger: logger)
+        } catch {
+            let message = CommandError(describing: error)?.message ?? "\(error)"
+            logger.critical("\(message)")
+            // After 78, systemd would not try again, although the address may only be late at boot.
+            throw ExitCode.failure
+        }
+    }
+
+    private func serve(_ configuration: Configuration, logger: Logger) async throws {
+        // A node that cannot serve must not take the lease or replace a token first.
+        if let failure = configuration.node.listen.bindFailure() { throw failure }
+
+        let defaultClient = try DefaultClient(for: configuration)
+
+        let descriptorLimit = Int(clinux_raise_descriptor_limit())
+        if descriptorLimit < Self.minDescriptors {
+            logger.log(.fewDescriptors(count: descriptorLimit))
+        }
+
+        let keeper = try Keeper(
+            configuration,
+            source: config,
+            defaultClient: defaultClient,
+            descriptorLimit: descriptorLimit,
+            logger: logger
+        )
+        let address = configuration.node.listen.description
+        try await keeper.run {
+            logger.log(.listening(address: address), metadata: ["version": "\(Wxkeeper.configuration.version)"])
+            Systemd.notifyReady()
+            defaultClient.printGreeting()
+        }
+    }
+
+    /// Keeps secrets out of core dumps and backtraces, and returns false if the kernel refuses.
+    private func forbidDumps() -> Bool {
+        // Swift's crash handler would log memory contents, and delay `wxkeeper release` by seconds.
+        for crash in [SIGQUIT, SIGILL, SIGTRAP, SIGABRT, SIGBUS, SIGFPE, SIGSEGV] {
+            signal(crash, SIG_DFL)
+        }
+        return clinux_forbid_dumps() == 0
+    }
+}

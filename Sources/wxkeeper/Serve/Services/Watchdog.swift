@@ -1,0 +1,19 @@
+import KeeperCore
+import KeeperNode
+import ServiceLifecycle
+
+/// Pings systemd's watchdog while the node's loop makes progress, so that systemd restarts a node that is stuck.
+struct Watchdog: Service {
+    let node: NodeService
+    let timeout: Duration
+
+    func run() async throws {
+        while true {
+            let silence = node.now - node.state.lastEventAt
+            if silence < Schedule.stuckAfter {
+                Systemd.pingWatchdog()
+            }
+            try await Task.sleep(for: timeout / 3)
+        }
+    }
+}

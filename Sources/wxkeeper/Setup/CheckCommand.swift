@@ -1,0 +1,103 @@
+import ArgumentParser
+import FoundationEssentials
+import Glibc
+import KeeperConfiguration
+import KeeperCore
+import KeeperMessages
+
+struct CheckCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "check",
+        abstract: Localized(en: "Report every mistake in a configuration.", zh: "检查配置，一次列出所有错误。").translated,
+        discussion: Localized(
+            en: "Exits with 78 for a mistake, 69 if Redis or WeChat is unreachable, and 1 if one of them refuses.",
+            zh: "退出码：78 配置有误，69 连不上 Redis 或微信，1 被 Redis 或微信拒绝。"
+        ).translated
+    )
+
+    private static let maxListedNames = 10
+
+    @OptionGroup var config: ConfigOption
+
+    @Flag(
+        help: ArgumentHelp(
+            en: "Also try the port, Redis and the AppSecrets. Tokens in use stay valid.",
+            zh: "同时实测端口、Redis 和 AppSecret，不影响正在使用的 token。"
+        )
+    )
+    var live = false
+
+    func run() async throws {
+        let configuration = try loadForService()
+        for warning in configuration.warnings {
+            Console.warn(warning.text(in: .user))
+        }
+        try Console.print(CheckPhrase.valid.translated)
+        try Console.print(summary(of: configuration).text)
+        guard live else { return }
+
+        try Console.print("")
+        let failures = try await LiveCheck(configuration: configuration).run()
+        if let exitCode = ExitCode(gravestOf: failures) { throw exitCode }
+    }
+
+    /// Root can read every file, so it also has to find out whether the node's own user can.
+    private func loadForService() throws(ConfigurationError) -> Configuration {
+        guard geteuid() == 0, let file = config.file else { return try config.load() }
+
+        let running = RunningNode.all(of: file)
+        let folder = URL(filePath: file).deletingLastPathComponent().path
+        let knownUser = running.first(where: \.canReadFile)?.user ?? SystemUser(ofPackageFolder: folder)
+        if let knownUser {
+            return try config.load(for: knownUser)
+        }
+
+        // Anybody can pose as a node, and root may run a node from another user's file. So this user is only a guess,
+        // and what it cannot open is only a warning.
+        let configuration = try config.load()
+        let likelyUser = running.first?.user ?? SystemUser(owning: file)
+        if let likelyUser, likelyUser.id != 0 {
+            warnOfMistakes(for: likelyUser)
+        }
+        return configuration
+    }
+
+    private func warnOfMistakes(for user: SystemUser) {
+        do {
+            _ = try config.load(for: user)
+        } catch {
+            for problem in error.problems {
+                Console.warn(problem.text(in: .user))
+            }
+        }
+    }
+
+    private func summary(of configuration: Configuration) -> TextTable {
+        let node = configuration.node
+        let cluster =
+            if let cluster = configuration.cluster {
+                "\(cluster.name), \(cluster.redis)"
+            } else {
+                CheckPhrase.noCluster(stateFolder: node.state).translated
+            }
+        let alarms = configuration.alarms?.format.rawValue ?? CheckPhrase.alarmsOff.translated
+
+        var table = TextTable()
+        table.add(CheckPhrase.cluster.translated, cluster)
+        table.add(CheckPhrase.node.translated, "\(node.id), \(node.advertise)")
+        table.add(CheckPhrase.apps.translated, list(configuration.apps.map(\.label)))
+        table.add(CheckPhrase.clients.translated, list(configuration.clients.map(\.id)))
+        table.add(CheckPhrase.alarms.translated, alarms)
+        return table
+    }
+
+    private func list(_ names: [String]) -> String {
+        guard !names.isEmpty else { return "-" }
+
+        var items = Array(names.prefix(Self.maxListedNames))
+        if names.count > items.count {
+            items.append("+\(names.count - items.count)")
+        }
+        return items.joined(separator: ", ")
+    }
+}

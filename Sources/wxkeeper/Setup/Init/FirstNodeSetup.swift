@@ -1,0 +1,72 @@
+import Basics
+
+/// Makes the files of a single node, or of the first node of a cluster.
+struct FirstNodeSetup {
+    let interview: Interview
+    /// The cluster's name, in case the user gives a Redis.
+    let cluster: String
+    let target: NodeFolder
+
+    /// Asks the questions, and returns the text of each file by its name.
+    func makeFiles() throws -> [String: String] {
+        let appid = try interview.askAppID()
+        let kind = try interview.askKind(of: appid)
+        let appSecret = try interview.askAppSecret()
+        let appName = try interview.askAppName()
+        let redisURL = try interview.askRedisURL()
+        let nodeLines = try interview.askNodeLines(indent: "  ")
+
+        let appKey = Secret.random()
+        let adminKey = Secret.random()
+        var files = [
+            "appsecret": appSecret,
+            NodeFolder.appKeyName: appKey.reveal(),
+            NodeFolder.adminKeyName: adminKey.reveal(),
+        ]
+
+        var sections: [[String]] = []
+        if let redisURL {
+            files["cluster-secret"] = Secret.random().reveal()
+            sections.append(clusterSection(redisURL: redisURL))
+            sections.append(["node:"] + nodeLines)
+        } else {
+            let stateFolder = target.isForService ? "/var/lib/wxkeeper" : "state"
+            sections.append(["node:"] + nodeLines + ["  state: \(stateFolder)"])
+        }
+        sections.append(appsSection(appid: appid, kind: kind, name: appName))
+        sections.append(clientsSection(appKey: appKey, adminKey: adminKey))
+
+        let paragraphs = sections.map { $0.joined(separator: "\n") }
+        files[NodeFolder.configurationName] = paragraphs.joined(separator: "\n\n")
+        return files
+    }
+
+    private func clusterSection(redisURL: String) -> [String] {
+        [
+            "cluster:",
+            "  name: \(JSON.quoted(cluster))",
+            "  redis: \(JSON.quoted(redisURL))",
+            "  secret: { file: cluster-secret }",
+        ]
+    }
+
+    private func appsSection(appid: String, kind: Interview.Kind, name: String?) -> [String] {
+        var lines = ["apps:", "  - appid: \(appid)", "    kind: \(kind.rawValue)"]
+        if kind == .wecom {
+            lines.append("    corpid: \(appid)")
+        }
+        if let name {
+            lines.append("    name: \(JSON.quoted(name))")
+        }
+        lines.append("    secret: { file: appsecret }")
+        return lines
+    }
+
+    private func clientsSection(appKey: Secret, adminKey: Secret) -> [String] {
+        [
+            "clients:",
+            appKey.clientEntry(id: "app"),
+            adminKey.clientEntry(id: "admin", rights: "read, refresh, observe, operate"),
+        ]
+    }
+}

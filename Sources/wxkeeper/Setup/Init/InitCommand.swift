@@ -1,0 +1,131 @@
+import ArgumentParser
+import Basics
+import FoundationEssentials
+import KeeperConfiguration
+import KeeperMessages
+import KeeperStore
+
+struct InitCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "init",
+        abstract: Localized(
+            en: "Write a working configuration with fresh secrets.",
+            zh: "生成可直接使用的配置文件和密钥。"
+        ).translated,
+        discussion: Localized(
+            en: "Asks for whatever the options leave open. Never overwrites a file.",
+            zh: "没有用参数指定的内容会逐项询问。不会覆盖已有文件。"
+        ).translated
+    )
+
+    @Argument(help: ArgumentHelp(en: "The folder to write to.", zh: "输出目录。"), completion: .directory)
+    var folder = "wxkeeper"
+
+    @OptionGroup var options: InitOptions
+
+    @Option(
+        help: ArgumentHelp(
+            en: "Join a cluster, given a copy of another node's folder.",
+            zh: "加入已有集群：指定从其他节点复制来的配置目录。"
+        )
+    )
+    var join: String?
+
+    func validate() throws {
+        if join != nil, options.describesAppOrRedis {
+            throw ValidationError(InitPhrase.joinWithAppOptions.translated)
+        }
+
+        let login = options.redis.flatMap(URLParts.init)?.userInfo
+        if let login, !login.contains("${") {
+            throw ValidationError(InitPhrase.passwordInOption.translated)
+        }
+    }
+
+    func run() async throws {
+        var target = NodeFolder(path: folder)
+        guard !FileManager.default.fileExists(atPath: target.configurationFile) else {
+            throw CommandError(.usage, InitPhrase.fileExists(target.configurationFile))
+        }
+
+        let interview = Interview(options: options, folder: folder)
+        let files =
+            if let join {
+                try JoiningNodeSetup(source: NodeFolder(path: join), interview: interview).makeFiles()
+            } else {
+                try FirstNodeSetup(interview: interview, cluster: options.cluster, target: target).makeFiles()
+            }
+
+        do {
+            try target.write(files)
+            let configuration = try await check(target)
+            try Console.print(nextSteps(for: configuration, in: target, files: files.keys.sorted()))
+        } catch {
+            // Otherwise the next attempt would fail, because the files exist.
+            target.removeWhatWasWritten()
+            throw error
+        }
+    }
+
+    /// Reads the new configuration as the node will, and makes sure that its cluster's name is not taken.
+    private func check(_ target: NodeFolder) async throws -> Configuration {
+        let configuration = try Configuration(file: target.configurationFile, environment: ProcessEnvironment.variables)
+        for warning in configuration.warnings {
+            Console.warn(warning.text(in: .user))
+        }
+
+        if let cluster = configuration.cluster, await isNameTaken(cluster) {
+            let conflict =
+                if join == nil {
+                    InitPhrase.didYouMeanJoin(cluster: cluster.name)
+                } else {
+                    CommandPhrase.clusterHasOtherSecret(name: cluster.name)
+                }
+            throw CommandError(.configuration, conflict)
+        }
+        return configuration
+    }
+
+    /// Whether Redis has a cluster of this name with another secret; a Redis that is not up yet only gets a warning.
+    private func isNameTaken(_ cluster: ClusterSettings) async -> Bool {
+        do {
+            return try await RedisInspection(cluster, hasMirrors: false).otherSecret != nil
+        } catch {
+            Console.warn("Redis: " + CommandError(inspection: error).message)
+            return false
+        }
+    }
+
+    private func nextSteps(for configuration: Configuration, in target: NodeFolder, files: [String]) -> String {
+        let quotedFolder = folder.shellQuoted
+        let quotedFile = target.configurationFile.shellQuoted
+        let url = configuration.node.localURL.shellQuoted
+        let isForService = target.isForService
+        let program = isForService ? "sudo wxkeeper" : "wxkeeper"
+        let start = isForService ? "sudo systemctl enable --now wxkeeper" : "wxkeeper serve --config \(quotedFile)"
+
+        var paragraphs = [
+            InitPhrase.wrote(files, to: folder).translated,
+            indented("\(program) check --live --config \(quotedFile)", start),
+        ]
+
+        if let join {
+            paragraphs.append(InitPhrase.deleteCopy(join).translated)
+        } else {
+            let readToken = "\(program) token --url \(url) --key-file \(quotedFolder)/\(NodeFolder.appKeyName)"
+            let showStatus = "\(program) status --url \(url) --key-file \(quotedFolder)/\(NodeFolder.adminKeyName)"
+            paragraphs.append(InitPhrase.purposeOfKeys.translated)
+            paragraphs.append(indented(readToken, showStatus))
+
+            if configuration.cluster != nil {
+                paragraphs.append(InitPhrase.howToAddNode.translated)
+                paragraphs.append(indented("\(program) init \(quotedFolder) --join first"))
+            }
+        }
+        return paragraphs.joined(separator: "\n\n")
+    }
+
+    private func indented(_ commands: String...) -> String {
+        commands.map { "  " + $0 }.joined(separator: "\n")
+    }
+}

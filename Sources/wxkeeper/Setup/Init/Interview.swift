@@ -1,0 +1,120 @@
+import Basics
+import FoundationEssentials
+import KeeperConfiguration
+import KeeperMessages
+
+/// The questions of `wxkeeper init`; each is asked only if no option answers it.
+struct Interview {
+    /// The values of `apps[].kind`.
+    enum Kind: String {
+        case officialAccount = "official-account"
+        case miniProgram = "mini-program"
+        case wecom
+    }
+
+    let options: InitOptions
+    let folder: String
+
+    func askAppID() throws -> String {
+        let question = Question(prompt: InitPhrase.appidPrompt, rule: InitPhrase.appidRule, option: "--appid")
+        return try question.answer(given: options.appid) { $0.isName(punctuation: "_-") }
+    }
+
+    /// Only an id that begins with `ww` settles the kind, because older corporations have ids like those of accounts.
+    func askKind(of appid: String) throws -> Kind {
+        if appid.looksLikeCorpID {
+            if let given = options.kind, Kind(rawValue: given) != .wecom {
+                throw CommandError(.usage, InitPhrase.corpIDNeedsWeCom)
+            }
+            return .wecom
+        }
+
+        let question = Question(
+            prompt: InitPhrase.kindPrompt,
+            rule: InitPhrase.kindRule,
+            option: "--kind",
+            defaultAnswer: Kind.officialAccount.rawValue
+        )
+        return try question.answer(given: options.kind, parse: Kind.init)
+    }
+
+    func askAppSecret() throws -> String {
+        let given = try options.secretFile.map { try Secret(file: $0, source: "--secret-file") }
+        let question = Question(
+            prompt: InitPhrase.secretPrompt,
+            rule: InitPhrase.secretRule,
+            option: "--secret-file",
+            isHidden: true
+        )
+        return try question.answer(given: given?.reveal()) { secret in
+            isAllowed("apps[0].secret", in: "apps: [{ secret: { env: ANSWER } }]", variables: ["ANSWER": secret])
+        }
+    }
+
+    func askAppName() throws -> String? {
+        let question = Question(
+            prompt: InitPhrase.appNamePrompt,
+            rule: InitPhrase.appNameRule,
+            option: "--name",
+            defaultAnswer: ""
+        )
+        let name = try question.answer(given: options.name) { name in
+            name.isEmpty || isAllowed("apps[0].name", in: "apps: [{ name: \(JSON.quoted(name)) }]")
+        }
+        return name.isEmpty ? nil : name
+    }
+
+    /// Nil for a single node.
+    func askRedisURL() throws -> String? {
+        // A mistake in the option is explained in more detail when the new file is read.
+        if let given = options.redis {
+            return given.isEmpty ? nil : given
+        }
+
+        let question = Question(
+            prompt: InitPhrase.redisPrompt,
+            rule: InitPhrase.redisRule,
+            option: "--redis",
+            defaultAnswer: ""
+        )
+        let url = try question.answer(given: nil) { url in
+            url.isEmpty || isAllowed("cluster.redis", in: "cluster: { redis: \(JSON.quoted(url)) }")
+        }
+        return url.isEmpty ? nil : url
+    }
+
+    /// Asks for the node's address and name, and returns them as lines of the `node:` section.
+    func askNodeLines(indent: String, takenID: String? = nil) throws -> [String] {
+        let listenQuestion = Question(
+            prompt: InitPhrase.listenPrompt,
+            rule: InitPhrase.listenRule,
+            option: "--listen",
+            defaultAnswer: "127.0.0.1:2130"
+        )
+        let listen = try listenQuestion.answer(given: options.listen) { HostPort($0)?.isConcrete == true }
+
+        let idQuestion = Question(
+            prompt: InitPhrase.nodeNamePrompt,
+            rule: InitPhrase.nodeNameRule,
+            option: "--id",
+            defaultAnswer: ProcessInfo.processInfo.hostName
+        )
+        let id = try idQuestion.answer(given: options.id) { $0.isName() && $0 != takenID }
+
+        return ["\(indent)id: \(id)", "\(indent)listen: \"\(listen)\""]
+    }
+
+    /// Whether the configuration's own rules allow what a fragment has at this key path; its other mistakes do not count.
+    private func isAllowed(
+        _ keyPath: String,
+        in yaml: String,
+        variables: [String: String] = ProcessEnvironment.variables
+    ) -> Bool {
+        do {
+            _ = try Configuration(yaml: yaml, environment: variables, folder: folder)
+            return true
+        } catch {
+            return !error.problems.contains { $0.keyPath.hasPrefix(keyPath) }
+        }
+    }
+}

@@ -1,0 +1,58 @@
+import FoundationEssentials
+import Glibc
+import KeeperConfiguration
+
+/// A folder with a node's configuration and secrets, as `wxkeeper init` lays it out.
+struct NodeFolder {
+    static let configurationName = "wxkeeper.yaml"
+    static let appKeyName = "app.key"
+    static let adminKeyName = "admin.key"
+    /// A node knows only the hashes of these keys, so it neither needs nor gets the files.
+    static let clientKeyNames = [appKeyName, adminKeyName]
+
+    let path: String
+    private var writtenPaths: [String] = []
+
+    init(path: String) {
+        self.path = path
+    }
+
+    var configurationFile: String { "\(path)/\(Self.configurationName)" }
+
+    /// Whether root is writing to the folder that the Debian package made.
+    var isForService: Bool { getuid() == 0 && SystemUser(ofPackageFolder: path) != nil }
+
+    /// Creates files, given by their relative paths and texts, that only the node's user can read.
+    mutating func write(_ files: [String: String]) throws {
+        if !FileManager.default.fileExists(atPath: path) {
+            writtenPaths.append(path)
+        }
+
+        for (name, text) in files {
+            let file = "\(path)/\(name)"
+            try PrivateFile.create(at: file, text: text)
+            writtenPaths.append(file)
+
+            if isForService, !Self.clientKeyNames.contains(name) {
+                try giveToService(name)
+            }
+        }
+    }
+
+    func removeWhatWasWritten() {
+        for written in writtenPaths.reversed() {
+            // Unlike FileManager, this leaves a folder alone if there is anything else in it.
+            // SAFETY: `remove` only reads the path.
+            unsafe remove(written)
+        }
+    }
+
+    /// The service needs the subfolders on the way to a file too.
+    private func giveToService(_ name: String) throws {
+        var current = path
+        for component in name.split(separator: "/") {
+            current += "/\(component)"
+            try FileManager.default.setAttributes([.ownerAccountName: SystemUser.serviceName], ofItemAtPath: current)
+        }
+    }
+}

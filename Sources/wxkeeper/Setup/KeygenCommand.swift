@@ -1,0 +1,30 @@
+import ArgumentParser
+import Basics
+import KeeperConfiguration
+import KeeperMessages
+
+struct KeygenCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "keygen",
+        abstract: Localized(
+            en: "Generate a client key and its configuration entry.",
+            zh: "生成客户端密钥和对应的配置。"
+        ).translated
+    )
+
+    @Option(help: ArgumentHelp(en: "The client's name.", zh: "客户端名称。"))
+    var id = "client"
+
+    @OptionGroup var output: OutputOption
+
+    func run() throws {
+        guard id.isName() else { throw CommandError(.usage, CommandPhrase.mistake(in: "--id", CommandPhrase.nameRule)) }
+
+        let key = Secret.random()
+        if output.json {
+            try Console.print(json: ["id": id, "key": key.reveal(), "sha256": key.sha256])
+        } else {
+            try Console.print(CommandPhrase.newKey(key, entry: key.clientEntry(id: id)).translated)
+        }
+    }
+}

@@ -1,0 +1,148 @@
+import Basics
+import CurlClient
+import KeeperConfiguration
+import KeeperCore
+import KeeperMessages
+import KeeperNode
+import KeeperStore
+import WeChatAPI
+
+/// Tries what a node would do at its start, without disturbing one that is running.
+struct LiveCheck {
+    private static let maxApps = 100
+    private static let nodeTimeout = Duration.seconds(5)
+    private static let weChatTimeout = Duration.seconds(10)
+
+    let configuration: Configuration
+
+    /// Prints one line for each check, and returns the failures among them.
+    func run() async throws -> [CommandError] {
+        var failures: [CommandError] = []
+        if let failure = await report("node.listen", checkPort) {
+            failures.append(failure)
+        }
+
+        if let cluster = configuration.cluster {
+            warnIfAdvertisingForeignHost()
+            if let failure = await report("Redis", { try await checkRedis(cluster) }) {
+                failures.append(failure)
+            }
+        }
+
+        return try await failures + checkApps()
+    }
+
+    /// Prints the result of one check, and returns its failure.
+    private func report(_ subject: String, _ check: () async throws -> Localized) async -> CommandError? {
+        do {
+            let success = try await check()
+            try Console.print("✓ \(subject): \(success.translated)")
+            return nil
+        } catch {
+            let failure = CommandError(describing: error) ?? CommandError(.failed, translated: "\(error)")
+            Console.error("✗ \(subject): \(failure.message)")
+            return failure
+        }
+    }
+
+    // MARK: The node
+
+    private func checkPort() async throws -> Localized {
+        let node = configuration.node
+        guard let failure = node.listen.bindFailure() else { return CheckPhrase.addressFree(node.listen) }
+        guard await isNodeRunning() else { throw failure }
+        return CheckPhrase.alreadyRunning(node.id, on: node.listen)
+    }
+
+    /// Whether the program that has the port is a node with this name.
+    private func isNodeRunning() async -> Bool {
+        let node = configuration.node
+        guard let url = try? HTTPURL(node.localURL + "/livez") else { return false }
+
+        let request = CurlRequest(url, caFile: node.peersCA)
+        let response = try? await CurlClient.shared.send(request, timeout: Self.nodeTimeout)
+        return response?.header("X-Wxkeeper-Node") == node.id.rawValue
+    }
+
+    private func warnIfAdvertisingForeignHost() {
+        guard let host = try? HTTPURL(configuration.node.advertise).address.host else { return }
+
+        // `checkPort` has already tried the host on which the node listens.
+        guard host != configuration.node.listen.host else { return }
+
+        let isOwnAddress = HostPort(host: host, port: 0).bindFailure() == nil
+        if !isOwnAddress {
+            Console.warn(CheckPhrase.advertisesForeignHost(host).translated)
+        }
+    }
+
+    // MARK: Redis
+
+    private func checkRedis(_ cluster: ClusterSettings) async throws -> Localized {
+        let hasMirrors = configuration.apps.contains { !$0.mirrors.isEmpty }
+        let redis = try await RedisInspection(cluster, hasMirrors: hasMirrors)
+        for warning in redis.warnings {
+            Console.warn(warning.sentence(in: .user))
+        }
+
+        let conflict = CheckPhrase.otherSecret(cluster: cluster.name)
+        switch redis.otherSecret {
+        case .running:
+            throw CommandError(.configuration, conflict)
+        case .stopped:
+            // This may be intended, because stopping all nodes is how the secret is changed.
+            Console.warn(conflict.translated)
+        case nil:
+            break
+        }
+        return CheckPhrase.redisWorks(address: redis.address, version: redis.version)
+    }
+
+    // MARK: WeChat
+
+    private func checkApps() async throws -> [CommandError] {
+        let weChat = WeChatAPI(try WeChatRoute(configuration))
+        var failures: [CommandError] = []
+        var uncheckedCount = configuration.apps.count
+
+        // These are values of `apps[].base-url`, where nil is WeChat. Each further app there would cost another timeout.
+        var unreachableServers: Set<String?> = []
+
+        for app in configuration.apps.prefix(Self.maxApps) where !unreachableServers.contains(app.baseURL) {
+            uncheckedCount -= 1
+            let failure = await report(app.label) { try await checkSecret(of: app, at: weChat) }
+            guard let failure else { continue }
+
+            failures.append(failure)
+            if failure.status == .unreachable {
+                unreachableServers.insert(app.baseURL)
+            }
+        }
+
+        if uncheckedCount > 0 {
+            Console.warn(CheckPhrase.appsNotChecked(count: uncheckedCount).translated)
+        }
+        return failures
+    }
+
+    /// Success cannot name the address that WeChat sees, because WeChat tells it only when it refuses it.
+    private func checkSecret(of app: App, at weChat: WeChatAPI) async throws -> Localized {
+        let isWeCom = app.tokenType == .wecom
+
+        // Even a classic app is checked with a stable token, because /cgi-bin/token would replace the one in use.
+        let outcome = await weChat.fetch(app, isWeCom ? .wecom : .stable, before: .now + Self.weChatTimeout)
+        switch outcome {
+        case .refused(let refusal):
+            throw refusal.failure
+        case .notSent(let failure), .unknown(let failure, _):
+            throw failure
+        case .issued(let token, _):
+            // WeCom checks our address only when a token is used.
+            if isWeCom {
+                let probe = await weChat.probe(app, token, before: .now + Self.weChatTimeout)
+                if case .inconclusive(let failure) = probe { throw failure }
+            }
+            return CheckPhrase.secretAccepted
+        }
+    }
+}

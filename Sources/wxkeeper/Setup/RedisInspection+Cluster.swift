@@ -1,0 +1,15 @@
+import KeeperConfiguration
+import KeeperStore
+
+extension RedisInspection {
+    /// Inspects the Redis of a configuration, for a person who is waiting.
+    init(_ cluster: ClusterSettings, hasMirrors: Bool) async throws(Failure) {
+        try await self.init(
+            cluster: cluster.name,
+            route: cluster.redis,
+            secret: cluster.secret,
+            hasMirrors: hasMirrors,
+            patience: .seconds(5)
+        )
+    }
+}

@@ -1,0 +1,40 @@
+import Basics
+import Dispatch
+
+/// Runs work that may block for ever, such as reading from a disk that hangs, on a thread of its own.
+///
+/// Such work cannot be interrupted. When the caller stops waiting, the thread is left behind and its result is dropped,
+/// so it holds up neither the cooperative pool nor the shutdown.
+enum BlockingWork {
+    /// Waits for the result of `work`, and throws only if the task is cancelled.
+    static func run<Value: Sendable>(_ work: @escaping @Sendable () -> Value) async throws -> Value {
+        let (results, continuation) = AsyncStream.makeStream(of: Value.self)
+        let job: @Sendable () -> Void = { continuation.yield(work()) }
+
+        if !startThread(job) {
+            // At the limit on processes, we borrow a thread that exists already.
+            DispatchQueue.global().async(execute: job)
+        }
+
+        for await result in results {
+            return result
+        }
+        throw CancellationError()
+    }
+
+    /// Like `run(_:)`, but returns nil after `timeout`.
+    static func run<Value: Sendable>(
+        within timeout: Duration,
+        _ work: @escaping @Sendable () -> Value
+    ) async throws -> Value? {
+        try await withThrowingTaskGroup(of: Value?.self) { group in
+            group.addTask { try await run(work) }
+            group.addTask {
+                try await Task.sleep(for: timeout)
+                return nil
+            }
+            defer { group.cancelAll() }
+            return try await group.next() ?? nil
+        }
+    }
+}

@@ -1,0 +1,21 @@
+import ArgumentParser
+import KeeperConfiguration
+import KeeperMessages
+
+struct ConfigOption: ParsableArguments {
+    @Option(
+        name: .customLong("config"),
+        help: ArgumentHelp(
+            en: "The configuration file; without it, only WXKEEPER_… variables are read.",
+            zh: "配置文件；不指定则只读取 WXKEEPER_… 环境变量。",
+            valueName: "file"
+        ),
+        completion: .file()
+    )
+    var file: String?
+
+    /// Reads the file and the variables; `user` is who will run the node, if root reads on that user's behalf.
+    func load(for user: SystemUser? = nil) throws(ConfigurationError) -> Configuration {
+        try Configuration(file: file, environment: ProcessEnvironment.variables, for: user)
+    }
+}

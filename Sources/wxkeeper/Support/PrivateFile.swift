@@ -1,0 +1,37 @@
+import Basics
+import FoundationEssentials
+import Glibc
+
+/// Files that only their owner can read.
+enum PrivateFile {
+    /// Creates a file and its folder, and ends the text with a line break.
+    ///
+    /// The file appears complete or not at all, and never replaces another: it is written under a name of its own and
+    /// then linked, which fails if the path is taken.
+    static func create(at path: String, text: String) throws(CommandError) {
+        // If this fails, `open` says why.
+        try? FileManager.default.createDirectory(
+            at: URL(filePath: path).deletingLastPathComponent(),
+            withIntermediateDirectories: true,
+            attributes: [.posixPermissions: 0o700]
+        )
+
+        // SAFETY: The system calls here only read the paths, and keep no pointer to them.
+        let draft = "\(path).\(Crypto.randomBytes(4).hex)"
+        let descriptor = unsafe open(draft, O_WRONLY | O_CREAT | O_EXCL, 0o600)
+        guard descriptor >= 0 else { throw .cannotWrite(path) }
+        defer {
+            close(descriptor)
+            unsafe unlink(draft)
+        }
+
+        guard Console.write(text + "\n", to: descriptor) else { throw .cannotWrite(path) }
+        guard fsync(descriptor) == 0 else { throw .cannotWrite(path) }
+
+        if unsafe link(draft, path) == 0 { return }
+        guard errno != EEXIST else { throw .cannotWrite(path) }
+
+        // Some shared volumes have no hard links.
+        guard unsafe rename(draft, path) == 0 else { throw .cannotWrite(path) }
+    }
+}

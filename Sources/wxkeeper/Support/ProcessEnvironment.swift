@@ -1,0 +1,12 @@
+import FoundationEssentials
+
+/// The environment variables as they were at the start.
+enum ProcessEnvironment {
+    static let variables = ProcessInfo.processInfo.environment
+
+    /// An empty variable counts as unset.
+    static func value(of name: String) -> String? {
+        guard let value = variables[name], !value.isEmpty else { return nil }
+        return value
+    }
+}

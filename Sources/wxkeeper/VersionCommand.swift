@@ -1,0 +1,21 @@
+import ArgumentParser
+import Basics
+import KeeperMessages
+
+struct VersionCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "version",
+        abstract: Localized(en: "Print the version and the commit.", zh: "显示版本号和提交号。").translated
+    )
+
+    @OptionGroup var output: OutputOption
+
+    func run() throws {
+        let version = Wxkeeper.configuration.version
+        if output.json {
+            try Console.print(json: ["wxkeeper": version, "commit": Commit.id])
+        } else {
+            try Console.print("wxkeeper \(version)\ncommit \(Commit.id)")
+        }
+    }
+}

@@ -1,0 +1,157 @@
+import TestSupport
+import Testing
+import WeChatSimulator
+
+@Suite(.serialized) struct CheckTests {
+    private let liveCheck = "wxkeeper check --live --config a.yaml"
+
+    @Test(arguments: ["check", "serve"]) func mistakesAreReportedWithTheirLines(command: String) async throws {
+        try await Machine.with { machine in
+            try machine.configure(app: "api: new", "clinets: []")
+
+            let result = try await machine.run("wxkeeper \(command) --config a.yaml")
+
+            #expect(result.ending == .exited(78))
+            #expect(result.errors.contains("a.yaml:3"))
+            #expect(result.errors.contains("a.yaml:4"))
+        }
+    }
+
+    @Test func mistakesAreReportedInTheLanguageOfTheLocale() async throws {
+        try await Machine.with { machine in
+            try machine.configure("clients：[]")
+
+            let result = try await machine.run("LANG=zh_CN.UTF-8 \(liveCheck)")
+
+            #expect(result.errors.contains("全角"))
+        }
+    }
+
+    @Test func liveNamesEachAppThatWeChatRefuses() async throws {
+        try await Machine.with { machine in
+            machine.wechat.put(SimulatedApp(id: appid, secret: "another-secret"))
+            machine.wechat.put(SimulatedApp(id: "wxlisted", secret: appSecret, allowList: ["192.0.2.1"]))
+            let furtherApps = """
+                  - { appid: wxunknown, secret: { value: \(appSecret) } }
+                  - { appid: wxlisted, secret: { value: \(appSecret) } }
+                """
+            try machine.configure(furtherApps)
+
+            let result = try await machine.run(liveCheck)
+
+            #expect(result.ending == .exited(1))
+            #expect(result.errors.contains(/商城 \(wx.*40125/))
+            #expect(result.errors.contains(/wxunknown.*40013/))
+            #expect(result.errors.contains(/wxlisted.*127\.0\.0\.1.*40164/))
+            #expect(!result.errors.contains(appSecret))
+        }
+    }
+
+    @Test func liveFindsWrongAddresses() async throws {
+        try await Machine.with { machine in
+            try machine.configure()
+
+            let taken = try await machine.run("WXKEEPER_LISTEN=127.0.0.1:\(machine.wechat.port) \(liveCheck)")
+            #expect(taken.ending == .exited(78))
+            #expect(taken.errors.contains("already in use"))
+
+            let foreign = try await machine.run("WXKEEPER_LISTEN=192.0.2.77:2130 \(liveCheck)")
+            #expect(foreign.ending == .exited(78))
+            #expect(foreign.errors.contains("not an address of this machine"))
+
+            let noWeChat = try await machine.run("WXKEEPER_WECHAT_BASE_URL=http://\(machine.address) \(liveCheck)")
+            #expect(noWeChat.ending == .exited(69))
+            #expect(noWeChat.errors.contains("WeChat"))
+        }
+    }
+
+    // MARK: Redis
+
+    private static let neededCommands = [
+        "TIME", "ZREM", "ZREMRANGEBYSCORE", "LSET", "UNLINK", "EVAL", "EVALSHA", "SET",
+    ]
+
+    @Test(arguments: neededCommands) func liveNamesACommandThatRedisHasRenamed(command: String) async throws {
+        let arguments = ["--rename-command", command, "HIDDEN"]
+        try await expectFailure(naming: command, redisArguments: arguments, reply: /said: ERR [Uu]nknown/)
+    }
+
+    @Test(arguments: neededCommands) func liveNamesACommandThatRedisDenies(command: String) async throws {
+        let arguments = ["--user", "default", "on", "nopass", "~*", "&*", "+@all", "-\(command)"]
+        try await expectFailure(naming: command, redisArguments: arguments, reply: /said: (?:NOPERM|ERR)/)
+    }
+
+    private func expectFailure(naming command: String, redisArguments: [String], reply: Regex<Substring>) async throws {
+        try await Machine.with { machine in
+            let redis = try await RedisServer(redisArguments, in: machine.sandbox)
+            try machine.configure(app: "publish: [seed]", clusterSection(redis))
+
+            let result = try await machine.run(liveCheck)
+
+            let summary = result.errors.prefix { $0 != ";" }
+            #expect(result.ending == .exited(1))
+            #expect(summary.contains(command), "\(result.errors)")
+            #expect(result.errors.contains(reply), "\(result.errors)")
+            #expect(try await redis.run("KEYS", "*") == "")
+        }
+    }
+
+    @Test(arguments: [
+        ("ERR This Redis command is not allowed from script", "in Lua scripts too"),
+        ("ERR command 'TIME' not support for your account", "needs (TIME)"),
+        ("ERR bad lua script for redis cluster", "single server or Sentinel"),
+        ("ERR 4711: ask the vendor", "must allow Lua scripts"),
+    ])
+    func liveShowsWhatAManagedRedisSays(reply: String, advice: String) async throws {
+        try await Machine.with { machine in
+            let port = try machine.sandbox.port()
+            let script = """
+                import socket
+                server = socket.create_server(("127.0.0.1", \(port)))
+                print("bound")
+                while True:
+                    with server.accept()[0] as connection:
+                        while request := connection.recv(99999):
+                            connection.send(b"-\(reply)\\r\\n" if b"EVAL" in request else b"+OK\\r\\n")
+                """
+            try machine.sandbox.write(script, to: "proxy.py")
+            try await machine.start("python3 -u proxy.py").waitFor("bound")
+            try machine.configure("cluster: { redis: 'redis://127.0.0.1:\(port)', secret: { value: \(clientKey) } }")
+
+            let errors = try await machine.run(liveCheck).errors
+
+            #expect(errors.contains("Redis said: \(reply)"))
+            #expect(errors.contains(advice))
+        }
+    }
+
+    @Test func liveNeverShowsAPasswordThatRedisQuotes() async throws {
+        try await Machine.with { machine in
+            let redis = try await RedisServer(["--rename-command", "AUTH", "HIDDEN"], in: machine.sandbox)
+            try machine.configure(clusterSection(redis).replacing("redis://", with: "redis://:hunter22@"))
+
+            let errors = try await machine.run(liveCheck).errors
+
+            #expect(errors.contains("Redis said: ERR unknown command"))
+            #expect(!errors.contains("hunter22"))
+        }
+    }
+
+    @Test func liveLeavesARunningClusterAloneAndNoticesAnotherSecret() async throws {
+        try await Machine.with { machine in
+            let redis = try await RedisServer(in: machine.sandbox)
+            try machine.configure(app: "api: classic", clusterSection(redis))
+            try await machine.serve()
+            let rotations = machine.wechat.calls.count(where: \.isRotating)
+
+            try await machine.run(liveCheck).checked()
+            try machine.configure(clusterSection(redis, secret: "not-the-secret-of-this-cluster"))
+            let result = try await machine.run(liveCheck)
+
+            #expect(result.ending == .exited(78))
+            #expect(result.errors.contains("another secret"))
+            #expect(machine.wechat.calls.count(where: \.isRotating) == rotations)
+            #expect(try await redis.run("KEYS", "*check*") == "")
+        }
+    }
+}

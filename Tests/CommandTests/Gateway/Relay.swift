@@ -1,0 +1,79 @@
+import TestSupport
+import Testing
+
+/// A running node in front of a `ScriptedWeChat`.
+struct Relay {
+    struct ParkedUploads {
+        /// The size of the node's temporary files while the uploads stood still.
+        let spooledBytes: Int
+        let answeredCount: Int
+    }
+
+    static let clients = "clients: [{ id: bot, key: { value: \(clientKey) }, apps: all, can: [call, observe] }]\n"
+
+    let machine: Machine
+    let wechat: ScriptedWeChat
+    let node: Child
+
+    /// For other commands that should reach the same WeChat.
+    var variables: String { "WXKEEPER_WECHAT_BASE_URL=\(wechat.url)" }
+
+    /// `keys` go into the `wechat` section, and `launcher` is a command that replaces itself with its arguments.
+    static func with(
+        wechat keys: String = "",
+        launcher: String = "",
+        _ body: (Relay) async throws -> Void
+    ) async throws {
+        try await Machine.with { machine in
+            let wechat = try await ScriptedWeChat(in: machine.sandbox)
+            try machine.configure(clients + "wechat: { watch: 0s, \(keys) }")
+            let node = try await machine.serve(
+                "WXKEEPER_WECHAT_BASE_URL=\(wechat.url) \(launcher) wxkeeper serve --inspectable --config a.yaml"
+            )
+            try await body(Relay(machine: machine, wechat: wechat, node: node))
+        }
+    }
+
+    /// The head and the body of a node's answer; `more` continues curl's command line.
+    func read(_ target: String, _ more: String = "") async throws -> String {
+        let curl = "curl -si -H Expect: -H 'Authorization: Bearer \(clientKey)'"
+        return try await machine.run("\(curl) '\(machine.address)\(target)' \(more)").output
+    }
+
+    func call(_ name: String, _ more: String = "") async throws -> String {
+        try await read("/cgi-bin/media/\(name)", more)
+    }
+
+    /// Posts more than the buffers between caller and WeChat can hold.
+    func upload(_ name: String) async throws -> String {
+        try await machine.run("truncate -s 60M video")
+        return try await call(name, "--data-binary @video")
+    }
+
+    /// Stops uploads of 19 MB just before their end, adds up the node's temporary files, and then lets them finish.
+    func parkUploads(_ count: Int, seconds: Int = 2) async throws -> ParkedUploads {
+        try wechat.answer("upload", "{}")
+        let script = """
+            import glob, http.client, os, time
+            uploads = [http.client.HTTPConnection("\(machine.address)") for _ in range(\(count))]
+            for upload in uploads:
+                upload.putrequest("POST", "/cgi-bin/media/upload?access_token=\(clientKey)")
+                upload.putheader("Content-Length", (19 << 20) + 1)
+                upload.endheaders(bytes(19 << 20))
+            time.sleep(\(seconds))
+            files = [file for file in glob.glob("/proc/\(node.processID)/fd/*") if os.path.isfile(file)]
+            print(sum(os.stat(file).st_size for file in files if os.stat(file).st_nlink == 0))
+            for upload in uploads: upload.send(b"x")
+            print(sum(upload.getresponse().read() == b"{}" for upload in uploads))
+            """
+        let numbers = try await Finished(running: "python3", ["-c", script]).checked().split(separator: "\n")
+        return try ParkedUploads(spooledBytes: #require(Int(numbers[0])), answeredCount: #require(Int(numbers[1])))
+    }
+
+    /// The processor time that the node has used.
+    func processorSeconds() async throws -> Double {
+        // Fields 14 and 15 are the user and system times, in hundredths of a second; see proc(5).
+        let ticks = try await machine.run("awk '{ printf $14 + $15 }' /proc/\(node.processID)/stat").checked()
+        return try #require(Double(ticks)) / 100
+    }
+}

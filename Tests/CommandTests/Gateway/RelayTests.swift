@@ -1,0 +1,226 @@
+import FoundationEssentials
+import TestSupport
+import Testing
+import WeChatSimulator
+
+/// What the built program makes of WeChat's answers, however odd, slow or hostile they are.
+@Suite(.serialized) struct RelayTests {
+    private static let refusal = #"{"errcode":40164,"errmsg":"203.0.113.66 rid: http://x.example/012345678"}"#
+    private static let fileHeaders = [
+        ["Content-Type: application/json", #"Content-disposition: attachment; filename="a.json""#],
+        ["Content-Type: text/plain", "Content-Disposition: attachment"],
+        ["Content-Type: application/octet-stream"],
+    ]
+
+    // MARK: The head
+
+    @Test func aHeaderThatLooksLikeAStatusLineChangesNothing() async throws {
+        try await Relay.with { relay in
+            let body = String(repeating: "x", count: 700_000)
+            for line in ["HTTP/1.1 -12: x", "HTTP/1.1 404: x", "HTTP/: x"] {
+                try relay.wechat.answer("get", headers: ["X-Before: kept", line], body)
+                let answer = try await relay.call("get")
+
+                #expect(answer.hasPrefix("HTTP/1.1 200 OK\r\n"))
+                #expect(answer.hasSuffix("\r\n\r\n" + body))
+                #expect(answer.prefix(1000).contains("X-Before: kept"))
+            }
+        }
+    }
+
+    @Test func aHeadThatCannotBePassedOnIsNoAnswer() async throws {
+        try await Relay.with { relay in
+            let switching = "HTTP/1.1 101 Switching Protocols\r\n\r\n" + String(repeating: "x", count: 100_000)
+            let crowded = "HTTP/1.1 200 OK\r\n" + String(repeating: "a:\n", count: 5000) + "\r\n{}"
+            for reply in [switching, crowded] {
+                try relay.wechat.answer("get", bytes: Array(reply.utf8))
+                let status = try await relay.call("get").prefix(12)
+                #expect(status == "HTTP/1.1 504")
+            }
+        }
+    }
+
+    @Test func reasonAndHeadersArriveAsTheyWereSent() async throws {
+        try await Relay.with { relay in
+            let nameInGBK: [UInt8] = [0xCE, 0xC4, 0xBC, 0xFE]
+            let early = "HTTP/1.1 103 Early Hints\r\nX-Early: 1\r\n\r\n"
+            let lines = "HTTP/1.1 403 Not Today\r\nX-Empty:\r\nx-twice: 1\r\nx-twice: 2\r\nX-Wxkeeper-Node: z\r\n"
+            let head = Array("\(early)\(lines)X-Name: ".utf8) + nameInGBK
+            try relay.wechat.answer("get", bytes: head + Array("\r\nContent-Length: 2\r\n\r\nno".utf8))
+            let answer = try await relay.call("get")
+
+            #expect(answer.hasPrefix("HTTP/1.1 403 Not Today\r\n"))
+            #expect(answer.contains("X-Empty: \r\nx-twice: 1\r\nx-twice: 2\r\nX-Name: %CE%C4%BC%FE\r\n"))
+            #expect(!answer.contains("X-Early"))
+            #expect(!answer.contains("X-Wxkeeper-Node: z"))
+        }
+    }
+
+    // MARK: Combining marks
+
+    @Test func combiningMarksInADownloadCostLittle() async throws {
+        try await Relay.with { relay in
+            try relay.wechat.answer("get", #"{"a\#(hostileMarks)":1}"#)
+            let before = try await relay.processorSeconds()
+            for _ in 1...3 {
+                _ = try await relay.call("get")
+            }
+            #expect(try await relay.processorSeconds() - before < 1.5)
+        }
+    }
+
+    @Test func combiningMarksInATokenReplyCostLittle() async throws {
+        try await Relay.with { relay in
+            let key = "a" + hostileMarks
+            try relay.wechat.answer("stable_token", #"{"\#(key)":1,"access_token":"second","expires_in":7200}"#)
+            let check = try await relay.machine.run(
+                "\(relay.variables) prlimit --cpu=3 wxkeeper check --live --config a.yaml"
+            )
+
+            #expect(check.ending == .exited(0))
+        }
+    }
+
+    @Test func combiningMarksFromWhatIsNoNodeCostTheCommandsLittle() async throws {
+        try await Relay.with { relay in
+            try relay.wechat.answer("token", #"{"a\#(hostileMarks)":1}"#)
+            let token = try await relay.machine.run(
+                "WXKEEPER_KEY=\(clientKey) prlimit --cpu=3 wxkeeper token --url \(relay.wechat.url)"
+            )
+
+            #expect(token.errors.contains("unexpected response"))
+        }
+    }
+
+    // MARK: Content and control
+
+    @Test(arguments: fileHeaders) func aFileThatLooksLikeAnErrorIsOnlyPassedOn(headers: [String]) async throws {
+        try await Relay.with { relay in
+            for file in [Self.refusal, #"{"errcode":40001}"#] {
+                try relay.wechat.answer("get", headers: headers, file)
+                #expect(try await relay.call("get").hasSuffix(file))
+            }
+            #expect(relay.wechat.calls(of: "get") == 2)
+            #expect(relay.wechat.calls(of: "get_api_domain_ip") == 0)
+            #expect(try await !relay.read("/status").contains("203.0.113.66"))
+            #expect(try await relay.read("/metrics").contains(#"path="/cgi-bin/media/get",errcode="0"} 2"#))
+        }
+    }
+
+    @Test func aFileDoesNotClearAnAlarmAndTheAlarmHasNoLink() async throws {
+        try await Relay.with { relay in
+            try relay.wechat.answer("list", headers: ["Content-Type: text/plain"], Self.refusal)
+            _ = try await relay.call("list")
+            #expect(try await !relay.read("/status").contains("x.example"))
+            try relay.wechat.answer("list", headers: Self.fileHeaders[0], #"{"errcode":0}"#)
+            _ = try await relay.call("list")
+            #expect(try await relay.read("/status").contains("203.0.113.66"))
+        }
+    }
+
+    @Test func onlyThePlainWordsOfAnUnknownErrorReachOperators() async throws {
+        try await Relay.with { relay in
+            let errmsg = "odd fault, see http://x.example/ x.example <@all> [a](b) now."
+            try relay.wechat.answer("stable_token", #"{"errcode":12345,"errmsg":"\#(errmsg)"}"#)
+            let check = try await relay.machine.run("\(relay.variables) wxkeeper check --live --config a.yaml")
+
+            #expect(check.errors.contains("odd fault see now (errcode 12345)"))
+        }
+    }
+
+    // MARK: The spool
+
+    @Test func parkedUploadsShareOneLimitAndAllGoThrough() async throws {
+        try await Relay.with { relay in
+            let uploads = try await relay.parkUploads(8)
+
+            #expect((40 << 20...100 << 20).contains(uploads.spooledBytes))
+            #expect(uploads.answeredCount == 8)
+            try await relay.node.waitFor("gateway.spool-full")
+        }
+    }
+
+    @Test(.enabled { await canUnshare() }) func uploadsLeaveRoomOnASmallDisk() async throws {
+        let mount = #"mkdir disk && mount -t tmpfs -o size=30m none disk && TMPDIR=disk exec "$@""#
+        try await Relay.with(launcher: "unshare -Urm sh -c '\(mount)' sh") { relay in
+            let uploads = try await relay.parkUploads(1)
+
+            #expect(uploads.spooledBytes == 0)
+            #expect(uploads.answeredCount == 1)
+        }
+    }
+
+    // MARK: Time
+
+    @Test(arguments: ["mute=20", "deaf=20"])
+    func aSilentWeChatGets504AfterTheCallTimeout(silence: String) async throws {
+        try await Relay.with(wechat: "call-timeout: 1s") { relay in
+            try relay.wechat.answer("upload", "{}")
+            let answer = try await relay.upload("upload?\(silence)")
+
+            #expect(answer.hasPrefix("HTTP/1.1 504"))
+            #expect(answer.contains("silent for 1s"))
+        }
+    }
+
+    @Test func aCallerThatIsSlowDoesNotUseUpTheCallTimeout() async throws {
+        try await Relay.with(wechat: "call-timeout: 2s") { relay in
+            try relay.wechat.answer("upload", "{}")
+            #expect(try await relay.parkUploads(1, seconds: 4).answeredCount == 1)
+        }
+    }
+
+    @Test(.enabled(if: isLongRun)) func byDefaultCallsOutlastFortySecondsOfSilenceAndAShutdown() async throws {
+        try await Relay.with { relay in
+            try relay.wechat.answer("upload", "{}")
+            async let mute = relay.upload("upload?mute=40")
+            async let deaf = relay.upload("upload?deaf=40")
+            try await eventually("both calls") { relay.wechat.calls(of: "upload") == 2 }
+            relay.node.send(.terminate)
+            let answers = try await [mute, deaf]
+            #expect(answers.allSatisfy { $0.hasSuffix("\r\n\r\n{}") }, "\(answers)")
+        }
+    }
+
+    // MARK: A server of the app's own
+
+    @Test func anAppWithItsOwnServerIsServedThereAndFollowsAReload() async throws {
+        try await Machine.with { machine in
+            let first = try await ScriptedWeChat(in: machine.sandbox)
+            let second = try await ScriptedWeChat(in: machine.sandbox)
+            let send = "curl -s '\(machine.address)/cgi-bin/message/send?from_appid=hr&access_token=\(clientKey)'"
+            try configureWeComApp(on: machine, at: first)
+            try await machine.run("wxkeeper check --live --config a.yaml").checked()
+            #expect(first.calls(of: "get_api_domain_ip") == 1)
+            let node = try await machine.serve()
+            try await machine.run(send)
+            #expect(first.calls(of: "send") == 1)
+
+            try configureWeComApp(on: machine, at: second)
+            node.send(.hangUp)
+            try await node.waitFor("code=reloaded")
+            try await machine.run(send)
+            #expect(second.calls(of: "send") == 1)
+            #expect(machine.wechat.token(of: appid) != nil)
+        }
+    }
+
+    private func configureWeComApp(on machine: Machine, at server: ScriptedWeChat) throws {
+        try server.answer("gettoken", #"{"errcode":0,"access_token":"private-token","expires_in":7200}"#)
+        try server.answer("send", #"{"errcode":0}"#)
+        let wecom = "kind: wecom, corpid: ww1, secret: { value: \(appSecret) }, base-url: '\(server.url)/'"
+        try machine.configure("  - { appid: hr, \(wecom) }\n" + Relay.clients)
+    }
+
+    @Test func aPrivateServerIsCheckedWithoutTheProxyEvenIfWeChatIsUnreachable() async throws {
+        try await Machine.with { machine in
+            let own = try await ScriptedWeChat(in: machine.sandbox)
+            let app = "  - { appid: own, secret: { value: \(appSecret) }, base-url: '\(own.url)' }\n"
+            try machine.configure(app + "wechat: { proxy: 'http://127.0.0.1:1' }")
+            let check = try await machine.run("wxkeeper check --live --config a.yaml")
+
+            #expect(check.ending == .exited(69))
+            #expect(check.output.contains("✓ own"))
+        }
+    }
+}

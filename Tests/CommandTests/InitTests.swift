@@ -1,0 +1,109 @@
+import TestSupport
+import Testing
+import WeChatSimulator
+
+@Suite(.serialized) struct InitTests {
+    private let initialize = "echo \(appSecret) | wxkeeper init --appid \(appid) --secret-file -"
+
+    @Test func thePrintedCommandsWorkAndNothingIsOverwritten() async throws {
+        try await Machine.with { machine in
+            let printed = try await machine.run("\(initialize) --listen \(machine.address) 'my node'").checked()
+            #expect(try await machine.run("stat -c %a my*/* | uniq").output == "600\n")
+            #expect(try await machine.run("\(initialize) 'my node'").ending == .exited(64))
+
+            let commands = printed.matches(of: /\n  (?<command>wxkeeper .*)/).map { String($0.command) }
+            #expect(commands.count == 4)
+            for command in commands {
+                if command.contains("serve") {
+                    try await machine.serve(command)
+                } else {
+                    try await machine.run(command).checked()
+                }
+            }
+        }
+    }
+
+    @Test(arguments: [("ww0123456789abcdef", ""), ("wx0f0f0f0f0f0f0f0f", "--kind wecom")])
+    func aCorpIDGivesAWeComApplicationThatWorks(corpid: String, option: String) async throws {
+        try await Machine.with { machine in
+            machine.wechat.put(SimulatedApp(id: "hr", secret: appSecret, corporation: corpid))
+            let options = "--appid \(corpid) \(option) --secret-file - --listen \(machine.address)"
+
+            try await machine.run("echo \(appSecret) | wxkeeper init a \(options)").checked()
+
+            #expect(try await machine.run("wxkeeper check --live --config a/wxkeeper.yaml").ending == .exited(0))
+        }
+    }
+
+    @Test func aMiniProgramIsWrittenAsOne() async throws {
+        try await Machine.with { machine in
+            try await machine.run("\(initialize) a --kind mini-program").checked()
+
+            #expect(try await machine.run("cat a/wxkeeper.yaml").output.contains("kind: mini-program"))
+        }
+    }
+
+    @Test func aCorpIDIsNeverTakenForAnotherKind() async throws {
+        try await Machine.with { machine in
+            let variables = "WXKEEPER_APPID=ww0123456789abcdef WXKEEPER_APPSECRET=\(appSecret)"
+
+            let withOption = try await machine.run("wxkeeper init b --appid ww1 --kind mini-program")
+            let withVariables = try await machine.run("\(variables) wxkeeper check")
+
+            #expect(withOption.errors.contains("use wecom"))
+            #expect(withVariables.errors.contains("kind: wecom"))
+        }
+    }
+
+    @Test func aBadAnswerIsAskedForAgainAtOnce() async throws {
+        try await Machine.with { machine in
+            let script = """
+                import os, pty
+                child, terminal = pty.fork()
+                if child == 0: os.execlp("wxkeeper", "wxkeeper", "init", "--id", "a", "--listen", "\(machine.address)")
+                questions = [
+                    ("AppID", "wx.1", "wx1"),
+                    ("Kind", "game", "mini-program"),
+                    ("AppSecret", "short", "\(appSecret)"),
+                    ("App name", "x" * 65, "shop"),
+                    ("Redis URL", "http://a", ""),
+                ]
+                for prompt, bad_answer, good_answer in questions:
+                    for answer in (bad_answer, good_answer):
+                        shown = b""
+                        while not shown.endswith(b": "): shown += os.read(terminal, 1)
+                        assert prompt.encode() in shown, shown
+                        os.write(terminal, answer.encode() + b"\\n")
+                assert os.wait()[1] == 0
+                """
+            try await machine.run("python3 -c '\(script)'").checked()
+        }
+    }
+
+    @Test func aSecondNodeIsToldToJoinAndCanThenTakeOver() async throws {
+        try await Machine.with { machine in
+            let redis = try await RedisServer(in: machine.sandbox)
+            try await machine.run("\(initialize) a --id a --listen \(machine.address) --redis \(redis.url)").checked()
+            try await machine.serve("wxkeeper serve --config a/wxkeeper.yaml")
+
+            let withoutJoin = try await machine.run("\(initialize) b --redis \(redis.url)")
+            let hint = "Redis already has a cluster `prod` with another secret. Did you mean --join?"
+            #expect(withoutJoin.errors.contains(hint))
+
+            let withTakenName = try await machine.run("wxkeeper init b --join a --id a")
+            #expect(withTakenName.ending == .exited(64))
+
+            let port = try machine.sandbox.port()
+            try await machine.run("wxkeeper init b --join a --id b --listen 127.0.0.1:\(port)").checked()
+            #expect(try await machine.run("ls b").output == "appsecret\ncluster-secret\nwxkeeper.yaml\n")
+
+            // Either node may lead by now, and the leader refuses until it has seen the other.
+            try await machine.serve("wxkeeper serve --config b/wxkeeper.yaml", on: port)
+            let stepDown = "wxkeeper step-down --key-file a/admin.key"
+            try await machine.waitUntil(
+                "\(stepDown) || \(stepDown) --url http://127.0.0.1:\(port)",
+                prints: "took over"
+            )
+        }
+    }
+}

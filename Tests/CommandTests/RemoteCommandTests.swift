@@ -1,0 +1,91 @@
+import TestSupport
+import Testing
+import WeChatSimulator
+
+@Suite(.serialized) struct RemoteCommandTests {
+    @Test func tokenAndTicketPrintWhatTheNodeServes() async throws {
+        try await Machine.with { machine in
+            try machine.configure(app: "tickets: [jsapi]")
+            try await machine.serve()
+            let token = try #require(machine.wechat.token(of: appid))
+
+            #expect(try await machine.run("wxkeeper token \(appid)").output == token + "\n")
+            #expect(try await machine.run("wxkeeper token --json").output.contains(#""access_token":"\#(token)""#))
+            #expect(try await machine.run("wxkeeper token >/dev/full").ending == .exited(1))
+            try await eventually("the ticket is printed") {
+                let line = try await machine.run("wxkeeper ticket \(appid)").output
+                return machine.wechat.isAlive(String(line.dropLast()))
+            }
+        }
+    }
+
+    @Test(arguments: ["status", "history"]) func theTablesNameTheApp(command: String) async throws {
+        try await Machine.with { machine in
+            try machine.configure()
+            try await machine.serve()
+
+            try await eventually("\(command) names the app") {
+                try await machine.run("wxkeeper \(command)").checked().contains("商城 (\(appid))")
+            }
+        }
+    }
+
+    @Test func refreshReplacesTheTokenUnlessItOnlyReportsAnOlderOne() async throws {
+        try await Machine.with { machine in
+            try machine.configure()
+            try await machine.serve()
+            let token = try #require(machine.wechat.token(of: appid))
+
+            try await machine.run("echo an-older-token | wxkeeper refresh \(appid) --stale -").checked()
+            #expect(machine.wechat.token(of: appid) == token)
+
+            try await eventually("the forced refresh is carried out", every: .milliseconds(500)) {
+                try await machine.run("wxkeeper refresh \(appid)").output.contains(/new(er)? token/)
+            }
+            #expect(machine.wechat.token(of: appid) != token)
+        }
+    }
+
+    @Test func refreshSaysSoWhenWeComReturnsTheSameToken() async throws {
+        try await Machine.with { machine in
+            machine.wechat.put(SimulatedApp(id: appid, secret: appSecret, corporation: "ww1"))
+            try machine.configure(app: "kind: wecom, corpid: ww1")
+            try await machine.serve()
+
+            let output = try await machine.run("wxkeeper refresh \(appid)").checked()
+
+            #expect(output.hasPrefix("WeChat returned the same token"))
+        }
+    }
+
+    @Test func statusBeginsWithTheProblemInTheLanguageOfTheLocale() async throws {
+        try await Machine.with { machine in
+            machine.wechat.put(SimulatedApp(id: appid, secret: "another-secret"))
+            try machine.configure()
+            try await machine.start()
+            let statusInChinese = "LANG=zh_CN.UTF-8 wxkeeper status"
+            try await machine.waitUntil(statusInChinese, prints: "（errcode 40125")
+
+            let chinese = try await machine.run(statusInChinese).output
+            let english = try await machine.run("LC_ALL=C \(statusInChinese)").output
+
+            #expect(chinese.hasPrefix("故障："))
+            #expect(chinese.contains("处理方法："))
+            #expect(english.hasPrefix("PROBLEM"))
+        }
+    }
+
+    @Test func statusCallsNoNodeAFollowerWhileRedisIsAway() async throws {
+        try await Machine.with { machine in
+            let redis = try await RedisServer(in: machine.sandbox)
+            try machine.configure(clusterSection(redis) + observerSection)
+            try await machine.serve()
+            let status = "WXKEEPER_KEY=\(clientKey) wxkeeper status"
+            try await machine.waitUntil(status, prints: "\na     leader")
+
+            await redis.stop()
+
+            try await machine.waitUntil(status, prints: "\na     unknown")
+        }
+    }
+}

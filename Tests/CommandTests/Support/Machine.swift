@@ -1,0 +1,106 @@
+import TestSupport
+import WeChatSimulator
+
+let appid = "wx0123456789abcdef"
+let appSecret = "0123456789abcdef-simulated-secret"
+let clientKey = "a-client-key-for-the-command-tests"
+
+let clientSection = "clients: [{ id: ops, key: { value: \(clientKey) }, apps: all, can: [read, operate] }]\n"
+let observerSection = "clients: [{ id: ops, key: { value: \(clientKey) }, apps: all, can: [observe] }]\n"
+
+func clusterSection(_ redis: RedisServer, secret: String = "the-secret-of-this-cluster") -> String {
+    "cluster: { name: prod, redis: '\(redis.url)', secret: { value: \(secret) } }\n"
+}
+
+/// Whether this user may create the namespaces in which a process is PID 1.
+func canUnshare() async -> Bool {
+    let result = try? await Finished(running: "unshare", ["-Urpf", "true"])
+    return result?.ending == .exited(0)
+}
+
+/// A fresh home folder, a free port and a simulated WeChat with one app.
+struct Machine {
+    let sandbox: Sandbox
+    let wechat: SimulatorServer
+    let port: Int
+
+    static func with(_ body: (Machine) async throws -> Void) async throws {
+        try await SimulatorServer.run(apps: [SimulatedApp(id: appid, secret: appSecret)]) { wechat in
+            try await Sandbox.with { sandbox in
+                try await body(Machine(sandbox: sandbox, wechat: wechat, port: sandbox.port()))
+            }
+        }
+    }
+
+    var address: String { "127.0.0.1:\(port)" }
+
+    var environment: [String: String] {
+        ["HOME": sandbox.path, "WXKEEPER_WECHAT_BASE_URL": wechat.url, "WXKEEPER_URL": "http://\(address)"]
+    }
+
+    /// Runs a shell command in the home folder.
+    @discardableResult
+    func run(_ command: String) async throws -> Finished {
+        try await Finished(running: "sh", ["-c", command], environment: environment, in: sandbox.path)
+    }
+
+    /// Repeats a shell command until its output contains `text`.
+    func waitUntil(_ command: String, prints text: String) async throws {
+        var output = ""
+        try await eventually("`\(command)` prints \"\(text)\", and not:\n\(output)", every: .milliseconds(500)) {
+            output = try await run(command).output
+            return output.contains(text)
+        }
+    }
+
+    /// Starts a shell command in the home folder; it may begin with variables.
+    @discardableResult
+    func start(_ command: String = "wxkeeper serve --config a.yaml") async throws -> Child {
+        try await sandbox.start("sh", ["-c", "cd && exec env \(command)"], environment: environment)
+    }
+
+    /// Starts a node and waits until it has its tokens.
+    @discardableResult
+    func serve(_ command: String = "wxkeeper serve --config a.yaml", on port: Int? = nil) async throws -> Child {
+        let node = try await start(command)
+        try await node.waitUntil("the node is ready") {
+            let health = try await run("curl -sf http://127.0.0.1:\(port ?? self.port)/health")
+            return health.output.contains(#""ill":0"#)
+        }
+        return node
+    }
+
+    /// Writes `a.yaml`, with additions to the app and to the file; the first line of `more` is line 4.
+    func configure(app: String = "", drain: String = "0s", _ more: String = "") throws {
+        let yaml = """
+            node: { id: a, listen: "\(address)", drain: \(drain) }
+            apps:
+              - { appid: \(appid), name: 商城, secret: { value: \(appSecret) }, \(app) }
+            \(more)
+            """
+        try sandbox.write(yaml, to: "a.yaml")
+    }
+
+    /// Makes a file that blocks its readers as a hanging disk would: a pipe whose writer never writes.
+    func holdPipe(_ name: String) async throws {
+        let writer = try await start("sh -c 'mkfifo \(name) && exec 3<>\(name) && echo holding && exec sleep 600'")
+        try await writer.waitFor("holding")
+    }
+
+    /// Compiles C statements into `early.so`, which runs them before `main` when it is preloaded.
+    func compileEarly(_ statements: String) async throws {
+        let source = """
+            #include <errno.h>
+            #include <linux/filter.h>
+            #include <linux/seccomp.h>
+            #include <signal.h>
+            #include <sys/prctl.h>
+            #include <sys/syscall.h>
+            #include <unistd.h>
+
+            __attribute__((constructor)) void early(void) { \(statements) }
+            """
+        try sandbox.write(source, to: "early.c")
+        try await run("clang -shared -fPIC -o early.so early.c").checked()
+    }
+}

@@ -1,0 +1,177 @@
+import TestSupport
+import Testing
+import WeChatSimulator
+
+/// A running node follows its certificate files, and says so when it cannot.
+///
+/// The tests mostly wait for the node's next look at the files, so they run side by side.
+@Suite struct CertificateRenewalTests {
+    // MARK: Renewal
+
+    @Test func aSwappedDataLinkRenewsTheCertificateAndKeepsConnections() async throws {
+        let client = """
+            import http.client, os, ssl, sys, time
+            connection = http.client.HTTPSConnection(sys.argv[1], context=ssl.create_default_context(cafile="old.pem"))
+            def ask(label):
+                connection.request("GET", "/livez")
+                response = connection.getresponse()
+                response.read()
+                print(label, response.status, flush=True)
+            ask("before")
+            while not os.path.exists("renewed"): time.sleep(0.1)
+            ask("after")
+            """
+        try await TLSNode.with { node in
+            let machine = node.machine
+            try machine.sandbox.write(client, to: "client.py")
+            let caller = try await machine.start("python3 client.py \(machine.address)")
+            try await caller.waitFor("before 200")
+
+            try await node.makeCertificate("new")
+            try await node.machine.mountCertificate("new")
+
+            try await node.waitUntilShowing("new")
+            try await machine.run("touch renewed")
+            try await caller.waitFor("after 200")
+        }
+    }
+
+    @Test(arguments: ["sed -i 's/id: ops/id: other/; s/a-client-key/another-key/' a.yaml", "echo '[ {' >>a.yaml"])
+    func anEditOfTheConfigurationNeitherGoesLiveNorHoldsUpARenewal(edit: String) async throws {
+        try await TLSNode.with { node in
+            try await node.machine.run(edit).checked()
+            try await node.makeCertificate("new")
+            try await node.machine.mountCertificate("new")
+
+            try await node.waitUntilShowing("new")
+            #expect(try await node.read("/status").contains("everything is working"))
+        }
+    }
+
+    @Test func aHalfRenewedPairIsReportedAndTakenOnceItIsWhole() async throws {
+        try await TLSNode.with { node in
+            try await node.makeCertificate("new")
+
+            // certbot points one link after the other at the new files.
+            try await node.machine.run("ln -sf ../new.pem tls/tls.crt").checked()
+            try await node.waitUntil("/status", contains: "the key belongs to another certificate")
+            #expect(try await node.isShowing("old"))
+            #expect(try await node.read("/metrics").contains(#"wxkeeper_alarms{kind="certificate-unusable"} 1"#))
+
+            try await node.machine.run("ln -sf ../new.pem.key tls/tls.key").checked()
+            try await node.waitUntilShowing("new")
+            try await node.waitUntil("/status", contains: "everything is working")
+        }
+    }
+
+    @Test func aFileThatHangsIsReportedAndDoesNotStopTheNextRenewal() async throws {
+        try await TLSNode.with { node in
+            try await node.machine.holdPipe("pipe")
+            try await node.machine.run("ln -sf ../pipe tls/tls.crt").checked()
+            try await node.waitUntil("/status", contains: "reading them does not end")
+
+            try await node.makeCertificate("new")
+            try await node.machine.mountCertificate("new")
+            try await node.waitUntilShowing("new")
+
+            node.process.send(.terminate)
+            #expect(try await node.process.ended() == .exited(0))
+        }
+    }
+
+    @Test func afterAReloadTheNodeFollowsTheFilesThatItNames() async throws {
+        try await TLSNode.with { node in
+            try await node.makeCertificate("other")
+            let otherPaths = "s|tls/tls.crt|other.pem|; s|tls/tls.key|other.pem.key|"
+            try await node.machine.run("sed -i '\(otherPaths)' a.yaml && wxkeeper reload --config a.yaml").checked()
+
+            try await node.makeCertificate("new")
+            try await node.machine.run("cp new.pem other.pem && cp new.pem.key other.pem.key").checked()
+
+            try await node.waitUntilShowing("new")
+        }
+    }
+
+    // MARK: Expiry
+
+    @Test func anAlarmComesFourteenDaysBeforeExpiryAndEndsWithTheRenewal() async throws {
+        try await TLSNode.with(daysLeft: 14) { node in
+            let words = "the certificate in node.tls of node a expires in 1"
+            try await node.waitUntil("/status", contains: words)
+            try await node.webhook.waitFor(words)
+            #expect(try await node.read("/metrics").contains(#"wxkeeper_alarms{kind="certificate-expiring"} 1"#))
+
+            try await node.makeCertificate("new", daysLeft: 15)
+            try await node.machine.mountCertificate("new")
+
+            try await node.waitUntil("/status", contains: "everything is working")
+        }
+    }
+
+    @Test func anExpiredCertificateInTheChainIsCritical() async throws {
+        try await TLSNode.with { node in
+            _ = try await Certificate.make(in: node.machine.sandbox, as: "issuer", isExpired: true)
+            try await node.makeCertificate("new")
+            try await node.machine.run("cat issuer.pem >>new.pem").checked()
+            try await node.machine.mountCertificate("new")
+
+            let words = "the certificate in node.tls of node a has expired"
+            try await node.waitUntil("/status", contains: words)
+            #expect(try await node.read("/status").contains(#""level":"bad""#))
+            try await node.webhook.waitFor(words)
+        }
+    }
+
+    // MARK: Redis
+
+    @Test func theFilesForRedisAreRenewedAndEveryNodeShowsTheirAlarm() async throws {
+        try await Machine.with { machine in
+            // Each certificate is its own authority, for Redis and for the nodes alike.
+            let old = try await Certificate.make(in: machine.sandbox, as: "old", days: 3)
+            let new = try await Certificate.make(in: machine.sandbox, as: "new")
+            let tlsPort = try machine.sandbox.port()
+            let redis = try await RedisServer(
+                settings: [
+                    "tls-port \(tlsPort)",
+                    "tls-cert-file \(old.path)",
+                    "tls-key-file \(old.keyPath)",
+                    "tls-ca-cert-file \(old.path)",
+                ],
+                in: machine.sandbox
+            )
+            try await machine.mountCertificate("old")
+            let cluster = """
+                cluster:
+                  redis: rediss://127.0.0.1:\(tlsPort)
+                  redis-tls: { ca: tls/tls.crt, certificate: tls/tls.crt, key: tls/tls.key }
+                  secret: { value: the-secret-of-this-cluster }
+
+                """
+            try machine.configure(cluster + observerSection)
+            try await machine.serve()
+            let otherPort = try machine.sandbox.port()
+            let otherNode = "WXKEEPER_NODE_ID=b WXKEEPER_LISTEN=127.0.0.1:\(otherPort)"
+            try await machine.serve("\(otherNode) wxkeeper serve --config a.yaml", on: otherPort)
+            let status = "WXKEEPER_KEY=\(clientKey) wxkeeper status"
+
+            try await machine.waitUntil(status, prints: "cluster.redis-tls of node b expires in")
+
+            try await machine.mountCertificate("new")
+            let reply = try await redis.run(
+                "CONFIG",
+                "SET",
+                "tls-cert-file",
+                new.path,
+                "tls-key-file",
+                new.keyPath,
+                "tls-ca-cert-file",
+                new.path
+            )
+            try #require(reply == "OK")
+            let killedCount = try await redis.run("CLIENT", "KILL", "TYPE", "normal")
+            try #require(killedCount != "0")
+
+            try await machine.waitUntil(status, prints: "everything is working")
+        }
+    }
+}

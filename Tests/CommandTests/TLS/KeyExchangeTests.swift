@@ -1,0 +1,74 @@
+import TestSupport
+import Testing
+
+/// No peer can make the built program compute a costly TLS key.
+///
+/// A system's OpenSSL settings may forbid those keys and hide the fault, so these tests run without any.
+@Suite(.serialized) struct KeyExchangeTests {
+    private static let withoutSettings = "OPENSSL_CONF=/dev/null"
+    /// RSA, since TLS 1.2 has no DHE with other keys.
+    private static let makeCertificate =
+        "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=a -addext subjectAltName=IP:127.0.0.1 -keyout key -out pem"
+
+    @Test func aCallerGetsOnlyCheapCurves() async throws {
+        try await Machine.with { machine in
+            try await machine.run(Self.makeCertificate).checked()
+            let yaml = """
+                node: { listen: "\(machine.address)", tls: { certificate: pem, key: key } }
+                apps: [{ appid: \(appid), secret: { value: \(appSecret) } }]
+                """
+            try machine.sandbox.write(yaml, to: "a.yaml")
+            try await machine.start("\(Self.withoutSettings) wxkeeper serve --config a.yaml").waitFor("code=listening")
+
+            for offer in ["ffdhe8192", "ffdhe4096", "ffdhe2048", "P-521", "X448"] {
+                let ending = try await connect(to: machine, "-tls1_3 -groups \(offer)").ending
+                #expect(ending == .exited(1), "\(offer)")
+            }
+            #expect(try await connect(to: machine, "-tls1_2 -cipher kDHE").ending == .exited(1))
+            #expect(try await connect(to: machine, "-groups ffdhe8192:X25519").output.contains("Temp Key: X25519"))
+            for offer in ["-groups P-256", "-groups P-384", "-tls1_2"] {
+                let ending = try await connect(to: machine, offer).ending
+                #expect(ending == .exited(0), "\(offer)")
+            }
+        }
+    }
+
+    @Test(arguments: ["rediss", "https"]) func redisAndWeChatGetNoCostlyGroup(scheme: String) async throws {
+        try await expect("FAILURE", from: scheme, demanding: "-tls1_3 -groups ffdhe8192")
+        try await expect("ESTABLISHED", from: scheme, demanding: "-tls1_2")
+    }
+
+    /// Some builds of libssl have no DHE at all.
+    @Test(.enabled { try await Finished(running: "openssl", ["ciphers", "kDHE"]).output.contains("DHE") })
+    func redisGetsNoDHE() async throws {
+        try await expect("FAILURE", from: "rediss", demanding: "-tls1_2 -cipher kDHE")
+    }
+
+    private func connect(to machine: Machine, _ options: String) async throws -> Finished {
+        try await machine.run("\(Self.withoutSettings) openssl s_client -connect \(machine.address) \(options)")
+    }
+
+    /// Lets `check --live` connect to a server with these options, and compares what the server says of the handshake.
+    private func expect(_ outcome: String, from scheme: String, demanding demand: String) async throws {
+        try await Machine.with { machine in
+            try await machine.run(Self.makeCertificate).checked()
+            let address = "127.0.0.1:\(try machine.sandbox.port())"
+            let options = "-rev -accept \(address) -cert pem -key key \(demand)"
+            let server = try await machine.start("\(Self.withoutSettings) stdbuf -oL openssl s_server \(options)")
+            try await server.waitFor("ACCEPT")
+
+            var variables = Self.withoutSettings
+            if scheme == "rediss" {
+                let redis = "redis: 'rediss://\(address)', redis-tls: { ca: pem }"
+                try machine.configure("cluster: { \(redis), secret: { value: \(appSecret) } }")
+            } else {
+                try machine.configure("wechat: { ca: pem }")
+                variables += " WXKEEPER_WECHAT_BASE_URL=https://\(address)"
+            }
+            try await machine.run("\(variables) wxkeeper check --live --config a.yaml")
+
+            try await server.waitFor("CONNECTION ")
+            #expect(server.output.contains("CONNECTION \(outcome)"))
+        }
+    }
+}

@@ -1,0 +1,93 @@
+import TestSupport
+import WeChatSimulator
+
+/// A running single node that shows the certificate `old` from the folder `tls`, and a webhook for its alarms.
+struct TLSNode {
+    /// Prints what is posted to it.
+    private static let webhookScript = """
+        import http.server, sys
+        class Handler(http.server.BaseHTTPRequestHandler):
+            def do_POST(self):
+                print(self.rfile.read(int(self.headers["Content-Length"])).decode(), flush=True)
+                self.send_response(200)
+                self.end_headers()
+        server = http.server.HTTPServer(("127.0.0.1", int(sys.argv[1])), Handler)
+        print("listening", flush=True)
+        server.serve_forever()
+        """
+
+    let machine: Machine
+    let process: Child
+    let webhook: Child
+
+    static func with(daysLeft: Int = 30, _ body: (TLSNode) async throws -> Void) async throws {
+        try await Machine.with { machine in
+            let webhookPort = try machine.sandbox.port()
+            let webhook = try await machine.sandbox.start("python3", ["-c", webhookScript, "\(webhookPort)"])
+            try await webhook.waitFor("listening")
+
+            _ = try await Certificate.make(in: machine.sandbox, as: "old", days: daysLeft)
+            try await machine.mountCertificate("old")
+            let yaml = """
+                node: { id: a, listen: "\(machine.address)", tls: { certificate: tls/tls.crt, key: tls/tls.key } }
+                apps: [{ appid: \(appid), secret: { value: \(appSecret) } }]
+                alarms: { webhook: { value: "http://127.0.0.1:\(webhookPort)/alarms" } }
+                \(observerSection)
+                """
+            try machine.sandbox.write(yaml, to: "a.yaml")
+
+            let process = try await machine.start()
+            try await process.waitFor("code=listening")
+            try await body(TLSNode(machine: machine, process: process, webhook: webhook))
+        }
+    }
+
+    /// Writes `NAME.pem` and `NAME.pem.key`.
+    func makeCertificate(_ name: String, daysLeft: Int = 30) async throws {
+        _ = try await Certificate.make(in: machine.sandbox, as: name, days: daysLeft)
+    }
+
+    /// The body of an answer, whichever certificate comes with it.
+    func read(_ path: String) async throws -> String {
+        try await machine.run(curl(path)).output
+    }
+
+    func waitUntil(_ path: String, contains text: String) async throws {
+        try await machine.waitUntil(curl(path), prints: text)
+    }
+
+    /// Whether a new connection gets this certificate.
+    func isShowing(_ name: String) async throws -> Bool {
+        try await machine.run("curl -sf --cacert \(name).pem https://\(machine.address)/livez").ending == .exited(0)
+    }
+
+    /// Throws unless it happens within a minute.
+    func waitUntilShowing(_ name: String) async throws {
+        try await eventually("the node shows \(name).pem", within: .seconds(60), every: .milliseconds(500)) {
+            try await isShowing(name)
+        }
+    }
+
+    private func curl(_ path: String) -> String {
+        "curl -sk -H 'Authorization: Bearer \(clientKey)' https://\(machine.address)\(path)"
+    }
+}
+
+extension Machine {
+    /// Makes `tls/tls.crt` and `tls/tls.key` lead to a certificate, in the steps in which Kubernetes updates a secret.
+    func mountCertificate(_ name: String) async throws {
+        let script = """
+            set -e
+            mkdir -p tls/..\(name)
+            cp -p \(name).pem tls/..\(name)/tls.crt
+            cp -p \(name).pem.key tls/..\(name)/tls.key
+            cd tls
+            previous=$(readlink ..data || true)
+            ln -s ..\(name) ..data_tmp
+            mv -T ..data_tmp ..data
+            ln -sf ..data/tls.crt ..data/tls.key .
+            rm -rf "$previous"
+            """
+        try await run(script).checked()
+    }
+}

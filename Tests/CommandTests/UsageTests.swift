@@ -1,0 +1,49 @@
+import TestSupport
+import Testing
+
+@Suite(.serialized) struct UsageTests {
+    @Test(arguments: ["version --json", "serve --help"]) func successPrintsNoError(arguments: String) async throws {
+        try await Machine.with { machine in
+            let result = try await machine.run("wxkeeper \(arguments)")
+
+            #expect(result.ending == .exited(0))
+            #expect(result.errors.isEmpty)
+        }
+    }
+
+    @Test(arguments: [
+        ("serve", 78),
+        ("serve --event-loops 0", 64),
+        ("health", 69),
+        ("health --url ftp://localhost", 64),
+        ("token", 64),
+        ("token --key-file \(clientKey)", 64),
+        ("keygen --id 'a b'", 64),
+        ("init", 64),
+        ("init --redis redis://:\(clientKey)@localhost", 64),
+        ("simulate", 64),
+    ])
+    func aFailureHasItsExitCodeAndEchoesNoSecret(arguments: String, status: Int) async throws {
+        try await Machine.with { machine in
+            let result = try await machine.run("wxkeeper \(arguments)")
+
+            #expect(result.ending == .exited(Int32(status)))
+            #expect(!result.errors.isEmpty)
+            #expect(!result.errors.contains(clientKey))
+        }
+    }
+
+    @Test func keygenPrintsAKeyAndAnEntryThatWorkTogether() async throws {
+        try await Machine.with { machine in
+            let paragraphs = try await machine.run("wxkeeper keygen --id shop").checked().split(separator: "\n\n")
+            try #require(paragraphs.count == 4)
+            let key = paragraphs[1]
+            let entry = paragraphs[3]
+
+            try machine.configure("clients:\n\(entry)")
+            try await machine.serve()
+
+            try await machine.run("WXKEEPER_KEY=\(key) wxkeeper token").checked()
+        }
+    }
+}
