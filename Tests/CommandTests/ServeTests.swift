@@ -76,6 +76,20 @@ import WeChatSimulator
         }
     }
 
+    @Test func aNodeThatWeChatRefusesAtOnceSaysSoAndStillStops() async throws {
+        try await Machine.with { machine in
+            try machine.configure()
+            let node = try await machine.start(
+                "WXKEEPER_WECHAT_BASE_URL=http://127.0.0.1:1 wxkeeper serve --config a.yaml"
+            )
+            try await node.waitFor("cannot reach WeChat")
+
+            node.send(.terminate)
+
+            #expect(try await node.ended() == .exited(0))
+        }
+    }
+
     @Test func aSandboxThatRefusesClone3GetsOneSentence() async throws {
         try await Machine.with { machine in
             // Where clone3 is missing, glibc falls back to clone, so the filter refuses both.

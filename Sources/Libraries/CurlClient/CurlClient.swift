@@ -153,7 +153,13 @@ package actor CurlClient {
             await withCheckedContinuation { continuation in
                 // Without `self` in it, this closure would run outside the actor.
                 self.preconditionIsolated()
-                transfer.waiter = Transfer.Waiter(milestone: milestone, continuation: continuation)
+
+                // The task may have been suspended on its way here, and a round may have run meanwhile.
+                if transfer.hasEnded || transfer.hasReached(milestone) {
+                    continuation.resume()
+                } else {
+                    transfer.waiter = Transfer.Waiter(milestone: milestone, continuation: continuation)
+                }
             }
         } onCancel: {
             Task { await self.cancel(transfer) }
