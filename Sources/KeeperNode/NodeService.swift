@@ -30,10 +30,11 @@ package final class NodeService: Sendable {
     private let schedule: Schedule
     private let store: any Store
     private let weChat: WeChatAPI
-    private let peers: Peers
+    private let peers: PeerClient
     private let logger: Logger
     private let nextForwardWarning = Mutex(Instant.origin)
-    private let history: HistoryLog
+    private let history: HistoryWriter
+    private let historyReader: HistoryReader
     private let alarms: AlarmMonitor
     /// `run` moves the core into the loop, which is then its only owner and changes it in place.
     private let unstarted: Mutex<Node?>
@@ -43,7 +44,7 @@ package final class NodeService: Sendable {
         let secret = ClusterSecret(secret, cluster: configuration.clusterName)
         (schedule, self.store, self.secret, self.logger) = (configuration.schedule, store, secret, logger)
         weChat = try WeChatAPI(WeChatRoute(configuration))
-        peers = Peers(secret: secret, caFile: configuration.node.peersCA)
+        peers = PeerClient(secret: secret, caFile: configuration.node.peersCA)
 
         let me = Member(
             name: configuration.node.id,
@@ -56,7 +57,8 @@ package final class NodeService: Sendable {
         var snapshot = node.snapshot
         snapshot.isSingleNode = configuration.cluster == nil
         table = ReadTable(snapshot, apps: configuration.apps, overlap: schedule.overlap, clock: clock)
-        history = HistoryLog(store: store, logger: logger)
+        history = HistoryWriter(store: store, logger: logger)
+        historyReader = HistoryReader(store: store)
         reporter = Reporter(table: table, history: history, logger: logger)
         mirrors = MirrorWriter(table: table, store: store, clock: clock, logger: logger)
         inventories = InventoryMonitor(configuration, secret: secret, peers: peers, table: table)
@@ -78,6 +80,7 @@ package final class NodeService: Sendable {
         await withDiscardingTaskGroup { group in
             group.addTask { await self.store.run() }
             group.addTask { await self.history.run() }
+            group.addTask { await self.historyReader.run() }
             group.addTask { await self.mirrors.run() }
             group.addTask { await self.alarms.run() }
             group.addTask { await self.inventories.run { self.inputs.continuation.yield(.event(.compared($0))) } }
@@ -236,15 +239,17 @@ extension NodeService: Provider {
     }
 
     /// The cluster's history, at most a second old.
-    package func history(of app: AppID?, most: Int) async throws(StoreError) -> History {
-        try await history.read(of: app, most: most)
+    package func history(of app: AppID?, limit: Int) async throws(StoreError) -> History {
+        try await historyReader.read(of: app, limit: limit)
     }
 
-    package func noteOrder(by client: String, app: AppID?) {
-        var entry = HistoryEntry(app == nil ? .requestedStepDown(client: client) : .forcedRefresh(client: client))
-        entry.client = client
-        entry.app = app.map { CredentialID($0) }
+    package func noteForcedRefresh(of app: AppID, by client: String) {
+        let entry = HistoryEntry(.forcedRefresh(client: client), client: client, app: CredentialID(app))
         inputs.continuation.yield(.order(entry))
+    }
+
+    package func noteStepDownRequest(by client: String) {
+        inputs.continuation.yield(.order(HistoryEntry(.requestedStepDown(client: client), client: client)))
     }
 }
 

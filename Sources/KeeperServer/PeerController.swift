@@ -7,20 +7,16 @@ import Logging
 
 /// Answers the other nodes of the cluster.
 struct PeerController: Sendable {
-    private let peers: Peers
-    private let provider: any Provider
-    private let logger: Logger
+    private let responder: PeerResponder
 
     init(provider: any Provider, logger: Logger) {
-        peers = Peers(secret: provider.secret)
-        self.provider = provider
-        self.logger = logger
+        responder = PeerResponder(provider: provider, logger: logger)
     }
 
     /// `POST /internal/refresh`.
     func answer(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
-        let sealed = try await request.collectBody(maxBytes: Peers.longestRequest)
-        guard let answer = await peers.answer(sealed, provider: provider, logger: logger) else {
+        let sealed = try await request.collectBody(maxBytes: PeerResponder.maxRequestBytes)
+        guard let answer = await responder.answer(sealed) else {
             throw Failure(.unauthorized, .notAPeer)
         }
         return Response(answer, type: "application/octet-stream")

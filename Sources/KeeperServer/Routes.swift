@@ -66,7 +66,7 @@ struct Routes: Sendable {
             Route(.post, "/operate/step-down", for: .client(.operate), use: operate.stepDown),
             Route(.post, "/operate/refresh", for: .client(.operate), use: operate.forceRefresh),
 
-            Route(.post, Peers.path, for: .peer, use: peers.answer),
+            Route(.post, PeerResponder.path, for: .peer, use: peers.answer),
         ]
     }
 

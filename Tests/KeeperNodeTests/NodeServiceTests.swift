@@ -59,18 +59,26 @@ import WeChatSimulator
     @Test func forwardedRequestIsAcceptedOnceInTimeAndFromThisClusterOnly() async throws {
         try await TestCluster.run { cluster in
             let node = try cluster.start()
-            let (secret, me) = (Secret("cluster-secret"), node.status.me.incarnation)
-            let peers = Peers(secret: ClusterSecret(secret, cluster: "prod"))
-            func send(_ nonce: UInt64, in name: String = "prod", to: Incarnation, age: Int = 0) async -> Peers.Reply? {
-                let (seal, request) = (Seal(secret: secret, cluster: name), RefreshRequest(app: blog, reason: .forced))
-                let message = Peers.Envelope(
+            let me = node.status.me.incarnation
+            let peers = PeerResponder(provider: node.service, logger: node.log.logger)
+            func send(
+                _ nonce: UInt64,
+                in name: String = "prod",
+                to: Incarnation,
+                age: Int = 0
+            ) async -> PeerRequest.Reply? {
+                let (seal, request) = (
+                    name == "prod" ? node.service.secret.seal : Seal(secret: cluster.secret, cluster: name),
+                    RefreshRequest(app: blog, reason: .forced)
+                )
+                let message = PeerRequest(
                     question: .refresh(request),
                     recipient: to,
-                    time: peers.now - .seconds(age),
+                    time: PeerClock().now - .seconds(age),
                     nonce: nonce
                 )
                 let body = Array(seal.seal(message, for: "request").utf8)
-                let reply = await peers.answer(body, provider: node.service, logger: node.log.logger)
+                let reply = await peers.answer(body)
                 return reply.flatMap { seal.open(String(utf8: $0), for: "reply \(nonce)") }
             }
             #expect(await send(1, to: me) == .answer(.unknownApp))

@@ -41,7 +41,7 @@ import WeChatSimulator
             let node = try cluster.start()
             _ = try await node.history { $0.terms.count == 1 && $0.rotations.count == 1 }
             node.spy.state.withLock { ($0.isDown, $0.failsAppend) = (true, true) }
-            for client in ["first", "second"] { node.service.noteOrder(by: client, app: nil) }
+            for client in ["first", "second"] { node.service.noteStepDownRequest(by: client) }
             try await eventually("the warning") { node.logCount("cannot write the history") > 0 }
             node.spy.state.withLock { $0.isDown = false }
             let history = try await node.history { $0.terms.contains { $0.client == "second" } }
@@ -75,7 +75,7 @@ import WeChatSimulator
             let node = try cluster.start(apps: [app(tickets: [.jsapi]), app(blog)])
             _ = try await node.history { $0.rotations.count == 3 }
             for most in 3...200 {
-                let history = try await node.service.history(of: shop, most: most)
+                let history = try await node.service.history(of: shop, limit: most)
                 try #require(
                     Set(history.rotations.map(\.app)) == [CredentialID(shop), CredentialID(shop, ticket: .jsapi)]
                 )
@@ -124,7 +124,7 @@ import WeChatSimulator
 
 extension TestNode {
     fileprivate func history(where isComplete: (History) -> Bool) async throws -> History {
-        try await eventually("the history") { isComplete(try await service.history(of: nil, most: 50)) }
-        return try await service.history(of: nil, most: 50)
+        try await eventually("the history") { isComplete(try await service.history(of: nil, limit: 50)) }
+        return try await service.history(of: nil, limit: 50)
     }
 }

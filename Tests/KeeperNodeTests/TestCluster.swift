@@ -35,6 +35,8 @@ final class TestCluster {
 
     private init(weChat: SimulatorServer, file: FileStore) { (self.weChat, self.file) = (weChat, file) }
 
+    var secret: Secret { file.secret }
+
     static func run(_ body: (TestCluster) async throws -> Void) async throws {
         try await Sandbox.with { sandbox in
             let file = try FileStore(folder: sandbox.path, logger: LogBook().logger)

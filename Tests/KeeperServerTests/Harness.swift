@@ -191,7 +191,7 @@ final class FakeProvider: Provider {
         var isHolding = false
         var requests: [RefreshRequest] = []
         var stepDown = StepDownOutcome.noPeer
-        var history: Result<History, StoreError> = .success(([], []))
+        var history: Result<History, StoreError> = .success(History())
         var orders: [String] = []
         var addressRefusals: [AppID: FetchFailure] = [:]
     }
@@ -270,7 +270,8 @@ final class FakeProvider: Provider {
     }
 
     func stepDown() async -> StepDownOutcome { with { $0.stepDown } }
-    func history(of app: AppID?, most: Int) async throws(StoreError) -> History { try with { $0.history }.get() }
-    func noteOrder(by client: String, app: AppID?) { with { $0.orders.append(client) } }
+    func history(of app: AppID?, limit: Int) async throws(StoreError) -> History { try with { $0.history }.get() }
+    func noteForcedRefresh(of app: AppID, by client: String) { with { $0.orders.append(client) } }
+    func noteStepDownRequest(by client: String) { with { $0.orders.append(client) } }
     func noteAddressRefusal(_ failure: FetchFailure?, app: AppID) { with { $0.addressRefusals[app] = failure } }
 }

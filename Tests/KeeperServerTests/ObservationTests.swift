@@ -51,7 +51,7 @@ struct ObservationTests {
     func concernsAreGroupedWithTheGravestFirst(isLeader: Bool) async throws {
         try await TestServer.with { server throws in
             if !isLeader { server.provider.with { $0.snapshot.node.holder?.incarnation += 1 } }
-            #expect(try await server.status().level == .well)
+            #expect(try await server.status().level == .healthy)
             server.fail("wx1", losingToken: false)
             #expect(try await server.status().level == .attention)
             for app in ["hr", "hr#jsapi", "crm"] { server.fail(app, losingToken: true) }
@@ -118,7 +118,7 @@ struct ObservationTests {
         try await TestServer.with { server in
             var entry = HistoryEntry(.forcedRefresh(client: "admin"))
             entry.app = CredentialID(AppID("wx1"))
-            server.provider.with { $0.history = .success(([], [entry])) }
+            server.provider.with { $0.history = .success(History(rotations: [entry])) }
             let body = try await server.get("/history", key: "watcher-key", headers: ["Accept-Language: zh"]).body
             #expect(body.contains(#""name":"商城""#) && body.contains(entry.event.message.text(in: .chinese)))
         }
@@ -173,7 +173,7 @@ struct ObservationTests {
     @Test func openAPIMatchesTheRouteTable() async throws {
         try await TestServer.with { server in
             let paths = try await YAMLParser(Array(server.get("/openapi.yaml").body.utf8)).document()["paths"]
-            let routes = server.server.routes.all.filter { $0.path != Peers.path }
+            let routes = server.server.routes.all.filter { $0.path != PeerResponder.path }
             // The gateway answers the paths that have a row in its own table.
             let passedOn = ["/sns/jscode2session", "/sns/oauth2/access_token"]
             #expect(paths?.members.map(\.key).sorted() == (routes.map(\.path) + passedOn).sorted())

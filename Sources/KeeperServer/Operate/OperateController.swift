@@ -46,7 +46,7 @@ struct OperateController: Sendable {
         try limiter.admit(client, .reads)
 
         try context.requester.connection.keepOpen()
-        provider.noteOrder(by: client.id, app: app.id)
+        provider.noteForcedRefresh(of: app.id, by: client.id)
         let result = try await tokens.refresh(app, because: .forced, for: client, from: context.requester)
         let credential = result.reading.credential
         let refreshed = Refreshed(
@@ -67,7 +67,7 @@ struct OperateController: Sendable {
         let start = provider.now
         let state = provider.state
         if state.isLeader(at: start), !state.peers.isEmpty {
-            provider.noteOrder(by: client.id, app: nil)
+            provider.noteStepDownRequest(by: client.id)
         }
 
         switch await provider.stepDown() {

@@ -46,7 +46,8 @@ final class HealthCache: Sendable {
     private static func render(_ snapshot: Snapshot, at now: Instant) -> Response {
         struct Body: Encodable {
             let node: NodeName, role: String, leader: NodeName?, epoch: Epoch, leaseLeftMs: Int64?
-            let ready: Bool, reasons: [String], redis: String, syncAgeMs: Int64?, stale: Bool, apps: [String: Int]
+            let ready: Bool, reasons: [String], redis: StatusDocument.RedisState, syncAgeMs: Int64?, stale: Bool,
+                apps: [String: Int]
         }
         let health = snapshot.health(at: now)
         let body = Body(
@@ -70,9 +71,9 @@ final class HealthCache: Sendable {
 }
 
 extension Snapshot {
-    func redisState(_ health: NodeHealth) -> String {
-        if isSingleNode { return "none" }
-        return health.storeRefusal != nil ? "refusing" : health.isStoreReachable ? "reachable" : "unreachable"
+    func redisState(_ health: NodeHealth) -> StatusDocument.RedisState {
+        if isSingleNode { return .notConfigured }
+        return health.storeRefusal != nil ? .refusing : health.isStoreReachable ? .reachable : .unreachable
     }
 }
 

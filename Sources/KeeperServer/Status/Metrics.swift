@@ -75,7 +75,7 @@ struct Metrics {
         add("credentials", "Tokens and tickets.", by: ("line", "condition"), states)
         add("credential_least_left_seconds", "Time until the first valid credential expires.", by: "line", leastLeft)
 
-        let troubled = apps.filter { $0.state != .well || $0.externalRotations != nil }
+        let troubled = apps.filter { $0.state != .healthy || $0.externalRotations != nil }
         let named = namingAll ? apps[...] : troubled.sorted { $0.secondsLeft < $1.secondsLeft }.prefix(100)
         func addEach(_ metric: String, _ help: String, value: (CredentialStatus) -> Int) {
             add(metric, help, for: named) {

@@ -34,7 +34,8 @@ struct StatusBuilder {
         _ selection: Selection,
         cluster: String?,
         reads: Int,
-        measurements: Measurements
+        measurements: Measurements,
+        canOperate: Bool
     ) -> StatusDocument {
         let status = snapshot.status(at: now)
         let health = status.health
@@ -53,11 +54,11 @@ struct StatusBuilder {
             )
         }
         return StatusDocument(
-            level: concerns.first?.level ?? .well,
+            level: concerns.first?.level ?? .healthy,
             summary: concerns.first?.summary ?? Message.allWell.text(in: language),
             concerns: concerns,
             cluster: cluster,
-            node: StatusDocument.NodeEntry(
+            node: StatusDocument.AnsweringNode(
                 name: health.node.rawValue,
                 address: status.me.address,
                 role: health.role.rawValue,
@@ -75,14 +76,15 @@ struct StatusBuilder {
             nodesMissing: status.members.filter(\.isMissing).map(peer),
             counters: StatusDocument.Counters(
                 apps: health.appCount,
-                appsIll: health.unhealthyAppCount,
+                unhealthyApps: health.unhealthyAppCount,
                 secondsLeft: status.credentials.lazy.filter { !$0.tokenType.isTicket }.map(\.secondsLeft).min(),
                 reads: reads,
                 refreshesDone: measurements.fetchCount,
                 refreshesFailed: measurements.failedFetches
             ),
             apps: apps,
-            listing: listing
+            listing: listing,
+            canOperate: canOperate
         )
     }
 
@@ -187,15 +189,15 @@ struct StatusBuilder {
         StatusDocument.Credential(
             appid: app.id.description,
             name: name(app.id),
-            line: app.tokenType.name,
-            well: app.isHealthy,
+            tokenType: app.tokenType.name,
+            isHealthy: app.isHealthy,
             state: app.state,
             version: app.version,
             fingerprint: app.fingerprint?.rawValue,
             secondsLeft: app.left?.wholeSeconds,
             lifeSeconds: app.life?.wholeSeconds,
             ageSeconds: app.age?.wholeSeconds,
-            trouble: app.lastFailure.map {
+            lastFailure: app.lastFailure.map {
                 StatusDocument.Cause(errcode: $0.errcode, summary: $0.message.text(in: language))
             },
             nextAttemptSeconds: app.nextAttempt?.wholeSeconds,
@@ -209,7 +211,7 @@ extension CredentialStatus {
 
     var state: StatusDocument.State {
         guard let left, left > .zero else { return .missing }
-        return lastFailure != nil ? .failing : isInDoubt ? .uncertain : .well
+        return lastFailure != nil ? .failing : isInDoubt ? .uncertain : .healthy
     }
 }
 

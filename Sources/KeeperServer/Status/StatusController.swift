@@ -46,13 +46,13 @@ struct StatusController: Sendable {
                 language: request.language,
                 name: directory.name
             )
-            var document = builder.document(
+            let document = builder.document(
                 selection,
                 cluster: directory.configuration.cluster?.name,
                 reads: tokens.readCount,
-                measurements: provider.measurements
+                measurements: provider.measurements,
+                canOperate: context.client?.can(.operate) == true
             )
-            document.canOperate = context.client?.can(.operate) == true
             return Response(json: document)
         }
     }
@@ -65,15 +65,13 @@ struct StatusController: Sendable {
 
         let history: History
         do {
-            history = try await provider.history(of: app, most: limit)
+            history = try await provider.history(of: app, limit: limit)
         } catch {
             throw Failure(.serviceUnavailable, .historyUnreadable(cause: error.message))
         }
         let directory = context.requester.directory
         return await renderQueue.render(in: slot) {
-            let terms = history.terms.map { Self.translate($0, into: request.language, directory) }
-            let rotations = history.rotations.map { Self.translate($0, into: request.language, directory) }
-            return Response(json: HistoryDocument(terms: terms, rotations: rotations))
+            Response(json: HistoryDocument(history, in: request.language, appName: directory.name))
         }
     }
 
@@ -103,28 +101,6 @@ struct StatusController: Sendable {
             metrics.add("certificate_left_seconds", "Time until node.tls expires.", certificateLeft?.wholeSeconds)
             return Response(Array(metrics.text.utf8), type: "text/plain; version=0.0.4; charset=utf-8")
         }
-    }
-
-    private static func translate(
-        _ entry: HistoryEntry,
-        into language: Language,
-        _ directory: Directory
-    ) -> HistoryDocument.Entry {
-        HistoryDocument.Entry(
-            atMs: entry.atMs,
-            node: entry.node,
-            what: entry.what,
-            outcome: entry.outcome,
-            summary: entry.event.message.text(in: language),
-            reason: entry.event.reason?.text(in: language),
-            client: entry.client,
-            appid: entry.app?.description,
-            name: entry.app.flatMap(directory.name),
-            fingerprint: entry.fingerprint?.rawValue,
-            epoch: entry.epoch,
-            errcode: entry.errcode,
-            tookMs: entry.tookMs
-        )
     }
 
     /// Negative once the certificate has expired; nil without TLS.

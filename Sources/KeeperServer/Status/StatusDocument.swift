@@ -1,8 +1,7 @@
-package import KeeperNode
-
 /// The cluster as one node sees it: the body of `GET /status`, which the page and `wxkeeper status` display.
 ///
-/// It contains no token or secret. JSON keys are in snake case, and sentences are in the language of the request.
+/// It contains no token or secret, and its sentences are in the language of the request. The names of the properties,
+/// in snake case, are the keys that `openapi.yaml` promises.
 package struct StatusDocument: Codable, Sendable {
     /// The level of the gravest concern.
     package var level: Level
@@ -12,30 +11,35 @@ package struct StatusDocument: Codable, Sendable {
     package var concerns: [Concern]
     /// `cluster.name`; nil for a single node.
     package var cluster: String?
-    package var node: NodeEntry
+    package var node: AnsweringNode
     package var leader: String?
     package var epoch: UInt64
     package var leaseLeftMs: Int64?
     package var ready: Bool
     /// Why the node is not ready.
     package var reasons: [String]
-    /// `reachable`, `unreachable` or `refusing`; `none` for a single node.
-    package var redis: String
+    package var redis: RedisState
+    /// The time since the store last confirmed what the node knows; nil if it never has.
     package var syncAgeMs: Int64?
     package var stale: Bool
+    /// The living nodes, including the one that answers.
     package var nodes: [Peer]
     /// Nodes that vanished without shutting down; they stay listed for a day.
     package var nodesMissing: [Peer]
     package var counters: Counters
     /// One page of tokens and tickets.
-    package var apps: [Credential] = []
-    package var listing = Listing()
+    package var apps: [Credential]
+    package var listing: Listing
     /// Whether the client that asked may use `/operate`.
-    package var canOperate = false
+    package var canOperate: Bool
 
-    package enum Level: String, Codable, Sendable { case well, attention, bad }
+    package enum Level: String, Codable, Sendable {
+        case healthy = "well"
+        case attention
+        case bad
+    }
 
-    /// One trouble, with all the apps that have it.
+    /// One problem, with all the apps that have it.
     package struct Concern: Codable, Sendable {
         /// See `Message.code`.
         package var code: String
@@ -44,17 +48,25 @@ package struct StatusDocument: Codable, Sendable {
         package var summary: String
         /// What to do about it.
         package var advice: String?
-        /// The first five of `appCount` apps; empty if the trouble is with a node or with Redis.
-        package var apps: [Credential] = []
-        package var appCount = 0
+        /// The first five of `appCount` apps; empty if the problem is with a node or with Redis.
+        package var apps: [Credential]
+        package var appCount: Int
     }
 
-    /// The node that answers.
-    package struct NodeEntry: Codable, Sendable {
+    package struct AnsweringNode: Codable, Sendable {
         package var name: String
         package var address: String
         package var role: String
         package var uptimeSeconds: Int64
+    }
+
+    package enum RedisState: String, Codable, Sendable {
+        case reachable
+        case unreachable
+        /// It answers with errors.
+        case refusing
+        /// A single node has no Redis.
+        case notConfigured = "none"
     }
 
     /// An entry in the cluster's list of nodes.
@@ -67,16 +79,18 @@ package struct StatusDocument: Codable, Sendable {
         package var wechat: String
         /// Whether its apps differ from those of the node that answers.
         package var appsDiffer: Bool
-        /// Whether its clients do.
+        /// Whether its clients differ from those of the node that answers.
         package var clientsDiffer: Bool
     }
 
-    /// An app's token, or its ticket as `APPID#TYPE`.
+    /// An app's token, or one of its tickets.
     package struct Credential: Codable, Sendable {
+        /// For a ticket, `APPID#TYPE`.
         package var appid: String
         package var name: String?
-        package var line: String
-        package var well: Bool
+        /// See `TokenType.name`.
+        package var tokenType: String
+        package var isHealthy: Bool
         package var state: State
         package var version: UInt64
         package var fingerprint: String?
@@ -84,10 +98,18 @@ package struct StatusDocument: Codable, Sendable {
         package var lifeSeconds: Int64?
         package var ageSeconds: Int64?
         /// Why the last call to WeChat failed.
-        package var trouble: Cause?
-        /// Only the leader knows this.
+        package var lastFailure: Cause?
+        /// A follower knows this only after WeChat has refused a call.
         package var nextAttemptSeconds: Int64?
         package var rotationsToday: Int
+
+        private enum CodingKeys: String, CodingKey {
+            case appid, name, state, version, fingerprint
+            case secondsLeft, lifeSeconds, ageSeconds, nextAttemptSeconds, rotationsToday
+            case tokenType = "line"
+            case isHealthy = "well"
+            case lastFailure = "trouble"
+        }
     }
 
     /// The worst that is true of a credential, gravest first.
@@ -98,7 +120,7 @@ package struct StatusDocument: Codable, Sendable {
         case failing
         /// It is served, but may have been replaced.
         case uncertain
-        case well
+        case healthy = "well"
     }
 
     package struct Cause: Codable, Sendable {
@@ -106,39 +128,32 @@ package struct StatusDocument: Codable, Sendable {
         package var summary: String
     }
 
-    /// Which part of all credentials `apps` shows; pages count from 1.
+    /// Which part of all credentials `apps` shows.
     package struct Listing: Codable, Sendable {
-        package var total = 0, found = 0, page = 1, pages = 1, limit = 0
+        package var total: Int
+        /// How many match the search.
+        package var found: Int
+        /// Pages count from 1.
+        package var page: Int
+        package var pages: Int
+        /// The size of a page.
+        package var limit: Int
     }
 
-    /// Figures of the node that answers.
+    /// Figures of the node that answers, counted since it started.
     package struct Counters: Codable, Sendable {
         package var apps: Int
-        package var appsIll: Int
-        /// The least that any token has left; zero if one is missing.
+        package var unhealthyApps: Int
+        /// The time until the first token expires; zero if one is missing.
         package var secondsLeft: Int64?
-        /// Tokens and tickets served since the start.
+        /// Tokens and tickets served.
         package var reads: Int
         package var refreshesDone: Int
         package var refreshesFailed: Int
-    }
-}
 
-/// The body of `GET /history`: who led and what became of tokens, newest first.
-package struct HistoryDocument: Codable, Sendable {
-    package var terms: [Entry]
-    package var rotations: [Entry]
-
-    /// A `HistoryEntry` in the reader's language, with the app's name.
-    package struct Entry: Codable, Sendable {
-        package var atMs: Int64
-        package var node: String
-        package var what: HistoryEntry.Kind
-        package var outcome: HistoryEntry.Outcome
-        package var summary: String
-        package var reason, client, appid, name, fingerprint: String?
-        package var epoch: UInt64?
-        package var errcode: Int?
-        package var tookMs: Int64?
+        private enum CodingKeys: String, CodingKey {
+            case apps, secondsLeft, reads, refreshesDone, refreshesFailed
+            case unhealthyApps = "appsIll"
+        }
     }
 }

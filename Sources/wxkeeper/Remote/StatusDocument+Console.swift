@@ -25,7 +25,7 @@ extension StatusDocument {
         if peer.leader { return RemotePhrase.leader }
 
         // Without Redis, the list is only what the node last saw. The others may lead by now, or be gone.
-        let isWithoutRedis = stale || redis == "unreachable" || redis == "refusing"
+        let isWithoutRedis = stale || redis == .unreachable || redis == .refusing
         return isWithoutRedis ? RemotePhrase.roleUnknown : RemotePhrase.follower
     }
 
@@ -34,7 +34,7 @@ extension StatusDocument {
         for app in apps {
             table.add(
                 appLabel(appid: app.appid, name: app.name),
-                app.line,
+                app.tokenType,
                 app.state.phrase.translated,
                 timeText(seconds: app.secondsLeft),
                 timeText(seconds: app.nextAttemptSeconds)
@@ -75,7 +75,7 @@ extension StatusDocument.Concern {
 extension StatusDocument.State {
     fileprivate var phrase: Localized {
         switch self {
-        case .well: RemotePhrase.tokenHealthy
+        case .healthy: RemotePhrase.tokenHealthy
         case .uncertain: RemotePhrase.tokenInDoubt
         case .failing: RemotePhrase.tokenFailing
         case .missing: RemotePhrase.tokenMissing

@@ -11,12 +11,12 @@ final class Reporter: Sendable {
     let measurements = Mutex(Measurements())
 
     private let table: ReadTable
-    private let history: HistoryLog
+    private let history: HistoryWriter
     private let logger: Logger
     /// The last errcode of each failing app; zero if WeChat gave none.
     private let errcodes = Mutex<[CredentialID: Int]>([:])
 
-    init(table: ReadTable, history: HistoryLog, logger: Logger) {
+    init(table: ReadTable, history: HistoryWriter, logger: Logger) {
         (self.table, self.history, self.logger) = (table, history, logger)
     }
 
@@ -79,7 +79,7 @@ final class Reporter: Sendable {
     private func audit(_ entry: HistoryEntry) {
         var metadata = table.metadata(of: entry.app)
         metadata["audit"] = .stringConvertible(true)
-        metadata["what"] = "\(entry.what.rawValue)"
+        metadata["what"] = "\(entry.kind.rawValue)"
         metadata["reason"] = entry.event.reason.map { "\($0.text(in: .english))" }
         metadata["lease.epoch"] = entry.epoch.map { "\($0)" }
         metadata["wechat.errcode"] = entry.errcode.map { "\($0)" }

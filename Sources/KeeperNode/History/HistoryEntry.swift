@@ -1,0 +1,73 @@
+package import KeeperCore
+
+/// One event of the history, as the store keeps it; the names of the properties are the keys of its JSON.
+package struct HistoryEntry: Codable, Equatable, Sendable {
+    /// The values of `what` in `GET /history` and in the audit log.
+    package enum Kind: String, Codable, Sendable {
+        case takeover
+        case stepDown = "step-down"
+        case rotation
+        case repair
+        /// A forced refresh, or a request to step down.
+        case operatorRequest = "order"
+    }
+
+    package enum Outcome: String, Codable, Sendable {
+        case begun, done, failed
+    }
+
+    package var event: HistoryEvent
+    /// Milliseconds since 1970 on the store's clock.
+    package var atMs: Int64 = 0
+    /// The node that recorded it.
+    package var node = ""
+    /// The client that made an operator's request.
+    package var client: String?
+    /// The term that began or ended.
+    package var epoch: Epoch?
+    /// Nil if the event is about the lease.
+    package var app: CredentialID?
+    /// Identifies the credential that was fetched.
+    package var fingerprint: Fingerprint?
+    /// WeChat's code, if it gave one.
+    package var errcode: Int?
+    /// How long the call to WeChat took.
+    package var tookMs: Int64?
+
+    /// Creates an entry whose time and node are filled in when it is recorded.
+    package init(
+        _ event: HistoryEvent,
+        client: String? = nil,
+        epoch: Epoch? = nil,
+        app: CredentialID? = nil,
+        fingerprint: Fingerprint? = nil,
+        errcode: Int? = nil,
+        tookMs: Int64? = nil
+    ) {
+        self.event = event
+        self.client = client
+        self.epoch = epoch
+        self.app = app
+        self.fingerprint = fingerprint
+        self.errcode = errcode
+        self.tookMs = tookMs
+    }
+
+    package var kind: Kind {
+        switch event {
+        case .tookLease: .takeover
+        case .resigned, .lostLease: .stepDown
+        case .fetched, .fetchFailed, .storedLate: .rotation
+        case .diedEarly: .repair
+        case .forcedRefresh, .requestedStepDown: .operatorRequest
+        }
+    }
+
+    package var outcome: Outcome {
+        switch event {
+        case .diedEarly, .forcedRefresh, .requestedStepDown: .begun
+        case .tookLease, .resigned, .lostLease, .fetched: .done
+        case .fetchFailed, .storedLate: .failed
+        }
+    }
+}

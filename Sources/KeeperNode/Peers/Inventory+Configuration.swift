@@ -1,0 +1,76 @@
+import Basics
+import KeeperConfiguration
+import KeeperCore
+
+// Nodes of different versions compare the hashes of the texts in this file. If you reword one, they will report a
+// difference for as long as an upgrade takes.
+
+extension Inventory {
+    /// Hashes what apps and clients do, whatever the order of the lists and wherever the secrets are kept.
+    ///
+    /// An app's `name` is left out, since it is only a label.
+    init(apps: [App], clients: [Client], secret: ClusterSecret) {
+        var items: [Item: [Aspect: Fingerprint]] = [:]
+        for app in apps {
+            items[.app(app.id)] = [
+                .secret: secret.inventoryHash(of: [app.secret.reveal()]),
+                .settings: secret.inventoryHash(of: app.settingFacts),
+            ]
+        }
+        for client in clients {
+            items[.client(client.id)] = [
+                .keys: secret.inventoryHash(of: client.keyFacts),
+                .rights: secret.inventoryHash(of: client.rightFacts),
+                .settings: secret.inventoryHash(of: client.limitFacts),
+            ]
+        }
+
+        let allHashes = items.flatMap { item, hashes in
+            hashes.map { aspect, hash in "\(item.name) \(aspect.rawValue) \(hash)" }
+        }
+        self.init(items: items, digest: secret.inventoryHash(of: allHashes))
+    }
+}
+
+extension App {
+    fileprivate var settingFacts: [String] {
+        var facts = [
+            "api \(tokenType.name)",
+            "corpid \(corporation ?? "")",
+            "base-url \(baseURL ?? "")",
+            "drop-in \(takesSecretAsKey)",
+        ]
+        facts += tickets.map { "ticket \($0.rawValue)" }
+        facts += jsDomains.map { "js-domain \($0)" }
+        facts += mirrors.map(\.fact)
+        return facts
+    }
+}
+
+extension MirrorKey {
+    fileprivate var fact: String {
+        switch content {
+        case .token: "publish \(name) token"
+        case .quotedToken: "publish \(name) quotedToken"
+        case .end(let margin): "publish \(name) end(lessSeconds: \(margin))"
+        }
+    }
+}
+
+extension Client {
+    fileprivate var keyFacts: [String] {
+        keys.map { "\($0.digest.hex) until \($0.expiry ?? .max)" }
+    }
+
+    fileprivate var rightFacts: [String] {
+        var facts = rights.map { "can \($0.rawValue)" }
+        facts += apps?.map { "app \($0)" } ?? ["all apps"]
+        facts += calls.map { "call \($0)" }
+        facts += networks.map { "from \($0)" }
+        return facts
+    }
+
+    fileprivate var limitFacts: [String] {
+        ["reads \(limits.reads ?? .max)", "reports \(limits.reports)", "calls \(limits.calls ?? .max)"]
+    }
+}

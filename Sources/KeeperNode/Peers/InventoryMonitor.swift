@@ -1,0 +1,113 @@
+import KeeperConfiguration
+import KeeperCore
+import Synchronization
+import Threads
+
+/// Finds out where the other nodes' apps and clients differ from this node's.
+///
+/// Every heartbeat carries a digest. We ask a peer for its whole `Inventory` only if its digest is not ours, because
+/// an inventory may list thirty thousand items. While the store is away, we have to ask for the digests too.
+final class InventoryMonitor: Sendable {
+    /// What our inventory is made from. The inventory is rarely needed, and these lists are in memory anyway.
+    private struct Source {
+        let apps: [App]
+        let clients: [Client]
+        let digest: Fingerprint
+
+        init(_ configuration: Configuration, secret: ClusterSecret) {
+            apps = configuration.apps
+            clients = configuration.clients
+            digest = Inventory(apps: apps, clients: clients, secret: secret).digest
+        }
+    }
+
+    /// How one peer differs from us; it holds until one of the two digests changes.
+    private struct Finding {
+        let peer: NodeName
+        let ourDigest: Fingerprint
+        /// Nil if the peer did not send its inventory, so that we ask again in the next round.
+        let theirDigest: Fingerprint?
+        let differences: [Difference]
+    }
+
+    private static let period = Duration.seconds(1)
+
+    private let source: Mutex<Source>
+    private let secret: ClusterSecret
+    private let peers: PeerClient
+    private let table: ReadTable
+
+    init(_ configuration: Configuration, secret: ClusterSecret, peers: PeerClient, table: ReadTable) {
+        source = Mutex(Source(configuration, secret: secret))
+        self.secret = secret
+        self.peers = peers
+        self.table = table
+    }
+
+    /// The digest of this node's inventory.
+    var digest: Fingerprint { source.withLock { $0.digest } }
+
+    /// This node's inventory; takes time in proportion to the number of apps and clients.
+    var inventory: Inventory {
+        let source = source.withLock { $0 }
+        return Inventory(apps: source.apps, clients: source.clients, secret: secret)
+    }
+
+    /// Takes over the apps and clients of a configuration that was reloaded.
+    func configure(_ configuration: Configuration) {
+        let next = Source(configuration, secret: secret)
+        source.withLock { $0 = next }
+    }
+
+    /// Compares once a second until the task is cancelled, and calls `report` whenever the result has changed.
+    func run(report: (Comparison) -> Void) async {
+        var findings: [NodeName: Finding] = [:]
+        var reported: [Difference] = []
+
+        while await Task.pause(for: Self.period) {
+            let node = table.node
+            findings = await compareWithPeers(of: node, previous: findings)
+
+            let differences = node.peers.flatMap { findings[$0.name]?.differences ?? [] }
+            if differences != reported {
+                report(Comparison(differences, on: node.me.name))
+                reported = differences
+            }
+        }
+    }
+
+    /// Asks all peers at once, so that those that do not answer delay the result only once.
+    private func compareWithPeers(of node: NodeState, previous: [NodeName: Finding]) async -> [NodeName: Finding] {
+        await withTaskGroup(of: Finding?.self) { group in
+            for peer in node.peers {
+                group.addTask {
+                    await self.compare(with: peer, hasHeartbeats: !node.isWithoutStore, previous: previous[peer.name])
+                }
+            }
+
+            var findings: [NodeName: Finding] = [:]
+            for await case let finding? in group {
+                findings[finding.peer] = finding
+            }
+            return findings
+        }
+    }
+
+    /// Nil if the peer's digest is ours, or unknown.
+    private func compare(with peer: Member, hasHeartbeats: Bool, previous: Finding?) async -> Finding? {
+        let theirDigest = hasHeartbeats ? peer.inventoryDigest : await peers.inventoryDigest(of: peer)
+        guard let theirDigest, theirDigest != digest else { return nil }
+
+        if let previous, previous.ourDigest == digest, previous.theirDigest == theirDigest {
+            return previous
+        }
+        guard let theirs = await peers.inventory(of: peer) else {
+            let unknown = Difference(peer.name, .unknown)
+            return Finding(peer: peer.name, ourDigest: digest, theirDigest: nil, differences: [unknown])
+        }
+
+        let ours = inventory
+        let differences = ours.differences(from: theirs, of: peer.name)
+        return Finding(peer: peer.name, ourDigest: ours.digest, theirDigest: theirs.digest, differences: differences)
+    }
+}

@@ -1,0 +1,41 @@
+import KeeperCore
+
+/// What one node asks another with `POST /internal/refresh`.
+///
+/// Whatever else listens at the other node's address learns nothing and cannot answer, because the request and the
+/// reply are both sealed. Nor does it help to record them: a request is accepted once, by one process, and a reply
+/// opens only for its own request.
+struct PeerRequest: Codable {
+    enum Question: Codable {
+        case refresh(RefreshRequest)
+        case inventory
+        case inventoryDigest
+
+        /// An inventory takes up to 250 bytes for each of 30 000 apps and clients.
+        var maxReplyBytes: Int {
+            switch self {
+            case .inventory: 16 << 20
+            case .refresh, .inventoryDigest: 1 << 20
+            }
+        }
+    }
+
+    enum Reply: Codable, Equatable {
+        case answer(RefreshAnswer)
+        case inventory(Inventory)
+        case inventoryDigest(Fingerprint)
+        /// The request's time is too far from the recipient's, which the sender should use for another try.
+        case wrongTime(now: Instant)
+    }
+
+    static let sealPurpose = "request"
+
+    var question: Question
+    var recipient: Incarnation
+    /// The sender's estimate of the recipient's `PeerClock`.
+    var time: Instant
+    var nonce = UInt64.random(in: 0 ... .max)
+
+    /// The purpose for which the reply to this request is sealed.
+    var replyPurpose: String { "reply \(nonce)" }
+}
