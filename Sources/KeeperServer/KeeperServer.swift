@@ -151,7 +151,7 @@ package final class KeeperServer: Sendable {
         }
     }
 
-    private func makeChannel(responder: @escaping HTTPChannelHandler.Responder) -> KeeperChannel {
+    func makeChannel(responder: @escaping HTTPChannelHandler.Responder) -> KeeperChannel {
         KeeperChannel(
             responder: responder,
             reads: ReadResponder(routes: routes.all, gatekeeper: gatekeeper, directory: directory, log: log),

@@ -22,10 +22,13 @@ struct CheckedHead {
     private(set) var isChunked = false
     private(set) var expectsContinue = false
     private(set) var offersUpgrade = false
+    /// False if the decoder or Hummingbird will stop after this request; each has its own way to read `Connection`.
+    private(set) var isKeepAlive: Bool
 
     /// Throws if the head is too large, asks for what we do not support, or is ambiguous (RFC 9112).
     init(_ head: HTTPRequestHead) throws(Failure) {
         self.head = head
+        isKeepAlive = head.isKeepAlive
         try checkHeaders()
         guard head.uri.utf8.count <= Self.maxTargetBytes else { throw Failure(.uriTooLong, .headTooLarge) }
         guard let method = try? HTTPRequest.Method(head.method), Self.methods.contains(method) else {
@@ -49,6 +52,8 @@ struct CheckedHead {
                 hostCount += 1
             } else if name.equalsIgnoringCase("authorization") {
                 authorizationCount += 1
+            } else if name.equalsIgnoringCase("connection"), value.trimmed.equalsIgnoringCase("close") {
+                isKeepAlive = false
             } else if name.equalsIgnoringCase("upgrade") {
                 offersUpgrade = true
             } else if name.equalsIgnoringCase("content-length") {

@@ -11,7 +11,7 @@ package struct ConnectionLimits: Sendable {
     var idle = TimeAmount.seconds(620)
     /// For a TLS handshake, and for the head of a request from its first byte.
     var head = TimeAmount.seconds(10)
-    /// For a small body as a whole, and for any progress of a response or of a refused upload.
+    /// For a small body or one of our own responses as a whole, and for any progress of a download or a refused upload.
     var transfer = TimeAmount.seconds(30)
     /// For any progress of an upload to WeChat.
     var upload = TimeAmount.seconds(30)

@@ -9,6 +9,12 @@ import Synchronization
 /// every client is entitled to an equal share, and so are all strangers together. Among themselves, strangers share
 /// by address.
 final class ConnectionTable: Sendable {
+    /// A connection with its usage at one moment; the live one could change in the middle of a sort.
+    private struct Candidate {
+        let connection: Connection
+        let usage: Connection.Usage
+    }
+
     private let limit: Int
     private let connections = Mutex<[ObjectIdentifier: Connection]>([:])
 
@@ -55,23 +61,29 @@ final class ConnectionTable: Sendable {
 
     /// Sorts connections from the one that is most entitled to stay to the one that should go first.
     private static func byEntitlement(_ connections: [Connection]) -> [Connection] {
-        let usages = connections.map { (connection: $0, usage: $0.usage) }
-        var ofClients: [String: [Connection]] = [:]
-        var ofStrangers: [IPAddress: [Connection]] = [:]
-        for (connection, usage) in usages.sorted(by: { $0.usage.lastUse > $1.usage.lastUse }) {
-            if let client = usage.client {
-                ofClients[client, default: []].append(connection)
+        let candidates = connections.map { Candidate(connection: $0, usage: $0.usage) }
+        var ofClients: [String: [Candidate]] = [:]
+        var ofStrangers: [IPAddress: [Candidate]] = [:]
+        for candidate in candidates.sorted(by: { $0.usage.lastUse > $1.usage.lastUse }) {
+            if let client = candidate.usage.client {
+                ofClients[client, default: []].append(candidate)
             } else {
-                ofStrangers[connection.peerAddress, default: []].append(connection)
+                ofStrangers[candidate.connection.peerAddress, default: []].append(candidate)
             }
         }
         let strangers = takingTurns(Array(ofStrangers.values))
-        return takingTurns(Array(ofClients.values) + [strangers])
+        return takingTurns(Array(ofClients.values) + [strangers]).map(\.connection)
     }
 
     /// The first of every queue, then the second of every queue, and so on; the longest queue's surplus comes last.
-    private static func takingTurns(_ queues: [[Connection]]) -> [Connection] {
+    ///
+    /// Within a turn the most recent comes first, so a flood from many addresses cannot hit a newcomer by chance.
+    private static func takingTurns(_ queues: [[Candidate]]) -> [Candidate] {
         let numbered = queues.flatMap { $0.enumerated() }
-        return numbered.sorted { $0.offset < $1.offset }.map(\.element)
+        let sorted = numbered.sorted { first, second in
+            guard first.offset == second.offset else { return first.offset < second.offset }
+            return first.element.usage.lastUse > second.element.usage.lastUse
+        }
+        return sorted.map(\.element)
     }
 }

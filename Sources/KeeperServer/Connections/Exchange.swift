@@ -5,6 +5,13 @@ import NIOHTTP1
 
 /// One request and its response: what the request allows the response to be, and how much framing it has used.
 struct Exchange {
+    private enum RequestBody {
+        /// The request has not been accepted, or it has arrived in full.
+        case notExpected
+        case awaitingContinue
+        case arriving
+    }
+
     /// For all of a request that is not its body: the largest head, with its separators.
     ///
     /// The decoder's own limits overlook white space and chunk extensions.
@@ -14,27 +21,48 @@ struct Exchange {
 
     /// Whether the connection may serve another request afterwards.
     var keepsAlive = true
-    /// Whether the caller waits for `100 Continue` before it sends the body.
-    var awaitsContinue = false
-    /// True from the head of the request to its end.
-    var isBodyIncomplete = false
     /// Whether the head of the response has been written.
-    var hasResponded = false
+    private(set) var hasResponded = false
     /// False for a response to HEAD, and for a status that has no body.
-    var sendsBody = true
-    private(set) var version = HTTPVersion.http1_1
+    private(set) var sendsBody = true
+    /// Whether only the end of the connection tells the caller where the response ends.
+    private(set) var isDelimitedByClose = false
 
+    private var requestBody = RequestBody.notExpected
+    private var mayRespondInChunks = true
     private var framingBytes = 0
     /// Nil for a body that may go to WeChat, which can be of any size.
     private var chunksLeft: Int?
 
-    mutating func begin(with request: CheckedHead, hasSmallChunkedBody: Bool) {
-        isBodyIncomplete = true
-        version = request.head.version
-        awaitsContinue = request.expectsContinue && (request.isChunked || request.contentLength > 0)
-        chunksLeft = hasSmallChunkedBody ? Self.maxChunksOfSmallBody : nil
+    /// True from the head of an accepted request to its end.
+    var isBodyIncomplete: Bool { requestBody != .notExpected }
+
+    // MARK: The request
+
+    /// Checks the head of the request, and notes what it means for the body and the response.
+    mutating func begin(with head: HTTPRequestHead, isOwnPath: (String) -> Bool) throws(Failure) -> CheckedHead {
+        sendsBody = head.method != .HEAD
+        let request = try CheckedHead(head)
+
+        let hasBody = request.isChunked || request.contentLength > 0
+        requestBody = hasBody && request.expectsContinue ? .awaitingContinue : .arriving
+        if request.isChunked, isOwnPath(request.head.uri) {
+            chunksLeft = Self.maxChunksOfSmallBody
+        }
+
+        let isHTTP11 = head.version == .http1_1
+        // Even a response to HEAD would get a last chunk, which the caller would take for the next response.
+        mayRespondInChunks = isHTTP11 && sendsBody
         // NIO's decoder stops after a request that offers an upgrade, as Java's HttpClient does by default.
-        keepsAlive = version == .http1_1 && request.head.isKeepAlive && !request.offersUpgrade
+        keepsAlive = isHTTP11 && request.isKeepAlive && !request.offersUpgrade
+        return request
+    }
+
+    /// Returns true once, if the caller is waiting for `100 Continue` before it sends the body.
+    mutating func inviteBody() -> Bool {
+        guard requestBody == .awaitingContinue, !hasResponded else { return false }
+        requestBody = .arriving
+        return true
     }
 
     /// Counts bytes that are about to be decoded as framing, until `countChunk` finds them to be body.
@@ -54,5 +82,28 @@ struct Exchange {
         guard left > 0 else { throw Failure(.badRequest, .unsupportedHTTP(name: "chunk count")) }
         chunksLeft = left - 1
         framingBytes -= byteCount
+    }
+
+    mutating func endRequest() {
+        requestBody = .notExpected
+    }
+
+    // MARK: The response
+
+    /// Makes the head say where the response ends, and whether the connection ends with it.
+    mutating func respond(with head: inout HTTPResponseHead) {
+        hasResponded = true
+        if !head.status.mayHaveResponseBody {
+            sendsBody = false
+        }
+        if !mayRespondInChunks, !head.headers.contains(name: "Content-Length") {
+            // The encoder sends a body of unknown length in chunks, unless the response says HTTP/1.0.
+            head.version = .http1_0
+            isDelimitedByClose = true
+            keepsAlive = false
+        }
+        if !keepsAlive {
+            head.headers.add(name: "Connection", value: "close")
+        }
     }
 }

@@ -1,3 +1,4 @@
+import Glibc
 import HTTPTypes
 import KeeperHTTP
 import KeeperMessages
@@ -6,7 +7,7 @@ import NIOHTTP1
 import NIOSSL
 import NIOTLS
 
-/// Lets one request at a time through a connection, and decides when the connection ends.
+/// Lets one request at a time through a connection, and ends the connection when its `ConnectionState` says so.
 ///
 /// It stands behind NIO's decoder and encoder, so it sees the responses of the `ReadHandler` as well as the router's.
 /// Nothing is read between the end of a request and the moment when the kernel has taken its response. A caller that
@@ -30,62 +31,27 @@ final class ExchangeHandler: ChannelDuplexHandler {
         let isDraining: @Sendable () -> Bool
     }
 
-    /// What the next bytes from the caller are.
-    enum Input {
-        case head
-        case body
-        case unwanted
-    }
-
-    private enum Phase {
-        case handshaking
-        case idle
-        case readingHead
-        /// The response may begin in this phase already, if it is a refusal.
-        case readingBody
-        /// The request is complete, and the response is being made or streamed.
-        case responding
-        /// The response is complete, but the kernel has not taken all of it.
-        case sending
-        /// The last response is out, but the caller may still be sending. Closing now would reset the connection, and
-        /// the caller would see a broken pipe instead of the response.
-        case lingering
-        case closed
-    }
-
     private struct Timer {
         let deadline: NIODeadline
         let task: Scheduled<Void>
     }
 
-    /// How long a new connection may take to send its first request during a shutdown.
-    ///
-    /// That request is probably on its way, and nginx would not send it to another node.
-    private static let quiescingGrace = TimeAmount.seconds(1)
-
     private let connection: Connection
+    private let loop: any EventLoop
     private let settings: Settings
     private var context: ChannelHandlerContext?
 
-    private var phase: Phase
-    /// When the phase began or last made progress.
-    private var since: NIODeadline
+    private var state: ConnectionState
     private var timer: Timer?
-    private var exchange = Exchange()
     /// The pieces of body from one read, joined so that tiny chunks do not each wake the router.
     private var pendingBody: ByteBuffer?
     private var hasPendingRead = false
-    /// Whether the caller has sent, or may still send, bytes that we will never look at.
-    private var hasUnwantedInput = false
-    private var hasServedRequest = false
-    private var isInputClosed = false
-    private var isQuiescing = false
 
     init(for connection: Connection, usesTLS: Bool, settings: Settings) {
         self.connection = connection
         self.settings = settings
-        phase = usesTLS ? .handshaking : .idle
-        since = connection.channel.eventLoop.now
+        loop = connection.channel.eventLoop
+        state = ConnectionState(usesTLS: usesTLS, now: loop.now)
     }
 
     func handlerAdded(context: ChannelHandlerContext) {
@@ -95,7 +61,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
 
     func handlerRemoved(context: ChannelHandlerContext) {
         self.context = nil
-        phase = .closed
+        state.close()
         timer?.task.cancel()
         timer = nil
         connection.endExchange()
@@ -104,49 +70,29 @@ final class ExchangeHandler: ChannelDuplexHandler {
     // MARK: The request
 
     /// Notes bytes that have not been decoded yet; the `InputFilter` calls this.
-    func classifyInput(_ bytes: ByteBuffer) -> Input {
-        switch phase {
-        case .handshaking, .idle:
-            // Some programs send a line end after a body. It begins no request.
-            let isStrayLineEnd = bytes.readableBytesView.allSatisfy { "\r\n".utf8.contains($0) }
-            if isStrayLineEnd { return .head }
-            enter(.readingHead)
-        case .readingHead, .readingBody:
-            break
-        case .responding, .sending:
-            ignoreRemainingInput()
-            return .unwanted
-        case .lingering:
-            noteProgress()
-            return .unwanted
-        case .closed:
-            return .unwanted
-        }
-
+    func classifyInput(_ bytes: ByteBuffer) -> ConnectionState.Input {
         do {
-            try exchange.countInput(bytes.readableBytes)
+            return try state.receive(bytes, at: loop.now)
         } catch {
             refuse(error)
             return .unwanted
         }
-        return phase == .readingHead ? .head : .body
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         do throws(Failure) {
-            switch (phase, Self.unwrapInboundIn(data)) {
+            switch (state.phase, Self.unwrapInboundIn(data)) {
             case (.idle, .head(let head)), (.readingHead, .head(let head)):
-                try begin(head, context)
+                try beginRequest(head, context)
             case (.readingBody, .body(var bytes)):
-                try exchange.countChunk(bytes.readableBytes)
+                try state.exchange.countChunk(bytes.readableBytes)
                 pendingBody.setOrWriteBuffer(&bytes)
             case (.readingBody, .end):
-                exchange.isBodyIncomplete = false
-                enter(.responding)
+                state.requestEnded(at: loop.now)
                 deliverPendingBody(context)
                 context.fireChannelRead(Self.wrapInboundOut(.end(nil)))
             default:
-                ignoreRemainingInput()
+                state.ignoreRemainingInput()
             }
         } catch {
             refuse(error)
@@ -155,11 +101,11 @@ final class ExchangeHandler: ChannelDuplexHandler {
 
     func channelReadComplete(context: ChannelHandlerContext) {
         if pendingBody != nil, connection.isKeptOpen {
-            noteProgress()
+            state.uploadProgressed(at: loop.now)
         }
         deliverPendingBody(context)
         context.fireChannelReadComplete()
-        drainUnwantedInput(context)
+        discardUnwantedInput(context)
         updateTimer()
     }
 
@@ -168,16 +114,20 @@ final class ExchangeHandler: ChannelDuplexHandler {
         resumeReading(context)
     }
 
-    private func begin(_ head: HTTPRequestHead, _ context: ChannelHandlerContext) throws(Failure) {
-        enter(.readingBody)
-        exchange.sendsBody = head.method != .HEAD
-        let request = try CheckedHead(head)
-        exchange.begin(with: request, hasSmallChunkedBody: request.isChunked && settings.isOwnPath(request.head.uri))
+    private func beginRequest(_ head: HTTPRequestHead, _ context: ChannelHandlerContext) throws(Failure) {
+        state.headArrived(at: loop.now)
+        let request = try state.exchange.begin(with: head, isOwnPath: settings.isOwnPath)
         // A large body is invited only when the gateway knows who sends it.
         if request.contentLength <= RequestParameters.maxBodyBytes {
-            sendContinue(context)
+            inviteBody(context)
         }
         context.fireChannelRead(Self.wrapInboundOut(.head(request.head)))
+    }
+
+    private func inviteBody(_ context: ChannelHandlerContext) {
+        guard state.exchange.inviteBody() else { return }
+        let head = HTTPResponseHead(version: .http1_1, status: .continue)
+        context.writeAndFlush(Self.wrapOutboundOut(.head(head)), promise: nil)
     }
 
     private func deliverPendingBody(_ context: ChannelHandlerContext) {
@@ -186,43 +136,35 @@ final class ExchangeHandler: ChannelDuplexHandler {
         context.fireChannelRead(Self.wrapInboundOut(.body(bytes)))
     }
 
-    private var isReading: Bool {
-        switch phase {
-        case .handshaking, .idle, .readingHead, .readingBody: true
-        case .responding, .sending, .lingering, .closed: false
-        }
-    }
-
-    private func ignoreRemainingInput() {
-        hasUnwantedInput = true
-        exchange.keepsAlive = false
-    }
-
     private func resumeReading(_ context: ChannelHandlerContext) {
-        guard hasPendingRead, isReading else { return }
+        guard hasPendingRead, state.isReading else { return }
         hasPendingRead = false
         context.read()
     }
 
-    /// A caller may send its whole upload before it looks for the response, and the router no longer asks for it.
-    private func drainUnwantedInput(_ context: ChannelHandlerContext) {
-        if hasUnwantedInput, !isReading {
-            context.read()
-        }
+    /// Asks for the input that the router no longer asks for.
+    ///
+    /// NIOSSL tells us nothing of a read that brings only part of a record. It asks for the rest by itself, but only
+    /// if `autoRead` is off.
+    private func discardUnwantedInput(_ context: ChannelHandlerContext) {
+        guard state.isDiscardingInput else { return }
+        try? context.channel.syncOptions?.setOption(.autoRead, value: false)
+        context.read()
     }
 
     // MARK: The response
 
     func write(context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?) {
-        // The router may still answer a request that we have refused meanwhile.
-        guard phase == .readingBody || phase == .responding else {
+        guard state.acceptsResponse else {
             promise?.fail(ChannelError.outputClosed)
             return
         }
         switch Self.unwrapOutboundIn(data) {
-        case .head(let head):
-            context.write(Self.wrapOutboundOut(.head(finalize(head))), promise: promise)
-        case .body where exchange.sendsBody:
+        case .head(var head):
+            settings.standardHeaders.add(to: &head.headers)
+            state.beginResponse(with: &head, isDraining: settings.isDraining())
+            context.write(Self.wrapOutboundOut(.head(head)), promise: promise)
+        case .body where state.exchange.sendsBody:
             context.write(data, promise: promise)
         case .body:
             promise?.succeed()
@@ -231,63 +173,40 @@ final class ExchangeHandler: ChannelDuplexHandler {
         }
     }
 
-    func flush(context: ChannelHandlerContext) {
-        context.flush()
-        updateTimer()
-    }
-
     func triggerUserOutboundEvent(context: ChannelHandlerContext, event: Any, promise: EventLoopPromise<Void>?) {
         guard event is Connection.ContinueEvent else {
             context.triggerUserOutboundEvent(event, promise: promise)
             return
         }
-        sendContinue(context)
+        inviteBody(context)
         promise?.succeed()
     }
 
-    private func sendContinue(_ context: ChannelHandlerContext) {
-        guard phase == .readingBody, exchange.awaitsContinue, !exchange.hasResponded else { return }
-        exchange.awaitsContinue = false
-        let head = HTTPResponseHead(version: .http1_1, status: .continue)
-        context.writeAndFlush(Self.wrapOutboundOut(.head(head)), promise: nil)
+    func flush(context: ChannelHandlerContext) {
+        context.flush()
+        updateTimer()
+    }
+
+    func channelWritabilityChanged(context: ChannelHandlerContext) {
+        state.writabilityChanged(to: context.channel.isWritable, at: loop.now)
+        updateTimer()
+        context.fireChannelWritabilityChanged()
     }
 
     /// Answers a request that breaks the rules of HTTP; nothing that follows it can be trusted.
     private func refuse(_ failure: Failure) {
         guard let context else { return }
-        guard !exchange.hasResponded else { return close() }
-        phase = .readingBody
+        guard !state.exchange.hasResponded else { return close() }
+        state.refuseRequest()
         JSONResponse(failure, in: .english).write { part in
             write(context: context, data: Self.wrapOutboundOut(part), promise: nil)
         }
         flush(context: context)
     }
 
-    private func finalize(_ head: HTTPResponseHead) -> HTTPResponseHead {
-        if phase == .readingBody {
-            ignoreRemainingInput()
-        }
-        if isQuiescing || settings.isDraining() {
-            exchange.keepsAlive = false
-        }
-        exchange.hasResponded = true
-        exchange.sendsBody = exchange.sendsBody && head.status.mayHaveResponseBody
-
-        var head = head
-        settings.standardHeaders.add(to: &head.headers)
-        if !exchange.keepsAlive {
-            head.headers.add(name: "Connection", value: "close")
-        }
-        // The encoder sends a body of unknown length in chunks, unless it is told that the caller cannot read them.
-        if exchange.version == .http1_0, !head.headers.contains(name: "Content-Length") {
-            head.version = .http1_0
-        }
-        return head
-    }
-
     private func endResponse(_ context: ChannelHandlerContext) -> EventLoopFuture<Void> {
-        enter(.sending)
-        drainUnwantedInput(context)
+        state.responseEnded(at: loop.now)
+        discardUnwantedInput(context)
         let sent = context.write(Self.wrapOutboundOut(.end(nil)))
         sent.assumeIsolated().whenComplete { result in
             switch result {
@@ -299,46 +218,19 @@ final class ExchangeHandler: ChannelDuplexHandler {
     }
 
     private func finishExchange(_ context: ChannelHandlerContext) {
-        guard phase == .sending else { return }
-        hasServedRequest = true
-        if isInputClosed || isQuiescing {
-            close()
-        } else if exchange.keepsAlive {
-            exchange = Exchange()
-            connection.endExchange()
-            enter(.idle)
-        } else if hasUnwantedInput {
-            enter(.lingering)
-            context.close(mode: .output, promise: nil)
-        } else {
-            close()
+        connection.endExchange()
+        switch state.responseSent(at: loop.now) {
+        case .readNextRequest: resumeReading(context)
+        case .linger: context.close(mode: .output, promise: nil)
+        case .close: close()
         }
         updateTimer()
-        resumeReading(context)
     }
 
-    // MARK: Time and closing
-
-    private func enter(_ phase: Phase) {
-        self.phase = phase
-        noteProgress()
-    }
-
-    private func noteProgress() {
-        since = connection.channel.eventLoop.now
-    }
+    // MARK: Time
 
     private var deadline: NIODeadline {
-        let limits = settings.limits
-        switch phase {
-        case .idle: return since + (isQuiescing ? Self.quiescingGrace : limits.idle)
-        case .handshaking, .readingHead: return since + limits.head
-        case .readingBody: return since + (connection.isKeptOpen ? limits.upload : limits.transfer)
-        case .responding where !connection.channel.isWritable: return since + limits.transfer
-        case .sending, .lingering: return since + limits.transfer
-        // Whatever makes a response has a timeout of its own.
-        case .responding, .closed: return .distantFuture
-        }
+        state.deadline(under: settings.limits, isKeptOpen: connection.isKeptOpen)
     }
 
     /// The timer only ever moves to an earlier time; if it fires too early, it sets itself again.
@@ -350,54 +242,44 @@ final class ExchangeHandler: ChannelDuplexHandler {
         guard deadline < scheduledDeadline else { return }
 
         timer?.task.cancel()
-        let task = connection.channel.eventLoop.assumeIsolated().scheduleTask(deadline: deadline) { self.timerFired() }
+        let task = loop.assumeIsolated().scheduleTask(deadline: deadline) { self.timerFired() }
         timer = Timer(deadline: deadline, task: task)
     }
 
     private func timerFired() {
         timer = nil
-        if deadline <= connection.channel.eventLoop.now {
+        if deadline <= loop.now {
             close()
         } else {
             updateTimer()
         }
     }
 
-    func channelWritabilityChanged(context: ChannelHandlerContext) {
-        noteProgress()
-        updateTimer()
-        context.fireChannelWritabilityChanged()
-    }
+    // MARK: Closing
 
     func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
         switch event {
-        case TLSUserEvent.handshakeCompleted where phase == .handshaking:
-            enter(.idle)
-            updateTimer()
+        case TLSUserEvent.handshakeCompleted:
+            state.handshakeCompleted(at: loop.now)
         case is ChannelShouldQuiesceEvent:
-            isQuiescing = true
-            let isBetweenRequests = phase == .idle && hasServedRequest
-            if isBetweenRequests || phase == .lingering {
-                close()
-            }
-            updateTimer()
+            if state.quiesce() { close() }
         case ChannelEvent.inputClosed:
-            // A caller may close its side as soon as it has sent the request, and still wait for the response.
-            isInputClosed = true
-            if phase != .responding, phase != .sending {
-                close()
-            }
+            if state.inputClosed() { close() }
+        case ChannelEvent.outputClosed:
+            // If the router knew, a late response would make it close a connection that has to linger.
+            break
         default:
             context.fireUserInboundEventTriggered(event)
         }
+        updateTimer()
     }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
         switch error {
-        case let error as HTTPParserError where isReading:
+        case let error as HTTPParserError where state.isReading:
             refuse(Failure(error))
         case is HTTPParserError:
-            ignoreRemainingInput()
+            state.ignoreRemainingInput()
         case NIOSSLError.uncleanShutdown:
             // Many programs close without ending TLS first. The event `inputClosed` follows.
             break
@@ -417,11 +299,16 @@ final class ExchangeHandler: ChannelDuplexHandler {
         promise?.succeed()
     }
 
+    /// Ends the connection so that neither side takes the part of a body that it has received for all of it.
     private func close() {
-        guard let context, phase != .closed else { return }
-        phase = .closed
-        // Without an error, the router would take the part of a body that has arrived for all of it.
-        if exchange.isBodyIncomplete {
+        guard let context, state.phase != .closed else { return }
+        if state.wouldHideTruncation {
+            // With no time to linger, the kernel sends a reset instead of the usual end.
+            let socket = context.channel as? any SocketOptionProvider
+            _ = socket?.setSoLinger(linger(l_onoff: 1, l_linger: 0))
+        }
+        state.close()
+        if state.exchange.isBodyIncomplete {
             context.fireErrorCaught(ChannelError.inputClosed)
         }
         context.close(promise: nil)

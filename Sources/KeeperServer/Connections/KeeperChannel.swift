@@ -8,7 +8,8 @@ import NIOSSL
 
 /// The pipeline of a caller's connection, for Hummingbird's server.
 ///
-///     ProtocolCheck → NIOSSL → InputFilter → NIOHTTP1 → ExchangeHandler → ReadHandler → RouterHandover → router
+///     ProtocolCheck → NIOSSL → RecordSplitter → InputFilter → NIOHTTP1
+///         → ExchangeHandler → ReadHandler → RouterHandover → router
 ///
 /// Unlike Hummingbird's own `HTTP1Channel`, it answers reads on the event loop, at less than half the cost of a route.
 struct KeeperChannel: HTTPChannelHandler {
@@ -61,11 +62,13 @@ struct KeeperChannel: HTTPChannelHandler {
         await handleHTTP(asyncChannel: routed, logger: logger)
     }
 
-    private func addHandlers(for connection: Connection) throws {
+    /// Sets up all that comes before the router.
+    func addHandlers(for connection: Connection) throws {
         let pipeline = connection.channel.pipeline.syncOperations
         try pipeline.addHandler(ProtocolCheck(expectsTLS: tls != nil, log: log))
         if let tls {
             try pipeline.addHandler(NIOSSLServerHandler(context: tls.context))
+            try pipeline.addHandler(RecordSplitter())
         }
 
         var decoderLimits = NIOHTTPDecoderLimitConfiguration()
