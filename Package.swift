@@ -258,8 +258,8 @@ let package = Package(
             dependencies: [
                 "Basics", "Certificates", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperHTTP",
                 "KeeperMessages", "KeeperNode", "KeeperServer", "TestSupport", "WeChatAPI", "WeChatGateway",
-                "WeChatSimulator", .httpTypes, .hummingbirdCore, .logging, .nioCore, .nioPosix, .nioSSL,
-                .serviceLifecycle,
+                "WeChatSimulator", .httpTypes, .hummingbirdCore, .logging, .nioCore, .nioEmbedded, .nioHTTP1, .nioPosix,
+                .nioSSL, .serviceLifecycle,
             ],
             swiftSettings: settings
         ),

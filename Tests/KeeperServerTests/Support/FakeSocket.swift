@@ -1,0 +1,56 @@
+import NIOCore
+
+/// What an `EmbeddedChannel` lacks of a socket: it can be full, close one side only, and tell whether it should read.
+final class FakeSocket: ChannelOutboundHandler {
+    typealias OutboundIn = ByteBuffer
+
+    private struct Write {
+        let bytes: ByteBuffer
+        let promise: EventLoopPromise<Void>?
+    }
+
+    /// What has left.
+    var output: ArraySlice<UInt8> = []
+    var wantsInput = false
+    /// While this is true, nothing leaves.
+    var isFull = false {
+        didSet { sendPendingWrites() }
+    }
+    private(set) var isOutputClosed = false
+    private(set) var largestBufferCapacity = 0
+    private var pendingWrites: [Write] = []
+
+    func read(context: ChannelHandlerContext) {
+        wantsInput = true
+    }
+
+    func write(context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?) {
+        let bytes = Self.unwrapOutboundIn(data)
+        largestBufferCapacity = max(largestBufferCapacity, bytes.storageCapacity)
+        pendingWrites.append(Write(bytes: bytes, promise: promise))
+    }
+
+    func flush(context: ChannelHandlerContext) {
+        sendPendingWrites()
+    }
+
+    func close(context: ChannelHandlerContext, mode: CloseMode, promise: EventLoopPromise<Void>?) {
+        if mode == .output {
+            isOutputClosed = true
+            promise?.succeed()
+            return
+        }
+        while !pendingWrites.isEmpty {
+            pendingWrites.removeFirst().promise?.fail(ChannelError.ioOnClosedChannel)
+        }
+        context.close(promise: promise)
+    }
+
+    private func sendPendingWrites() {
+        while !isFull, !pendingWrites.isEmpty {
+            let write = pendingWrites.removeFirst()
+            output += write.bytes.readableBytesView
+            write.promise?.succeed()
+        }
+    }
+}

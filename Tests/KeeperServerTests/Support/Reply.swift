@@ -1,0 +1,43 @@
+import Basics
+
+/// A response as the caller sees it.
+struct Reply: Sendable {
+    let statusLine: String
+    /// Each is `Name: value`.
+    let headers: [String]
+    var body = ""
+
+    /// Removes the first response from `bytes`; nil while it is incomplete.
+    ///
+    /// A response without a `Content-Length` is taken to have no body.
+    static func take(from bytes: inout ArraySlice<UInt8>, hasBody: Bool = true) -> Reply? {
+        guard let emptyLine = bytes.firstRange(of: Array("\r\n\r\n".utf8)) else { return nil }
+        let head = bytes[..<emptyLine.lowerBound]
+        let lines = head.split(separator: UInt8(ascii: "\n")).map { String(utf8: $0).trimmed }
+        var reply = Reply(statusLine: lines[0], headers: Array(lines.dropFirst()))
+
+        let announcedLength = reply.header("Content-Length").flatMap { Int($0) } ?? 0
+        let length = hasBody ? announcedLength : 0
+        let rest = bytes[emptyLine.upperBound...]
+        guard rest.count >= length else { return nil }
+        reply.body = String(utf8: rest.prefix(length))
+        bytes = rest.dropFirst(length)
+        return reply
+    }
+
+    var status: Int { Int(statusLine.split(separator: " ")[1]) ?? 0 }
+    var errcode: Int? { self["errcode"].flatMap { Int($0) } }
+    var errmsg: String { self["errmsg"] ?? "" }
+    var text: String { ([statusLine] + headers + [body]).joined(separator: "\n") }
+
+    /// A member of the JSON body, as text.
+    subscript(name: String) -> String? {
+        JSON.fields(body.utf8)?.first { $0.name == name }?.value
+    }
+
+    func header(_ name: String) -> String? {
+        let prefix = name.lowercased() + ":"
+        let line = headers.first { $0.lowercased().hasPrefix(prefix) }
+        return line?.dropFirst(prefix.count).trimmed
+    }
+}

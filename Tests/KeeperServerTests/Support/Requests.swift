@@ -1,0 +1,31 @@
+import FoundationEssentials
+
+/// The text of a request that begins with this method and target; a body gets its `Content-Length`.
+func http(_ methodAndTarget: String, key: String? = nil, _ headers: [String] = [], body: String? = nil) -> String {
+    var lines = ["\(methodAndTarget) HTTP/1.1", "Host: keeper"] + headers
+    if let key {
+        lines.append("Authorization: Bearer \(key)")
+    }
+    if let body {
+        lines.append("Content-Length: \(body.utf8.count)")
+    }
+    return lines.joined(separator: "\r\n") + "\r\n\r\n" + (body ?? "")
+}
+
+/// One chunk of a body; an empty one ends the body.
+func chunk(_ data: String) -> String {
+    "\(String(data.utf8.count, radix: 16))\r\n\(data)\r\n"
+}
+
+func basicAuthorization(_ user: String, _ password: String) -> String {
+    "Authorization: Basic " + Data("\(user):\(password)".utf8).base64EncodedString()
+}
+
+/// Requests that many tests send.
+enum Requests {
+    /// The event loop answers it.
+    static let read = http("GET /token", key: "shop-key")
+    /// The router answers it, once the provider has.
+    static let report = http("POST /token/refresh", key: "shop-key", body: #"{"access_token":"old"}"#)
+    static let chunked = "Transfer-Encoding: chunked"
+}

@@ -1,0 +1,59 @@
+import NIOCore
+import NIOPosix
+import Synchronization
+
+/// A server in WeChat's place that answers each request with raw text, and then closes the connection.
+final class ScriptedWeChat: ChannelInboundHandler, Sendable {
+    typealias InboundIn = ByteBuffer
+    typealias Script = @Sendable (_ target: String) -> String
+
+    /// Answers every call with an empty object.
+    static let success: Script = { _ in "HTTP/1.1 200 OK\r\n\r\n{}" }
+
+    private let script: Script
+    private let receivedTargets = Mutex<[String]>([])
+    /// While there is one, responses wait for it.
+    private let gate = Mutex<EventLoopPromise<Void>?>(nil)
+
+    init(_ script: @escaping Script) {
+        self.script = script
+    }
+
+    /// The targets of all requests so far.
+    var targets: [String] { receivedTargets.withLock { $0 } }
+
+    /// Listens on a free port while `body` runs.
+    func run(_ body: (_ url: String) async throws -> Void) async throws {
+        let listener = try await ServerBootstrap(group: .singletonMultiThreadedEventLoopGroup)
+            .childChannelInitializer { $0.pipeline.addHandler(self) }
+            .bind(host: "127.0.0.1", port: 0)
+            .get()
+        defer {
+            releaseResponses()
+            listener.close(promise: nil)
+        }
+        try await body("http://127.0.0.1:\(listener.localAddress?.port ?? 0)")
+    }
+
+    func holdResponses() {
+        gate.withLock { $0 = MultiThreadedEventLoopGroup.singleton.any().makePromise() }
+    }
+
+    func releaseResponses() {
+        gate.withLock { $0 }?.succeed()
+    }
+
+    /// Takes every read with two spaces for the start of a request, so the tests' bodies must have none.
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+        let words = String(buffer: Self.unwrapInboundIn(data)).split(separator: " ", maxSplits: 2)
+        guard words.count == 3 else { return }
+        let target = String(words[1])
+        receivedTargets.withLock { $0.append(target) }
+
+        let channel = context.channel
+        let response = ByteBuffer(string: script(target))
+        let released = gate.withLock { $0?.futureResult } ?? channel.eventLoop.makeSucceededVoidFuture()
+        let sent = released.flatMap { channel.writeAndFlush(response) }
+        sent.whenComplete { _ in channel.close(promise: nil) }
+    }
+}

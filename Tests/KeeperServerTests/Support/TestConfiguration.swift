@@ -1,0 +1,49 @@
+import Basics
+import TestSupport
+
+/// Pieces of a configuration file, which tests join with `+`.
+enum TestConfiguration {
+    static let appSecret = "0123456789abcdef0123456789abcdef"
+
+    /// The node and its apps; at least one `client` must follow.
+    static let apps = """
+        node: { id: a, trusted-proxies: [127.0.0.1] }
+        apps:
+          - appid: wx1
+            name: 商城
+            secret: { value: \(appSecret) }
+            tickets: [jsapi, wx_card]
+            js-domains: [shop.example]
+          - { appid: wxK, secret: { value: \(appSecret) }, drop-in: appsecret }
+          - { appid: hr, kind: wecom, corpid: ww1, secret: { value: \(appSecret) }, tickets: [jsapi, agent_config] }
+          - { appid: crm, kind: wecom, corpid: ww1, secret: { value: crm\(appSecret) } }
+        clients:
+
+        """
+
+    /// The same, with a node that trusts no proxy at the tests' own address.
+    static let appsWithoutTrustedProxy = apps.replacing("127.0.0.1", with: "10.0.0.2")
+
+    /// The apps and the usual clients; more clients may follow.
+    static let standard = [
+        apps,
+        client("shop", "apps: [wx1]"),
+        client("corp", "apps: [hr]"),
+        client("admin", "apps: all, can: [read, refresh, observe, operate]"),
+        client("watcher", "apps: all, can: [observe]"),
+    ].joined()
+
+    /// An address of WeChat at which nothing listens.
+    static let unreachableWeChat = "wechat: { base-url: 'http://127.0.0.1:1' }"
+
+    static func standard(with certificate: Certificate) -> String {
+        let tls = "tls: { certificate: \(certificate.path), key: \(certificate.keyPath) }"
+        return standard.replacing("id: a,", with: "id: a, \(tls),")
+    }
+
+    /// An entry of `clients` whose key is `ID-key`.
+    static func client(_ id: String, _ settings: String) -> String {
+        let hash = Crypto.sha256("\(id)-key".utf8).hex
+        return "  - { id: \(id), key: { sha256: \(hash) }, \(settings) }\n"
+    }
+}
