@@ -35,8 +35,7 @@ import Testing
         }
     }
 
-    @Test func `everybody else is served although one client and a flood of bare connects take all room`() async throws
-    {
+    @Test func `others are served although one client and a flood of bare connects take all room`() async throws {
         try await TestServer.with(limits: .connections(32)) { node in
             // These two are the oldest, and so the first that a simpler rule would close.
             let modestClient = try await node.connect()

@@ -42,9 +42,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func `a credential that does not allow the call gets WeChat's errcode, and never reaches WeChat`()
-        async throws
-    {
+    @Test func `a wrong credential gets WeChat's errcode, and never reaches WeChat`() async throws {
         try await TestServer.withSimulatorAndToken { node, wechat in
             let realToken = try #require(wechat.token(of: "wx1"))
             let otherCluster = ClusterSecret(Secret("other"), cluster: "test")

@@ -75,8 +75,10 @@ struct TestServer: Sendable {
         try await connect().ask(request)
     }
 
-    func connect(as manner: TestConnection.Manner = .usual, from address: String? = nil) async throws -> TestConnection
-    {
+    func connect(
+        as manner: TestConnection.Manner = .usual,
+        from address: String? = nil
+    ) async throws -> TestConnection {
         try await TestConnection(port: port, trusting: certificate, manner: manner, from: address)
     }
 
