@@ -1,0 +1,25 @@
+package import CurlClient
+package import KeeperCore
+
+extension CurlError {
+    /// This error in the core's terms, for a call to WeChat.
+    package var fetchFailure: FetchFailure {
+        let detail = Excerpt(description)
+        if wasSent {
+            return FetchFailure(.noAnswer(detail: detail), contact: contact)
+        }
+        if cause == .tls {
+            return FetchFailure(.tlsFailed(detail: detail), contact: contact)
+        }
+        return FetchFailure(.unreachable(detail: detail), contact: contact)
+    }
+
+    /// What the error says about this node's route to WeChat.
+    var contact: Contact {
+        switch cause {
+        case .name, .connection, .tls, .deadline, .response: .failed
+        case .tooLarge: .met
+        case .cancelled, .busy, .request: .untried
+        }
+    }
+}
