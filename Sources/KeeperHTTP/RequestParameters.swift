@@ -17,7 +17,7 @@ package struct RequestParameters: Sendable {
     package init() {}
 
     /// A `+` stays as it is: programs paste Base64 keys into URLs, and no parameter of ours has a space.
-    package init(query: some Collection<UInt8>) {
+    package init(query: ArraySlice<UInt8>) {
         pairs = Form.fields(query, limit: Self.maxCount, plusIsSpace: false)
     }
 
@@ -94,6 +94,6 @@ package struct RequestParameters: Sendable {
     private static func pairs(inBodyOfAnyType body: [UInt8]) -> [(name: String, value: String)] {
         if body.starts(with: "--".utf8) { return MultipartForm.fields(in: body) }
         if let json = RequestParameters(json: body) { return json.pairs }
-        return Form.fields(body, limit: maxCount).map { name, value in (name, value.trimmed) }
+        return Form.fields(body[...], limit: maxCount).map { name, value in (name, value.trimmed) }
     }
 }

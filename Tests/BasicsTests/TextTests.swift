@@ -3,7 +3,7 @@ import Testing
 
 struct TextTests {
     @Test func `a form keeps order, duplicates and malformed escapes`() {
-        let fields = Form.fields("a=1+%32&&%61=%4&b".utf8)
+        let fields = Form.fields(ArraySlice("a=1+%32&&%61=%4&b".utf8))
         #expect(fields.map(\.name) == ["a", "a", "b"])
         #expect(fields.map(\.value) == ["1 2", "%4", ""])
     }

@@ -102,7 +102,7 @@ struct RedisURL {
 
     /// Reads the number of the database, which stands either in the path or in `?db=`.
     private static func database(path: [String], query: String) throws(Mistake) -> Int {
-        let options = Form.fields(query.utf8)
+        let options = Form.fields(ArraySlice(query.utf8))
         guard options.allSatisfy({ $0.name == "db" }) else { throw Mistake(found: .unknownRedisOption) }
 
         let numbers = path + options.map(\.value)

@@ -1,4 +1,3 @@
-import Basics
 import HTTPTypes
 import KeeperHTTP
 import NIOCore
@@ -13,16 +12,10 @@ final class ReadHandler: ChannelInboundHandler {
     typealias InboundOut = HTTPServerRequestPart
     typealias OutboundOut = HTTPServerResponsePart
 
-    /// A request that is held back from the router until its end.
-    private struct HeldRequest {
-        let head: HTTPRequestHead
-        let route: Route
-        var body: [UInt8] = []
-    }
-
     private let connection: Connection
     private let reads: ReadResponder
-    private var held: HeldRequest?
+    /// The current request if it is a read, which is held back from the router.
+    private var pending: ReadResponder.PendingRead?
 
     init(for connection: Connection, reads: ReadResponder) {
         self.connection = connection
@@ -32,29 +25,30 @@ final class ReadHandler: ChannelInboundHandler {
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         let part = Self.unwrapInboundIn(data)
         if case .head(let head) = part {
-            held = reads.route(for: head).map { HeldRequest(head: head, route: $0) }
+            pending = reads.begin(head)
         }
-        guard held != nil else { return context.fireChannelRead(data) }
+        guard let read = pending else { return context.fireChannelRead(data) }
 
         switch part {
-        case .head: break
-        case .body(let bytes): held?.body += bytes.readableBytesView
-        case .end: answerHeldRequest(context)
+        case .head:
+            break
+        case .body(let bytes):
+            read.body += bytes.readableBytesView
+        case .end:
+            pending = nil
+            answer(read, context)
         }
     }
 
-    private func answerHeldRequest(_ context: ChannelHandlerContext) {
-        guard let request = held else { return }
-        held = nil
-        guard let response = reads.respond(to: request.head, body: request.body, at: request.route, on: connection)
-        else {
-            context.fireChannelRead(Self.wrapInboundOut(.head(request.head)))
-            context.fireChannelRead(Self.wrapInboundOut(.body(ByteBuffer(bytes: request.body))))
+    private func answer(_ read: ReadResponder.PendingRead, _ context: ChannelHandlerContext) {
+        if let response = reads.respond(to: read, on: connection) {
+            response.write { context.write(Self.wrapOutboundOut($0), promise: nil) }
+            context.flush()
+        } else {
+            context.fireChannelRead(Self.wrapInboundOut(.head(read.head)))
+            context.fireChannelRead(Self.wrapInboundOut(.body(ByteBuffer(bytes: read.body))))
             context.fireChannelRead(Self.wrapInboundOut(.end(nil)))
-            return
         }
-        response.write { context.write(Self.wrapOutboundOut($0), promise: nil) }
-        context.flush()
     }
 }
 

@@ -32,7 +32,7 @@ struct RootResponder: HTTPResponder {
             forwardedFor: request.headers[.xForwardedFor],
             directory: directory.value
         )
-        let query = RequestParameters(query: (request.uri.query ?? "").utf8)
+        let query = RequestParameters(query: ArraySlice((request.uri.query ?? "").utf8))
         let source = RouteContext.Source(requester: requester, query: query, logger: context.logger)
 
         do {

@@ -29,7 +29,7 @@ struct SimulatedRequest: Sendable {
     init(_ method: String, _ target: String) {
         let pathBytes = target.utf8.prefix { $0 != UInt8(ascii: "?") }
         let queryBytes = target.utf8.dropFirst(pathBytes.count + 1)
-        let fields = Form.fields(queryBytes).map { ($0.name, $0.value) }
+        let fields = Form.fields(ArraySlice(queryBytes)).map { ($0.name, $0.value) }
 
         self.method = method
         self.target = target

@@ -6,19 +6,24 @@ package enum Form {
     ///
     /// With `plusIsSpace` off, a `+` in a value stays, for callers that send Base64 without encoding it.
     package static func fields(
-        _ bytes: some Sequence<UInt8>,
+        _ bytes: ArraySlice<UInt8>,
         limit: Int = 64,
         plusIsSpace: Bool = true
     ) -> [(name: String, value: String)] {
-        let encodedFields = Array(bytes).split(separator: UInt8(ascii: "&"), maxSplits: limit)
-        return encodedFields.prefix(limit).map { field in
+        var fields: [(name: String, value: String)] = []
+        var rest = bytes
+        while !rest.isEmpty, fields.count < limit {
+            let field = rest.prefix { $0 != UInt8(ascii: "&") }
+            rest = rest.dropFirst(field.count + 1)
+            if field.isEmpty { continue }
+
             let name = field.prefix { $0 != UInt8(ascii: "=") }
             let value = field.dropFirst(name.count + 1)
-            return (
-                name: String(percentEncoded: name, plusIsSpace: true),
-                value: String(percentEncoded: value, plusIsSpace: plusIsSpace)
-            )
+            let decodedName = String(percentEncoded: name, plusIsSpace: true)
+            let decodedValue = String(percentEncoded: value, plusIsSpace: plusIsSpace)
+            fields.append((decodedName, decodedValue))
         }
+        return fields
     }
 
     /// Returns the fields as `a=1&b=2`, percent-encoded.
