@@ -1,0 +1,66 @@
+import Basics
+import KeeperCore
+
+/// WeChat's `errmsg`, and the parts of it that are safe to show.
+///
+/// These parts end up in logs and in operators' chats, and the text may quote our request or whatever a caller has
+/// sent. So nothing is taken from it unless it has a known form. A typical text is
+/// `invalid ip 203.0.113.7 ipv6 ::ffff:203.0.113.7, not in whitelist rid: 6aac005a-01bfdbee-79769285`.
+struct ErrorText {
+    private static let maxBytes = 1000
+    /// A longer word may be a token that we do not know.
+    private static let maxWordBytes = 23
+    private static let requestIDLabel: Substring = "rid:"
+
+    /// The words are printable ASCII, so it is safe to treat them as characters.
+    private let words: [Substring]
+
+    init(_ errmsg: String, hiding secret: String) {
+        let text = errmsg.printable(limit: Self.maxBytes).redacting([secret])
+        words = text.split { " ,;".contains($0) }
+    }
+
+    /// The id under which WeChat's support can find the request.
+    var requestID: Excerpt? {
+        guard let labelIndex = words.firstIndex(of: Self.requestIDLabel) else { return nil }
+        guard let id = words[(labelIndex + 1)...].first, Self.isRequestID(id) else { return nil }
+        return Excerpt(String(id))
+    }
+
+    /// The first IP address in the text.
+    var address: Excerpt? {
+        guard let address = words.first(where: Self.isAddress) else { return nil }
+        return Excerpt(String(address))
+    }
+
+    /// The harmless words before the request id; nil if there are none.
+    var plainWords: Excerpt? {
+        let plainWords = words.prefix { $0 != Self.requestIDLabel }.compactMap(Self.plainWord)
+        guard !plainWords.isEmpty else { return nil }
+        return Excerpt(plainWords.joined(separator: " "))
+    }
+
+    /// Whether the word is three groups of eight hexadecimal digits.
+    private static func isRequestID(_ word: Substring) -> Bool {
+        let groups = word.split(separator: "-", omittingEmptySubsequences: false)
+        return groups.count == 3 && groups.allSatisfy { [UInt8](hex: $0)?.count == 4 }
+    }
+
+    private static func isAddress(_ word: Substring) -> Bool {
+        // WeChat sometimes puts stars for parts of the address.
+        let unmasked = word.map { $0 == "*" ? "0" : $0 }
+        return IPAddress(String(unmasked)) != nil
+    }
+
+    /// The word without its closing punctuation; nil if a chat could show it as a link, a mention or markup.
+    private static func plainWord(_ word: Substring) -> Substring? {
+        if word == "<redacted>" { return word }
+
+        let endsInPunctuation = word.hasSuffix(".") || word.hasSuffix(":")
+        let stem = endsInPunctuation ? word.dropLast() : word
+        guard (1...maxWordBytes).contains(stem.utf8.count) else { return nil }
+
+        let isPlain = stem.utf8.allSatisfy { $0.isAlphanumeric || "_-'".utf8.contains($0) }
+        return isPlain ? stem : nil
+    }
+}
