@@ -4,13 +4,15 @@ import KeeperMessages
 
 /// One of WeChat's paths, and what the gateway does with it.
 ///
-/// The path is rebuilt from its words, so WeChat reads exactly what we have looked up.
+/// The path is rebuilt from its segments, so WeChat reads exactly what we have looked up.
 struct WeChatPath {
     /// What we put into a call, or why we refuse it.
     enum Treatment {
         /// The app's token, for a client that can `call`.
         case token
-        /// The answer holds a credential that outlives the client's key, so its `calls` must list the whole path.
+        /// The app's token, if the client's `calls` list the whole path.
+        ///
+        /// The answer holds a credential that would outlive the client's key.
         case tokenIfNamed
         /// The AppSecret, for a client that can `login`.
         case appSecret
@@ -19,11 +21,16 @@ struct WeChatPath {
         case refused(Refusal)
     }
 
-    enum Server { case weChat, weCom }
+    enum Server {
+        case weChat
+        case weCom
+    }
 
     /// Why a path is never passed on.
     enum Refusal {
-        case takesSecret, resetsQuota, revealsToken
+        case takesSecret
+        case resetsQuota
+        case revealsToken
 
         func message(path: String, client: String?) -> Message {
             switch self {
@@ -75,6 +82,92 @@ struct WeChatPath {
         Row("/wxa/security/getorderpathinfo", .tokenIfNamed),  // The password of a test account.
     ]
 
+    /// The beginnings of the paths that return a file which a user may have made, in lower case.
+    private static let downloads = ["/cgi-bin/media/get", "/cgi-bin/material/get_material"]
+    private static let maxPlainBytes = 200
+    private static let slash = UInt8(ascii: "/")
+
+    /// The path with exactly one slash before each segment, and none at the end.
+    let text: String
+    /// Whether the path is short, and has nothing that a server might decode or resolve, such as `%2f` or `..`.
+    let isPlain: Bool
+    let segmentCount: Int
+    let treatment: Treatment
+    /// The path of the row that matched, which a message can quote even if a stranger sent the request.
+    let pattern: String?
+
+    /// The bytes of `text` in lower case, with a final slash so that `/sns` begins like `/sns/`.
+    private let folded: [UInt8]
+
+    init(_ path: String) {
+        let segments = Array(path.utf8).split(separator: Self.slash)
+        var bytes: [UInt8] = []
+        bytes.reserveCapacity(path.utf8.count + 1)
+        for segment in segments {
+            bytes.append(Self.slash)
+            bytes.append(contentsOf: segment)
+        }
+        let isPlain = bytes.count <= Self.maxPlainBytes && bytes.allSatisfy(Self.isPlain)
+
+        var folded = bytes.map { $0.asciiLowercased }
+        folded.append(Self.slash)
+
+        // Nobody knows which spellings WeChat takes for the same path. So a row that restricts matches all that begins
+        // like it, in any case, and a row that permits matches only a plain path that is spelled exactly like it.
+        let row = Self.table.first { row in
+            if row.restricts {
+                return folded.starts(with: row.bytes)
+            }
+            return isPlain && row.matchesExactly(bytes)
+        }
+
+        self.text = String(utf8: bytes)
+        self.isPlain = isPlain
+        self.segmentCount = segments.count
+        self.treatment = row?.treatment ?? .token
+        self.pattern = row?.path
+        self.folded = folded
+    }
+
+    /// Whether the response may be a user's file, whatever its headers say.
+    var isDownload: Bool { Self.downloads.contains { folded.starts(with: $0.utf8) } }
+
+    func hasPrefix(_ prefix: String) -> Bool { text.utf8.starts(with: prefix.utf8) }
+
+    private static func isPlain(_ byte: UInt8) -> Bool {
+        byte.isAlphanumeric || byte == slash || byte == UInt8(ascii: "_") || byte == UInt8(ascii: "-")
+    }
+
+    private struct Row {
+        /// The path in lower case; one that ends in a slash stands for all paths below it.
+        let path: String
+        let bytes: [UInt8]
+        let treatment: Treatment
+
+        init(_ path: String, _ treatment: Treatment) {
+            self.path = path
+            self.bytes = Array(path.utf8)
+            self.treatment = treatment
+        }
+
+        /// False if the row sends the AppSecret, or lets a call without a key through.
+        var restricts: Bool {
+            switch treatment {
+            case .token, .tokenIfNamed, .refused: true
+            case .appSecret, .nothing: false
+            }
+        }
+
+        func matchesExactly(_ candidate: [UInt8]) -> Bool {
+            let isFolder = bytes.last == WeChatPath.slash
+            return isFolder ? candidate.starts(with: bytes) : candidate == bytes
+        }
+    }
+}
+
+// MARK: Wrong base URLs
+
+extension WeChatPath {
     /// What an SDK asks for first, and so where a wrong base URL shows.
     private static let firstCalls = [
         "/cgi-bin/token", "/cgi-bin/stable_token", "/cgi-bin/gettoken", "/cgi-bin/ticket/getticket",
@@ -82,71 +175,34 @@ struct WeChatPath {
         "/sns/oauth2/access_token",
     ]
 
-    /// The beginnings of the paths that return a file which a user may have made.
-    private static let downloads = ["/cgi-bin/media/get", "/cgi-bin/material/get_material"]
-
-    /// The words, each after one slash.
-    let text: String
-    /// Whether it is short, and has nothing that a server might decode or resolve, such as `%2f` or `..`.
-    let isPlain: Bool
-    let segmentCount: Int
-    let treatment: Treatment
-    /// The row's path, which a message can quote even if a stranger sent the request.
-    let pattern: String?
-
-    init(_ path: String) {
-        let words = Array(path.utf8).split(separator: UInt8(ascii: "/"))
-        let text = words.map { "/" + String(utf8: $0) }.joined()
-        let hasPlainWords = words.joined().allSatisfy { $0.isAlphanumeric || "_-".utf8.contains($0) }
-        let isPlain = hasPlainWords && text.utf8.count <= 200
-        let folded = Array(text.lowercased().utf8) + "/".utf8
-        let row = Self.table.first { $0.matches(text, folded: folded, isPlain: isPlain) }
-        self.text = text
-        self.isPlain = isPlain
-        segmentCount = words.count
-        treatment = row?.treatment ?? .token
-        pattern = row?.path
-    }
+    /// The first calls, by what arrives if the base URL lacks their first segment or the slash after it.
+    private static let firstCallsByMisspelling: [String: String] = {
+        var calls: [String: String] = [:]
+        for call in firstCalls {
+            // For `/cgi-bin/gettoken`, these are `/gettoken` and `/cgi-bingettoken`.
+            let rest = call.split(separator: "/", maxSplits: 1)[1]
+            calls["/\(rest)"] = call
+            if call.hasPrefix("/cgi-bin/") {
+                calls["/cgi-bin\(rest)"] = call
+            }
+        }
+        return calls
+    }()
 
     /// The path that was probably meant, if the base URL lacks a segment or a slash, or has an extra segment.
     var likelyMeant: String? {
-        if hasPrefix("/cgi-bin/cgi-bin/"), !Self.firstCalls.contains(where: ends(in:)) {
-            return "/cgi-bin/…"
+        // Only a plain path is sure to be cheap to hash, and every misspelling is plain.
+        if isPlain, let call = Self.firstCallsByMisspelling[text] {
+            return call
         }
-        return Self.firstCalls.first { known in
-            guard !known.hasSameBytes(as: text) else { return false }
-            let lacksPrefix = ["/cgi-bin", "/sns"].contains { known.hasSameBytes(as: $0 + text) }
-            let lacksSlash = known.replacing("/cgi-bin/", with: "/cgi-bin").hasSameBytes(as: text)
-            return lacksPrefix || lacksSlash || ends(in: known)
+        if let call = Self.firstCalls.first(where: hasExtraSegments(before:)) {
+            return call
         }
+        return hasPrefix("/cgi-bin/cgi-bin/") ? "/cgi-bin/…" : nil
     }
 
-    /// Whether the response may be a user's file, whatever its headers say.
-    var isDownload: Bool { Self.downloads.contains { text.lowercased().utf8.starts(with: $0.utf8) } }
-
-    func hasPrefix(_ prefix: String) -> Bool { text.utf8.starts(with: prefix.utf8) }
-
-    private func ends(in suffix: String) -> Bool { text.utf8.reversed().starts(with: suffix.utf8.reversed()) }
-
-    private struct Row {
-        /// In lower case.
-        let path: String
-        let treatment: Treatment
-
-        init(_ path: String, _ treatment: Treatment) {
-            self.path = path
-            self.treatment = treatment
-        }
-
-        /// A row that permits takes one spelling; one that restricts takes whatever begins like it, in any case.
-        func matches(_ text: String, folded: [UInt8], isPlain: Bool) -> Bool {
-            switch treatment {
-            case .appSecret, .nothing:
-                let isFolder = path.utf8.last == UInt8(ascii: "/")
-                return isPlain && (isFolder ? text.utf8.starts(with: path.utf8) : text.hasSameBytes(as: path))
-            case .token, .tokenIfNamed, .refused:
-                return folded.starts(with: path.utf8)
-            }
-        }
+    private func hasExtraSegments(before call: String) -> Bool {
+        let isLonger = text.utf8.count > call.utf8.count
+        return isLonger && text.utf8.reversed().starts(with: call.utf8.reversed())
     }
 }

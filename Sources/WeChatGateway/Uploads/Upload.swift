@@ -7,103 +7,154 @@ import NIOCore
 
 /// A request's body on its way to WeChat, with a copy so that the call can be repeated.
 ///
-/// The copy is in memory up to 256 KB and in the `Spool` beyond that. A body that is too large, or for which the spool has
-/// no room, still goes through, but only once.
+/// The copy is in memory up to 256 KB and in the `Spool` beyond that. A body that is too large, or for which the spool
+/// has no room, still goes through, but only once.
 final class Upload {
-    /// WeChat's largest file, and room for the multipart framing.
-    private static let repeatLimit = (20 << 20) + (64 << 10)
-    private static let memoryLimit = 256 << 10
+    /// All bytes that have been received so far.
+    private enum Copy {
+        case inMemory([UInt8])
+        case onDisk(Spool.File)
+    }
 
-    /// Whether there is a copy of all that has been received.
-    private(set) var isRepeatable: Bool
+    /// WeChat's largest file, and room for the multipart framing.
+    private static let maxCopyBytes = (20 << 20) + (64 << 10)
+    private static let maxMemoryBytes = 256 << 10
+    /// After this time a slow caller's bytes go on as they are, or the call would look stalled.
+    private static let maxTimeToFillChunk = Duration.seconds(1)
+
     /// Why the spool did not take the copy.
     private(set) var spoolWarning: Message?
-    /// Nil for a body in chunks.
-    private let length: Int?
+
+    /// The length that the caller has announced; nil for a body in chunks.
+    private let contentLength: Int?
     private let spool: Spool?
-    /// Nil once the caller has sent everything.
+    /// The rest of the body; nil once the caller has sent all of it.
     private var source: RequestBody.AsyncIterator?
-    private var memory: [UInt8] = []
-    private var file: Spool.File?
-    private var received = 0
+    /// Nil if no copy is wanted, or if it had to be given up.
+    private var copy: Copy?
+    private var receivedBytes = 0
+    /// Where in the body `next` continues; it is behind `receivedBytes` only after `rewind`.
     private var position = 0
 
     /// An empty body.
     init() {
-        isRepeatable = false
-        length = 0
+        contentLength = 0
         spool = nil
     }
 
     /// Invites the caller to send the request's body; without a `spool`, no copy is kept.
     init(of request: Request, on connection: Connection, copyingTo spool: Spool?) {
-        isRepeatable = spool != nil
-        source = request.body.makeAsyncIterator()
-        length = request.headers[.contentLength].flatMap { Int($0) }
+        self.contentLength = request.headers[.contentLength].flatMap { Int($0) }
         self.spool = spool
+        self.source = request.body.makeAsyncIterator()
+        self.copy = spool == nil ? nil : .inMemory([])
+
         if request.headers.contains(.expect) {
             connection.inviteBody()
         }
     }
 
+    /// Whether there is a copy of all that has been received.
+    var isRepeatable: Bool { copy != nil }
+
     /// What `next` has not returned yet.
     var remainder: CurlRequest.Remainder {
-        if source == nil, position == received { return .nothing }
-        guard let length else { return .unknown }
-        return .bytes(length - position)
+        let isAtEnd = source == nil && position == receivedBytes
+        if isAtEnd { return .nothing }
+
+        guard let contentLength else { return .unknown }
+        return .bytes(contentLength - position)
     }
 
-    /// Starts over; only if `isRepeatable`.
-    func rewind() { position = 0 }
+    /// Makes `next` start over with the copy, and then go on with what the caller has not sent yet.
+    func rewind() {
+        precondition(isRepeatable, "an upload without a copy cannot be repeated")
+        position = 0
+    }
 
-    /// The next chunk; nil if the caller has broken off, or the copy cannot be read.
+    /// Returns the next chunk, or nil if the caller has broken off or the copy cannot be read.
     func next() async -> [UInt8]? {
-        let chunk = try? await position < received ? replay() : receive()
-        position += chunk?.count ?? 0
-        return chunk
-    }
-
-    private func receive() async throws -> [UInt8] {
-        var chunk: [UInt8] = []
-        chunk.reserveCapacity(min(length ?? 0, CurlStream.chunkSize * 2))
-        // A slow caller's bytes go on after a second, or the call would look stalled.
-        let end = ContinuousClock.now + .seconds(1)
-        while chunk.count < (.now < end ? CurlStream.chunkSize : 1) || received + chunk.count == length,
-            var iterator = source.take(), let buffer = try await iterator.next(isolation: #isolation)
-        {
-            chunk += buffer.readableBytesView
-            source = iterator
-        }
-        received += chunk.count
-        if isRepeatable { await keep(chunk) }
-        return chunk
-    }
-
-    private func keep(_ chunk: [UInt8]) async {
-        let size = length ?? received
-        guard let spool, size <= Self.repeatLimit else { return dropCopy() }
-        memory += chunk
-        guard size > Self.memoryLimit else { return }
-        do throws(Message) {
-            if file == nil { file = try await Spool.File(in: spool) }
-            try await file?.append(memory)
-            memory = []
+        do {
+            let chunk: [UInt8]
+            if let copy, position < receivedBytes {
+                chunk = try await replayChunk(from: copy)
+            } else {
+                chunk = try await receiveChunk()
+                await addToCopy(chunk)
+            }
+            position += chunk.count
+            return chunk
         } catch {
-            // A cancelled call is no news about the disk.
-            if !Task.isCancelled { spoolWarning = error }
-            dropCopy()
+            return nil
         }
     }
 
-    /// Frees the room at once, since the call may go on for minutes.
-    private func dropCopy() {
-        isRepeatable = false
-        memory = []
-        file = nil
+    // MARK: Receiving
+
+    /// Gathers the caller's buffers into one chunk, because each chunk costs a trip to libcurl's thread.
+    private func receiveChunk() async throws -> [UInt8] {
+        let deadline = ContinuousClock.now + Self.maxTimeToFillChunk
+        var chunk: [UInt8] = []
+        // The last buffer may take the chunk well beyond its size.
+        chunk.reserveCapacity(min(contentLength ?? 0, CurlStream.chunkSize * 2))
+
+        while needsMore(chunk, before: deadline) {
+            guard let buffer = try await source?.next(isolation: #isolation) else {
+                source = nil
+                break
+            }
+            chunk.append(contentsOf: buffer.readableBytesView)
+        }
+        receivedBytes += chunk.count
+        return chunk
     }
 
-    private func replay() async throws -> [UInt8] {
-        guard let file else { return memory }
-        return try await file.read(min(CurlStream.chunkSize, received - position), at: position)
+    private func needsMore(_ chunk: [UInt8], before deadline: ContinuousClock.Instant) -> Bool {
+        // One more read finds the end of the body, so that `remainder` can say that this chunk is the last.
+        let hasLastByte = receivedBytes + chunk.count == contentLength
+        if chunk.isEmpty || hasLastByte { return true }
+
+        return chunk.count < CurlStream.chunkSize && .now < deadline
+    }
+
+    // MARK: The copy
+
+    /// Gives the copy up if the chunk does not fit; that frees its room at once, though the call may go on for minutes.
+    private func addToCopy(_ chunk: [UInt8]) async {
+        guard let copy, let spool else { return }
+        let bodyBytes = contentLength ?? receivedBytes
+        guard bodyBytes <= Self.maxCopyBytes else {
+            self.copy = nil
+            return
+        }
+
+        do {
+            switch copy {
+            case .inMemory(let bytes) where bodyBytes <= Self.maxMemoryBytes:
+                self.copy = .inMemory(bytes + chunk)
+            case .inMemory(let bytes):
+                let file = try await Spool.File(in: spool)
+                try await file.append(bytes + chunk)
+                self.copy = .onDisk(file)
+            case .onDisk(let file):
+                try await file.append(chunk)
+            }
+        } catch {
+            self.copy = nil
+            // A cancelled call fails here too, and that says nothing about the disk.
+            if !Task.isCancelled {
+                spoolWarning = error
+            }
+        }
+    }
+
+    private func replayChunk(from copy: Copy) async throws -> [UInt8] {
+        switch copy {
+        case .inMemory(let bytes):
+            return bytes
+        case .onDisk(let file):
+            let count = min(CurlStream.chunkSize, receivedBytes - position)
+            return try await file.read(count, at: position)
+        }
     }
 }
