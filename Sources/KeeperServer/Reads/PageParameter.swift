@@ -2,42 +2,54 @@ import Basics
 
 /// The parameter `url` of `/jssdk/config` as it was sent, before it is decoded.
 ///
-/// People paste a page's address as it is, and libraries encode more or less of it: Python's aiohttp leaves `:`, `/` and
-/// `?` alone. Mostly it does not matter which. Where it does, a guess would give a signature that WeChat rejects
+/// People paste a page's address as it is, and libraries encode more or less of it: Python's aiohttp leaves `:`, `/`
+/// and `?` alone. Mostly it does not matter which. Where it does, a guess would give a signature that WeChat rejects
 /// without saying why, so the request is refused instead.
 struct PageParameter {
+    private static let prefix = "url=".utf8
     /// What every library escapes in a value: `#`, `%`, `&`, `+`, `;` and `=`.
-    private static let escapesOfEncoders = ["%23", "%25", "%26", "%2B", "%3B", "%3D"]
+    private static let escapesOfEncoders = ["%23", "%25", "%26", "%2b", "%3b", "%3d"]
 
-    private let value: String
-    private let isLast: Bool
+    /// The value is in lower case, because an escape may be written in either case.
+    private let value: [UInt8]
+    private let isLastParameter: Bool
 
+    /// Finds the first `url` in a query; if there is none, the value is empty.
     init(inQuery query: String) {
         let fields = query.utf8.split(separator: UInt8(ascii: "&"), omittingEmptySubsequences: false)
-        let index = fields.firstIndex { $0.starts(with: "url=".utf8) }
-        value = index.map { String(utf8: fields[$0].dropFirst("url=".utf8.count)) } ?? ""
-        isLast = index == fields.indices.last
+        guard let index = fields.firstIndex(where: { $0.starts(with: Self.prefix) }) else {
+            value = []
+            isLastParameter = false
+            return
+        }
+        value = fields[index].dropFirst(Self.prefix.count).map(\.asciiLowercased)
+        isLastParameter = index == fields.count - 1
     }
 
-    /// Whether it names another page if it was pasted than if it was encoded, and nothing shows which happened.
+    /// Whether the value names one page if it was pasted and another if it was encoded, and nothing shows which it was.
     var isAmbiguous: Bool {
-        guard !showsEncoding else { return false }
-        // In `url=https://s/p?id=1&type=jsapi`, whose parameter is `type`?
-        let mayGoOn = contains("?") && !isLast
-        // In `url=https://s/p?next=a%2Fb`, whose escape is `%2F`?
-        let hasEscapes = !value.percentDecoded.hasSameBytes(as: value)
-        return mayGoOn || (contains("://") && hasEscapes)
+        if wasSurelyEncoded { return false }
+
+        // In `url=https://s/p?id=1&type=jsapi`, the parameter `type` may be ours or the page's.
+        let mayOwnNextParameter = contains("?") && !isLastParameter
+        // In `url=https://s/p?next=a%2Fb`, the escape may be the library's or the page's.
+        let mayOwnEscapes = contains("://") && hasEscapes
+        return mayOwnNextParameter || mayOwnEscapes
     }
 
-    private var showsEncoding: Bool {
+    private var wasSurelyEncoded: Bool {
         // No encoder leaves a `=`, or escapes some slashes and not others.
-        let showsPasting = contains("=") || (contains("/") && contains("%2F"))
-        return !showsPasting && Self.escapesOfEncoders.contains(where: contains)
+        let hasMixedSlashes = contains("/") && contains("%2f")
+        let wasSurelyPasted = contains("=") || hasMixedSlashes
+        return !wasSurelyPasted && Self.escapesOfEncoders.contains(where: contains)
     }
 
-    /// Ignores case, as escapes do.
+    private var hasEscapes: Bool {
+        let text = String(utf8: value)
+        return !text.percentDecoded.hasSameBytes(as: text)
+    }
+
     private func contains(_ part: String) -> Bool {
-        let bytes = Array(value.printable(limit: .max).uppercased().utf8)
-        return bytes.firstRange(of: part.utf8) != nil
+        value.firstRange(of: part.utf8) != nil
     }
 }
