@@ -37,9 +37,10 @@ package struct TLSClientContext: Sendable {
 
     /// Makes the handler for one connection to `host`, which is a name or an IP address without brackets.
     ///
-    /// The handler sends no data until the server has shown a trusted certificate for exactly that host. NIOSSL's own
-    /// check of the host does not do here. For a name, it also accepts a certificate for the address that the name led
-    /// to, which whoever controls DNS can choose. And it refuses names with an underscore, which containers often have.
+    /// The handler sends no data until the server has shown a trusted certificate for exactly that host. We do not use
+    /// NIOSSL's check of the host, for two reasons. For a name, it also accepts a certificate for the address that the
+    /// name led to, which whoever controls DNS can choose. And it refuses names with an underscore, which containers
+    /// often have.
     package func makeHandler(host: String) throws -> NIOSSLClientHandler {
         let server = Server(host: host)
 

@@ -12,6 +12,7 @@ package enum TLSFailure: Error, Equatable {
     case wrongHost
     /// The server's certificate has expired or is not valid yet.
     case outOfDate
+    /// No authority that we trust has signed the server's certificate.
     case unknownAuthority
     /// The server closed the connection without saying why.
     case closed
@@ -55,7 +56,11 @@ package enum TLSFailure: Error, Equatable {
 
         // NIOSSL does not say why a chain was refused, so the dates are checked once more here.
         case "CERTIFICATE_VERIFY_FAILED":
-            self = serverCertificate?.isOutOfDate == true ? .outOfDate : .unknownAuthority
+            if let serverCertificate, serverCertificate.isOutOfDate {
+                self = .outOfDate
+            } else {
+                self = .unknownAuthority
+            }
 
         default:
             self = .other(reason)

@@ -4,6 +4,7 @@ package import NIOSSL
 package struct TLSIdentity: Hashable, Sendable {
     /// Why a chain and a key cannot be used.
     package enum Mistake: Error {
+        /// The key does not belong to the first certificate of the chain.
         case keyOfAnotherCertificate
         /// A certificate has less than 2048 bits of RSA, or is signed with SHA-1 or MD5.
         case weakCertificate
@@ -53,7 +54,8 @@ package struct TLSIdentity: Hashable, Sendable {
 
     /// Whether the issuer of our own certificate is in the chain, or among `authorities` that the peers know already.
     package func hasIssuer(orAmong authorities: [X509Certificate]) -> Bool {
-        (chain + authorities).contains { chain[0].isIssued(by: $0) }
+        let own = chain[0]
+        return (chain + authorities).contains { own.isIssued(by: $0) }
     }
 
     /// Makes the context for `NIOSSLServerHandler`.

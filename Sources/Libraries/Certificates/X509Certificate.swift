@@ -65,8 +65,8 @@ package struct X509Certificate: Hashable, Sendable {
 
 /// A certificate as libcrypto has parsed it.
 @safe private final class Parsed {
-    // SAFETY: The object owns `handle` until `deinit`. What libcrypto's getters return points into it, and no such
-    // pointer outlives the method that asked for it.
+    // SAFETY: This holds for every use of `handle` below. The object owns it until `deinit`. What libcrypto's getters
+    // return points into it, and no such pointer outlives the method that asked for it.
     private let handle: OpaquePointer
 
     init?(_ der: [UInt8]) {
@@ -101,11 +101,13 @@ package struct X509Certificate: Hashable, Sendable {
     }
 
     func lists(address: String) -> Bool {
+        // SAFETY: Swift passes the string with a final null byte, and libcrypto keeps no pointer to it.
         unsafe X509_check_ip_asc(handle, address, 0) == 1
     }
 
     func lists(name: String) -> Bool {
         let flags = UInt32(X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS)
+        // SAFETY: libcrypto reads only as many bytes as the name has, and keeps no pointer to them.
         return unsafe X509_check_host(handle, name, name.utf8.count, flags, nil) == 1
     }
 }
