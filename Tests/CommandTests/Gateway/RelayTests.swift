@@ -44,15 +44,25 @@ import WeChatSimulator
         try await Relay.with { relay in
             let nameInGBK: [UInt8] = [0xCE, 0xC4, 0xBC, 0xFE]
             let early = "HTTP/1.1 103 Early Hints\r\nX-Early: 1\r\n\r\n"
-            let lines = "HTTP/1.1 403 Not Today\r\nX-Empty:\r\nx-twice: 1\r\nx-twice: 2\r\nX-Wxkeeper-Node: z\r\n"
+            let lines = "HTTP/1.1 499 Not Today\r\nX-Empty:\r\nx-twice: 1\r\nx-twice: 2\r\nX-Wxkeeper-Node: z\r\n"
             let head = Array("\(early)\(lines)X-Name: ".utf8) + nameInGBK
             try relay.wechat.answer("get", bytes: head + Array("\r\nContent-Length: 2\r\n\r\nno".utf8))
             let answer = try await relay.call("get")
 
-            #expect(answer.hasPrefix("HTTP/1.1 403 Not Today\r\n"))
+            #expect(answer.hasPrefix("HTTP/1.1 499 Not Today\r\n"))
             #expect(answer.contains("X-Empty: \r\nx-twice: 1\r\nx-twice: 2\r\nX-Name: %CE%C4%BC%FE\r\n"))
             #expect(!answer.contains("X-Early"))
             #expect(!answer.contains("X-Wxkeeper-Node: z"))
+        }
+    }
+
+    @Test func aWellKnownStatusGetsItsStandardReason() async throws {
+        try await Relay.with { relay in
+            let reply = "HTTP/1.1 403 Not Today\r\nContent-Length: 2\r\n\r\nno"
+            try relay.wechat.answer("get", bytes: Array(reply.utf8))
+            let answer = try await relay.call("get")
+
+            #expect(answer.hasPrefix("HTTP/1.1 403 Forbidden\r\n"))
         }
     }
 
