@@ -15,6 +15,7 @@ package struct Node: Sendable {
     private var credentials = CredentialPool()
     /// The situation that the credentials' current plans were made for.
     private var plannedFor: Situation
+    private var lastReload = Instant.origin
 
     /// See `StoreReply.server`; nil until the store has answered.
     private var server: UInt64?
@@ -69,7 +70,7 @@ package struct Node: Sendable {
     package var hasLeft: Bool { hasSaidGoodbye && credentials.isIdle }
 
     /// What the store's clock reads at `now`; nil before its first answer.
-    package func storeTime(at now: Instant) -> Instant? { hasReadStore ? now + context.storeOffset : nil }
+    package func storeTime(at now: Instant) -> Instant? { context.storeTime(at: now) }
 
     /// Takes in an event at `now`, which must never go backwards, and returns what to do.
     package mutating func handle(_ event: Event, at now: Instant) -> [Action] {
@@ -88,8 +89,6 @@ package struct Node: Sendable {
         return actions
     }
 
-    private var hasReadStore: Bool { reads.cursor != nil }
-
     private mutating func apply(_ event: Event) {
         switch event {
         case .woke:
@@ -99,14 +98,15 @@ package struct Node: Sendable {
         case .replied(let command, let result):
             replied(to: command, result)
         case .called(let id, let outcome):
-            called(id, outcome)
+            called(id, interpret(outcome, of: id))
         case .probed(let id, let outcome):
-            probed(id, outcome)
+            probed(id, interpret(outcome))
         case .forwarded(let forward, let answer):
             forwarded(forward, answer)
         case .asked(let waiter, let request, let isForwarded):
             credentials.ask(waiter, request, isForwarded: isForwarded, &context)
         case .configured(let apps):
+            lastReload = context.now
             configure(apps)
             credentials.settleAll(&context)
         case .compared(let comparison):
@@ -188,6 +188,23 @@ package struct Node: Sendable {
     }
 
     // MARK: WeChat's answers
+
+    /// Adds to a refusal what WeChat cannot know.
+    private func interpret(_ outcome: CallOutcome, of id: CredentialID) -> CallOutcome {
+        guard case .refused(var refusal) = outcome else { return outcome }
+        refusal.failure = refusal.failure.naming(state.me.name)
+
+        // A reload during the call may have brought the right secret.
+        if refusal.reaction == .stop, let start = credentials[id]?.callStart, start < lastReload {
+            refusal.reaction = .backOff
+        }
+        return .refused(refusal)
+    }
+
+    private func interpret(_ outcome: ProbeOutcome) -> ProbeOutcome {
+        guard case .inconclusive(let failure) = outcome else { return outcome }
+        return .inconclusive(failure.naming(state.me.name))
+    }
 
     private mutating func called(_ id: CredentialID, _ outcome: CallOutcome) {
         noteContact(outcome.contact, for: id)
@@ -372,6 +389,7 @@ package struct Node: Sendable {
         updateSituation()
 
         context.storeOffset = reply.time - now
+        context.knowsStoreOffset = true
         observeRecords(tick.reads, in: reply, sentAt: sentAt)
 
         // `FLUSHALL` does not change the server's identity. It shows in the list of changes, or in the leader finding
@@ -409,7 +427,8 @@ package struct Node: Sendable {
         }
 
         // Our previous tick wrote the entry with our name, so another process in it must have written it since.
-        if hasReadStore, !state.isDraining, let other = reply.members.last(where: hasOurName) {
+        let hasTickedBefore = reads.cursor != nil
+        if hasTickedBefore, !state.isDraining, let other = reply.members.last(where: hasOurName) {
             let until = context.now + Schedule.staleAfter
             state.duplicateName = NodeState.DuplicateName(address: other.member.address, until: until)
         }

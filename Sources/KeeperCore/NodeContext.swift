@@ -9,6 +9,8 @@ struct NodeContext {
     var now = Instant.origin
     /// How far the store's clock is ahead of ours, or slightly less.
     var storeOffset = Duration.zero
+    /// False until the store has answered a tick.
+    var knowsStoreOffset = false
     /// The time it takes to check every app once.
     var checkRound = Duration.zero
     /// The node that led last, whether or not its lease has ended.
@@ -44,6 +46,8 @@ struct NodeContext {
 
     /// The same for the more frequent checks of an isolated node.
     var nextCloseWatch: Instant { now + max(schedule.closeWatch, checkRound) }
+
+    func storeTime(at moment: Instant) -> Instant? { knowsStoreOffset ? moment + storeOffset : nil }
 
     /// A random number from 1 to 2^52.
     mutating func newCallID() -> OpenCall.ID { OpenCall.ID(random.next() >> 12) + 1 }

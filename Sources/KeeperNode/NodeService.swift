@@ -1,5 +1,4 @@
 package import Basics
-import FoundationEssentials
 package import KeeperConfiguration
 package import KeeperCore
 import KeeperMessages
@@ -126,22 +125,11 @@ package final class NodeService: Sendable {
         case .call(let call):
             let id = call.credentialID
             guard let app = table.app(id.app) else { return .called(id, .notSent(FetchFailure(.appRemoved))) }
-            let outcome = await weChat.fetch(app, call.kind, before: clock[call.deadline])
-            guard case .refused(var refusal) = outcome else { return .called(id, outcome) }
-            refusal.failure = refusal.failure.naming(state.me.name)
-            // A reload during the call may have brought the right secret.
-            if refusal.reaction == .stop, table.app(id.app) != app { refusal.reaction = .backOff }
-            if refusal.reaction != .backOff, call.kind != .stableForced {
-                let wallTime = Instant.seconds(Date.now.timeIntervalSince1970.rounded(.down))
-                refusal.failure.retryAt = wallTime + schedule.pause(after: refusal.reaction, failures: 1, jitter: 0)
-            }
-            return .called(id, .refused(refusal))
+            return .called(id, await weChat.fetch(app, call.kind, before: clock[call.deadline]))
         case .probe(let probe):
             let id = probe.credentialID
             guard let app = table.app(id.app) else { return .probed(id, .inconclusive(FetchFailure(.appRemoved))) }
-            let outcome = await weChat.probe(app, probe.token, before: clock[probe.deadline])
-            guard case .inconclusive(let failure) = outcome else { return .probed(id, outcome) }
-            return .probed(id, .inconclusive(failure.naming(state.me.name)))
+            return .probed(id, await weChat.probe(app, probe.token, before: clock[probe.deadline]))
         case .forward(let forward):
             do {
                 return .forwarded(forward, try await peers.send(forward))

@@ -128,6 +128,11 @@ struct CredentialKeeper {
         if let next = nextStep(context), next.at <= context.now { start(next.step, &context) }
     }
 
+    var callStart: Instant? {
+        guard case .calling(let call) = activity else { return nil }
+        return call.startedAt
+    }
+
     var isBusy: Bool { activity != nil }
     var hasPendingClose: Bool { closing != nil }
     var isAddressRejectionKnown: Bool {
@@ -438,6 +443,10 @@ struct CredentialKeeper {
         let pause = context.schedule.pause(after: reaction ?? .backOff, failures: failures, jitter: jitter)
         // A second call without an answer may have ended the token that we serve.
         if mayHaveRotated, unstoredCallAt != nil { nextCheck = context.now + Schedule.lateness }
+        var failure = failure
+        if let reaction, reaction != .backOff, let storeTime = context.storeTime(at: context.now) {
+            failure.retryAt = Instant(.seconds(storeTime.sinceOrigin.wholeSeconds)) + pause
+        }
         lastFailure = failure
         backoff = (context.now + pause, failure, reaction)
         context.note(
