@@ -195,7 +195,7 @@ package struct Node: Sendable {
         refusal.failure = refusal.failure.naming(state.me.name)
 
         // A reload during the call may have brought the right secret.
-        if refusal.reaction == .stop, let start = credentials[id]?.callStart, start < lastReload {
+        if refusal.reaction == .stop, let start = credentials[id]?.activity.callStart, start < lastReload {
             refusal.reaction = .backOff
         }
         return .refused(refusal)
@@ -227,7 +227,7 @@ package struct Node: Sendable {
 
     /// Resigns if WeChat does not serve this node, and may serve another.
     private mutating func noteContact(_ contact: Contact, for id: CredentialID) {
-        // Allow-lists are per app. Once every node has had its try, the failure stays in the record and the lease stays here.
+        // Allow-lists are per app. Once every node has had its try, the lease stops moving.
         if contact == .addressRejected, credentials[id]?.isAddressRejectionKnown == true { return }
 
         let isUnfit = lease.noteContact(contact, at: context.now)
@@ -238,7 +238,7 @@ package struct Node: Sendable {
 
     /// A refusal may be older than the other node's new secret, or date from an outage of the store.
     private mutating func handOverIfAnySecretIsRefused() {
-        let refused = handover.otherSecrets.keys.filter { credentials[CredentialID($0)]?.isStopped == true }
+        let refused = handover.otherSecrets.keys.filter { credentials[CredentialID($0)]?.retry.isStopped == true }
         for app in refused.sorted() {
             handOverIfSecretsDiffer(for: app)
         }
@@ -312,7 +312,8 @@ package struct Node: Sendable {
         tick.isLeaving = state.isDraining
         tick.cursor = reads.cursor
         tick.reads = reads.nextPage(at: now)
-        lease.bid(with: &tick, peers: state.peers, defers: handover.defers(to: state.peers), at: now)
+        let peers = state.peers
+        lease.bid(with: &tick, peers: peers, defers: handover.defers(to: peers), at: now)
         context.send(.tick(tick))
     }
 

@@ -5,7 +5,9 @@ struct Situation: Equatable {
     /// This node's term; nil unless it leads.
     var term: Epoch?
     var termStart = Instant.origin
-    /// The node that led last. Waiting callers are forwarded to each new one.
+    /// The node that led last.
+    ///
+    /// Waiting callers are forwarded to each new one.
     var holder: Incarnation?
     /// Whether another node led last, and has not left us without an answer for `Schedule.answerWait`.
     var canAskLeader = false
@@ -14,7 +16,9 @@ struct Situation: Equatable {
 
     // The store.
 
-    /// When this node first heard from the current store. Until it has, rule 4 of `CallGuard` allows no call.
+    /// When this node first heard from the current store.
+    ///
+    /// Until it has, rule 4 of `CallGuard` allows no call.
     var storeChangedAt = Instant.never
     /// The longest W of any node we have seen; they differ during a rolling change of the settings.
     var maxCallWindow: Duration

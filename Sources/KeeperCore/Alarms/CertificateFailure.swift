@@ -8,7 +8,9 @@ package enum CertificateRole: String, Codable, Sendable, CaseIterable {
 
 /// Why a node has kept its previous certificates instead of those that are in the files now.
 package enum CertificateFailure: Error, Hashable, Codable, Sendable {
-    /// One file of a role, by its key in the configuration. Paths could be too long for a heartbeat.
+    /// One file of a role, by its key in the configuration.
+    ///
+    /// Paths could be too long for a heartbeat.
     package enum File: String, Codable, Sendable {
         case certificate
         case key

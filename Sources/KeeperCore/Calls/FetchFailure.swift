@@ -35,7 +35,8 @@ package struct FetchFailure: Error, Hashable, Codable, Sendable {
     package var contact: Contact
     /// Whether the leader has found the current token dead, so that no other node should vouch for it.
     package var isTokenDead = false
-    /// When the leader tries again, on the store's clock so that other nodes can tell too; nil for an ordinary back-off.
+    /// When the leader tries again, on the store's clock so that other nodes can tell too; nil for an ordinary
+    /// back-off.
     package var retryAt: Instant?
 
     package init(_ reason: Reason, contact: Contact = .untried) {

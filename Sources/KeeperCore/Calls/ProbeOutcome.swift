@@ -8,6 +8,15 @@ package enum ProbeOutcome: Hashable, Sendable {
     /// WeChat could not be asked.
     case inconclusive(FetchFailure)
 
+    /// Why there is no verdict; nil if there is one.
+    var failure: FetchFailure? {
+        switch self {
+        case .alive, .dead: nil
+        case .refused(let refusal): refusal.failure
+        case .inconclusive(let failure): failure
+        }
+    }
+
     var contact: Contact {
         guard case .inconclusive(let failure) = self else { return .met }
         return failure.contact

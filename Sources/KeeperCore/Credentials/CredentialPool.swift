@@ -21,7 +21,7 @@ struct CredentialPool {
 
     /// Whether no step is under way, and no call of ours has yet to be closed in the store.
     var isIdle: Bool {
-        busyCount == 0 && !entries.values.contains { $0.isConfigured && $0.keeper.hasPendingClose }
+        busyCount == 0 && !entries.values.contains { $0.isConfigured && $0.keeper.replication.pendingClose != nil }
     }
 
     var hasProvisional: Bool { entries.values.contains { $0.isConfigured && $0.keeper.isProvisional } }
@@ -80,7 +80,7 @@ struct CredentialPool {
         context.actions.append(.unpublish(id))
 
         // A call that is under way must still store its result, because other nodes may go on serving the app.
-        if entry.keeper.isBusy {
+        if entry.keeper.activity.isBusy {
             entry.isConfigured = false
             entries[id] = entry
         }
@@ -105,9 +105,9 @@ struct CredentialPool {
         change: (inout CredentialKeeper, inout NodeContext) -> Void
     ) {
         guard let index = entries.index(forKey: id) else { return }
-        if entries.values[index].keeper.isBusy { busyCount -= 1 }
+        if entries.values[index].keeper.activity.isBusy { busyCount -= 1 }
         change(&entries.values[index].keeper, &context)
-        if entries.values[index].keeper.isBusy { busyCount += 1 }
+        if entries.values[index].keeper.activity.isBusy { busyCount += 1 }
         settle(id, &context)
     }
 
@@ -206,11 +206,13 @@ extension CredentialPool {
     private struct Entry {
         var keeper: CredentialKeeper
         var waiters = Waiters()
-        /// False if it was removed while busy. It then only finishes what it began, and goes with the next reload.
+        /// False if it was removed while busy.
+        ///
+        /// It then only finishes what it began, and goes with the next reload.
         var isConfigured = true
 
         func publish(_ context: inout NodeContext) {
-            guard !keeper.isStoringResult else { return }
+            guard !keeper.activity.isStoringResult else { return }
             context.actions.append(.publish(keeper.state(context)))
         }
 

@@ -1,4 +1,5 @@
-/// A node's apps and clients as keyed hashes, so that two nodes can find out where they differ without showing a secret.
+/// A node's apps and clients as keyed hashes, so that two nodes can find out where they differ without showing a
+/// secret.
 package struct Inventory: Equatable, Codable, Sendable {
     package enum Item: Hashable, Comparable, Codable, Sendable {
         case app(AppID)

@@ -11,29 +11,36 @@ struct Lease {
     private(set) var epoch: Epoch = 0
     /// When this node learned of its current term.
     private(set) var termStart = Instant.origin
+    /// When the heartbeat will have stood still for `ttl`, so that this node may take the lease.
+    private(set) var expiresAt = Instant.never
     /// Whether the store shows this node as holder although it has resigned.
     var needsRelease = false
 
     private var isMine = false
     private var heartbeat = Heartbeat.missing
-    /// When the heartbeat will have stood still for `ttl`.
-    private(set) var expiresAt = Instant.never
+    /// After resigning, this node does not bid until then.
     private var abstainsUntil = Instant.origin
+    /// After WeChat was out of its reach, this node leaves a released lease to the others until then.
     private var unfitUntil = Instant.origin
+    /// The calls in a row that did not reach WeChat, for whichever app.
     private var failedCalls = 0
 
     func isLeader(at now: Instant) -> Bool { isMine && now < end }
+
     func reachesWeChat(at now: Instant) -> Bool { now >= unfitUntil }
 
     /// Tells the store under which conditions this tick takes the lease.
-    /// - Parameter defers: whether a released lease is left to the others; one that has expired is taken all the same.
-    func bid(with tick: inout Tick, peers: @autoclosure () -> [Member], defers: Bool, at now: Instant) {
+    ///
+    /// With `defers`, a released lease is left to the others; one that has expired is taken all the same.
+    func bid(with tick: inout Tick, peers: [Member], defers: Bool, at now: Instant) {
         guard now >= abstainsUntil else { return }
         tick.highestEpoch = epoch
-        let isAsFitAsAny = reachesWeChat(at: now) || !peers().contains(where: \.reachesWeChat)
+
+        let isAsFitAsAny = reachesWeChat(at: now) || !peers.contains(where: \.reachesWeChat)
         tick.takesReleased = isAsFitAsAny && !defers
+
         // A lease that vanishes goes back to its holder, so that a Redis that evicts keys does not change the leader.
-        if isMine || epoch == 0 {
+        if isMine || !hasSeenTerm {
             tick.expired = .missing
         } else if now >= expiresAt {
             tick.expired = heartbeat
@@ -44,26 +51,33 @@ struct Lease {
     mutating func observe(_ reply: StoreReply, sentAt: Instant, _ context: inout NodeContext) {
         let now = context.now
         let showsMe = reply.holder?.incarnation == context.incarnation
+        let hasNewHolder = reply.holder?.incarnation != holder?.incarnation
+        let isNewTerm = hasNewHolder || reply.heartbeat.epoch != epoch
         needsRelease = showsMe && now < abstainsUntil
         let leads = showsMe && !needsRelease
-        let isNewTerm = reply.heartbeat.epoch != epoch || reply.holder?.incarnation != holder?.incarnation
 
         if leads, isNewTerm {
             termStart = now
-            let previous: Notice.TermEnd = epoch == 0 ? .unknown : sentAt >= expiresAt ? .expired : .released
-            if !isLeader(at: now) { context.note(.tookLease(reply.heartbeat.epoch, from: holder?.name, previous)) }
+            // Taking back a lease that vanished under us is not worth a notice.
+            if !isLeader(at: now) {
+                context.note(.tookLease(reply.heartbeat.epoch, from: holder?.name, endOfPreviousTerm(at: sentAt)))
+            }
         }
-        if isMine, !leads { context.note(.lostLease(epoch)) }
-        if !showsMe, let other = reply.holder, other.incarnation != holder?.incarnation {
+        if isMine, !leads {
+            context.note(.lostLease(epoch))
+        }
+        if hasNewHolder, !showsMe, let other = reply.holder {
             context.note(.follows(other, reply.heartbeat.epoch))
         }
 
-        // Anyone who can write to Redis can increment the beat, but only the holder can seal the time.
-        let isReplay = reply.time - (reply.holder?.tickedAt ?? .never) > Schedule.stampPeriod * 3
-        if reply.heartbeat != heartbeat, !isReplay || expiresAt == .never { expiresAt = now + context.schedule.ttl }
-        heartbeat = reply.heartbeat
-        guard heartbeat != .missing || isMine else { return }
-        (isMine, epoch, holder) = (leads, heartbeat.epoch, needsRelease ? nil : reply.holder)
+        observeHeartbeat(of: reply, context)
+
+        // If the lease has vanished, a follower goes on believing in its holder, who is about to take it back.
+        if heartbeat == .missing, !isMine { return }
+        isMine = leads
+        epoch = heartbeat.epoch
+        holder = needsRelease ? nil : reply.holder
+        // The leader counts from before its tick and the others from after theirs, so the leader stops first.
         end = leads ? sentAt + context.schedule.ttl : expiresAt
     }
 
@@ -71,9 +85,12 @@ struct Lease {
     ///
     /// Calls under way may go on, because the successor finds them open in their records.
     mutating func resign(_ reason: Notice.Resignation, _ context: inout NodeContext) {
-        abstainsUntil = max(abstainsUntil, reason == .leaving ? .never : context.now + Schedule.abstention)
+        let returnsAt = reason == .leaving ? .never : context.now + Schedule.abstention
+        abstainsUntil = max(abstainsUntil, returnsAt)
         guard isMine else { return }
-        (isMine, holder) = (false, nil)
+
+        isMine = false
+        holder = nil
         context.note(.resigned(epoch, reason))
     }
 
@@ -82,8 +99,31 @@ struct Lease {
     mutating func noteContact(_ contact: Contact, at now: Instant) -> Bool {
         guard contact != .untried else { return false }
         failedCalls = contact == .failed ? failedCalls + 1 : 0
-        guard contact == .addressRejected || failedCalls >= Schedule.failuresBeforeResigning else { return false }
-        unfitUntil = now + Schedule.unfitPeriod
-        return true
+
+        let isUnfit = contact == .addressRejected || failedCalls >= Schedule.failuresBeforeResigning
+        if isUnfit {
+            unfitUntil = now + Schedule.unfitPeriod
+        }
+        return isUnfit
+    }
+
+    private var hasSeenTerm: Bool { epoch != 0 }
+
+    private func endOfPreviousTerm(at takeover: Instant) -> Notice.TermEnd {
+        guard hasSeenTerm else { return .unknown }
+        return takeover >= expiresAt ? .expired : .released
+    }
+
+    /// Starts the wait for the lease's expiry afresh if its holder has shown a sign of life.
+    private mutating func observeHeartbeat(of reply: StoreReply, _ context: NodeContext) {
+        guard reply.heartbeat != heartbeat else { return }
+        heartbeat = reply.heartbeat
+
+        // Anyone who can write to Redis can increment the beat, but only the holder can seal the time.
+        let isReplay = reply.holder.map { reply.time - $0.tickedAt > Schedule.stampPeriod * 3 } ?? false
+        let isFirstHeartbeat = expiresAt == .never
+        if isFirstHeartbeat || !isReplay {
+            expiresAt = context.now + context.schedule.ttl
+        }
     }
 }

@@ -10,3 +10,9 @@ struct RecordReading {
     /// The record's credential with its times on our own clock.
     var localCredential: Credential? { record?.credential?.localized(senderTime: storeTime, sentAt: sentAt) }
 }
+
+extension RecordReading {
+    init(afterWrite reply: StoreReply, sentAt: Instant) {
+        self.init(record: reply.writtenRecord, storeTime: reply.time, sentAt: sentAt)
+    }
+}

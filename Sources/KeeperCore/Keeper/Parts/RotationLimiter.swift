@@ -4,26 +4,35 @@
 struct RotationLimiter {
     /// All rotations in the current period of 24 hours.
     private(set) var rotations = 0
+    /// Those of them that replaced a token that was dead or in doubt.
     private var repairs = 0
-    private var dayEnd = Instant.origin
+    private var periodEnd = Instant.origin
     private var spacedUntil = Instant.origin
 
     /// The earliest time for replacing a token that is dead or in doubt.
     func nextRepair(isDead: Bool) -> Instant {
         let limit = isDead ? Schedule.maxDailyRepairsOfDead : Schedule.maxDailyRepairsInDoubt
-        return repairs < limit ? spacedUntil : max(spacedUntil, dayEnd)
+        return repairs < limit ? spacedUntil : max(spacedUntil, periodEnd)
     }
 
     /// Counts a call that rotated the token, or may have.
     mutating func count(_ cause: FetchCause, at now: Instant) {
-        if now >= dayEnd { (rotations, repairs, dayEnd) = (0, 0, now + Schedule.day) }
+        if now >= periodEnd {
+            rotations = 0
+            repairs = 0
+            periodEnd = now + Schedule.day
+        }
         rotations += 1
-        if cause.isRepair { repairs += 1 }
+        if cause.isRepair {
+            repairs += 1
+        }
     }
 
     /// Starts the pause if a repair brought this credential.
     mutating func space(after credential: Credential, _ schedule: Schedule, at now: Instant) {
         guard credential.cause.isRepair else { return }
-        spacedUntil = max(spacedUntil, min(now, credential.fetchedAt + schedule.callWindow) + schedule.repairSpacing)
+        // A node may read the credential long after the call, for example when it starts.
+        let callEnd = min(now, credential.fetchedAt + schedule.callWindow)
+        spacedUntil = max(spacedUntil, callEnd + schedule.repairSpacing)
     }
 }

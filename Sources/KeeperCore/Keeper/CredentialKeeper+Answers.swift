@@ -1,0 +1,113 @@
+// In this file, `since` is the moment when the first of the waiting callers asked.
+extension CredentialKeeper {
+    /// Whether this node will find the answer itself, so that the request is not for another node.
+    func takesCare(of request: RefreshRequest, _ context: NodeContext) -> Bool {
+        // A former leader finishes its call first, or its successor would carry out the same forced refresh again.
+        if activity.isFetching { return true }
+        return request.reason == .forced ? context.situation.isLeader : duty(context).callsWeChat
+    }
+
+    /// Whether the node that sent `request` may hold a newer credential than ours; see `RefreshRequest.held`.
+    func mayBeBehind(_ request: RefreshRequest, since: Instant) -> Bool {
+        guard let held = request.held, !policy.fetchRotates else { return false }
+        let isKnown = current?.fingerprint == held || current?.earlier.contains(held) == true
+        let hasAskedWeChat = confirmedAt.map { $0 >= since } ?? false
+        return !isKnown && !hasAskedWeChat
+    }
+
+    /// The answer for waiting callers; nil if they have to wait on, for our next step or for the leader.
+    func answer(to request: RefreshRequest, since: Instant, _ context: NodeContext) -> RefreshAnswer? {
+        guard !activity.isStoringResult else { return nil }
+
+        let callsWeChat = duty(context).callsWeChat
+        // The node that asks for the ticket may have the token that we lack, so it should try itself.
+        if callsWeChat, lacksParentToken { return .unknownApp }
+        if mayBeBehind(request, since: since) {
+            return callsWeChat ? retry.answerDuringBackoff(at: context.now) : nil
+        }
+
+        switch request.reason {
+        case .report(let reported): return answerReport(of: reported, since: since, context)
+        case .forced: return answerForcedRefresh(since: since, context)
+        case .renewal: return answerRenewal(held: request.held, since: since, context)
+        case .lookup: return answerLookup(since: since, context)
+        }
+    }
+
+    private func answerReport(of reported: Fingerprint, since: Instant, _ context: NodeContext) -> RefreshAnswer? {
+        let now = context.now
+        let usable = usableCredential(at: now)
+
+        guard duty(context).callsWeChat else {
+            // A token that a follower does not know may be newer than its own, so only the leader can judge it.
+            guard let usable, usable.fingerprint != reported, usable.earlier.contains(reported) else { return nil }
+            return grant(since: since, context)
+        }
+
+        guard let usable else { return answerWithoutToken(context) }
+        if usable.fingerprint != reported { return grant(since: since, context) }
+
+        // The caller doubts our current token, and only a recent probe can settle that.
+        guard let verdict = watch.verdict, now < verdict.until else { return nil }
+        if let failure = verdict.failure { return .unreachable(failure, retryAfter: verdict.until - now) }
+        return grant(since: since, isStillValid: true, context)
+    }
+
+    /// Callers wait for the next fetch only if that comes in time for them.
+    private func answerWithoutToken(_ context: NodeContext) -> RefreshAnswer? {
+        if let failure = retry.answerDuringBackoff(at: context.now) { return failure }
+        guard !activity.isBusy, let nextFetch = nextFetchTime(context) else { return nil }
+
+        let wait = nextFetch - context.now
+        return wait > Schedule.maxRefreshWait ? .tooSoon(retryAfter: wait) : nil
+    }
+
+    private func answerForcedRefresh(since: Instant, _ context: NodeContext) -> RefreshAnswer? {
+        let now = context.now
+        let isDoneHere = forcedRefreshEndedAt > since
+        let isDoneElsewhere = adoptedAt > since && usableCredential(at: now)?.cause == .forced
+        if isDoneHere || isDoneElsewhere {
+            return retry.answerWithLastCall(at: now) ?? grant(since: since, context)
+        }
+
+        // Two forced refreshes in quick succession would end the token that most callers still use.
+        guard context.situation.isLeader else { return nil }
+        guard let trusted = trustedCredential(at: now), trusted.cause == .forced else { return nil }
+        let wait = trusted.fetchedAt + context.schedule.repairSpacing - now
+        return wait > .zero ? .tooSoon(retryAfter: wait) : nil
+    }
+
+    private func answerRenewal(held: Fingerprint?, since: Instant, _ context: NodeContext) -> RefreshAnswer? {
+        guard duty(context).callsWeChat else { return nil }
+        if let usable = usableCredential(at: context.now), usable.fingerprint != held {
+            return grant(since: since, context)
+        }
+
+        // We have nothing new, so the other node gets what the record would tell it, once any call has ended.
+        guard !activity.isFetching else { return nil }
+        if retry.lastFailure != nil,
+            let failure = retry.answerWithLastCall(isTokenDead: liveness.isDead, at: context.now)
+        {
+            return failure
+        }
+        return grant(since: since, context)
+    }
+
+    /// A lookup never waits; `noLeader` says that this node has nothing that it can vouch for.
+    private func answerLookup(since: Instant, _ context: NodeContext) -> RefreshAnswer {
+        guard !liveness.isInDoubt else { return .noLeader }
+        return grant(since: since, context) ?? .noLeader
+    }
+
+    /// The usable credential as an answer; nil if there is none.
+    private func grant(since: Instant, isStillValid: Bool = false, _ context: NodeContext) -> RefreshAnswer? {
+        guard let usable = usableCredential(at: context.now) else { return nil }
+        let grant = RefreshAnswer.Grant(
+            credential: usable,
+            time: context.now,
+            isRefreshed: adoptedAt > since,
+            isStillValid: isStillValid
+        )
+        return .token(grant)
+    }
+}

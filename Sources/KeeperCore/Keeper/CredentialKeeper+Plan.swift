@@ -1,0 +1,218 @@
+extension CredentialKeeper {
+    func duty(_ context: NodeContext) -> Duty {
+        let situation = context.situation
+        let ordinary: Duty = situation.isLeader ? .lead : .follow
+        if policy.fetchRotates { return ordinary }
+
+        let awaitsLeadersResult = !situation.isLeader && (isProvisional || situation.leaderHasProvisional)
+        guard situation.isWithoutStore || awaitsLeadersResult else { return ordinary }
+
+        let canRelyOnLeader = situation.canAskLeader && context.now >= inquiry.leaderUnableUntil
+        return canRelyOnLeader ? .ask : .standIn
+    }
+
+    /// The step that is due first; there is none while one is under way.
+    ///
+    /// Among steps that are due already, the order below decides. Writes come first, so that what we know is safe in
+    /// the store before we learn more, and a fetch comes before a probe, which it makes superfluous.
+    func plan(_ context: NodeContext) -> Plan {
+        var plan = Plan(now: context.now)
+        guard !activity.isBusy else { return plan }
+
+        planWrite(&plan, context)
+        planFetches(&plan, context)
+        planDoubtMark(&plan, context)
+        planRequestToLeader(&plan, context)
+        planLookup(&plan, context)
+        planChecks(&plan, context)
+        return plan
+    }
+
+    mutating func startDueStep(_ context: inout NodeContext) {
+        let plan = plan(context)
+        guard let step = plan.step, plan.time <= context.now else { return }
+
+        switch step {
+        case .close(let command): write(command, &context)
+        case .put: put(&context)
+        case .fetch(let cause): fetch(because: cause, &context)
+        case .probe: probe(&context)
+        case .ask(let leader): ask(leader, &context)
+        case .lookUp(let peer): lookUp(at: peer, &context)
+        }
+    }
+
+    // MARK: Writing
+
+    private func planWrite(_ plan: inout Plan, _ context: NodeContext) {
+        guard let stored = replication.stored, context.situation.isStoreReachable else { return }
+        if let command = replication.pendingClose {
+            plan.consider(.close(command), at: replication.nextWrite)
+            return
+        }
+        guard !isProvisional else { return }
+
+        let hidesOurUnstoredCall = liveness.unstoredCallEnd != nil && !stored.isMarked
+        if hidesOurUnstoredCall {
+            plan.consider(.put, at: replication.nextWrite)
+        } else if context.situation.isLeader {
+            let isUpToDate = replication.holds(current) && stored.lastFailure == sharedFailure
+            if !isUpToDate {
+                plan.consider(.put, at: replication.nextWrite)
+            }
+        } else if let behindSince = replication.behindSince, !stored.isForeign {
+            // The leader may be a node that started after the store lost the token.
+            plan.consider(.put, at: max(replication.nextWrite, behindSince + Schedule.restoreDelay))
+        }
+    }
+
+    /// If the repair of a dead token has to wait, the other nodes must stop vouching for it meanwhile.
+    private func planDoubtMark(_ plan: inout Plan, _ context: NodeContext) {
+        guard context.situation.isLeader, needsRotation, !isProvisional else { return }
+        if replication.isKnownToBeUnmarked {
+            plan.consider(.put, at: replication.nextWrite)
+        }
+    }
+
+    // MARK: Fetching
+
+    /// When this node will next ask WeChat for a credential; nil if that is not its duty, or not possible now.
+    func nextFetchTime(_ context: NodeContext) -> Instant? {
+        var plan = Plan(now: context.now)
+        planFetches(&plan, context)
+        return plan.step == nil ? nil : plan.time
+    }
+
+    private func planFetches(_ plan: inout Plan, _ context: NodeContext) {
+        let duty = duty(context)
+        guard duty.callsWeChat, !lacksParentToken else { return }
+        // The record may hold a perfectly good token.
+        if duty == .lead, replication.stored == nil { return }
+
+        if demand.hasForcedRefresh, duty == .lead {
+            planFetch(.forced, &plan, context)
+        }
+
+        let hasUnexpired = current.map { context.now < $0.expiresAt } ?? false
+        planFetch(hasUnexpired ? .due : .missing, notBefore: renewalTime(context.schedule), &plan, context)
+
+        if let death = liveness.death {
+            let repairTime = policy.fetchRotates ? limiter.nextRepair(isDead: true) : .origin
+            planFetch(death.fetchCause, notBefore: repairTime, &plan, context)
+        }
+        if liveness.isInDoubt {
+            planFetch(.doubt, notBefore: limiter.nextRepair(isDead: false), &plan, context)
+        }
+
+        guard !policy.fetchRotates else { return }
+        let mustStoreProvisional = isProvisional && duty == .lead
+        if demand.needsReconciling || mustStoreProvisional {
+            planFetch(.reconcile, &plan, context)
+        }
+        // The marks stay until the store is back, but a plain call shows what a forced refresh has left.
+        if let doubtSince = liveness.doubtSince, context.situation.isWithoutStore {
+            planFetch(.reconcile, notBefore: doubtSince + context.situation.maxCallWindow, &plan, context)
+        }
+    }
+
+    /// Considers a fetch at the first moment that both the back-off and the rules for rotating calls allow.
+    private func planFetch(
+        _ cause: FetchCause,
+        notBefore wanted: Instant = .origin,
+        _ plan: inout Plan,
+        _ context: NodeContext
+    ) {
+        var time = wanted
+        if needsAnnouncement(cause) {
+            time = max(time, earliestAnnouncement(context))
+        }
+
+        // An operator may just have fixed what WeChat refused, so a forced refresh does not back off.
+        if cause != .forced {
+            time = max(time, retry.notBefore)
+
+            // Every call without an answer may cost quota, whichever node made it.
+            let keepsLosingAnswers = liveness.unstoredCallEnd != nil && retry.failureCount > Schedule.quickRetries
+            if policy.fetchRotates, keepsLosingAnswers {
+                time = max(time, replication.callGuard.openSince + context.schedule.repairSpacing)
+            }
+        }
+        plan.consider(.fetch(cause), at: time)
+    }
+
+    private func earliestAnnouncement(_ context: NodeContext) -> Instant {
+        guard duty(context) == .lead, context.situation.isStoreReachable else { return .never }
+        guard replication.pendingClose == nil else { return .never }
+        return max(replication.nextWrite, replication.callGuard.earliestAnnouncement(context))
+    }
+
+    /// When the credential needs renewing in the ordinary course of things.
+    func renewalTime(_ schedule: Schedule) -> Instant {
+        guard let current, current.matches(spec) else { return .origin }
+        let due = schedule.dueTime(of: current, jitter: jitter)
+        // After a failure, the back-off sets the pace.
+        guard retry.lastFailure == nil else { return due }
+
+        // WeChat may keep returning the same value, so we poll. WeCom does so to the last second, so one of the polls
+        // comes just before the end.
+        let lastCall = max(retry.lastCallStart ?? current.fetchedAt, current.fetchedAt)
+        let nextPoll = lastCall + schedule.pollPause(for: current)
+        let lastMoment = current.expiresAt - Schedule.retryPause * 2
+        return max(due, min(nextPoll, lastMoment), lastCall + Schedule.retryPause)
+    }
+
+    // MARK: Asking other nodes
+
+    private func planRequestToLeader(_ plan: inout Plan, _ context: NodeContext) {
+        // A node that stands in only because the leader was unable asks again when that has had time to pass.
+        let duty = duty(context)
+        guard duty == .ask || duty == .standIn else { return }
+        guard context.situation.canAskLeader, let leader = context.lastLeader else { return }
+
+        let time = inquiry.nextRequest(
+            for: trustedCredential(at: context.now),
+            jitter: jitter,
+            nextRoutineCheck: watch.nextRoutineCheck,
+            context.schedule
+        )
+        plan.consider(.ask(leader), at: time)
+    }
+
+    /// Without the store, a node asks its peers in turn for a credential that it cannot fetch itself.
+    private func planLookup(_ plan: inout Plan, _ context: NodeContext) {
+        guard context.situation.isWithoutStore else { return }
+        // Perhaps only this node has lost the store, and the others have replaced the classic token.
+        let mayMissRotation = policy.fetchRotates && context.situation.isIsolated
+        let cannotReachWeChat = duty(context) == .standIn && retry.lastFailure?.contact == .failed
+        guard mayMissRotation || cannotReachWeChat else { return }
+
+        if let peer = inquiry.nextPeer(among: context.peers) {
+            plan.consider(.lookUp(peer), at: inquiry.notBefore)
+        }
+    }
+
+    // MARK: Checking
+
+    private func planChecks(_ plan: inout Plan, _ context: NodeContext) {
+        guard policy.watchMethod != .unwatched, usableCredential(at: context.now) != nil else { return }
+
+        if duty(context).callsWeChat {
+            if demand.hasReport {
+                plan.consider(.probe, at: context.now)
+            }
+            plan.consider(.probe, at: watch.nextExtraCheck)
+
+            let canFetch = watchesByFetching && retry.notBefore <= watch.nextRoutineCheck
+            plan.consider(canFetch ? .fetch(.watch) : .probe, at: watch.nextRoutineCheck)
+        } else if policy.fetchRotates {
+            // Without the store nobody can replace a classic token, but this node can stop vouching for it.
+            if context.situation.isIsolated {
+                plan.consider(.probe, at: watch.nextExtraCheck)
+            }
+            if context.situation.isWithoutStore, demand.hasReport {
+                let endOfLastVerdict = watch.lastProbeEnd.map { $0 + Schedule.verdictLife }
+                plan.consider(.probe, at: endOfLastVerdict ?? context.now)
+            }
+        }
+    }
+}

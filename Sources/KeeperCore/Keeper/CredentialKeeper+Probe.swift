@@ -1,0 +1,95 @@
+extension CredentialKeeper {
+    /// Whether the next routine check is a fetch instead of a probe.
+    var watchesByFetching: Bool {
+        switch policy.watchMethod {
+        case .fetch: true
+        case .probeOrElseFetch: watch.failedProbes > 0
+        case .probe, .unwatched: false
+        }
+    }
+
+    /// Whether probes keep failing, and there is no other way to check the token.
+    var cannotBeWatched: Bool { policy.watchMethod == .probe && watch.failedProbes > 1 }
+
+    /// Whether a probe that WeChat rejects for our address is a reason to let another node try.
+    ///
+    /// It is not if only a routine check suffers, or if this node can fetch a new token all the same.
+    var dependsOnProbe: Bool { demand.hasReport && !policy.anyAddressMayFetch }
+
+    /// Asks for a check out of turn, at `time` or soon after.
+    mutating func check(at time: Instant, _ schedule: Schedule) {
+        watch.requestExtraCheck(at: time, schedule)
+        if policy.fetchRotates {
+            inquiry.restartLookups(at: time)
+        }
+    }
+
+    mutating func probe(_ context: inout NodeContext) {
+        guard let current else { return }
+        activity = .probing(current.fingerprint, isReported: demand.hasReport)
+        let probe = Action.Probe(credentialID: id, token: current.token, deadline: context.callDeadline)
+        context.actions.append(.probe(probe))
+    }
+
+    mutating func probed(_ outcome: ProbeOutcome, _ context: inout NodeContext) {
+        guard case .probing(let fingerprint, let isReported) = activity else { return }
+        activity = .idle
+        // The token may have been replaced meanwhile.
+        guard let current, current.fingerprint == fingerprint else { return }
+
+        let watchesClosely = context.situation.isIsolated && policy.fetchRotates
+        watch.probeEnded(outcome, watchesClosely: watchesClosely, context)
+        if isReported {
+            watch.noteVerdict(failure: outcome.failure, at: context.now)
+        }
+
+        switch outcome {
+        case .alive:
+            foundAlive(context)
+        case .dead(let errcode):
+            foundDead(current, errcode: errcode, &context)
+        case .refused:
+            // We take the caller's word, unless a rotation would end the previous token while callers still use it.
+            let isHarmless = !policy.fetchRotates || context.now - current.fetchedAt >= context.schedule.overlap
+            if isReported, isHarmless, duty(context).callsWeChat {
+                liveness.death = .explained
+            }
+        case .inconclusive(let failure):
+            // We take the caller's word here too, because a fetch may succeed where no probe can.
+            if isReported, policy.anyAddressMayFetch, failure.contact == .addressRejected {
+                liveness.death = .explained
+            }
+        }
+
+        // Operators should know that a token goes unchecked.
+        if cannotBeWatched, context.situation.isLeader, retry.lastFailure == nil {
+            retry.lastFailure = outcome.failure
+        }
+    }
+
+    /// Clears the failure of a forced refresh or a check, unless a fetch is coming that will do so.
+    private mutating func foundAlive(_ context: NodeContext) {
+        let isRenewalDue = context.now >= renewalTime(context.schedule)
+        let isFetchComing = policy.watchMethod == .fetch || liveness.isInDoubt || isRenewalDue
+        if !isFetchComing {
+            retry.lastFailure = nil
+        }
+    }
+
+    private mutating func foundDead(_ credential: Credential, errcode: Int, _ context: inout NodeContext) {
+        // Without the store, a node cannot know whether another one has replaced the token.
+        let knowsAllCalls = duty(context) == .lead && !credential.isProvisional
+        let hasExpired = credential.expiresAt <= context.now
+
+        if liveness.isInDoubt {
+            liveness.death = .explained
+            context.note(.foundDead(id))
+        } else if hasExpired || !knowsAllCalls {
+            liveness.death = .explained
+        } else {
+            liveness.death = .unexplained
+            liveness.countEarlyDeath(at: context.now)
+            context.note(.diedEarly(id, errcode: errcode))
+        }
+    }
+}

@@ -1,0 +1,77 @@
+/// Whether the current token can be trusted.
+///
+/// A token is *in doubt* if a rotating call may have replaced it, and *dead* if WeChat has refused it. It can be both:
+/// the doubt then explains the death, and only a fetch under an open call ends the doubt.
+struct Liveness: Equatable {
+    enum Death {
+        /// It ended early although no node of this cluster replaced it, so another program probably did.
+        case unexplained
+        /// Nothing points to another program, or we have only a caller's or the leader's word for it.
+        case explained
+
+        var fetchCause: FetchCause { self == .unexplained ? .dead : .reported }
+    }
+
+    /// Nil unless the token counts as dead.
+    ///
+    /// That lasts until it is replaced, or WeChat or the leader returns it again.
+    var death: Death?
+
+    /// The earliest moment at which a call may have replaced the token; nil unless it is in doubt.
+    ///
+    /// WeChat keeps a replaced token alive for the overlap, so that is how long we can still promise it from then on.
+    private(set) var doubtSince: Instant?
+
+    /// When a rotating call of ours ended whose result is not in the store; nil if there is no such call.
+    ///
+    /// The record shows that call as open, but the store may lose the record, and a stranger may erase its marks. While
+    /// this is set, we keep our doubt whatever the record says, and we mark the record again.
+    var unstoredCallEnd: Instant?
+
+    /// The unexplained deaths that this node has seen since it started, as leader or follower.
+    private(set) var earlyDeaths = 0
+    private(set) var lastEarlyDeath: Instant?
+
+    var isDead: Bool { death != nil }
+    var isInDoubt: Bool { doubtSince != nil }
+
+    func trust(_ schedule: Schedule) -> CredentialState.Trust {
+        if isDead { return .dead }
+        guard let doubtSince else { return .trusted }
+        return .inDoubt(promisedUntil: doubtSince + schedule.usableOverlap, shownAt: doubtSince + schedule.callTimeout)
+    }
+
+    /// Puts the token in doubt, unless it already is.
+    mutating func doubt(since moment: Instant) {
+        doubtSince = doubtSince ?? moment
+    }
+
+    mutating func noteUnstoredCall(from start: Instant, to end: Instant) {
+        doubt(since: start)
+        unstoredCallEnd = end
+    }
+
+    /// Ends the doubt, unless a call of our own is the reason for it.
+    mutating func clearDoubtUnlessOurs() {
+        if unstoredCallEnd == nil {
+            doubtSince = nil
+        }
+    }
+
+    mutating func takeLeadersVerdict(isDead: Bool) {
+        death = isDead ? .explained : nil
+    }
+
+    mutating func countEarlyDeath(at moment: Instant) {
+        earlyDeaths += 1
+        lastEarlyDeath = moment
+    }
+
+    mutating func tokenWasReplaced(by new: Credential) {
+        // The node that found the death with a probe has counted it already. The others learn of it only now.
+        if new.cause == .dead, death != .unexplained {
+            countEarlyDeath(at: new.fetchedAt)
+        }
+        death = nil
+    }
+}

@@ -1,0 +1,57 @@
+/// When to check whether a token still works, and what the last checks showed.
+struct Watch {
+    /// What WeChat said about a token that a caller reported, unless it said that the token is dead.
+    struct Verdict {
+        /// Until then it answers all reports of that token, so that callers cannot use up the quota for probes.
+        var until: Instant
+        /// Why WeChat could not tell; nil if the token works.
+        var failure: FetchFailure?
+    }
+
+    /// Every fetch and every probe moves this on by `Schedule.watch`.
+    var nextRoutineCheck = Instant.never
+    /// A probe out of turn: after a takeover, after two lost answers in a row, and again and again while isolated.
+    var nextExtraCheck = Instant.never
+
+    private(set) var lastProbeEnd: Instant?
+    /// The probes in a row that showed neither that the token works nor that it is dead.
+    private(set) var failedProbes = 0
+    /// Whether the last of those got an errcode, which at least shows that this node reaches WeChat.
+    private(set) var wasLastProbeRefused = false
+    private(set) var verdict: Verdict?
+
+    mutating func requestExtraCheck(at time: Instant, _ schedule: Schedule) {
+        // A lease that keeps moving must not cause a flood of probes.
+        let earliest = lastProbeEnd.map { $0 + schedule.closeWatch } ?? .origin
+        nextExtraCheck = min(nextExtraCheck, max(time, earliest))
+        nextRoutineCheck = max(nextRoutineCheck, nextExtraCheck)
+        failedProbes = 0
+    }
+
+    mutating func probeEnded(_ outcome: ProbeOutcome, watchesClosely: Bool, _ context: NodeContext) {
+        lastProbeEnd = context.now
+        nextRoutineCheck = context.nextWatch
+        nextExtraCheck = watchesClosely ? context.nextCloseWatch : .never
+
+        switch outcome {
+        case .alive, .dead:
+            failedProbes = 0
+        case .refused:
+            failedProbes += 1
+            wasLastProbeRefused = true
+        case .inconclusive:
+            failedProbes += 1
+            wasLastProbeRefused = false
+        }
+    }
+
+    mutating func noteVerdict(failure: FetchFailure?, at now: Instant) {
+        verdict = Verdict(until: now + Schedule.verdictLife, failure: failure)
+    }
+
+    mutating func tokenWasReplaced(_ context: NodeContext) {
+        nextRoutineCheck = context.nextWatch
+        failedProbes = 0
+        verdict = nil
+    }
+}
