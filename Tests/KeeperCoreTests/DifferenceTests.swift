@@ -6,122 +6,142 @@ import Testing
 
 /// The nodes' configurations are not the same, or one has changed.
 struct DifferenceTests {
-    private let app = CredentialSpec.stable
+    private static let changesOfAccount: [@Sendable (inout App) -> Void] = [
+        { $0.corporation = "another" },
+        { $0.secret = Secret("another application's") },
+        { $0.baseURL = "https://wecom.example" },
+        { $0.tokenType = .stable },
+    ]
 
-    @Test func aLeaderWithAnOldSecretHandsOverToTheNodeWithTheNewOne() {
-        for position in 0..<2 {
-            let cluster = Cluster([app])
-            let updated = cluster.running.filter { !$0.isLeader }[position]
-            resetSecret(in: cluster, updating: [updated])
-            let start = cluster.world.now
-            #expect(cluster.ask(.report(cluster.token(app)), app, at: cluster.leader) == "refreshed")
-            #expect(cluster.world.now - start < 3)
-            #expect(updated.isLeader)
-            #expect(cluster.serves(app))
-        }
+    @Test(arguments: 0..<2)
+    func aLeaderWithAnOldSecretHandsOverToTheNodeWithTheNewOne(updatedFollower: Int) {
+        let cluster = SimulatedCluster([.stable])
+        let followers = cluster.running.filter { !$0.isLeader }
+        let updated = followers[updatedFollower]
+        cluster.resetSecret(updating: updated)
+
+        let start = cluster.world.now
+        #expect(cluster.reportCurrentToken(.stable, at: cluster.leader) == .refreshed)
+        #expect(cluster.world.now - start < 3)
+        #expect(updated.isLeader)
+        #expect(cluster.serves(.stable))
     }
 
     @Test func theHandoverAlsoFollowsALaterUpdate() {
-        let cluster = Cluster([app])
-        resetSecret(in: cluster, updating: [])
-        #expect(cluster.ask(.report(cluster.token(app)), app) == "refused 40125")
-        #expect(cluster.terms == 0)
-        resetSecret(in: cluster, updating: [cluster.follower])
-        #expect(cluster.time { cluster.serves(app) } < 3)
+        let cluster = SimulatedCluster([.stable])
+        cluster.resetSecret(updating: nil)
+        #expect(cluster.reportCurrentToken(.stable) == .refused(errcode: 40125))
+        #expect(cluster.takeovers == 0)
+
+        cluster.resetSecret(updating: cluster.follower)
+        #expect(cluster.time { cluster.serves(.stable) } < 3)
     }
 
     @Test func theLeaseDoesNotCircleWhenEverySecretIsWrong() {
-        let cluster = Cluster([app])
-        resetSecret(in: cluster, updating: [cluster.follower])
+        let cluster = SimulatedCluster([.stable])
+        cluster.resetSecret(updating: cluster.follower)
         cluster.world.weChat.refusal = Refusal(errcode: 40125, .stop)
-        cluster.world.run(for: 20_000)
-        #expect(cluster.terms == 3)
+
+        cluster.run(for: 20_000)
+        #expect(cluster.takeovers == 3)
         #expect(cluster.alarms.contains(.stopped))
     }
 
     @Test func aHandoverThatWorkedIsNotUsedUp() {
-        let cluster = Cluster([app])
+        let cluster = SimulatedCluster([.stable])
         let updated = cluster.follower
         for _ in 1...3 {
-            resetSecret(in: cluster, updating: [updated])
-            #expect(cluster.ask(.report(cluster.token(app)), app) == "refreshed")
+            cluster.resetSecret(updating: updated)
+            #expect(cluster.reportCurrentToken(.stable) == .refreshed)
+
+            // The lease goes back to a node with the old secret.
             updated.frozenUntil = cluster.world.now + 10
-            cluster.world.run(for: 15)
+            cluster.run(for: 15)
         }
     }
 
     @Test func aSecretThatIsCorrectedGetsAnotherTurn() {
-        let cluster = Cluster([app])
-        resetSecret(in: cluster, updating: [cluster.follower], to: "typo")
+        let cluster = SimulatedCluster([.stable])
+        cluster.resetSecret(updating: cluster.follower, to: "typo")
         cluster.world.weChat.refusal = Refusal(errcode: 40125, .stop)
-        cluster.world.run(for: 600)
+        cluster.run(for: 600)
         cluster.world.weChat.refusal = nil
+
         let corrected = cluster.follower
-        var apps = [app].grouped
+        var apps = corrected.credentials.apps
         apps[0].secret = Secret("new")
         corrected.handle(.configured(apps))
-        resetSecret(in: cluster, updating: [corrected])
-        #expect(cluster.time { cluster.serves(app) } < 3)
+        cluster.resetSecret(updating: corrected)
+        #expect(cluster.time { cluster.serves(.stable) } < 3)
     }
 
     @Test func aRefusalDuringAnOutageLeadsToAHandoverAfterIt() {
-        let cluster = Cluster([app])
-        resetSecret(in: cluster, updating: [cluster.follower])
+        let cluster = SimulatedCluster([.stable])
+        let updated = cluster.follower
+        cluster.resetSecret(updating: updated)
         cluster.world.redis.isAway = true
-        cluster.world.run(for: 100)
-        // So that the same node leads again.
-        for node in cluster.running where !node.hasWrongSecret { node.cutFromRedisUntil = cluster.world.now + 0.5 }
+        cluster.run(for: 100)
+
+        // The updated node returns late, so that the same node as before leads again.
+        updated.cutFromRedisUntil = cluster.world.now + 0.5
         cluster.world.redis.isAway = false
-        #expect(cluster.time { cluster.serves(app) } < 10)
+        #expect(cluster.time { cluster.serves(.stable) } < 10)
     }
 
-    @Test(
-        arguments: [
-            { $0.corporation = "another" }, { $0.secret = Secret("another application's") },
-            { $0.baseURL = "https://wecom.example" }, { $0.tokenType = .stable },
-        ] as [@Sendable (inout App) -> Void]
-    )
+    @Test(arguments: changesOfAccount)
     func nothingOfThePreviousAccountIsServed(change: @Sendable (inout App) -> Void) {
-        let keys = [
-            .wecom,
-            CredentialSpec(id: CredentialID(CredentialSpec.wecom.id.app, ticket: .jsapi), tokenType: .ticket(.jsapi)),
-        ]
-        let cluster = Cluster(keys)
-        var apps = keys.grouped
-        change(&apps[0])
+        let ticket = CredentialSpec.wecom.withTicket(.jsapi)
+        let cluster = SimulatedCluster([.wecom, ticket])
         cluster.world.weChat.refusal = Refusal(errcode: 40013, .stop)
-        for node in cluster.running { node.handle(.configured(apps)) }
+        var apps = cluster.leader.credentials.apps
+        change(&apps[0])
+        for node in cluster.running {
+            node.handle(.configured(apps))
+        }
+
         cluster.run(for: 130, every: 1) {
-            #expect(cluster.running.allSatisfy { node in keys.allSatisfy { node.read($0.id) == nil } })
+            for node in cluster.running {
+                #expect(node.read(.wecom) == nil)
+                #expect(node.read(ticket.id) == nil)
+            }
         }
         #expect(cluster.probes == 0)
     }
 
     @Test func aDifferenceFromSeveralPeersIsOneAlarmAndManyAreCounted() {
-        let clients = (1...8).map { Inventory.Item.client("client\($0)") }
-        let ours = inventory(clients)
-        let differences = ["b", "c"].flatMap { ours.differences(from: inventory([]), of: NodeName($0)) }
-        let alarms = Comparison(differences, on: NodeName("a")).alarms
+        let node = NodeName("a")
         let peers = [NodeName("b"), NodeName("c")]
-        #expect(alarms.first == .differs(.onlyHere(.client("client1")), node: NodeName("a"), peers: peers))
+        let ours = inventory(of: (1...8).map { .client("client\($0)") })
+        let differences = peers.flatMap { ours.differences(from: inventory(of: []), of: $0) }
+
+        let alarms = Comparison(differences, on: node).alarms
+        #expect(alarms.first == .differs(.onlyHere(.client("client1")), node: node, peers: peers))
         #expect(alarms.last == .moreDifferences(.clientsDiffer, count: 3))
         #expect(alarms.count == 6)
     }
 
-    private func inventory(_ items: [Inventory.Item]) -> Inventory {
-        let hashes = [Inventory.Aspect.keys: Fingerprint("keys")]
-        return Inventory(items: Dictionary(uniqueKeysWithValues: items.map { ($0, hashes) }), digest: Fingerprint(""))
+    private func inventory(of items: [Inventory.Item]) -> Inventory {
+        var inventory = Inventory(items: [:], digest: Fingerprint(""))
+        for item in items {
+            inventory.items[item] = [.keys: Fingerprint("keys")]
+        }
+        return inventory
     }
+}
 
-    /// Ends the token, and has WeChat refuse the secret of all nodes except the updated ones.
-    private func resetSecret(in cluster: Cluster, updating updated: [SimulatedNode], to secret: String = "new") {
-        let isUpdated = { (node: SimulatedNode) in updated.contains { $0 === node } }
-        cluster.world.weChat.revoke(app.id)
-        for node in cluster.running {
-            node.hasWrongSecret = !isUpdated(node)
-            let others = cluster.running.filter { isUpdated($0) != isUpdated(node) }
-            let theirs = Fingerprint(isUpdated(node) ? "old" : secret)
-            let differences = others.map { Difference($0.name, .unequal(.app(app.id.app), .secret), theirHash: theirs) }
+extension SimulatedCluster {
+    /// Ends the stable token, and has WeChat refuse the secret of all nodes except the updated one.
+    fileprivate func resetSecret(updating updated: SimulatedNode?, to newSecret: String = "new") {
+        world.weChat.revoke(.stable)
+        for node in running {
+            node.hasWrongSecret = node !== updated
+        }
+
+        let kind = Difference.Kind.unequal(.app(CredentialID.stable.app), .secret)
+        for node in running {
+            let others = running.filter { $0.hasWrongSecret != node.hasWrongSecret }
+            let theirSecret = Fingerprint(node.hasWrongSecret ? newSecret : "old")
+            let differences = others.map { Difference($0.name, kind, theirHash: theirSecret) }
             node.handle(.compared(Comparison(differences, on: node.name)))
         }
     }

@@ -5,101 +5,131 @@ import Testing
 
 struct LeaseTests {
     @Test func aLostMachineIsReplacedWithinTheTTLAndHalfASecond() {
-        let cluster = Cluster()
+        let cluster = SimulatedCluster()
         cluster.leader.kill()
-        #expect((2.5...3.5).contains(cluster.time { cluster.world.leader != nil }))
-        cluster.world.run(for: 10)
-        #expect(cluster.calls.isEmpty && cluster.probes == 1)
+
+        let takeoverTime = cluster.time { cluster.world.leader != nil }
+        #expect((2.5...3.5).contains(takeoverTime))
+
+        cluster.run(for: 10)
+        #expect(cluster.calls.isEmpty)
+        #expect(cluster.probes == 1)
         #expect(cluster.alarms == [.nodeMissing])
     }
 
     @Test func aLeavingLeaderHandsOverAtOnceAndFinishesItsCall() {
-        let cluster = Cluster()
+        let cluster = SimulatedCluster()
         let old = cluster.leader
-        old.ask(RefreshRequest(credentialID: CredentialSpec.classic.id, reason: .forced)) { _ in }
+        old.forceRefresh()
         cluster.time { !cluster.calls.isEmpty }
+
         old.deliver(.leave)
-        #expect(cluster.time { cluster.terms == 1 } < 0.05)
+        #expect(cluster.time { cluster.takeovers == 1 } < 0.05)
         #expect(cluster.time { !old.isRunning } < 1)
-        cluster.world.run(for: 30)
-        #expect(cluster.running.allSatisfy { $0.isHealthy })
-        #expect(cluster.rotations.count == 1 && cluster.alarms.isEmpty)
+
+        cluster.run(for: 30)
+        #expect(cluster.isHealthy)
+        #expect(cluster.rotations.count == 1)
+        #expect(cluster.alarms.isEmpty)
     }
 
     @Test func aLeaderThatStepsDownInVainLeadsAgainSoon() {
-        let cluster = Cluster(schedules: [Schedule(ttl: .seconds(300))])
+        let cluster = SimulatedCluster(schedules: [Schedule(ttl: .seconds(300))])
         cluster.leader.deliver(.stepDown)
-        #expect((2...4).contains(cluster.time { cluster.terms == 1 }))
+        #expect((2...4).contains(cluster.time { cluster.takeovers == 1 }))
     }
 
-    @Test(arguments: [true, false]) func aLeaderLostDuringACallCostsOneRepairEvenIfItReturns(isFrozen: Bool) {
-        let cluster = Cluster()
-        let (old, world) = (cluster.leader, cluster.world)
+    @Test(arguments: [true, false])
+    func aLeaderLostDuringACallCostsOneRepairEvenIfItReturns(isFrozen: Bool) {
+        let cluster = SimulatedCluster()
+        let world = cluster.world
+        let old = cluster.leader
         world.weChat.isMute = isFrozen
-        old.ask(RefreshRequest(credentialID: CredentialSpec.classic.id, reason: .forced)) { _ in }
+        old.forceRefresh()
         cluster.time { !world.weChat.callsUnderWay.isEmpty }
-        if isFrozen { old.frozenUntil = world.now + 15 } else { old.cutOffUntil = world.now + 15 }
-        world.run(for: 1)
+
+        if isFrozen {
+            old.frozenUntil = world.now + 15
+        } else {
+            old.cutOffUntil = world.now + 15
+        }
+        cluster.run(for: 1)
         world.weChat.isMute = false
-        world.run(for: 100)
-        #expect(cluster.rotations.count == 2 && cluster.running.allSatisfy { $0.isHealthy })
+
+        cluster.run(for: 100)
+        #expect(cluster.rotations.count == 2)
+        #expect(cluster.isHealthy)
     }
 
-    @Test func anOrderIsNotRepeatedWhenTheLeaseMovesDuringItsCall() {
-        let cluster = Cluster()
+    @Test func aForcedRefreshIsNotRepeatedWhenTheLeaseMovesDuringItsCall() {
+        let cluster = SimulatedCluster()
+        let old = cluster.leader
         cluster.world.weChat.refusal = Refusal(errcode: 40125, .stop)
-        cluster.world.onRotatingCall = { [leader = cluster.leader] in leader.deliver(.stepDown) }
-        cluster.leader.ask(RefreshRequest(credentialID: CredentialSpec.classic.id, reason: .forced)) { _ in }
-        cluster.world.run(for: 20)
-        #expect(cluster.terms == 1 && cluster.calls.count == 1)
+        cluster.world.onRotatingCall = { old.deliver(.stepDown) }
+
+        old.forceRefresh()
+        cluster.run(for: 20)
+        #expect(cluster.takeovers == 1)
+        #expect(cluster.calls.count == 1)
     }
 
     @Test func anEvictedLeaseStaysWithItsHolder() {
-        let cluster = Cluster()
+        let cluster = SimulatedCluster()
         cluster.run(for: 60, every: 0.9) { cluster.world.redis.wipe() }
-        #expect(cluster.terms == 0 && cluster.calls.isEmpty)
+        #expect(cluster.takeovers == 0)
+        #expect(cluster.calls.isEmpty)
     }
 
     @Test func aForgedBeatDoesNotRenewADeadNodesLease() {
-        let cluster = Cluster()
+        let cluster = SimulatedCluster()
         cluster.leader.kill()
         cluster.run(for: 30, every: 1) { cluster.world.redis.master.lease.heartbeat.beat += 1 }
-        #expect(cluster.terms == 1)
+        #expect(cluster.takeovers == 1)
     }
 
     @Test func nodesWithDifferentLeasesLeaveEachOtherAlone() {
-        let cluster = Cluster(schedules: [300, 2].map { Schedule(ttl: .seconds($0)) })
-        cluster.world.nodes[1].deliver(.stepDown)
-        cluster.world.run(for: 60)
-        #expect(cluster.world.nodes[0].isLeader && cluster.terms <= 1)
+        let cluster = SimulatedCluster(schedules: [Schedule(ttl: .seconds(300)), Schedule(ttl: .seconds(2))])
+        let patient = cluster.world.nodes[0]
+        let impatient = cluster.world.nodes[1]
+
+        impatient.deliver(.stepDown)
+        cluster.run(for: 60)
+        #expect(patient.isLeader)
+        #expect(cluster.takeovers <= 1)
     }
 
-    @Test(arguments: [FetchFailure.addressRejected, .timeout]) func aLeaderThatWeChatDoesNotServeGivesWay(
-        obstacle: FetchFailure
-    ) {
-        let cluster = Cluster()
+    @Test(arguments: [FetchFailure.addressRejected, .timeout])
+    func aLeaderThatWeChatDoesNotServeGivesWay(obstacle: FetchFailure) {
+        let cluster = SimulatedCluster()
         let first = cluster.token()
         cluster.leader.obstacle = obstacle
-        cluster.world.run(for: 4100)
-        #expect(cluster.token() != first && cluster.terms == 1)
+
+        cluster.run(for: 4100)
+        #expect(cluster.token() != first)
+        #expect(cluster.takeovers == 1)
     }
 
     @Test func theLeaseDoesNotCircleWhenWeChatRefusesEveryNode() {
-        let cluster = Cluster(settles: false)
-        for node in cluster.world.nodes { node.obstacle = .addressRejected }
-        cluster.world.run(for: 2000)
-        #expect(cluster.terms == 3 && cluster.alarms.contains(.failing))
+        let cluster = SimulatedCluster(settles: false)
+        for node in cluster.world.nodes {
+            node.obstacle = .addressRejected
+        }
+
+        cluster.run(for: 2000)
+        #expect(cluster.takeovers == 3)
+        #expect(cluster.alarms.contains(.failing))
     }
 
     @Test func aNodeWithOtherAppsStaysReady() {
-        let cluster = Cluster()
+        let cluster = SimulatedCluster()
         let node = cluster.follower
-        node.deliver(.configured([CredentialSpec.classic, .stable].grouped))
-        cluster.world.run(for: 1)
+        node.credentials = [.classic, .stable]
+
+        node.deliver(.configured(node.credentials.apps))
+        cluster.run(for: 1)
         #expect(node.health.isReady)
-        node.kill()
-        node.apps = [.classic, .stable]
-        node.start()
+
+        node.restart()
         #expect(cluster.time { node.health.isReady } < 1)
     }
 }

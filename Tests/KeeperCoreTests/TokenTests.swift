@@ -5,196 +5,277 @@ import Testing
 @testable import KeeperCore
 
 struct TokenTests {
-    private static let lines: [CredentialSpec] = [.classic, .stable, .wecom]
+    private static let tokens: [CredentialSpec] = [.classic, .stable, .wecom]
 
-    @Test(arguments: lines) func tokensAreRenewedWithoutAGap(app: CredentialSpec) {
-        let cluster = Cluster([app], schedules: [Schedule(watch: .zero)])
-        var (gaps, deadFor) = (0, 0.0)
+    // MARK: Renewals
+
+    @Test(arguments: tokens)
+    func tokensAreRenewedWithoutAGap(spec: CredentialSpec) {
+        let cluster = SimulatedCluster([spec], schedules: [Schedule(watch: .zero)])
+        var gaps = 0
+        var deadTime = 0.0
         cluster.run(for: 15_000, every: 0.1) {
-            if cluster.leader.read(app.id) == nil { gaps += 1 }
-            if !cluster.serves(app) { deadFor += 0.1 }
+            if cluster.leader.read(spec.id) == nil { gaps += 1 }
+            if !cluster.serves(spec.id) { deadTime += 0.1 }
         }
-        // WeCom has no new token until the old one is dead.
-        #expect(gaps == 0 && deadFor <= (app == .wecom ? 3 : 0))
-        #expect((2...(app == .wecom ? 50 : 6)).contains(cluster.calls.count))
+
+        // WeCom has no new token until the old one is dead, and has to be polled for it.
+        let maxDeadTime = spec == .wecom ? 3.0 : 0
+        let maxCalls = spec == .wecom ? 50 : 6
+        #expect(gaps == 0)
+        #expect(deadTime <= maxDeadTime)
+        #expect((2...maxCalls).contains(cluster.calls.count))
     }
 
     @Test func aTicketIsTrustedForTwoHoursOnlyAfterItWasSeenToChange() {
-        let cluster = Cluster([.classic, .ticket])
-        var left: Int64 { cluster.follower.read(CredentialSpec.ticket.id)?.expiresIn ?? 0 }
-        cluster.run(for: 7000, every: 50) { #expect((250...600).contains(left)) }
-        cluster.world.run(for: 600)
-        #expect(left > 6000 && cluster.serves(.ticket))
-    }
-
-    @Test(arguments: lines) func manyReportsCostOneQuestionAndOneCall(app: CredentialSpec) {
-        let cluster = Cluster([app])
-        let dead = cluster.token(app)
-        cluster.world.weChat.revoke(app.id)
-        var answers: [String] = []
-        for number in 0..<300 {
-            let request = RefreshRequest(credentialID: app.id, reason: .report(dead))
-            cluster.world.nodes[number % 3].ask(request) { answers.append($0.gist) }
+        let cluster = SimulatedCluster([.classic, .ticket])
+        cluster.run(for: 7000, every: 50) {
+            #expect((250...600).contains(cluster.follower.expiresIn(.ticket)))
         }
-        cluster.world.run(for: 1)
-        #expect(answers == Array(repeating: "refreshed", count: 300) && cluster.serves(app))
-        #expect(cluster.ask(.report(Fingerprint("unknown")), app) == "current")
-        cluster.follower.cutOffUntil = .infinity
-        #expect(cluster.ask(.report(dead), app) == "current")
-        #expect(cluster.probes == 1 && cluster.calls.count == 1)
+
+        cluster.run(for: 600)
+        #expect(cluster.follower.expiresIn(.ticket) > 6000)
+        #expect(cluster.serves(.ticket))
     }
 
-    @Test func reportsOfALivingTokenCostOneQuestionInTwoSeconds() {
-        let cluster = Cluster()
+    @Test func manyAppsStartSixtyFourAtATimeAndCallersGoFirst() {
+        let specs = (1000..<2000).map { CredentialSpec.token(of: "wx\($0)", .stable) }
+        let cluster = SimulatedCluster(specs, settles: false)
+        cluster.time { cluster.calls.count >= 64 }
+        cluster.run(for: 0.015)
+        #expect(cluster.calls.count == 64)
+
+        #expect(cluster.ask(.report(Fingerprint("old")), specs[999].id) == .refreshed)
+        #expect(cluster.calls.count < 500)
+        #expect(!cluster.follower.health.isReady)
+
+        cluster.world.settle(within: 5)
+        #expect(cluster.calls.count == 1000)
+    }
+
+    // MARK: Reports
+
+    @Test(arguments: tokens)
+    func manyReportsCostOneProbeAndOneCall(spec: CredentialSpec) {
+        let cluster = SimulatedCluster([spec])
+        let dead = cluster.token(spec.id)
+        cluster.world.weChat.revoke(spec.id)
+
+        var answers: [Gist] = []
+        let report = RefreshRequest(credentialID: spec.id, reason: .report(dead))
+        for number in 0..<300 {
+            cluster.world.nodes[number % 3].ask(report) { answers.append(Gist($0)) }
+        }
+        cluster.run(for: 1)
+        #expect(answers == Array(repeating: .refreshed, count: 300))
+        #expect(cluster.serves(spec.id))
+
+        #expect(cluster.ask(.report(Fingerprint("unknown")), spec.id) == .current)
+        cluster.follower.cutOffUntil = .infinity
+        #expect(cluster.ask(.report(dead), spec.id) == .current, "a follower knows the earlier tokens itself")
+        #expect(cluster.probes == 1)
+        #expect(cluster.calls.count == 1)
+    }
+
+    @Test func reportsOfALivingTokenCostOneProbeInTwoSeconds() {
+        let cluster = SimulatedCluster()
         let end = cluster.world.now + 20
-        while cluster.world.now < end { #expect(cluster.ask(.report(cluster.token())) == "valid") }
-        #expect((8...10).contains(cluster.probes) && cluster.calls.isEmpty)
+        while cluster.world.now < end {
+            #expect(cluster.reportCurrentToken() == .stillValid)
+        }
+        #expect((8...10).contains(cluster.probes))
+        #expect(cluster.calls.isEmpty)
     }
 
     @Test func aReportFollowsTheLeaseAwayFromAFrozenLeader() {
-        let cluster = Cluster()
+        let cluster = SimulatedCluster()
         cluster.leader.frozenUntil = cluster.world.now + 60
-        var answers: [String] = []
-        let request = RefreshRequest(credentialID: CredentialSpec.classic.id, reason: .report(cluster.token()))
-        for node in cluster.running { node.ask(request) { answers.append($0.gist) } }
-        cluster.world.run(for: 4.5)
-        #expect(answers == ["valid", "valid"])
+
+        var answers: [Gist] = []
+        let report = RefreshRequest(credentialID: .classic, reason: .report(cluster.token()))
+        for node in cluster.running {
+            node.ask(report) { answers.append(Gist($0)) }
+        }
+        cluster.run(for: 4.5)
+        #expect(answers == [.stillValid, .stillValid])
     }
 
     @Test func whenWeChatRefusesToCheckOnlyAnOldTokenIsReplaced() {
-        let cluster = Cluster()
+        let cluster = SimulatedCluster()
         cluster.world.weChat.refusesProbes = true
-        #expect(cluster.ask(.report(cluster.token())) == "unreachable")
-        cluster.world.run(for: 300)
-        #expect(cluster.ask(.report(cluster.token())) == "refreshed")
-        #expect(cluster.rotations.count == 1 && cluster.alarms.isEmpty)
+        #expect(cluster.reportCurrentToken() == .unreachable)
+
+        cluster.run(for: 300)
+        #expect(cluster.reportCurrentToken() == .refreshed)
+        #expect(cluster.rotations.count == 1)
+        #expect(cluster.alarms.isEmpty)
     }
 
-    @Test(arguments: lines) func aTokenThatDiesUnreportedIsReplacedWithOneAlarm(app: CredentialSpec) {
-        let cluster = Cluster([app])
-        cluster.world.weChat.revoke(app.id)
-        #expect(cluster.time { cluster.serves(app) } < 60)
+    // MARK: The watch
+
+    @Test(arguments: tokens)
+    func aTokenThatDiesUnreportedIsReplacedWithOneAlarm(spec: CredentialSpec) {
+        let cluster = SimulatedCluster([spec])
+        cluster.world.weChat.revoke(spec.id)
+
+        #expect(cluster.time { cluster.serves(spec.id) } < 60)
         #expect(cluster.alarms == [.externalRotation])
-        #expect(cluster.running.map { $0.snapshot.credentials[app.id]?.earlyDeaths } == [1, 1, 1])
+        #expect(cluster.running.map { $0.snapshot.credentials[spec.id]?.earlyDeaths } == [1, 1, 1])
     }
 
     @Test func aForeignForcedRefreshIsNoticedBeforeOurTokenDies() {
-        let cluster = Cluster([.stable])
-        cluster.world.inject(.foreignFetch, at: cluster.leader, credential: CredentialSpec.stable.id)
+        let cluster = SimulatedCluster([.stable])
+        cluster.world.inject(.foreignFetch, at: cluster.leader, credential: .stable)
         cluster.run(for: 400, every: 1) { #expect(cluster.serves(.stable)) }
         #expect(cluster.alarms == [.externalRotation])
     }
 
-    @Test func anOrderAsksWeChatAtOnceButNotTwice() {
-        let cluster = Cluster()
-        cluster.world.weChat.refusal = Refusal(errcode: 89503, .slowly)
-        #expect(cluster.ask(.forced) == "refused 89503")
-        cluster.world.weChat.refusal = nil
-        #expect(cluster.ask(.forced) == "refreshed")
-        #expect(cluster.ask(.forced) == "tooSoon")
-        #expect(cluster.calls.count == 2)
-    }
-
-    @Test func aRefusedForcedRefreshDoesNotHoldUpTheRenewal() {
-        let cluster = Cluster([.stable])
-        cluster.world.run(for: 6000)
-        cluster.world.weChat.refusal = Refusal(errcode: 45009, .pause(for: .seconds(3600)))
-        #expect(cluster.ask(.forced, .stable) == "refused 45009")
-        #expect(cluster.leader.health.unhealthy.first?.nextAttempt ?? .seconds(61) <= .seconds(60))
-        cluster.world.weChat.refusal = nil
-        cluster.world.run(for: 1300)
-        #expect(cluster.serves(.stable))
-    }
-
-    @Test func lostAnswersDoNotUseUpTheQuota() {
-        let cluster = Cluster()
-        cluster.world.weChat.isMute = true
-        #expect(cluster.ask(.forced) == "unreachable")
-        cluster.world.run(for: 3 * 3600)
-        #expect(cluster.rotations[1] - cluster.rotations[0] < 6.5)
-        #expect(cluster.rotations.count * 8 < 2000)
-    }
-
     @Test func aWatchThatWeChatRefusesFindsAnotherWayOrSaysSo() {
-        let cluster = Cluster([.classic, .wecom])
+        let cluster = SimulatedCluster([.classic, .wecom])
         cluster.world.weChat.refusesProbes = true
-        cluster.world.run(for: 130)
+        cluster.run(for: 130)
         #expect(cluster.alarms == [.failing])
-        cluster.world.weChat.revoke(CredentialSpec.wecom.id)
+
+        cluster.world.weChat.revoke(.wecom)
         #expect(cluster.time { cluster.serves(.wecom) } < 61)
     }
 
-    @Test func whileARepairHasToWaitNoNodeVouchesForTheToken() {
-        let cluster = Cluster()
-        for answer in ["refreshed", "tooSoon"] {
-            cluster.world.weChat.revoke(CredentialSpec.classic.id)
-            #expect(cluster.ask(.report(cluster.token())) == answer)
-        }
-        cluster.world.run(for: 1)
-        #expect(cluster.follower.read(CredentialSpec.classic.id)?.expiresIn ?? .max <= 270)
+    // MARK: Forced refreshes
+
+    @Test func aForcedRefreshAsksWeChatAtOnceButNotTwice() {
+        let cluster = SimulatedCluster()
+        cluster.world.weChat.refusal = Refusal(errcode: 89503, .slowly)
+        #expect(cluster.ask(.forced) == .refused(errcode: 89503))
+
+        cluster.world.weChat.refusal = nil
+        #expect(cluster.ask(.forced) == .refreshed)
+        #expect(cluster.ask(.forced) == .tooSoon)
+        #expect(cluster.calls.count == 2)
+    }
+
+    @Test func aRefusedForcedRefreshDoesNotHoldUpTheRenewal() throws {
+        let cluster = SimulatedCluster([.stable])
+        cluster.run(for: 6000)
+        cluster.world.weChat.refusal = Refusal(errcode: 45009, .pause(for: .seconds(3600)))
+        #expect(cluster.ask(.forced, .stable) == .refused(errcode: 45009))
+
+        let nextAttempt = try #require(cluster.leader.health.unhealthy.first?.nextAttempt)
+        #expect(nextAttempt <= .seconds(60))
+
+        cluster.world.weChat.refusal = nil
+        cluster.run(for: 1300)
+        #expect(cluster.serves(.stable))
+    }
+
+    // MARK: Repairs
+
+    @Test func lostAnswersDoNotUseUpTheQuota() {
+        let cluster = SimulatedCluster()
+        cluster.world.weChat.isMute = true
+        #expect(cluster.ask(.forced) == .unreachable)
+
+        cluster.run(for: 3 * 3600)
+        let rotationsPerDay = cluster.rotations.count * 8
+        #expect(cluster.rotations[1] - cluster.rotations[0] < 6.5)
+        #expect(rotationsPerDay < 2000)
+    }
+
+    @Test func whileARepairHasToWaitNoNodeVouchesForTheToken() throws {
+        let cluster = SimulatedCluster()
+        cluster.world.weChat.revoke(.classic)
+        #expect(cluster.reportCurrentToken() == .refreshed)
+        cluster.world.weChat.revoke(.classic)
+        #expect(cluster.reportCurrentToken() == .tooSoon)
+
+        cluster.run(for: 1)
+        let reading = try #require(cluster.follower.read(.classic))
+        #expect(reading.expiresIn <= 270)
         #expect((55...61).contains(cluster.time { cluster.serves() }))
     }
 
-    @Test(arguments: lines) func whileARepairFailsNoNodeVouchesForTheToken(app: CredentialSpec) {
-        let cluster = Cluster([app])
-        cluster.world.weChat.revoke(app.id)
+    @Test(arguments: tokens)
+    func whileARepairFailsNoNodeVouchesForTheToken(spec: CredentialSpec) {
+        let cluster = SimulatedCluster([spec])
+        cluster.world.weChat.revoke(spec.id)
         cluster.world.weChat.refusal = Refusal(errcode: -1, .backOff)
-        #expect(cluster.ask(.report(cluster.token(app)), app) == "refused -1")
-        cluster.world.run(for: 1)
-        #expect(cluster.running.map { $0.read(app.id)?.expiresIn } == [1, 1, 1])
-        #expect(cluster.alarms.contains(.noToken) && cluster.follower.health.unhealthy.map(\.left) == [.zero])
+        #expect(cluster.reportCurrentToken(spec.id) == .refused(errcode: -1))
+
+        cluster.run(for: 1)
+        #expect(cluster.running.map { $0.expiresIn(spec.id) } == [1, 1, 1])
+        #expect(cluster.alarms.contains(.noToken))
+        #expect(cluster.follower.health.unhealthy.map(\.left) == [.zero])
+
+        // The verdict outlives its leader, even if the next one cannot check it.
         cluster.world.weChat.refusesProbes = true
         cluster.leader.deliver(.stepDown)
-        cluster.world.run(for: 1)
-        #expect(cluster.running.map { $0.read(app.id)?.expiresIn } == [1, 1, 1])
+        cluster.run(for: 1)
+        #expect(cluster.running.map { $0.expiresIn(spec.id) } == [1, 1, 1])
+
         cluster.world.weChat.refusal = nil
-        #expect(cluster.time { cluster.follower.read(app.id)?.expiresIn ?? 0 > 7000 } < 5)
+        #expect(cluster.time { cluster.follower.expiresIn(spec.id) > 7000 } < 5)
     }
 
     @Test func forgedCallsCanBlockARepairButNotHideTheDeadToken() {
-        let cluster = Cluster()
-        cluster.world.weChat.revoke(CredentialSpec.classic.id)
+        let cluster = SimulatedCluster()
+        cluster.world.weChat.revoke(.classic)
         cluster.run(for: 100, every: 1) {
             cluster.record?.call = OpenCall(id: Int64(cluster.world.now), window: .seconds(60))
         }
-        #expect(cluster.alarms == [.noToken] && cluster.notices.contains(.foundDead(CredentialSpec.classic.id)))
+        #expect(cluster.alarms == [.noToken])
+        #expect(cluster.notices.contains(.foundDead(.classic)))
     }
 
+    // MARK: Reloads
+
     @Test func aWeComSecretForAnotherApplicationBringsItsTokenAndTicket() {
-        let keys = [
-            .wecom,
-            CredentialSpec(id: CredentialID(CredentialSpec.wecom.id.app, ticket: .agent), tokenType: .ticket(.agent)),
-        ]
-        let cluster = Cluster(keys)
-        var apps = keys.grouped
+        let specs = [.wecom, CredentialSpec.wecom.withTicket(.agent)]
+        let cluster = SimulatedCluster(specs)
+        var apps = specs.apps
         apps[0].secret = Secret("another application's")
-        for node in cluster.running { node.deliver(.configured(apps)) }
-        cluster.world.run(for: 1)
-        #expect(cluster.calls.count == 2 && cluster.calls.first?.kind == .wecom)
+        for node in cluster.running {
+            node.deliver(.configured(apps))
+        }
+
+        cluster.run(for: 1)
+        #expect(cluster.calls.count == 2)
+        #expect(cluster.calls.first?.kind == .wecom)
+
         cluster.leader.deliver(.stepDown)
-        cluster.world.run(for: 30)
+        cluster.run(for: 30)
         #expect(cluster.calls.count == 2)
     }
 
     @Test func aWrongSecretIsTriedAgainOnlyAfterAReload() {
-        let cluster = Cluster([.stable], settles: false)
+        let cluster = SimulatedCluster([.stable], settles: false)
         cluster.world.weChat.refusal = Refusal(errcode: 40125, .stop)
-        cluster.world.run(for: 600)
-        #expect(cluster.calls.count == 1 && cluster.alarms.contains(.stopped))
+        cluster.run(for: 600)
+        #expect(cluster.calls.count == 1)
+        #expect(cluster.alarms.contains(.stopped))
+
         cluster.world.weChat.refusal = nil
-        cluster.leader.deliver(.configured([CredentialSpec.stable].grouped))
+        cluster.leader.deliver(.configured([CredentialSpec.stable].apps))
         #expect(cluster.time { cluster.serves(.stable) } < 1)
     }
 
-    @Test func manyAppsStartSixtyFourAtATimeAndCallersGoFirst() {
-        let apps = (1000..<2000).map { CredentialSpec(id: CredentialID(AppID("wx\($0)")), tokenType: .stable) }
-        let cluster = Cluster(apps, settles: false)
-        cluster.time { cluster.calls.count >= 64 }
-        cluster.world.run(for: 0.015)
-        #expect(cluster.calls.count == 64)
-        #expect(cluster.ask(.report(Fingerprint("old")), apps[999]) == "refreshed")
-        #expect(cluster.calls.count < 500 && !cluster.follower.health.isReady)
-        cluster.world.settle(within: 5)
-        #expect(cluster.calls.count == 1000)
+    @Test func aReloadDuringARefusedCallEarnsAnotherAttempt() {
+        let cluster = SimulatedCluster([.stable], settles: false)
+        cluster.world.weChat.refusal = Refusal(errcode: 40125, .stop)
+        cluster.time { !cluster.calls.isEmpty }
+        cluster.leader.handle(.configured([CredentialSpec.stable].apps))
+        cluster.time { cluster.alarms.contains(.failing) }
+
+        cluster.world.weChat.refusal = nil
+        #expect(cluster.time { cluster.serves(.stable) } < 2)
+    }
+
+    @Test func anAppThatIsRemovedDuringItsCallStillStoresTheResult() {
+        let cluster = SimulatedCluster([.classic, .stable])
+        cluster.leader.forceRefresh()
+        cluster.time { !cluster.calls.isEmpty }
+
+        cluster.leader.handle(.configured([CredentialSpec.stable].apps))
+        cluster.run(for: 1)
+        #expect(cluster.leader.read(.classic) == nil)
+        #expect(cluster.follower.read(.classic)?.credential.token == cluster.world.weChat.newest(.classic))
     }
 }

@@ -1,0 +1,67 @@
+import KeeperCore
+
+// What every node promises its callers, checked against WeChat's truth.
+extension SimulatedNode {
+    /// `deadline` is the true time by which the answer was due, unless the process was frozen then.
+    func check(_ answer: RefreshAnswer, to request: RefreshRequest, deadline: Double) {
+        world.expect(world.now < max(deadline, frozenUntil) + 0.1, "\(name) kept a caller waiting too long")
+
+        if case .token(let grant) = answer, request.reason == .report(grant.credential.fingerprint) {
+            world.expect(grant.isStillValid, "\(name) handed back a reported token unchecked")
+        }
+    }
+
+    /// Checks a state that is about to be published in place of `old`.
+    func check(_ new: CredentialState, after old: CredentialState) {
+        guard new.spec == old.spec else { return }
+
+        let hasVersions = new.credential?.isProvisional != true && old.credential?.isProvisional != true
+        let isAnotherCredential: Bool
+        if hasVersions {
+            let newVersion = Record.version(holding: new.credential)
+            let oldVersion = Record.version(holding: old.credential)
+            world.expect(newVersion >= oldVersion, "\(name) went back to an older \(new.id)")
+            isAnotherCredential = newVersion > oldVersion
+        } else {
+            checkOrderOfIssue(new, after: old)
+            isAnotherCredential = new.credential != old.credential
+        }
+
+        if world.expects.noRotation, old.credential != nil {
+            world.expect(works(new), "\(name) stopped serving a working \(new.id)")
+        }
+        if world.expects.trueExpiry, isAnotherCredential {
+            checkExpiry(of: new)
+        }
+    }
+
+    /// The gateway finds a caller's app by the token that the caller got from this node.
+    func checkOwner(of state: CredentialState) {
+        guard !state.id.isTicket, let credential = state.credential, now < credential.expiresAt else { return }
+        let owner = snapshot.owner(of: credential.fingerprint, overlap: schedule.overlap, at: now)
+        world.expect(owner == state.id.app, "\(name) does not recognize its token of \(state.id)")
+    }
+
+    /// Without versions, only WeChat knows which of two credentials is the older one.
+    private func checkOrderOfIssue(_ new: CredentialState, after old: CredentialState) {
+        guard let previous = old.credential, let next = new.credential, now < previous.expiresAt else { return }
+        // Versions follow Redis's clock, so after it was set back an old record can outrank the leader's result.
+        let mayBeMisordered = !next.isProvisional && !world.expects.trueExpiry
+        let isOlder = world.weChat.hasIssued(next.token, before: previous.token)
+        world.expect(mayBeMisordered || !isOlder, "\(name) went back to an older \(new.id) without a version")
+    }
+
+    private func checkExpiry(of state: CredentialState) {
+        guard let credential = state.credential else { return }
+        // Clocks drift, and a ticket of unknown age is trusted for a twelfth of its nominal life.
+        let slack = 0.5 + world.weChat.life * (state.id.isTicket ? 0.1 : 0.01)
+        let promisedExpiry = world.now + seconds(until: credential.expiresAt)
+        let trueExpiry = world.weChat.expiry(of: credential.token)
+        world.expect(promisedExpiry <= trueExpiry + slack, "\(name) promises \(state.id) for longer than it lives")
+    }
+
+    private func works(_ state: CredentialState) -> Bool {
+        guard let reading = state.reading(staleAt: .never, at: now) else { return false }
+        return world.weChat.accepts(reading.credential.token, at: world.now)
+    }
+}

@@ -1,0 +1,158 @@
+import KeeperCore
+
+/// A `MemoryStore` that can be slow, down, rolled back, or have two masters.
+struct SimulatedRedis {
+    var master = MemoryStore(server: 1)
+    /// Earlier states of the master, oldest first.
+    var backups: [MemoryStore] = []
+
+    /// What the replica has received.
+    var replica = MemoryStore(server: 1)
+    /// How long a write takes to reach it; nil without Sentinel.
+    var replicaLag: Double?
+    /// A master that was replaced and still answers `oldMastersClients`.
+    var oldMaster = MemoryStore(server: 0)
+    var oldMastersClients: [NodeName] = []
+
+    var downUntil = 0.0
+    /// A long outage, which no other fault cuts short.
+    var isAway = false
+    var slowUntil = 0.0
+    /// How far its clock is ahead of true time.
+    var clockOffset = 1_800_000_000.0
+    /// Whether `store` succeeds under anybody's open call.
+    var omitsRule5 = false
+
+    /// Empties the server without changing its identity, as `FLUSHALL` does.
+    mutating func wipe() {
+        master = MemoryStore(server: master.server)
+    }
+
+    /// Starts another server with this content.
+    mutating func restart(with content: MemoryStore) {
+        let server = master.server + 1
+        master = content
+        master.server = server
+        replica = master
+    }
+}
+
+extension World {
+    /// Carries a command to Redis and its reply back, unless one of them is lost.
+    func send(_ command: StoreCommand, from node: SimulatedNode, _ request: PendingRequest<StoreReply>) {
+        guard node.reachesRedis, !chance(loss / 4) else { return }
+
+        var delay = redisLatency()
+        // A command can run long after its sender gave up on it.
+        if chance(min(loss, 0.02)) {
+            delay += between(0, 5)
+        }
+        after(delay) { self.receive(command, from: node, request) }
+    }
+
+    /// Runs a command on the master.
+    @discardableResult
+    func perform(_ command: StoreCommand) -> StoreReply {
+        expectNothingProvisional(in: command)
+        let outcome = redis.master.perform(redis.omitsRule5 ? ignoringRule5(command) : command, at: redisTime)
+        guard outcome.hasChanged else { return outcome.reply }
+
+        replicate()
+        for node in nodes where node.reachesRedis && !chance(loss) {
+            node.deliver(.hinted, after: latency())
+        }
+
+        switch command {
+        case .store(let store): expectNoSilentLoss(of: store.credentialID)
+        case .finish(let finish): expectNoSilentLoss(of: finish.credentialID)
+        case .tick, .release, .begin, .put: break
+        }
+        return outcome.reply
+    }
+
+    /// A classic record holds WeChat's newest token, or says that it may not.
+    func expectNoSilentLoss(of id: CredentialID) {
+        guard expects.marksOnLostTokens, let record = redis.master.records[id] else { return }
+        guard let stored = record.credential, stored.tokenType == .classic else { return }
+
+        let isMarked = record.call != nil || record.isInDoubt
+        expect(isMarked || stored.token == weChat.newest(id), "the record of \(id) hides a lost rotation")
+    }
+
+    private func receive(_ command: StoreCommand, from node: SimulatedNode, _ request: PendingRequest<StoreReply>) {
+        guard !redis.isAway else { return }
+
+        if redis.oldMastersClients.contains(node.name) {
+            let time = redisTime
+            var reply = redis.oldMaster.perform(command, at: time).reply
+            // An old master has no replica left.
+            reply.isReplicated = !command.needsReplica
+            sendBack(reply, to: node, request)
+            return
+        }
+
+        guard now >= redis.downUntil else { return }
+        var reply = perform(command)
+        if command.needsReplica, let lag = redis.replicaLag {
+            after(lag) { [self] in
+                reply.isReplicated = redis.master.server == reply.server
+                sendBack(reply, to: node, request)
+            }
+        } else {
+            sendBack(reply, to: node, request)
+        }
+    }
+
+    private func sendBack(_ reply: StoreReply, to node: SimulatedNode, _ request: PendingRequest<StoreReply>) {
+        guard node.reachesRedis, now >= node.deafUntil, !chance(loss) else { return }
+        request.answer(reply, after: redisLatency())
+    }
+
+    private func replicate() {
+        let copy = redis.master
+        redis.backups.append(copy)
+        guard let lag = redis.replicaLag else { return }
+
+        after(lag) { [self] in
+            let isStillMaster = redis.master.server == copy.server
+            if isStillMaster {
+                redis.replica = copy
+            }
+        }
+    }
+
+    /// Makes a `store` name whichever call is open.
+    private func ignoringRule5(_ command: StoreCommand) -> StoreCommand {
+        guard case .store(var store) = command else { return command }
+        store.callID = redis.master.records[store.credentialID]?.call?.id ?? 0
+        return .store(store)
+    }
+
+    private func expectNothingProvisional(in command: StoreCommand) {
+        switch command {
+        case .store(let store):
+            expect(!store.credential.isProvisional, "a provisional \(store.credentialID) was written to Redis")
+        case .put(let put):
+            expect(put.credential?.isProvisional != true, "a provisional \(put.credentialID) was written to Redis")
+        case .tick, .release, .begin, .finish:
+            break
+        }
+    }
+
+    private var redisTime: Instant { .seconds(now + redis.clockOffset) }
+
+    private func redisLatency() -> Double {
+        let network = latency()
+        guard now < redis.slowUntil else { return network }
+        let maxDelay = pick([0, 0.2, 0.6, 2, 4])
+        return network + between(0, maxDelay)
+    }
+}
+
+extension StoreCommand {
+    /// With Sentinel, an announcement counts only once a replica has it.
+    fileprivate var needsReplica: Bool {
+        guard case .begin = self else { return false }
+        return true
+    }
+}

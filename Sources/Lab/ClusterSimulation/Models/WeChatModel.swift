@@ -1,0 +1,138 @@
+import Basics
+import KeeperCore
+
+/// WeChat at its strictest: only the newest token and, for `overlap`, the one before it work.
+struct WeChatModel {
+    private struct Issued {
+        var expiry: Double
+        /// Sooner than `expiry` if the token was replaced or revoked.
+        var worksUntil: Double
+    }
+
+    /// The tokens of one credential that may still work, as indices into `issued`.
+    private struct Series {
+        var newest: Int
+        var previous: Int?
+    }
+
+    let life: Double
+    let overlap: Double
+
+    /// What it answers to requests for a credential instead of issuing one.
+    var refusal: Refusal?
+    var refusesProbes = false
+    /// Whether it carries out requests for a credential without answering.
+    var isMute = false
+
+    /// The rotating calls that have left a node and not been carried out yet.
+    var callsUnderWay: [CredentialID: NodeName] = [:]
+    private(set) var rotations = 0
+
+    /// A token's value is its index here, in decimal.
+    private var issued: [Issued] = []
+    private var series: [CredentialID: Series] = [:]
+
+    init(life: Double, overlap: Double) {
+        self.life = life
+        self.overlap = overlap
+    }
+
+    // MARK: The truth, which no node can see
+
+    func newest(_ id: CredentialID) -> Token? { series[id].map { Token(String($0.newest)) } }
+
+    func expiry(of token: Token) -> Double {
+        guard let index = Int(token.secret) else { return 0 }
+        return issued[index].expiry
+    }
+
+    func accepts(_ token: Token, at now: Double) -> Bool {
+        guard let index = Int(token.secret) else { return false }
+        return now < issued[index].worksUntil
+    }
+
+    func hasIssued(_ token: Token, before other: Token) -> Bool {
+        guard let index = Int(token.secret), let otherIndex = Int(other.secret) else { return false }
+        return index < otherIndex
+    }
+
+    mutating func revoke(_ id: CredentialID) {
+        guard let newest = series[id]?.newest else { return }
+        issued[newest].worksUntil = 0
+    }
+
+    // MARK: Its API
+
+    func probe(_ token: Token, at now: Double) -> ProbeOutcome {
+        if refusesProbes { return .refused(Refusal(errcode: 45009, .slowly)) }
+        return accepts(token, at: now) ? .alive : .dead(errcode: 40001)
+    }
+
+    mutating func fetch(_ id: CredentialID, _ kind: CallKind, at now: Double) -> CallOutcome {
+        if let refusal { return .refused(refusal) }
+        if case .ticket(_, let token) = kind, !accepts(token, at: now) {
+            return .refused(Refusal(errcode: 40001, .backOff))
+        }
+
+        if kind.rotates {
+            rotations += 1
+            return issue(id, at: now)
+        }
+
+        let renewalWindow = kind == .stable ? overlap : 0
+        guard let newest = series[id]?.newest, issued[newest].worksUntil - now > renewalWindow else {
+            return issue(id, at: now)
+        }
+        let claimedLife = id.isTicket ? life : issued[newest].expiry - now
+        return .issued(token: Token(String(newest)), life: .seconds(claimedLife))
+    }
+
+    private mutating func issue(_ id: CredentialID, at now: Double) -> CallOutcome {
+        let old = series[id]
+        if let previous = old?.previous {
+            issued[previous].worksUntil = 0
+        }
+        if let newest = old?.newest {
+            issued[newest].worksUntil = min(issued[newest].worksUntil, now + overlap)
+        }
+
+        let index = issued.count
+        issued.append(Issued(expiry: now + life, worksUntil: now + life))
+        series[id] = Series(newest: index, previous: old?.newest)
+        return .issued(token: Token(String(index)), life: .seconds(life))
+    }
+}
+
+extension World {
+    /// Carries a call that has left a node to WeChat, and checks the promise that everything is about.
+    func carry(_ call: Action.Call, from node: SimulatedNode, _ request: PendingRequest<CallOutcome>) {
+        let id = call.credentialID
+        if call.kind.rotates {
+            let other = weChat.callsUnderWay.updateValue(node.name, forKey: id)
+            expect(other == nil, "calls of \(node.name) and \(other ?? node.name) for \(id) overlap")
+            expect(!expects.noRotation, "\(node.name) rotates \(id) needlessly")
+            onRotatingCall?()
+        }
+
+        let assumedLimit = request.deadline - now + Schedule.lateness.inSeconds
+        let maxDelay = chance(lateCalls) ? assumedLimit : 0.2
+        after(between(0.01, maxDelay)) { [self] in
+            let outcome = weChat.fetch(id, call.kind, at: now)
+            if call.kind.rotates {
+                weChat.callsUnderWay[id] = nil
+                expectNoSilentLoss(of: id)
+            }
+
+            let isAnswerLost = weChat.isMute || chance(min(3 * loss, 0.1))
+            if !isAnswerLost {
+                request.answer(outcome, after: between(0.01, 0.1))
+            }
+        }
+    }
+}
+
+extension Refusal {
+    init(errcode: Int, _ reaction: Reaction) {
+        self.init(failure: FetchFailure(refusedWith: WeChatError(.other, errcode: errcode)), reaction: reaction)
+    }
+}

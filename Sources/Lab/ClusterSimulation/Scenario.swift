@@ -1,0 +1,81 @@
+import KeeperCore
+
+/// The settings, credentials and faults of one world, as drawn from its seed.
+struct Scenario {
+    private struct Lifetimes {
+        var life: Double
+        var overlap: Int
+    }
+
+    /// Short lives bring many renewals into a storm.
+    ///
+    /// With the last, no token is due while the world lasts.
+    private static let lifetimes = [
+        Lifetimes(life: 8, overlap: 4),
+        Lifetimes(life: 8, overlap: 4),
+        Lifetimes(life: 30, overlap: 10),
+        Lifetimes(life: 7200, overlap: 20),
+    ]
+
+    /// What a world keeps beside one classic token.
+    private static let companions: [[CredentialSpec]] = [[], [.stable], [.wecom], [.ticket], [.otherClassic, .stable]]
+    private static let companionsInOutages: [[CredentialSpec]] = [[.stable], [.wecom], [.stable, .stableTicket]]
+
+    /// The life of WeChat's tokens, in seconds.
+    let life: Double
+    /// One for each node.
+    let schedules: [Schedule]
+    let credentials: [CredentialSpec]
+    /// The faults to pick from; some may be listed several times.
+    let faults: [WorldFault]
+    /// Whether no fault gives a reason to rotate, so that any rotation is a violation.
+    let isQuiet: Bool
+
+    init(_ kind: Trial.Kind, without omittedRule: Rule?, random: inout SplitMix64) {
+        // Two promises need either the nodes or Redis to remember: no needless rotation, and unequal settings. So some
+        // worlds are spared the restarts, and some the loss of data, which a failover always brings.
+        let avoidableDataLoss = kind == .replicas ? [] : WorldFault.dataLoss
+        let spared = random.pick([[], [], WorldFault.restarts, avoidableDataLoss])
+        let hasMemory = !spared.isEmpty
+        let hasUnequalSettings = hasMemory && random.flipCoin()
+
+        let lifetimes = random.pick(Self.lifetimes)
+        life = lifetimes.life
+        isQuiet = hasMemory && lifetimes.life == 7200 && random.flipCoin()
+
+        schedules = (0..<3).map { _ in
+            var schedule = Schedule(
+                ttl: .seconds(hasUnequalSettings ? random.pick([2, 3, 12]) : 3),
+                callTimeout: .seconds(hasUnequalSettings ? random.pick([1, 3, 8]) : 3),
+                overlap: .seconds(lifetimes.overlap),
+                watch: .seconds(10)
+            )
+            schedule.omittedRule = omittedRule
+            return schedule
+        }
+
+        let companions = random.pick(kind == .outage ? Self.companionsInOutages : Self.companions)
+        let isLongEnoughForTickets = lifetimes.life > 8
+        credentials = [.classic] + companions.filter { isLongEnoughForTickets || !$0.id.isTicket }
+
+        let excluded = isQuiet ? spared + WorldFault.tokenLoss : spared
+        faults = Self.drawFaults(for: kind, excluding: excluded, random: &random)
+    }
+
+    private static func drawFaults(
+        for kind: Trial.Kind,
+        excluding excluded: [WorldFault],
+        random: inout SplitMix64
+    ) -> [WorldFault] {
+        let allowed = WorldFault.allCases.filter { $0 != .failOver && !excluded.contains($0) }
+        var faults = allowed
+        // A few kinds of fault again and again reach corners that an even mix does not.
+        if random.flipCoin() {
+            faults = (0..<5).map { _ in random.pick(allowed) }
+        }
+        if kind == .replicas {
+            faults += Array(repeating: .failOver, count: faults.count / 2)
+        }
+        return faults
+    }
+}

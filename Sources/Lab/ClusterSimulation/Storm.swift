@@ -1,0 +1,86 @@
+import KeeperCore
+
+/// Half a minute of faults, forced refreshes and reports.
+final class Storm {
+    private static let length = 30.0
+
+    private let kind: Trial.Kind
+    private let scenario: Scenario
+    private let world: World
+    private let trace: ((String) -> Void)?
+    private var faultCount = 0
+
+    init(_ kind: Trial.Kind, _ scenario: Scenario, in world: World, trace: ((String) -> Void)?) {
+        self.kind = kind
+        self.scenario = scenario
+        self.world = world
+        self.trace = trace
+    }
+
+    /// Returns the number of faults, some of which may last beyond the storm.
+    func run() -> Int {
+        if kind == .outage {
+            planOutages()
+        }
+        world.loss = kind == .harsh ? 0.25 : 0.01
+        world.lateCalls = kind == .harsh ? 0.7 : world.pick([0.1, 0.7])
+        world.onRotatingCall = planFaultsDuringCall
+
+        let end = world.now + Self.length
+        let maxPause = kind == .harsh ? 0.7 : 3
+        while world.now < end, world.violation == nil {
+            world.run(for: world.between(0, maxPause))
+            disturb()
+        }
+
+        world.loss = 0
+        world.lateCalls = 0
+        world.onRotatingCall = nil
+        return faultCount
+    }
+
+    /// Lets Redis leave and return an odd number of times, so that it is away at the end.
+    private func planOutages() {
+        for _ in 0..<world.pick([1, 1, 3, 5]) {
+            world.after(world.between(0, Self.length)) { [world, trace] in
+                world.redis.isAway.toggle()
+                trace?("\(world.now) Redis is \(world.redis.isAway ? "away" : "back")")
+            }
+        }
+    }
+
+    /// The worst moment for a fault is during a call.
+    private func planFaultsDuringCall() {
+        while world.chance(0.5) {
+            world.after(world.between(0, 0.3), injectFault)
+        }
+    }
+
+    private func disturb() {
+        let anyNode = world.pick(world.nodes)
+        let app = world.pick(scenario.credentials).id.app
+
+        if world.chance(0.5) {
+            injectFault()
+        } else if world.chance(0.3), !world.expects.noRotation {
+            anyNode.ask(RefreshRequest(app: app, reason: .forced))
+        } else if let token = anyNode.read(CredentialID(app))?.credential.fingerprint {
+            for node in world.nodes {
+                node.ask(RefreshRequest(app: app, reason: .report(token)))
+            }
+        }
+    }
+
+    private func injectFault() {
+        let fault = world.pick(scenario.faults)
+        let id = world.pick(scenario.credentials).id
+        var node = world.pick(world.nodes)
+        if world.chance(0.5), let leader = world.leader {
+            node = leader
+        }
+
+        trace?("\(world.now) fault: \(fault) (\(node.name), \(id))")
+        world.inject(fault, at: node, credential: id)
+        faultCount += 1
+    }
+}

@@ -1,0 +1,119 @@
+import KeeperCore
+
+/// Something that goes wrong in a world.
+///
+/// Changing the order of the cases changes what every seed means.
+enum WorldFault: CaseIterable {
+    // Something is slow or out of reach, but nothing is lost.
+    case freeze, freezeInCall, cutOff, loseReplies, stepDown, slowRedis, redisDown, restartRedis, reload
+    case cutFromRedis, cutFromPeers
+    // A process ends.
+    case kill, killAndRelease, terminate
+    // Redis loses data.
+    case wipe, rollBack, deleteLease, deleteRecord, garbleRecord, failOver
+    // WeChat or a stranger interferes.
+    case revoke, foreignFetch, forgeDoubt, jumpRedisClock, refuseProbes, weChatBusy, weChatUnreachable
+
+    /// After these a node has forgotten what it knew.
+    static let restarts: [WorldFault] = [.kill, .killAndRelease, .terminate, .reload]
+    /// After these Redis has.
+    static let dataLoss: [WorldFault] = [.wipe, .rollBack, .deleteLease, .deleteRecord, .garbleRecord, .failOver]
+    /// These are a reason to rotate.
+    static let tokenLoss: [WorldFault] = [.revoke, .foreignFetch, .forgeDoubt, .jumpRedisClock, .refuseProbes]
+
+    /// Whether a record may afterwards lack WeChat's newest token without any mark.
+    var hidesRotations: Bool {
+        let losesRecords = Self.dataLoss.contains(self) && self != .deleteLease
+        return losesRecords || self == .foreignFetch
+    }
+}
+
+extension World {
+    /// Lets a fault happen, to the given node or credential if it concerns one; it ends by itself.
+    func inject(_ fault: WorldFault, at node: SimulatedNode, credential id: CredentialID) {
+        if fault.hidesRotations {
+            expects.marksOnLostTokens = false
+        }
+
+        switch fault {
+        case .freeze:
+            let maxLength: Double = pick([1, 5, 15])
+            node.frozenUntil = max(node.frozenUntil, now + between(0.2, maxLength))
+        case .freezeInCall: node.freezeAtNextAnnouncement = between(1, 12)
+        case .cutOff: node.cutOffUntil = now + between(1, 12)
+        case .cutFromRedis: node.cutFromRedisUntil = now + between(1, 20)
+        case .cutFromPeers: node.cutFromPeersUntil = now + between(1, 20)
+        case .loseReplies: node.deafUntil = now + between(1, 8)
+        case .stepDown: node.deliver(.stepDown)
+        case .reload: removeAndRestore(id, on: node)
+
+        case .kill: killAndRestart(node, releasesLease: false)
+        case .killAndRelease: killAndRestart(node, releasesLease: true)
+        case .terminate: node.deliver(.leave)
+
+        case .slowRedis: redis.slowUntil = now + between(1, 8)
+        case .redisDown: redis.downUntil = now + between(0.5, 9)
+        case .restartRedis: restartRedis(with: redis.master)
+        case .rollBack: restartRedis(with: pick(redis.backups.suffix(8) + [redis.master]))
+        case .failOver: failOver()
+        case .wipe: redis.wipe()
+        case .deleteLease: redis.master.lease = MemoryStore.StoredLease()
+        case .deleteRecord: redis.master.records[id] = nil
+        case .garbleRecord: redis.master.records[id]?.credential = nil
+        case .forgeDoubt: redis.master.records[id]?.isInDoubt = true
+        case .jumpRedisClock:
+            redis.clockOffset += pick([-3600, -20, 20, 3600])
+            expects.trueExpiry = false
+
+        case .revoke: weChat.revoke(CredentialID(id.app))
+        case .foreignFetch: _ = weChat.fetch(CredentialID(id.app), .classic, at: now)
+        case .refuseProbes:
+            weChat.refusesProbes = true
+            after(between(1, 12)) { self.weChat.refusesProbes = false }
+        case .weChatBusy:
+            weChat.refusal = Refusal(errcode: -1, .backOff)
+            after(between(1, 8)) { self.weChat.refusal = nil }
+        case .weChatUnreachable:
+            node.obstacle = .timeout
+            after(between(1, 12)) { node.obstacle = nil }
+        }
+    }
+
+    /// Reloads a node without a credential, and soon afterwards with it.
+    private func removeAndRestore(_ id: CredentialID, on node: SimulatedNode) {
+        // A freeze can swap the two reloads. Both read this variable, as a real node would read its file, so that an
+        // older file is never applied over a newer one.
+        var file = node.credentials.filter { $0.id != id && $0.id.parent != id }
+        node.after(0) { node.handle(.configured(file.apps)) }
+        node.after(between(0.1, 2)) {
+            node.after(0.01) {
+                file = node.credentials
+                node.handle(.configured(file.apps))
+            }
+        }
+    }
+
+    /// `releasesLease` is what `wxkeeper release` does for a process that has died.
+    private func killAndRestart(_ node: SimulatedNode, releasesLease: Bool) {
+        node.kill()
+        if releasesLease {
+            after(0.05) { self.perform(.release(node.name)) }
+        }
+        after(between(0.1, 3), node.start)
+    }
+
+    private func restartRedis(with content: MemoryStore) {
+        redis.restart(with: content)
+        redis.downUntil = now + between(0.05, 2)
+    }
+
+    /// Promotes the replica, while some nodes, most likely the leader, go on talking to the old master for a while.
+    private func failOver() {
+        guard redis.oldMastersClients.isEmpty else { return }
+        redis.oldMaster = redis.master
+        redis.oldMastersClients = nodes.filter { chance($0.isLeader ? 0.8 : 0.3) }.map(\.name)
+        redis.restart(with: redis.replica)
+        redis.downUntil = now + between(0.1, 3)
+        after(between(3, 20)) { self.redis.oldMastersClients = [] }
+    }
+}
