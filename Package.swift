@@ -248,8 +248,8 @@ let package = Package(
         .testTarget(
             name: "KeeperNodeTests",
             dependencies: [
-                "Basics", "KeeperConfiguration", "KeeperCore", "KeeperMessages", "KeeperNode", "KeeperServer",
-                "KeeperStore", "TestSupport", "WeChatSimulator",
+                "Basics", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperMessages", "KeeperNode",
+                "KeeperStore", "TestSupport", "Threads", "WeChatSimulator",
             ],
             swiftSettings: settings
         ),

@@ -8,7 +8,9 @@ import KeeperStore
 package struct ClusterSecret: Sendable, CustomReflectable {
     private static let fingerprintBytes = 8
 
-    /// Signs passes. It ignores the cluster's name, so that passes stay valid when a single node becomes a cluster.
+    /// Signs passes.
+    ///
+    /// It ignores the cluster's name, so that passes stay valid when a single node becomes a cluster.
     package let passKey: [UInt8]
     /// Protects the messages between nodes.
     let seal: Seal

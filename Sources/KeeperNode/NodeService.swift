@@ -1,191 +1,197 @@
 package import Basics
 package import KeeperConfiguration
 package import KeeperCore
-import KeeperMessages
 package import KeeperStore
 package import Logging
 import Synchronization
 import Threads
 import WeChatAPI
 
-/// A running node: the loop around `Node`, and the background work for history, mirrors and alarms.
+/// A running node: the loop around `Node`, and the background work for history, mirrors, alarms and inventories.
 ///
-/// Questions are answered from the `ReadTable` on the caller's thread. Only requests that change something reach the loop.
+/// Questions are answered from the `ReadTable` on the caller's thread. Only requests that change something reach the
+/// loop, through its `LoopInbox`.
 package final class NodeService: Sendable {
-    private static let longestStepDown = Duration.seconds(8)
-    /// During an outage of the store, a node may ask a dead leader for a whole day.
-    private static let forwardWarningPause = Duration.seconds(60)
-    private static let longestFlush = Duration.seconds(1)
+    private static let stepDownTimeout = Duration.seconds(8)
+    /// The time to store the results of the last calls and say goodbye, beyond the time for the calls themselves.
+    private static let leaveMargin = Duration.seconds(2)
+    private static let historyFlushTimeout = Duration.seconds(1)
 
-    let clock = NodeClock()
-    let thread = TaskThread()
     package let secret: ClusterSecret
-    let table: ReadTable
-    let reporter: Reporter
-    let mirrors: MirrorWriter
-    let inventories: InventoryMonitor
-    let inputs = AsyncStream.makeStream(of: NodeLoop.Input.self)
+    /// The loop has a thread of its own, so that a busy cooperative pool cannot make the node lose its lease.
+    let thread = TaskThread()
 
+    private let name: NodeName
     private let schedule: Schedule
     private let store: any Store
-    private let weChat: WeChatAPI
-    private let peers: PeerClient
-    private let logger: Logger
-    private let nextForwardWarning = Mutex(Instant.origin)
-    private let history: HistoryWriter
+    private let clock = NodeClock()
+    private let inbox = LoopInbox()
+    private let apps: ConfiguredApps
+    private let shellAlarms: ShellAlarms
+    private let table: ReadTable
+    private let reporter: Reporter
+    private let historyWriter: HistoryWriter
     private let historyReader: HistoryReader
+    private let mirrors: MirrorWriter
+    private let inventories: InventoryMonitor
     private let alarms: AlarmMonitor
-    /// `run` moves the core into the loop, which is then its only owner and changes it in place.
-    private let unstarted: Mutex<Node?>
+    /// `run` moves the loop out of here.
+    ///
+    /// A second reference would keep a copy of every app's first state alive.
+    private let unstartedLoop: Mutex<NodeLoop?>
 
     /// Prepares a node; nothing happens until `run`.
+    /// - Throws: If an address of WeChat is not a URL.
     package init(_ configuration: Configuration, store: any Store, secret: Secret, logger: Logger) throws {
         let secret = ClusterSecret(secret, cluster: configuration.clusterName)
-        (schedule, self.store, self.secret, self.logger) = (configuration.schedule, store, secret, logger)
-        weChat = try WeChatAPI(WeChatRoute(configuration))
-        peers = PeerClient(secret: secret, caFile: configuration.node.peersCA)
+        self.secret = secret
+        self.store = store
+        name = configuration.node.id
+        schedule = configuration.schedule
 
+        let node = Self.makeNode(configuration, secret: secret)
+        let isSingleNode = configuration.cluster == nil
+        var snapshot = node.snapshot
+        snapshot.isSingleNode = isSingleNode
+
+        apps = ConfiguredApps(configuration.apps)
+        shellAlarms = ShellAlarms(apps: apps, clock: clock)
+        table = ReadTable(snapshot, shellAlarms: shellAlarms, overlap: schedule.overlap, clock: clock)
+
+        let peers = PeerClient(secret: secret, caFile: configuration.node.peersCA)
+        let webhook = Webhook(configuration, apps: apps)
+        historyWriter = HistoryWriter(store: store, logger: logger)
+        historyReader = HistoryReader(store: store)
+        reporter = Reporter(node: name, isSingleNode: isSingleNode, apps: apps, history: historyWriter, logger: logger)
+        mirrors = MirrorWriter(table: table, apps: apps, store: store, clock: clock, logger: logger)
+        inventories = InventoryMonitor(configuration, secret: secret, peers: peers, table: table)
+        alarms = AlarmMonitor(table: table, apps: apps, clock: clock, webhook: webhook, logger: logger)
+
+        let performer = ActionPerformer(
+            store: store,
+            weChat: WeChatAPI(try WeChatRoute(configuration)),
+            peers: peers,
+            apps: apps,
+            inventories: inventories,
+            shellAlarms: shellAlarms,
+            schedule: schedule,
+            clock: clock,
+            forwardLogger: ThrottledLogger(logger)
+        )
+        let loop = NodeLoop(
+            node: node,
+            inbox: inbox,
+            table: table,
+            performer: performer,
+            reporter: reporter,
+            mirrors: mirrors,
+            clock: clock,
+            eventLoop: thread.loop
+        )
+        unstartedLoop = Mutex(loop)
+    }
+
+    // MARK: Starting and stopping
+
+    /// Runs the node and its store until `stop` or cancellation; call it once, and call `leave` before either.
+    package func run() async {
+        await withDiscardingTaskGroup { group in
+            group.addTask { await self.store.run() }
+            group.addTask { await self.historyWriter.run() }
+            group.addTask { await self.historyReader.run() }
+            group.addTask { await self.mirrors.run() }
+            group.addTask { await self.watchAlarms() }
+            group.addTask { await self.compareInventories() }
+            group.addTask(executorPreference: thread) { await self.relayHints() }
+
+            await withTaskExecutorPreference(thread) { await runLoop() }
+
+            await withTimeout(Self.historyFlushTimeout) { await self.historyWriter.flush() }
+            group.cancelAll()
+        }
+    }
+
+    /// Returns once the node knows what the store holds, or after `timeout`.
+    package func waitForFirstRead(within timeout: Duration) async {
+        await withTimeout(timeout) {
+            await self.inbox.send(.woke, until: { $0.state.confirmedAt != nil })
+        }
+    }
+
+    /// Gives up the lease for good, and waits for open calls, at most `callWindow` plus two seconds.
+    ///
+    /// Reads go on.
+    package func leave() async {
+        await withTimeout(schedule.callWindow + Self.leaveMargin) {
+            await self.inbox.send(.leave, until: \.hasLeft)
+        }
+    }
+
+    /// Makes `run` return, after it has spent up to a second on the last entries of the history.
+    package func stop() {
+        inbox.close()
+    }
+
+    // MARK: Reloading
+
+    /// Replaces the apps, and returns once reads show the change.
+    package func configure(_ apps: [App]) async {
+        self.apps.replace(with: apps)
+        await inbox.send(.configured(apps))
+    }
+
+    /// Compares the other nodes with this configuration from now on, and clears the alarm about a failed reload.
+    package func noteReload(_ configuration: Configuration) {
+        inventories.configure(configuration)
+        shellAlarms.setReloadAlarm(nil)
+    }
+
+    /// Raises an alarm that lasts until the next `noteReload`.
+    package func noteFailedReload(_ failure: ReloadFailure) {
+        shellAlarms.setReloadAlarm(.reloadFailed(name, failure))
+    }
+
+    /// Replaces the alarms about one role's certificates; an empty list clears them.
+    package func setCertificateAlarms(_ alarms: [Alarm], for role: CertificateRole) {
+        shellAlarms.setCertificateAlarms(alarms, for: role)
+    }
+
+    // MARK: Details
+
+    private static func makeNode(_ configuration: Configuration, secret: ClusterSecret) -> Node {
         let me = Member(
             name: configuration.node.id,
             incarnation: .random(in: 1 ... .max),
             address: configuration.node.advertise
         )
-        let node = Node(me: me, apps: configuration.apps, schedule: schedule, seed: .random(in: 0 ... .max)) {
+        return Node(me: me, apps: configuration.apps, schedule: configuration.schedule, seed: .random(in: 0 ... .max)) {
             secret.fingerprint(of: $0)
         }
-        var snapshot = node.snapshot
-        snapshot.isSingleNode = configuration.cluster == nil
-        table = ReadTable(snapshot, apps: configuration.apps, overlap: schedule.overlap, clock: clock)
-        history = HistoryWriter(store: store, logger: logger)
-        historyReader = HistoryReader(store: store)
-        reporter = Reporter(table: table, history: history, logger: logger)
-        mirrors = MirrorWriter(table: table, store: store, clock: clock, logger: logger)
-        inventories = InventoryMonitor(configuration, secret: secret, peers: peers, table: table)
-        let webhook = configuration.alarms.map { [table] in
-            Webhook(
-                settings: $0,
-                proxy: configuration.wechat.proxy,
-                cluster: configuration.cluster?.name,
-                node: me.name,
-                app: table.app
-            )
-        }
-        alarms = AlarmMonitor(table: table, clock: clock, webhook: webhook, logger: logger)
-        unstarted = Mutex(node)
     }
 
-    /// Runs the node and its store, once, until `stop` or cancellation; call `leave` before either.
-    package func run() async {
-        await withDiscardingTaskGroup { group in
-            group.addTask { await self.store.run() }
-            group.addTask { await self.history.run() }
-            group.addTask { await self.historyReader.run() }
-            group.addTask { await self.mirrors.run() }
-            group.addTask { await self.alarms.run() }
-            group.addTask { await self.inventories.run { self.inputs.continuation.yield(.event(.compared($0))) } }
-            group.addTask(executorPreference: thread) {
-                // One hint at a time; the store merges those that arrive meanwhile.
-                for await _ in self.store.hints { await self.send(.hinted) }
-            }
-            await withTaskExecutorPreference(thread) { await runLoop() }
-            await withTimeout(Self.longestFlush) { await self.history.flush() }
-            group.cancelAll()
-        }
-    }
-
-    package func stop() { inputs.continuation.finish() }
-
-    /// Returns once the node knows what the store holds, or after `limit`.
-    package func waitForFirstRead(within limit: Duration) async {
-        await withTimeout(limit) { await self.send(.woke) { $0.state.confirmedAt != nil } }
-    }
-
-    /// Replaces the apps, and returns once reads show the change.
-    package func configure(_ apps: [App]) async {
-        table.configure(apps)
-        await send(.configured(apps))
-    }
-
-    /// Gives up the lease for good, and waits for open calls, at most `callWindow` plus 2 s; reads go on.
-    package func leave() async {
-        await withTimeout(schedule.callWindow + .seconds(2)) { await self.send(.leave) { $0.hasLeft } }
-    }
-
-    /// Carries out an action that needs I/O, and returns the event that answers it.
-    func perform(_ action: Action, decidedAt start: Instant) async -> Event {
-        switch action {
-        case .send(let command):
-            do {
-                let deadline = clock[start + schedule.commandTimeout]
-                let reply = try await store.perform(addingShellState(to: command), before: deadline)
-                return .replied(to: command, .success(reply))
-            } catch {
-                return .replied(to: command, .failure(error))
-            }
-        case .call(let call):
-            let id = call.credentialID
-            guard let app = table.app(id.app) else { return .called(id, .notSent(FetchFailure(.appRemoved))) }
-            return .called(id, await weChat.fetch(app, call.kind, before: clock[call.deadline]))
-        case .probe(let probe):
-            let id = probe.credentialID
-            guard let app = table.app(id.app) else { return .probed(id, .inconclusive(FetchFailure(.appRemoved))) }
-            return .probed(id, await weChat.probe(app, probe.token, before: clock[probe.deadline]))
-        case .forward(let forward):
-            do {
-                return .forwarded(forward, try await peers.send(forward))
-            } catch {
-                nextForwardWarning.withLock { next in
-                    guard now >= next, !Task.isCancelled else { return }
-                    next = now + Self.forwardWarningPause
-                    logger.log(error)
-                }
-                return .forwarded(forward, nil)
-            }
-        case .answer, .publish, .publishAll, .unpublish, .note: preconditionFailure("this action needs no I/O")
-        }
-    }
-
-    /// Adds to a tick what only the shell knows about this node.
-    private func addingShellState(to command: StoreCommand) -> StoreCommand {
-        guard case .tick(var tick) = command else { return command }
-        tick.member.inventoryDigest = inventories.digest
-        // Every heartbeat carries them, and ten thousand apps may have the same alarm.
-        var kinds: Set<Alarm.Kind> = []
-        tick.member.shellAlarms = table.shellAlarms.filter { $0.credentialID == nil || kinds.insert($0.kind).inserted }
-        return .tick(tick)
-    }
-
+    /// `@concurrent` makes it leave the caller's executor for the one that the task prefers.
     @concurrent private func runLoop() async {
-        var loop = unstarted.withLock { $0.take() }.map { NodeLoop(node: $0, service: self) }
+        var loop = unstartedLoop.withLock { $0 }
+        unstartedLoop.withLock { $0 = nil }
         await loop?.run()
     }
 
-    /// Sends an event and waits until `isDone` holds; nil if the task is cancelled or the loop ends first.
-    @discardableResult
-    private func send(_ event: Event, until isDone: (NodeLoop.Progress) -> Bool = { _ in true }) async -> NodeState? {
-        let (updates, observer) = AsyncStream<NodeLoop.Progress>.makeStream(bufferingPolicy: .bufferingNewest(1))
-        defer { observer.finish() }
-        guard case .enqueued = inputs.continuation.yield(.event(event, observer: observer)) else { return nil }
-        for await progress in updates where isDone(progress) { return progress.state }
-        return nil
-    }
-}
-
-extension NodeService {
-    /// Compares the other nodes with this configuration from now on, and clears the alarm about a failed reload.
-    package func noteReload(_ configuration: Configuration) {
-        inventories.configure(configuration)
-        table.setReloadAlarm(nil)
+    /// Waits for the loop to handle each hint, so that the store can merge a flood of them meanwhile.
+    private func relayHints() async {
+        for await _ in store.hints {
+            await inbox.send(.hinted)
+        }
     }
 
-    /// Raises an alarm that lasts until the next `noteReload`.
-    package func noteFailedReload(_ failure: ReloadFailure) {
-        table.setReloadAlarm(.reloadFailed(state.me.name, failure))
+    private func watchAlarms() async {
+        var monitor = alarms
+        await monitor.run()
     }
 
-    /// Replaces the alarms about one role's certificates; an empty list clears them.
-    package func setCertificateAlarms(_ alarms: [Alarm], for role: CertificateRole) {
-        table.setCertificateAlarms(alarms, for: role)
+    private func compareInventories() async {
+        await inventories.run { comparison in
+            inbox.post(.event(.compared(comparison)))
+        }
     }
 }
 
@@ -198,66 +204,50 @@ extension NodeService: Provider {
     package var inventoryDigest: Fingerprint { inventories.digest }
     package var measurements: Measurements { reporter.measurements.withLock { $0 } }
 
-    package func read(_ id: CredentialID) -> TokenReading { table.read(id) }
-    package func owner(of token: Token) -> AppID? { table.owner(of: secret.fingerprint(of: token)) }
-    package func noteAddressRefusal(_ failure: FetchFailure?, app: AppID) {
-        table.setRefusal(failure?.naming(state.me.name), of: app)
+    package func read(_ id: CredentialID) -> TokenReading {
+        table.read(id)
     }
 
-    /// Asks for another token; answers `noLeader` at once if the task is cancelled or the node has stopped.
+    package func owner(of token: Token) -> AppID? {
+        table.owner(of: secret.fingerprint(of: token))
+    }
+
     package func refresh(_ request: RefreshRequest, isForwarded: Bool) async -> RefreshAnswer {
         let start = clock.now
+        let answer = await inbox.refresh(request, isForwarded: isForwarded)
+
         // A forwarded request is counted by the node where its caller waits.
-        defer { if !isForwarded { reporter.measurements.withLock { $0.waits.note(clock.now - start) } } }
-        let (answers, caller) = AsyncStream.makeStream(of: RefreshAnswer.self)
-        if case .enqueued = inputs.continuation.yield(.request(request, isForwarded: isForwarded, caller: caller)) {
-            for await answer in answers { return answer }
+        if !isForwarded {
+            reporter.measurements.withLock { $0.countRefreshWait(clock.now - start) }
         }
-        return .noLeader
+        return answer ?? .noLeader
     }
 
-    /// Gives up the lease, and waits up to eight seconds for another node to take it.
-    package func stepDown() async -> StepDownOutcome {
-        let start = clock.now
-        if let refusal = table.node.refusalToStepDown(at: start) { return refusal }
-        let after = await withTimeout(Self.longestStepDown) { [self] in
-            await send(.stepDown) { $0.state.completedStepDown(since: start) != nil }
-        }
-        return after?.completedStepDown(since: start) ?? .timedOut
+    package func noteAddressRefusal(_ failure: FetchFailure?, app: AppID) {
+        shellAlarms.setAddressRefusal(failure?.naming(name), of: app)
     }
 
-    /// The cluster's history, at most a second old.
     package func history(of app: AppID?, limit: Int) async throws(StoreError) -> History {
         try await historyReader.read(of: app, limit: limit)
     }
 
+    package func stepDown() async -> StepDownOutcome {
+        let start = clock.now
+        if let refusal = table.node.refusalToStepDown(at: start) { return refusal }
+
+        let stateAfterHandover = await withTimeout(Self.stepDownTimeout) {
+            await self.inbox.send(.stepDown, until: { $0.state.completedStepDown(since: start) != nil })
+        }
+        return stateAfterHandover?.completedStepDown(since: start) ?? .timedOut
+    }
+
     package func noteForcedRefresh(of app: AppID, by client: String) {
         let entry = HistoryEntry(.forcedRefresh(client: client), client: client, app: CredentialID(app))
-        inputs.continuation.yield(.order(entry))
+        inbox.post(.operatorRequest(entry))
     }
 
     package func noteStepDownRequest(by client: String) {
-        inputs.continuation.yield(.order(HistoryEntry(.requestedStepDown(client: client), client: client)))
-    }
-}
-
-/// The core's time: the system's continuous clock, counted from the node's start.
-struct NodeClock {
-    let origin = ContinuousClock.now
-    var now: Instant { Instant(.now - origin) }
-    subscript(instant: Instant) -> ContinuousClock.Instant { origin + instant.sinceOrigin }
-}
-
-/// Cancels `body` and returns nil if it takes longer than `limit`.
-@discardableResult
-private func withTimeout<T: Sendable>(_ limit: Duration, _ body: @escaping @Sendable () async -> T?) async -> T? {
-    await withTaskGroup(of: T?.self) { group in
-        group.addTask { await body() }
-        group.addTask {
-            try? await Task.sleep(for: limit)
-            return nil
-        }
-        defer { group.cancelAll() }
-        return await group.next() ?? nil
+        let entry = HistoryEntry(.requestedStepDown(client: client), client: client)
+        inbox.post(.operatorRequest(entry))
     }
 }

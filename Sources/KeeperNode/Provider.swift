@@ -36,7 +36,9 @@ package protocol Provider: Sendable {
     /// What the node knows about itself and the cluster, without the apps.
     var state: NodeState { get }
 
-    /// Everything that the node knows. Release it soon: while it is held, the next change copies all apps.
+    /// Everything that the node knows.
+    ///
+    /// Release it soon: while it is held, the next change copies all apps.
     var snapshot: Snapshot { get }
 
     /// The hashes of the node's apps and clients; takes time in proportion to their number.

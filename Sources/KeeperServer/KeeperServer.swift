@@ -72,7 +72,8 @@ package final class KeeperServer: Sendable {
             signatures: SignatureController(tokens: tokens),
             dropIn: DropInController(tokens: tokens, passes: passes, callers: callers, limiter: limiter),
             health: HealthController(provider: provider),
-            status: StatusController(
+            status: StatusController(provider: provider, tokens: tokens, renderQueue: renderQueue),
+            metrics: MetricsController(
                 provider: provider,
                 tokens: tokens,
                 gateway: gateway,

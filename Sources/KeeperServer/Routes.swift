@@ -21,6 +21,7 @@ struct Routes: Sendable {
         dropIn: DropInController,
         health: HealthController,
         status: StatusController,
+        metrics: MetricsController,
         operate: OperateController,
         peers: PeerController
     ) {
@@ -62,7 +63,7 @@ struct Routes: Sendable {
             Route(.get, "/", for: observer) { _, _ in EmbeddedFiles.statusPage },
             Route(.get, "/status", for: observer, parameters: ["search", "sort", "page", "limit"], use: status.status),
             Route(.get, "/history", for: observer, parameters: ["appid", "limit"], use: status.history),
-            Route(.get, "/metrics", for: observer, parameters: ["apps"], use: status.metrics),
+            Route(.get, "/metrics", for: observer, parameters: ["apps"], use: metrics.metrics),
             Route(.post, "/operate/step-down", for: .client(.operate), use: operate.stepDown),
             Route(.post, "/operate/refresh", for: .client(.operate), use: operate.forceRefresh),
 

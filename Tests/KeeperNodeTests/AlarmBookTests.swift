@@ -5,105 +5,188 @@ import Testing
 
 /// The book is tested directly, because its promises span hours.
 @Suite struct AlarmBookTests {
-    private let noToken = Alarm.noToken(CredentialID(shop), nil)
-    private let stopped = Alarm.stopped(
-        CredentialID(shop),
-        FetchFailure(refusedWith: WeChatError(.wrongSecret, errcode: 40125))
-    )
-    private let busy = Alarm.failing(CredentialID(shop), FetchFailure(refusedWith: WeChatError(.busy, errcode: -1)))
+    private let noToken = Alarm.noToken(shopToken, nil)
+    private let stopped = Alarm.stopped(shopToken, FetchFailure(refusedWith: WeChatError(.wrongSecret, errcode: 40125)))
+    private let busy = Alarm.failing(shopToken, FetchFailure(refusedWith: WeChatError(.busy, errcode: -1)))
 
-    /// Checks every five seconds, and returns one line per group sent.
-    private func lines(
-        until end: Int = 600,
-        follows: Range<Int> = 0..<0,
-        failsBefore: Int = 0,
-        _ alarms: (Int) -> [Alarm]
-    ) -> [String] {
-        var book = AlarmBook()
-        return stride(from: 0, to: end, by: 5).flatMap { second -> [String] in
-            let now = Instant(.seconds(second))
-            let (own, unowned) = follows.contains(second) ? ([], alarms(second)) : (alarms(second), [])
-            let groups = book.due(own, unowned: unowned, at: now)
-            guard !groups.isEmpty else { return [] }
-            if second < failsBefore { book.failed(groups, at: now) } else { book.sent(groups, at: now) }
-            return groups.map { "\(second) \($0.state) \($0.alarms[0].kind.rawValue)" }
-        }
-    }
+    // MARK: Raising and clearing
 
     @Test func raisesAfterAMinuteRemindsHourlyAndClearsOnce() {
-        let sent = lines(until: 9000) { $0 <= 4000 ? [noToken] : [] }
+        let sent = messages(until: 9000) { second in second <= 4000 ? [noToken] : [] }
+
         #expect(sent == ["60 raised no-token", "3660 lasting no-token", "4060 cleared no-token"])
     }
 
-    @Test func ignoresWhatPassesButNotWhatFlickers() {
-        #expect(lines { $0 % 100 < 50 ? [noToken] : [] }.isEmpty)
-        #expect(lines { $0 % 10 == 0 ? [noToken] : [] } == ["60 raised no-token"])
+    @Test func ignoresWhatPassesWithinAMinute() {
+        let sent = messages { second in second % 100 < 50 ? [noToken] : [] }
+
+        #expect(sent.isEmpty)
     }
 
-    @Test func oneMatterIsOneAlarmUntilItNeedsAnotherRemedy() {
-        #expect(lines { [$0 % 200 < 100 ? stopped : busy] } == ["0 raised stopped"])
-        #expect(lines { [$0 < 100 ? busy : stopped] } == ["60 raised failing", "100 raised stopped"])
-        let nodes = ["b", "c"].map { Alarm.nodeMissing(NodeName($0), silence: .seconds(10)) }
-        #expect(lines { $0 < 100 ? [nodes[0]] : nodes } == ["60 raised node-missing", "160 raised node-missing"])
+    @Test func raisesWhatFlickers() {
+        let sent = messages { second in second.isMultiple(of: 10) ? [noToken] : [] }
+
+        #expect(sent == ["60 raised no-token"])
+    }
+
+    @Test func aTokenThatWillNotComeIsReportedAtOnce() {
+        let sent = messages { _ in [stopped, noToken] }
+
+        #expect(sent == ["0 raised no-token", "0 raised stopped"])
+    }
+
+    @Test func anExpiringCertificateIsReportedAtOnceAndThenDaily() {
+        let expiring = Alarm.certificateExpiring(NodeName("a"), .server, timeLeft: .seconds(1_000_000))
+
+        let sent = messages(until: 90_000) { _ in [expiring] }
+
+        #expect(sent == ["0 raised certificate-expiring", "86400 lasting certificate-expiring"])
+    }
+
+    // MARK: What is news
+
+    @Test func aBusyWeChatIsNoNewsAboutAStoppedApp() {
+        let sent = messages { second in second % 200 < 100 ? [stopped] : [busy] }
+
+        #expect(sent == ["0 raised stopped"])
+    }
+
+    @Test func aFailureThatNeedsAnotherRemedyIsNews() {
+        let sent = messages(about: busy, replacedBy: stopped)
+
+        #expect(sent == ["60 raised failing", "100 raised stopped"])
+    }
+
+    @Test func eachMissingNodeIsAnAlarmOfItsOwn() {
+        let first = Alarm.nodeMissing(NodeName("b"), silence: .seconds(10))
+        let another = Alarm.nodeMissing(NodeName("c"), silence: .seconds(10))
+
+        let sent = messages { second in second < 100 ? [first] : [first, another] }
+
+        #expect(sent == ["60 raised node-missing", "160 raised node-missing"])
     }
 
     @Test func aRefusalFromRedisIsNewsForAnotherReasonButNotForAnotherCommand() {
         let first = Alarm.storeRefuses(.redis(.noPermission, command: "HSET"))
         let otherCommand = Alarm.storeRefuses(.redis(.noPermission, command: "ZADD"))
         let otherReason = Alarm.storeRefuses(.redis(.outOfMemory))
-        #expect(lines { [$0 < 100 ? first : otherCommand] } == ["60 raised redis-refusing"])
-        #expect(
-            lines { [$0 < 100 ? first : otherReason] } == ["60 raised redis-refusing", "100 raised redis-refusing"]
-        )
-    }
 
-    @Test func anExpiringCertificateIsReportedAtOnceAndThenDaily() {
-        let expiring = Alarm.certificateExpiring(NodeName("a"), .server, timeLeft: .seconds(1_000_000))
+        let afterOtherCommand = messages(about: first, replacedBy: otherCommand)
+        let afterOtherReason = messages(about: first, replacedBy: otherReason)
 
-        let sent = lines(until: 90_000) { _ in [expiring] }
-
-        #expect(sent == ["0 raised certificate-expiring", "86400 lasting certificate-expiring"])
+        #expect(afterOtherCommand == ["60 raised redis-refusing"])
+        #expect(afterOtherReason == ["60 raised redis-refusing", "100 raised redis-refusing"])
     }
 
     @Test func aCertificateThatExpiresIsNewsAndNoAllClear() {
         let expiring = Alarm.certificateExpiring(NodeName("a"), .server, timeLeft: .seconds(100))
-        let expired = Alarm.certificateExpired(NodeName("a"), .server)
 
-        let sent = lines { second in second < 100 ? [expiring] : [expired] }
+        let sent = messages(about: expiring, replacedBy: .certificateExpired(NodeName("a"), .server))
 
         #expect(sent == ["0 raised certificate-expiring", "100 raised certificate-expired"])
     }
 
-    @Test func aTokenThatWillNotComeIsReportedAtOnce() {
-        #expect(lines { _ in [stopped, noToken] } == ["0 raised no-token", "0 raised stopped"])
-    }
+    // MARK: What a node cannot see, or has handed over
 
     @Test func formerLeaderSendsOnlyTheAllClear() {
-        let other = Alarm.noToken(CredentialID(AppID("wx2")), nil)
-        let sent = lines(until: 5000, follows: 30..<5000) { $0 <= 4000 ? [stopped, other] : [] }
+        let neverRaised = Alarm.noToken(CredentialID(blog), nil)
+
+        let sent = messages(until: 5000, following: 30..<5000) { second in
+            second <= 4000 ? [stopped, neverRaised] : []
+        }
+
         #expect(sent == ["0 raised stopped", "4060 cleared stopped"])
-        #expect(lines(follows: 100..<300) { _ in [stopped] } == ["0 raised stopped"])
     }
 
-    @Test func doesNotClearWhatItCannotSee() {
-        #expect(lines { [$0 < 100 ? .noLeader : .storeUnreachable(cause: nil)] }.count == 2)
-        #expect(lines { [$0 < 100 ? .noToken(CredentialID(shop, ticket: .jsapi), nil) : noToken] }.count == 2)
+    @Test func leaderThatReturnsDoesNotRaiseItsAlarmAgain() {
+        let sent = messages(following: 100..<300) { _ in [stopped] }
+
+        #expect(sent == ["0 raised stopped"])
     }
 
-    @Test func retriesAndClearsWhatMayHaveArrived() {
-        #expect(lines(failsBefore: 10) { _ in [stopped] } == ["0 raised stopped", "30 raised stopped"])
-        #expect(lines(failsBefore: 10) { $0 == 0 ? [stopped] : [] } == ["0 raised stopped", "60 cleared stopped"])
+    @Test func losingTheStoreDoesNotClearTheAlarmAboutTheLeader() {
+        let sent = messages(about: .noLeader, replacedBy: .storeUnreachable(cause: nil))
+
+        #expect(sent == ["60 raised no-leader", "160 raised redis-unreachable"])
+    }
+
+    @Test func losingTheTokenDoesNotClearTheAlarmAboutItsTicket() {
+        let sent = messages(about: .noToken(shopTicket, nil), replacedBy: noToken)
+
+        #expect(sent == ["60 raised no-token", "160 raised no-token"])
+    }
+
+    // MARK: Pacing
+
+    @Test func repeatsAMessageThatFailed() {
+        let sent = messages(failingBefore: 10) { _ in [stopped] }
+
+        #expect(sent == ["0 raised stopped", "30 raised stopped"])
+    }
+
+    @Test func clearsAnAlarmWhoseFailedMessageMayHaveArrived() {
+        let sent = messages(failingBefore: 10) { second in second == 0 ? [stopped] : [] }
+
+        #expect(sent == ["0 raised stopped", "60 cleared stopped"])
     }
 
     @Test func floodIsGroupedSlowsDownAndHidesNoOtherKind() {
         let flood = (0..<80).map { number in
-            var error = WeChatError(.busy, errcode: -1, app: AppID("wx\(number)"))
+            let app = AppID("wx\(number)")
+            var error = WeChatError(.busy, errcode: -1, app: app)
             error.requestID = Excerpt("\(number)")
-            return Alarm.failing(CredentialID(AppID("wx\(number)")), FetchFailure(refusedWith: error))
+            return Alarm.failing(CredentialID(app), FetchFailure(refusedWith: error))
         }
-        let sent = lines(until: 400) { flood.prefix($0 / 5 + 1) + ($0 >= 300 ? [stopped] : []) }
+
+        let sent = messages(until: 400) { second in
+            let failingSoFar = Array(flood.prefix(second / 5 + 1))
+            return second < 300 ? failingSoFar : failingSoFar + [stopped]
+        }
+
         let expected = [60, 70, 90, 130, 210, 370].map { "\($0) raised failing" }
         #expect(sent.filter { $0.hasSuffix("failing") } == expected)
         #expect(sent.contains("300 raised stopped"))
+    }
+
+    // MARK: Helpers
+
+    /// Asks a book every five seconds, and returns "SECOND STATE KIND" for each group that it wants to send.
+    /// - Parameters:
+    ///   - end: The second at which to stop.
+    ///   - following: The seconds in which another node leads, and so owns the alarms.
+    ///   - failingBefore: The second from which the webhook works.
+    ///   - alarms: The alarms at each second.
+    private func messages(
+        until end: Int = 600,
+        following: Range<Int> = 0..<0,
+        failingBefore: Int = 0,
+        alarms: (_ second: Int) -> [Alarm]
+    ) -> [String] {
+        var book = AlarmBook()
+        var messages: [String] = []
+
+        for second in stride(from: 0, to: end, by: 5) {
+            let now = Instant(.seconds(second))
+            let groups =
+                if following.contains(second) {
+                    book.due([], unowned: alarms(second), at: now)
+                } else {
+                    book.due(alarms(second), unowned: [], at: now)
+                }
+            guard !groups.isEmpty else { continue }
+
+            if second < failingBefore {
+                book.noteFailed(groups, at: now)
+            } else {
+                book.noteSent(groups, at: now)
+            }
+            messages += groups.map { "\(second) \($0.state) \($0.representative.kind.rawValue)" }
+        }
+        return messages
+    }
+
+    /// The messages if one alarm gives way to another after 100 seconds.
+    private func messages(about first: Alarm, replacedBy next: Alarm) -> [String] {
+        messages { second in second < 100 ? [first] : [next] }
     }
 }

@@ -1,145 +1,136 @@
 import Basics
 import KeeperCore
-import KeeperStore
-import Synchronization
 import TestSupport
 import Testing
 import WeChatSimulator
 
 @testable import KeeperNode
-@testable import KeeperServer
 
 @Suite(.timeLimit(.minutes(3))) struct NodeServiceTests {
+    // MARK: Reading
+
     @Test func servesTokensAndTickets() async throws {
         try await TestCluster.run { cluster in
-            let node = try cluster.start(apps: [app(tickets: [.jsapi])])
-            let (token, ticket) = try await (
-                node.credential().token, node.credential(CredentialID(shop, ticket: .jsapi)).token
-            )
+            let node = try cluster.start(apps: [makeApp(tickets: [.jsapi])])
+
+            let token = try await node.waitForCredential(shopToken).token
+            let ticket = try await node.waitForCredential(shopTicket).token
+
             #expect(cluster.weChat.standing(of: token.secret)?.newer == 0)
-            #expect(node.service.owner(of: token) == shop && node.service.owner(of: ticket) == nil)
-            #expect(node.status.health.role == .leader && node.status.health.isReady)
+            #expect(node.service.owner(of: token) == shop)
+            #expect(node.service.owner(of: ticket) == nil)
+            #expect(node.status.health.role == .leader)
+            #expect(node.status.health.isReady)
         }
     }
 
     @Test func newTokenIsReadableWhenTheAnswerArrives() async throws {
         try await TestCluster.run { cluster in
             let node = try cluster.start()
-            let (old, new) = try await node.replaceToken(at: cluster.weChat)
-            #expect(node.reading()?.credential.token == new.token)
-            #expect(node.service.owner(of: old.token) == shop)
+
+            let replacement = try await node.replaceToken(at: cluster.weChat)
+
+            #expect(node.credential()?.token == replacement.new.token)
+            #expect(node.service.owner(of: replacement.old.token) == shop)
         }
     }
 
     @Test func previousTokenHasNoOwnerAfterTheOverlap() async throws {
         try await TestCluster.run { cluster in
             let node = try cluster.start(overlap: .seconds(1))
-            let (old, new) = try await node.replaceToken(at: cluster.weChat)
-            try await eventually("the overlap ends") { node.service.owner(of: old.token) == nil }
-            #expect(node.service.owner(of: new.token) == shop)
+
+            let replacement = try await node.replaceToken(at: cluster.weChat)
+
+            try await eventually("the overlap ends") { node.service.owner(of: replacement.old.token) == nil }
+            #expect(node.service.owner(of: replacement.new.token) == shop)
         }
     }
+
+    @Test func questionsNeedNoTurnOfTheLoop() async throws {
+        try await TestCluster.run { cluster in
+            let node = try cluster.start()
+            try await node.waitForCredential()
+
+            await node.stop()
+
+            #expect(node.credential() != nil)
+            #expect(node.status.credentials.count == 1)
+        }
+    }
+
+    // MARK: Reloading
 
     @Test func everyNodeExplainsAWrongSecretUntilAReloadMendsIt() async throws {
         try await TestCluster.run { cluster in
-            let nodes = try ["a", "b"].map { try cluster.start($0, apps: [app(secret: "wrong", tickets: [.jsapi])]) }
-            for (node, id) in nodes.flatMap({ [($0, CredentialID(shop)), ($0, CredentialID(shop, ticket: .jsapi))] }) {
-                try await eventually("the reason and the time of the next attempt") {
-                    guard case .missing(.fetchFailed(let failure), let wait) = node.service.read(id) else {
-                        return false
+            let wrongApp = makeApp(secret: "wrong", tickets: [.jsapi])
+            let nodes = try ["a", "b"].map { try cluster.start($0, apps: [wrongApp]) }
+            for node in nodes {
+                for id in [shopToken, shopTicket] {
+                    try await eventually("the reason and the next attempt") {
+                        explainsWrongSecret(node.service.read(id))
                     }
-                    return failure.errcode == 40125 && (3400...3600).contains(wait.wholeSeconds)
                 }
             }
-            for node in nodes { await node.service.configure([app()]) }
-            for node in nodes { try await node.credential() }
-        }
-    }
 
-    @Test func forwardedRequestIsAcceptedOnceInTimeAndFromThisClusterOnly() async throws {
-        try await TestCluster.run { cluster in
-            let node = try cluster.start()
-            let me = node.status.me.incarnation
-            let peers = PeerResponder(provider: node.service, logger: node.log.logger)
-            func send(
-                _ nonce: UInt64,
-                in name: String = "prod",
-                to: Incarnation,
-                age: Int = 0
-            ) async -> PeerRequest.Reply? {
-                let (seal, request) = (
-                    name == "prod" ? node.service.secret.seal : Seal(secret: cluster.secret, cluster: name),
-                    RefreshRequest(app: blog, reason: .forced)
-                )
-                let message = PeerRequest(
-                    question: .refresh(request),
-                    recipient: to,
-                    time: PeerClock().now - .seconds(age),
-                    nonce: nonce
-                )
-                let body = Array(seal.seal(message, for: "request").utf8)
-                let reply = await peers.answer(body)
-                return reply.flatMap { seal.open(String(utf8: $0), for: "reply \(nonce)") }
+            for node in nodes {
+                await node.service.configure([makeApp()])
             }
-            #expect(await send(1, to: me) == .answer(.unknownApp))
-            #expect(await send(1, to: me) == nil)
-            #expect(await send(2, to: me - 1) == nil)
-            #expect(await send(3, in: "test", to: me) == nil)
-            #expect(await "\(send(4, to: me, age: 61) as Any)".contains("wrongTime"))
+
+            for node in nodes {
+                try await node.waitForCredential()
+            }
         }
     }
 
     @Test func configureTakesEffectBeforeItReturns() async throws {
         try await TestCluster.run { cluster in
             let node = try cluster.start()
-            let old = try await node.credential()
-            await node.service.configure([app(blog)])
-            #expect(node.service.read(CredentialID(shop)) == .unknownApp && node.service.owner(of: old.token) == nil)
-            try await node.credential(CredentialID(blog))
+            let old = try await node.waitForCredential()
+
+            await node.service.configure([makeApp(blog)])
+
+            #expect(node.service.read(shopToken) == .unknownApp)
+            #expect(node.service.owner(of: old.token) == nil)
+            try await node.waitForCredential(CredentialID(blog))
         }
     }
+
+    // MARK: Starting and stopping
 
     @Test func waitsForTheFirstReadButNotForever() async throws {
         try await TestCluster.run { cluster in
-            let token = try await cluster.start("a").credential().token
+            let token = try await cluster.start("a").waitForCredential().token
             let node = try cluster.start("b", isStoreDown: true)
+
             await node.service.waitForFirstRead(within: .milliseconds(50))
-            #expect(node.service.read(CredentialID(shop)) == .missing(.alarm(.stateFile(nil)), retryAfter: .seconds(1)))
-            node.spy.state.withLock { $0.isDown = false }
+            #expect(node.service.read(shopToken) == .missing(.alarm(.stateFile(nil)), retryAfter: .seconds(1)))
+
+            node.store.update { $0.isDown = false }
             await node.service.waitForFirstRead(within: .seconds(3600))
-            #expect(node.reading()?.credential.token == token)
+            #expect(node.credential()?.token == token)
         }
     }
 
-    @Test(arguments: [true, false]) func callerIsReleasedByHangingUpOrByShutdown(hangsUp: Bool) async throws {
+    @Test(arguments: [true, false])
+    func callerIsReleasedByHangingUpOrByShutdown(hangsUp: Bool) async throws {
         try await TestCluster.run { cluster in
             cluster.weChat.arm(.init(.hang))
             let node = try cluster.start()
             try await eventually("the call") { !cluster.weChat.calls.isEmpty }
             let caller = Task { await node.report() }
+            // A request that is answered at once gives the first one time to reach the loop.
             _ = await node.report(of: blog)
-            if hangsUp { caller.cancel() } else { await node.stop() }
+
+            if hangsUp {
+                caller.cancel()
+            } else {
+                await node.stop()
+            }
+
             // The core's own answer, ten seconds later, would be `timedOut`.
             #expect(await caller.value == .noLeader)
             await node.stop()
             #expect(await node.report() == .noLeader)
-        }
-    }
-
-    @Test func stepDownNeedsTheLeaseAndAPeer() async throws {
-        try await TestCluster.run { cluster in
-            let first = try cluster.start("a")
-            try await first.credential()
-            #expect(await first.service.stepDown() == .noPeer)
-            let second = try cluster.start("b")
-            try await second.credential()
-            try await eventually("a peer") { first.status.members.count == 2 }
-            let refusal = await second.service.stepDown()
-            let leader: NodeName? = if case .notLeader(let member, _) = refusal { member?.name } else { nil }
-            #expect(leader == NodeName("a"))
-            let outcome = await first.service.stepDown()
-            let successor: NodeName? = if case .handedOver(let name, _, _) = outcome { name } else { nil }
-            #expect(successor == NodeName("b"))
         }
     }
 
@@ -148,32 +139,69 @@ import WeChatSimulator
             cluster.weChat.arm(.init(.delay, delayAfter: .milliseconds(500)))
             let node = try cluster.start()
             try await eventually("the call") { !cluster.weChat.calls.isEmpty }
+
             await node.service.leave()
-            #expect(node.service.isDraining && node.status.health.role == .follower)
-            #expect(node.reading() != nil)
+
+            #expect(node.service.isDraining)
+            #expect(node.status.health.role == .follower)
+            #expect(node.credential() != nil)
+        }
+    }
+
+    // MARK: The lease
+
+    @Test func stepDownNeedsTheLeaseAndAPeer() async throws {
+        try await TestCluster.run { cluster in
+            let leader = try cluster.start("a")
+            try await leader.waitForCredential()
+            #expect(await leader.service.stepDown() == .noPeer)
+
+            let follower = try cluster.start("b")
+            try await follower.waitForCredential()
+            try await eventually("a peer") { leader.status.members.count == 2 }
+
+            #expect(await follower.service.stepDown().otherLeader == NodeName("a"))
+            #expect(await leader.service.stepDown().successor == NodeName("b"))
         }
     }
 
     @Test func floodOfHintsIsTakenOneAtATime() async throws {
         try await TestCluster.run { cluster in
-            let (hints, store) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1000))
+            let (hints, publisher) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1000))
             let node = try cluster.start(hints: hints)
-            try await node.credential()
-            let taken = await withTaskExecutorPreference(node.service.thread) { @concurrent in
-                for _ in 0..<1000 { store.yield() }
-                for _ in 0..<5 { _ = await node.report(of: blog) }
-                return if case .enqueued(let room) = store.yield() { room } else { 0 }
+            try await node.waitForCredential()
+
+            // On the loop's own thread, the flood and the requests take turns with it whatever the machine's load.
+            let hintsTaken = await withTaskExecutorPreference(node.service.thread) { @concurrent in
+                for _ in 0..<1000 {
+                    publisher.yield()
+                }
+                for _ in 0..<5 {
+                    _ = await node.report(of: blog)
+                }
+                guard case .enqueued(let freeSlots) = publisher.yield() else { return 0 }
+                return freeSlots
             }
-            #expect((1..<100).contains(taken))
+
+            #expect((1..<100).contains(hintsTaken))
         }
     }
 
-    @Test func questionsNeedNoTurnOfTheLoop() async throws {
-        try await TestCluster.run { cluster in
-            let node = try cluster.start()
-            try await node.credential()
-            await node.stop()
-            #expect(node.reading() != nil && node.status.credentials.count == 1)
-        }
+    /// Whether a read names WeChat's errcode for a wrong AppSecret, and a next attempt in about an hour.
+    private func explainsWrongSecret(_ reading: TokenReading) -> Bool {
+        guard case .missing(.fetchFailed(let failure), let retryAfter) = reading else { return false }
+        return failure.errcode == 40125 && (3400...3600).contains(retryAfter.wholeSeconds)
+    }
+}
+
+extension StepDownOutcome {
+    fileprivate var otherLeader: NodeName? {
+        guard case .notLeader(let leader, _) = self else { return nil }
+        return leader?.name
+    }
+
+    fileprivate var successor: NodeName? {
+        guard case .handedOver(let successor, _, _) = self else { return nil }
+        return successor
     }
 }

@@ -1,57 +1,90 @@
-import Basics
 import KeeperCore
 import KeeperMessages
 import Logging
+import Threads
 
-/// Checks the node's alarms every two seconds, logs new ones, and posts what the `AlarmBook` selects.
+/// Checks the node's alarms every two seconds, logs new ones, and posts those that the `AlarmBook` selects.
 ///
 /// It polls because most alarms mean that something has not happened, and there is no event for that.
 struct AlarmMonitor {
+    private struct Observation {
+        let time: Instant
+        let alarms: [Alarm]
+        /// The alarms that another node has to raise.
+        let unowned: [Alarm]
+    }
+
     private static let period = Duration.seconds(2)
-    /// For the other kinds, the `Reporter` has already logged the cause.
+    /// For the other kinds, the cause is already in the log.
     private static let loggedKinds: Set<Alarm.Kind> = [
         .appsDiffer, .clientsDiffer, .nameContested, .foreignWriting, .nodeMissing, .addressRefused,
     ]
 
-    let table: ReadTable
-    let clock: NodeClock
-    let webhook: Webhook?
-    let logger: Logger
+    private let table: ReadTable
+    private let apps: ConfiguredApps
+    private let clock: NodeClock
+    private let webhook: Webhook?
+    private let logger: Logger
 
-    func run() async {
-        var book = AlarmBook()
-        var logged: Set<Subject> = []
-        var lastFailure: Message?
-        while (try? await Task.sleep(for: Self.period)) != nil {
-            let (alarms, unowned, now) = current()
-            // A node that is leaving shows no alarms, which must not count as an all-clear.
-            guard !table.isDraining else { return }
-            let loggable = alarms.filter { Self.loggedKinds.contains($0.kind) }
-            for alarm in loggable where !logged.contains(Subject(alarm)) {
-                logger.log(alarm.message, metadata: table.metadata(of: alarm.credentialID))
-            }
-            logged = Set(loggable.map(Subject.init))
+    private var book = AlarmBook()
+    private var loggedSubjects: Set<AlarmSubject> = []
+    private var lastWebhookFailure: Message?
 
-            guard let webhook else { continue }
-            let due = book.due(alarms, unowned: unowned, at: now)
-            guard !due.isEmpty else { continue }
-            let groups = webhook.fitting(due)
-            do {
-                try await webhook.post(groups, more: due.dropFirst(groups.count).flatMap(\.alarms).count)
-                book.sent(groups, at: clock.now)
-                lastFailure = nil
-            } catch {
-                book.failed(groups, at: clock.now)
-                if error != lastFailure, !Task.isCancelled { logger.log(error) }
-                lastFailure = error
+    init(table: ReadTable, apps: ConfiguredApps, clock: NodeClock, webhook: Webhook?, logger: Logger) {
+        self.table = table
+        self.apps = apps
+        self.clock = clock
+        self.webhook = webhook
+        self.logger = logger
+    }
+
+    /// Runs until the node leaves or the task is cancelled.
+    mutating func run() async {
+        while await Task.pause(for: Self.period) {
+            let observation = observe()
+            // A node that is leaving shows no alarms, which must not count as an all-clear. This check comes after the
+            // observation, because the node may begin to leave at any moment.
+            if table.isDraining { return }
+
+            logNewAlarms(among: observation.alarms)
+            if let webhook {
+                await postDueAlarms(of: observation, to: webhook)
             }
         }
     }
 
-    /// A function of its own, so that the snapshot is released before the webhook is called.
-    private func current() -> ([Alarm], unowned: [Alarm], Instant) {
-        let (snapshot, now) = (table.snapshot, clock.now)
+    /// Holds the snapshot only for this call, and not while we wait for the webhook.
+    private func observe() -> Observation {
+        let snapshot = table.snapshot
+        let now = clock.now
         let unowned = snapshot.node.reportsOnApps(at: now) ? [] : snapshot.clusterAlarms(at: now)
-        return (snapshot.alarms(at: now), unowned, now)
+        return Observation(time: now, alarms: snapshot.alarms(at: now), unowned: unowned)
+    }
+
+    private mutating func logNewAlarms(among alarms: [Alarm]) {
+        let loggable = alarms.filter { Self.loggedKinds.contains($0.kind) }
+        for alarm in loggable where !loggedSubjects.contains(alarm.subject) {
+            logger.log(alarm.message, metadata: apps.logMetadata(for: alarm.credentialID))
+        }
+        loggedSubjects = Set(loggable.map(\.subject))
+    }
+
+    private mutating func postDueAlarms(of observation: Observation, to webhook: Webhook) async {
+        let due = book.due(observation.alarms, unowned: observation.unowned, at: observation.time)
+        guard !due.isEmpty else { return }
+
+        // What does not fit stays due, and goes out with a later message.
+        let batch = webhook.formatter.batch(from: due)
+        do {
+            try await webhook.post(batch)
+            book.noteSent(batch.groups, at: clock.now)
+            lastWebhookFailure = nil
+        } catch {
+            book.noteFailed(batch.groups, at: clock.now)
+            if error != lastWebhookFailure, !Task.isCancelled {
+                logger.log(error)
+            }
+            lastWebhookFailure = error
+        }
     }
 }

@@ -8,7 +8,9 @@ import Threads
 /// Every heartbeat carries a digest. We ask a peer for its whole `Inventory` only if its digest is not ours, because
 /// an inventory may list thirty thousand items. While the store is away, we have to ask for the digests too.
 final class InventoryMonitor: Sendable {
-    /// What our inventory is made from. The inventory is rarely needed, and these lists are in memory anyway.
+    /// What our inventory is made from.
+    ///
+    /// The inventory is rarely needed, and these lists are in memory anyway.
     private struct Source {
         let apps: [App]
         let clients: [Client]

@@ -4,80 +4,107 @@ import KeeperMessages
 import Logging
 import Synchronization
 
-/// Passes the core's notices on to the metrics, the log and the history.
+/// Passes what happens in the loop on to the metrics, the log and the history.
 ///
-/// Whatever belongs in the history is also an audit line: a log line with `"audit": true`.
+/// Every notice that belongs in the history is also an audit line: a line of the log with `"audit": true`.
 final class Reporter: Sendable {
     let measurements = Mutex(Measurements())
 
-    private let table: ReadTable
+    private let node: NodeName
+    private let isSingleNode: Bool
+    private let apps: ConfiguredApps
     private let history: HistoryWriter
     private let logger: Logger
-    /// The last errcode of each failing app; zero if WeChat gave none.
-    private let errcodes = Mutex<[CredentialID: Int]>([:])
+    /// The errcode of each credential whose last fetch failed; zero if WeChat gave none.
+    private let lastErrcodes = Mutex<[CredentialID: Int]>([:])
 
-    init(table: ReadTable, history: HistoryWriter, logger: Logger) {
-        (self.table, self.history, self.logger) = (table, history, logger)
+    init(node: NodeName, isSingleNode: Bool, apps: ConfiguredApps, history: HistoryWriter, logger: Logger) {
+        self.node = node
+        self.isSingleNode = isSingleNode
+        self.apps = apps
+        self.history = history
+        self.logger = logger
     }
 
+    /// Counts and logs a notice, and adds it to the history if it belongs there.
     func report(_ notice: Notice, storeTime: Instant?) {
         measurements.withLock { $0.count(notice) }
-        var entry: HistoryEntry
+
         switch notice {
         case .follows(let leader, let epoch):
-            return logger.log(.follows(leader), metadata: ["lease.epoch": "\(epoch)"])
-        case .storeFailed(.rejected(let refusal)): return logger.log(refusal.message)
-        case .storeFailed where table.isSingleNode: return logger.log(.diskSlow)
+            logger.log(.follows(leader), metadata: ["lease.epoch": "\(epoch)"])
         case .storeFailed(let error):
-            return logger.log(.redisUnreachable(cause: error.message))
-        case .storeRecovered: return logger.log(.storeRecovered)
-        case .storeReplaced: return logger.log(.redisReplaced)
-        case .foundDead(let app): return logger.log(.foundDead, metadata: table.metadata(of: app))
-        case .restored(let app):
-            return logger.log(.restored(app), metadata: table.metadata(of: app))
+            logger.log(message(about: error))
+        case .storeRecovered:
+            logger.log(.storeRecovered)
+        case .storeReplaced:
+            logger.log(.redisReplaced)
+        case .foundDead(let id):
+            logger.log(.foundDead, metadata: apps.logMetadata(for: id))
+        case .restored(let id):
+            logger.log(.restored(id), metadata: apps.logMetadata(for: id))
 
-        case .tookLease(let epoch, let previous, let end):
-            entry = HistoryEntry(.tookLease(from: previous, end))
-            entry.epoch = epoch
-        case .resigned(let epoch, let why):
-            entry = HistoryEntry(.resigned(why))
-            entry.epoch = epoch
+        case .tookLease(let epoch, let previousLeader, let previousEnd):
+            auditAndRecord(HistoryEntry(.tookLease(from: previousLeader, previousEnd), epoch: epoch), at: storeTime)
+        case .resigned(let epoch, let reason):
+            auditAndRecord(HistoryEntry(.resigned(reason), epoch: epoch), at: storeTime)
         case .lostLease(let epoch):
-            entry = HistoryEntry(.lostLease)
-            entry.epoch = epoch
-        case .fetched(let app, let credential, let took):
-            entry = HistoryEntry(.fetched(app, credential.cause, life: credential.life))
-            (entry.app, entry.fingerprint, entry.tookMs) = (app, credential.fingerprint, took.milliseconds)
-            errcodes.withLock { $0[app] = nil }
+            auditAndRecord(HistoryEntry(.lostLease, epoch: epoch), at: storeTime)
+        case .diedEarly(let id, let errcode):
+            let entry = HistoryEntry(.diedEarly(isSingleNode: isSingleNode), app: id, errcode: errcode)
+            auditAndRecord(entry, at: storeTime)
+        case .storedLate(let id):
+            auditAndRecord(HistoryEntry(.storedLate, app: id), at: storeTime)
+        case .fetched(let id, let credential, let duration):
+            reportFetch(of: credential, for: id, took: duration, at: storeTime)
         case .fetchFailed(let fetch):
-            let app = fetch.credentialID
-            let failure = fetch.failure
-            entry = HistoryEntry(.fetchFailed(app, fetch.cause, failure, retryAfter: fetch.retryAfter))
-            (entry.app, entry.errcode) = (app, failure.errcode)
-            // The history is short, so it leaves out a failure that only repeats the previous one.
-            let previous = errcodes.withLock { $0.updateValue(failure.errcode ?? 0, forKey: app) }
-            if fetch.failureCount > 1, previous == failure.errcode ?? 0 { return audit(entry) }
-        case .diedEarly(let app, let errcode):
-            entry = HistoryEntry(.diedEarly(isSingleNode: table.isSingleNode))
-            (entry.app, entry.errcode) = (app, errcode)
-        case .storedLate(let app):
-            entry = HistoryEntry(.storedLate)
-            entry.app = app
+            reportFailure(of: fetch, at: storeTime)
         }
-        audit(entry)
-        record(entry, storeTime: storeTime)
     }
 
-    /// Adds an entry to the history, unless the store has never answered.
-    func record(_ entry: HistoryEntry, storeTime: Instant?) {
+    /// Adds an entry to the history, unless the store has never answered and its time is therefore unknown.
+    func record(_ entry: HistoryEntry, at storeTime: Instant?) {
         guard let storeTime else { return }
+
         var entry = entry
-        (entry.node, entry.atMs) = (table.node.me.name.rawValue, storeTime.sinceOrigin.milliseconds)
+        entry.node = node.rawValue
+        entry.atMs = storeTime.sinceOrigin.milliseconds
         history.append(entry)
     }
 
+    private func reportFetch(of credential: Credential, for id: CredentialID, took: Duration, at storeTime: Instant?) {
+        lastErrcodes.withLock { $0[id] = nil }
+        let entry = HistoryEntry(
+            .fetched(id, credential.cause, life: credential.life),
+            app: id,
+            fingerprint: credential.fingerprint,
+            tookMs: took.milliseconds
+        )
+        auditAndRecord(entry, at: storeTime)
+    }
+
+    private func reportFailure(of fetch: Notice.FailedFetch, at storeTime: Instant?) {
+        let id = fetch.credentialID
+        let event = HistoryEvent.fetchFailed(id, fetch.cause, fetch.failure, retryAfter: fetch.retryAfter)
+        let entry = HistoryEntry(event, app: id, errcode: fetch.failure.errcode)
+        audit(entry)
+
+        // The history is short, so it leaves out a failure that only repeats the previous one.
+        let errcode = fetch.failure.errcode ?? 0
+        let previousErrcode = lastErrcodes.withLock { $0.updateValue(errcode, forKey: id) }
+        let isRepetition = fetch.failureCount > 1 && errcode == previousErrcode
+        if !isRepetition {
+            record(entry, at: storeTime)
+        }
+    }
+
+    private func auditAndRecord(_ entry: HistoryEntry, at storeTime: Instant?) {
+        audit(entry)
+        record(entry, at: storeTime)
+    }
+
     private func audit(_ entry: HistoryEntry) {
-        var metadata = table.metadata(of: entry.app)
+        var metadata = apps.logMetadata(for: entry.app)
         metadata["audit"] = .stringConvertible(true)
         metadata["what"] = "\(entry.kind.rawValue)"
         metadata["reason"] = entry.event.reason.map { "\($0.text(in: .english))" }
@@ -86,13 +113,11 @@ final class Reporter: Sendable {
         metadata["token.fingerprint"] = entry.fingerprint.map { "\($0)" }
         logger.log(entry.event.message, metadata: metadata)
     }
-}
 
-extension ReadTable {
-    /// The fields that name an app in the log.
-    func metadata(of id: CredentialID?) -> Logger.Metadata {
-        guard let id else { return [:] }
-        guard let app = app(id.app), app.name != app.id.rawValue else { return ["app.id": "\(id)"] }
-        return ["app.id": "\(id)", "app.name": "\(app.name)"]
+    private func message(about error: StoreError) -> Message {
+        if case .rejected(let refusal) = error {
+            return refusal.message
+        }
+        return isSingleNode ? .diskSlow : .redisUnreachable(cause: error.message)
     }
 }

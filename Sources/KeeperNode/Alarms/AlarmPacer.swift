@@ -1,0 +1,59 @@
+import KeeperCore
+
+/// Spaces out the messages to the webhook.
+///
+/// The pause between messages about one kind of alarm doubles while they keep coming. So an outage that reaches 10 000
+/// apps one by one neither floods the chat nor hides an alarm of another kind.
+struct AlarmPacer {
+    /// Each topic has a back-off of its own.
+    private enum Topic: Hashable {
+        case raised(Alarm.Kind)
+        case remindersAndAllClears
+
+        init(_ group: AlarmGroup) {
+            self = group.state == .raised ? .raised(group.representative.kind) : .remindersAndAllClears
+        }
+    }
+
+    private struct BackOff {
+        let pause: Duration
+        let until: Instant
+
+        /// The topic has calmed down if it stays quiet until then, and its next pause is the shortest again.
+        var resetsAt: Instant { until + pause + AlarmBook.patience }
+    }
+
+    /// Chat robots accept twenty messages a minute.
+    private static let minPause = Duration.seconds(10)
+    private static let maxPause = Duration.seconds(600)
+    private static let retryPause = Duration.seconds(30)
+
+    private var backOffs: [Topic: BackOff] = [:]
+    private var nextMessageAt = Instant.origin
+
+    /// Whether any message may be sent.
+    func allowsMessage(at now: Instant) -> Bool { now >= nextMessageAt }
+
+    /// Whether a message may include this group.
+    func allows(_ group: AlarmGroup, at now: Instant) -> Bool {
+        guard let backOff = backOffs[Topic(group)] else { return true }
+        return now >= backOff.until
+    }
+
+    mutating func noteSent(_ groups: [AlarmGroup], at now: Instant) {
+        for topic in Set(groups.map(Topic.init)) {
+            let pause = nextPause(for: topic, at: now)
+            backOffs[topic] = BackOff(pause: pause, until: now + pause)
+        }
+        nextMessageAt = now + Self.minPause
+    }
+
+    mutating func noteFailure(at now: Instant) {
+        nextMessageAt = now + Self.retryPause
+    }
+
+    private func nextPause(for topic: Topic, at now: Instant) -> Duration {
+        guard let previous = backOffs[topic], now < previous.resetsAt else { return Self.minPause }
+        return min(previous.pause * 2, Self.maxPause)
+    }
+}

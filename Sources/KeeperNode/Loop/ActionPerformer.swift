@@ -1,0 +1,71 @@
+import KeeperCore
+import KeeperStore
+import WeChatAPI
+
+/// Does the core's I/O: with the store, with WeChat and with other nodes.
+struct ActionPerformer: Sendable {
+    let store: any Store
+    let weChat: WeChatAPI
+    let peers: PeerClient
+    let apps: ConfiguredApps
+    let inventories: InventoryMonitor
+    let shellAlarms: ShellAlarms
+    let schedule: Schedule
+    let clock: NodeClock
+    /// Throttled, because during an outage of the store a node may ask a dead leader for a whole day.
+    let forwardLogger: ThrottledLogger
+
+    /// Carries out an action that needs I/O, and returns the event that answers it.
+    func perform(_ action: Action, decidedAt start: Instant) async -> Event {
+        switch action {
+        case .send(let command):
+            .replied(to: command, await send(command, before: start + schedule.commandTimeout))
+        case .call(let call):
+            .called(call.credentialID, await fetch(call))
+        case .probe(let probe):
+            .probed(probe.credentialID, await check(probe))
+        case .forward(let forward):
+            .forwarded(forward, await send(forward))
+        case .answer, .note, .publish, .publishAll, .unpublish:
+            preconditionFailure("this action needs no I/O")
+        }
+    }
+
+    private func send(_ command: StoreCommand, before deadline: Instant) async -> Result<StoreReply, StoreError> {
+        do {
+            let reply = try await store.perform(addingShellState(to: command), before: clock.deadline(at: deadline))
+            return .success(reply)
+        } catch {
+            return .failure(error)
+        }
+    }
+
+    /// Adds to a tick what the core does not know about this node.
+    private func addingShellState(to command: StoreCommand) -> StoreCommand {
+        guard case .tick(var tick) = command else { return command }
+        tick.member.inventoryDigest = inventories.digest
+        tick.member.shellAlarms = shellAlarms.forHeartbeat
+        return .tick(tick)
+    }
+
+    private func fetch(_ call: Action.Call) async -> CallOutcome {
+        guard let app = apps[call.credentialID.app] else { return .notSent(FetchFailure(.appRemoved)) }
+        return await weChat.fetch(app, call.kind, before: clock.deadline(at: call.deadline))
+    }
+
+    private func check(_ probe: Action.Probe) async -> ProbeOutcome {
+        guard let app = apps[probe.credentialID.app] else { return .inconclusive(FetchFailure(.appRemoved)) }
+        return await weChat.probe(app, probe.token, before: clock.deadline(at: probe.deadline))
+    }
+
+    private func send(_ forward: Forward) async -> RefreshAnswer? {
+        do {
+            return try await peers.send(forward)
+        } catch {
+            if !Task.isCancelled {
+                forwardLogger.log(error)
+            }
+            return nil
+        }
+    }
+}

@@ -1,0 +1,65 @@
+import KeeperCore
+
+/// The queue in front of the `NodeLoop`, and the only way to reach it.
+///
+/// Replies come through streams instead of continuations, because a task that waits on a stream is released as soon as
+/// it is cancelled.
+struct LoopInbox: Sendable {
+    /// How far the node has got after an event.
+    struct Progress: Sendable {
+        let state: NodeState
+        /// See `Node.hasLeft`.
+        let hasLeft: Bool
+    }
+
+    typealias Observer = AsyncStream<Progress>.Continuation
+    typealias Caller = AsyncStream<RefreshAnswer>.Continuation
+
+    enum Input: Sendable {
+        case timerFired
+        /// The observer gets an update after this event and after every later one, until its stream is finished.
+        case event(Event, observer: Observer? = nil)
+        case refresh(RefreshRequest, isForwarded: Bool, caller: Caller)
+        /// An entry for the history. It goes through the loop, because only the core can estimate the store's time.
+        case operatorRequest(HistoryEntry)
+    }
+
+    let inputs: AsyncStream<Input>
+    private let continuation: AsyncStream<Input>.Continuation
+
+    init() {
+        let queue = AsyncStream<Input>.makeStream()
+        inputs = queue.stream
+        continuation = queue.continuation
+    }
+
+    /// Queues an input; returns false if the inbox is closed.
+    @discardableResult
+    func post(_ input: Input) -> Bool {
+        guard case .enqueued = continuation.yield(input) else { return false }
+        return true
+    }
+
+    /// Queues an event, and waits until the loop has handled it and `isDone` holds.
+    /// - Returns: The node's state at that point; nil if the task is cancelled or the loop ends first.
+    @discardableResult
+    func send(_ event: Event, until isDone: @Sendable (Progress) -> Bool = { _ in true }) async -> NodeState? {
+        let (updates, observer) = AsyncStream<Progress>.makeStream(bufferingPolicy: .bufferingNewest(1))
+        defer { observer.finish() }
+
+        guard post(.event(event, observer: observer)) else { return nil }
+        return await updates.first(where: isDone)?.state
+    }
+
+    /// Queues a request, and waits for the core's answer; nil if the task is cancelled or the loop ends first.
+    func refresh(_ request: RefreshRequest, isForwarded: Bool) async -> RefreshAnswer? {
+        let (answers, caller) = AsyncStream<RefreshAnswer>.makeStream()
+        guard post(.refresh(request, isForwarded: isForwarded, caller: caller)) else { return nil }
+        return await answers.first { _ in true }
+    }
+
+    /// Ends the loop, once it has handled what is queued.
+    func close() {
+        continuation.finish()
+    }
+}

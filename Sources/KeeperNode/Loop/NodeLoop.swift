@@ -1,0 +1,156 @@
+import KeeperCore
+import NIOCore
+import Synchronization
+
+/// Feeds events to the core and carries out its actions; it decides nothing.
+///
+/// It never waits for anything but the next input. Each action that needs I/O runs in a child task, and comes back as
+/// one event.
+struct NodeLoop: Sendable {
+    private struct Timer {
+        let firesAt: Instant
+        let task: Scheduled<Void>
+    }
+
+    private let inbox: LoopInbox
+    private let table: ReadTable
+    private let performer: ActionPerformer
+    private let reporter: Reporter
+    private let mirrors: MirrorWriter
+    private let clock: NodeClock
+    /// Runs the timer, where a busy cooperative pool cannot delay it.
+    private let eventLoop: any EventLoop
+
+    private var node: Node
+    private var timer: Timer?
+    private var observers: [LoopInbox.Observer] = []
+    private var callers: [WaiterID: LoopInbox.Caller] = [:]
+    private var lastWaiterID: WaiterID = 0
+
+    init(
+        node: Node,
+        inbox: LoopInbox,
+        table: ReadTable,
+        performer: ActionPerformer,
+        reporter: Reporter,
+        mirrors: MirrorWriter,
+        clock: NodeClock,
+        eventLoop: any EventLoop
+    ) {
+        self.node = node
+        self.inbox = inbox
+        self.table = table
+        self.performer = performer
+        self.reporter = reporter
+        self.mirrors = mirrors
+        self.clock = clock
+        self.eventLoop = eventLoop
+    }
+
+    /// Runs until the inbox is closed or the task is cancelled, and then releases everyone who is still waiting.
+    mutating func run() async {
+        await withDiscardingTaskGroup { group in
+            handle(.woke, in: &group)
+            for await input in inbox.inputs {
+                receive(input, in: &group)
+            }
+            group.cancelAll()
+        }
+
+        cancelTimer()
+        for caller in callers.values {
+            caller.finish()
+        }
+        for observer in observers {
+            observer.finish()
+        }
+    }
+
+    private mutating func receive(_ input: LoopInbox.Input, in group: inout DiscardingTaskGroup) {
+        switch input {
+        case .timerFired:
+            cancelTimer()
+            handle(.woke, in: &group)
+        case .event(let event, let observer):
+            if let observer {
+                observers.append(observer)
+            }
+            handle(event, in: &group)
+        case .refresh(let request, let isForwarded, let caller):
+            lastWaiterID += 1
+            callers[lastWaiterID] = caller
+            handle(.asked(lastWaiterID, request, isForwarded: isForwarded), in: &group)
+        case .operatorRequest(let entry):
+            // It is dated a millisecond early, so that it sorts before its effect.
+            reporter.record(entry, at: node.storeTime(at: clock.now - .milliseconds(1)))
+        }
+    }
+
+    private mutating func handle(_ event: Event, in group: inout DiscardingTaskGroup) {
+        let now = clock.now
+        let actions = node.handle(event, at: now)
+
+        // Publishing comes first, because a caller who gets an answer reads the table next.
+        let changedApps = table.publish(actions, node: node.state)
+        mirrors.update(changedApps)
+
+        for action in actions {
+            carryOut(action, decidedAt: now, in: &group)
+        }
+        notifyObservers()
+        setTimer(to: node.nextWakeUp)
+    }
+
+    private mutating func carryOut(_ action: Action, decidedAt now: Instant, in group: inout DiscardingTaskGroup) {
+        switch action {
+        case .send, .call, .probe, .forward:
+            group.addTask { [performer, reporter, clock, inbox] in
+                let event = await performer.perform(action, decidedAt: now)
+                let duration = clock.now - now
+                reporter.measurements.withLock { $0.count(action, answeredBy: event, after: duration) }
+                inbox.post(.event(event))
+            }
+        case .answer(let waiterID, let answer):
+            callers.removeValue(forKey: waiterID)?.yield(answer)
+        case .note(let notice):
+            reporter.report(notice, storeTime: node.storeTime(at: now))
+            if notice == .storeReplaced {
+                mirrors.updateAll()
+            }
+        case .publishAll:
+            // This follows a takeover, an outage of the store or a reload, after which any mirror may be wrong.
+            mirrors.updateAll()
+        case .publish, .unpublish:
+            break
+        }
+    }
+
+    private mutating func notifyObservers() {
+        guard !observers.isEmpty else { return }
+
+        let progress = LoopInbox.Progress(state: node.state, hasLeft: node.hasLeft)
+        var stillWaiting: [LoopInbox.Observer] = []
+        for observer in observers {
+            if case .terminated = observer.yield(progress) { continue }
+            stillWaiting.append(observer)
+        }
+        observers = stillWaiting
+    }
+
+    /// Only ever moves the timer to an earlier moment, since waking up too soon is harmless.
+    private mutating func setTimer(to moment: Instant) {
+        let scheduledMoment = timer?.firesAt ?? .never
+        guard moment < scheduledMoment else { return }
+
+        cancelTimer()
+        let task = eventLoop.scheduleTask(in: TimeAmount(moment - clock.now)) { [inbox] in
+            _ = inbox.post(.timerFired)
+        }
+        timer = Timer(firesAt: moment, task: task)
+    }
+
+    private mutating func cancelTimer() {
+        timer?.task.cancel()
+        timer = nil
+    }
+}

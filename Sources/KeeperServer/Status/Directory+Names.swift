@@ -1,0 +1,14 @@
+import KeeperCore
+import KeeperHTTP
+
+extension Directory {
+    /// The name of a credential's app, if it has one besides its appid.
+    func appName(of id: CredentialID) -> String? {
+        app(id: id.app.rawValue)?.nameBesidesID
+    }
+}
+
+extension App {
+    /// Nil if it has no name but its appid.
+    var nameBesidesID: String? { name == id.rawValue ? nil : name }
+}

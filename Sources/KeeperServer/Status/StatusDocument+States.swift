@@ -1,0 +1,27 @@
+import Basics
+import KeeperCore
+
+// The status page, the health checks and the metrics all use these words for a state, so that they agree.
+
+extension StatusDocument.RedisState {
+    init(_ health: NodeHealth, isSingleNode: Bool) {
+        if isSingleNode {
+            self = .notConfigured
+        } else if health.storeRefusal != nil {
+            self = .refusing
+        } else {
+            self = health.isStoreReachable ? .reachable : .unreachable
+        }
+    }
+}
+
+extension CredentialStatus {
+    /// Zero if there is no credential.
+    var secondsLeft: Int64 { left?.wholeSeconds ?? 0 }
+
+    var state: StatusDocument.State {
+        guard let left, left > .zero else { return .missing }
+        if lastFailure != nil { return .failing }
+        return isInDoubt ? .uncertain : .healthy
+    }
+}

@@ -1,0 +1,83 @@
+import KeeperCore
+import KeeperStore
+import Synchronization
+import Threads
+
+/// One node's way to the shared store; it records what passes, and fails on demand.
+final class SpyStore: Store {
+    struct State {
+        var isDown = false
+        /// The next append is carried out, but times out all the same.
+        var failsNextAppend = false
+        var failsNextMirror = false
+        /// Reads of the history do not return while this is set.
+        var holdsHistoryReads = false
+        var historyReads = 0
+        /// The tokens by their keys in Redis.
+        var mirrors: [String: Token] = [:]
+    }
+
+    let hints: AsyncStream<Void>
+    private let store: any Store
+    private let lockedState = Mutex(State())
+
+    init(_ store: any Store, hints: AsyncStream<Void>) {
+        self.store = store
+        self.hints = hints
+    }
+
+    var state: State { lockedState.withLock { $0 } }
+
+    func update(_ change: (inout State) -> Void) {
+        lockedState.withLock { change(&$0) }
+    }
+
+    func perform(
+        _ command: StoreCommand,
+        before deadline: ContinuousClock.Instant
+    ) async throws(StoreError) -> StoreReply {
+        if state.isDown { throw .timedOut }
+        return try await store.perform(command, before: deadline)
+    }
+
+    func append(
+        _ entry: [UInt8],
+        to list: HistoryList,
+        before deadline: ContinuousClock.Instant
+    ) async throws(StoreError) {
+        if state.isDown { throw .timedOut }
+        try await store.append(entry, to: list, before: deadline)
+
+        if state.failsNextAppend {
+            update { $0.failsNextAppend = false }
+            throw .timedOut
+        }
+    }
+
+    func history(
+        _ list: HistoryList,
+        limit: Int,
+        before deadline: ContinuousClock.Instant
+    ) async throws(StoreError) -> [[UInt8]] {
+        update { $0.historyReads += 1 }
+        while state.holdsHistoryReads {
+            guard await Task.pause(for: .milliseconds(5)) else { throw .timedOut }
+        }
+        return try await store.history(list, limit: limit, before: deadline)
+    }
+
+    func mirror(_ mirrors: [TokenMirror], before _: ContinuousClock.Instant) throws(StoreError) {
+        if state.failsNextMirror {
+            update { $0.failsNextMirror = false }
+            throw .timedOut
+        }
+        for mirror in mirrors {
+            for key in mirror.keys {
+                update { $0.mirrors[key.name] = mirror.token }
+            }
+        }
+    }
+
+    /// The cluster closes the shared store.
+    func run() {}
+}
