@@ -1,4 +1,5 @@
 import HTTPTypes
+import Basics
 import HummingbirdCore
 import KeeperConfiguration
 import KeeperCore
@@ -87,8 +88,8 @@ struct TokenCalls: Sendable {
 
         // WeChat might read a second token, or one that is spelled differently, in place of ours.
         let ownFields = fields.filter(\.isMeantForUs)
-        let isEachOnce = Set(ownFields.map(\.name)).count == ownFields.count
-        guard isEachOnce, ownFields.allSatisfy({ QueryField.ownNames.contains($0.name) }) else {
+        let spelledRight = QueryField.ownNames.filter { name in ownFields.contains { $0.name.hasSameBytes(as: name) } }
+        guard spelledRight.count == ownFields.count else {
             throw client.refusal(.malformedCall(client: client.id))
         }
 

@@ -179,8 +179,8 @@ extension Message {
             code: "connections-closed",
             severity: .warning,
             summary: Localized(
-                en: "closed \(count) connections to stay within the limits for connections and their memory",
-                zh: "连接数或连接占用的内存达到上限，已关闭 \(count) 个连接"
+                en: "there are too many connections, so \(count) were closed, from whoever had the most",
+                zh: "连接数达到上限，已从占用最多的一方关闭 \(count) 个连接"
             ),
             advice: Localized(
                 en: "look for a caller that leaks connections, or add a load balancer",

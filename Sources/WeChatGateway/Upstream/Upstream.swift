@@ -42,14 +42,15 @@ final class Upstream: Sendable {
 
     /// - Throws: 503 if nothing was sent, and 504 if WeChat may have carried the call out.
     func send(_ call: Call, _ upload: Upload, token: Token?) async throws(Failure) -> Answer {
-        let response: CurlResponse
-        let rest: CurlStream
         do {
-            (response, rest) = try await transfer(call, upload, token: token)
+            let (response, rest) = try await transfer(call, upload, token: token)
+            return answer(to: call, from: response, rest: rest, token: token)
         } catch {
             throw failure(of: call, after: error)
         }
+    }
 
+    private func answer(to call: Call, from response: CurlResponse, rest: CurlStream, token: Token?) -> Answer {
         let reply = response.body.count <= Self.peekBytes ? WeChatReply(relayed: response) : nil
         counter.count(call, as: response.status < 300 ? .errcode(reply?.errcode ?? 0) : .httpError(response.status))
         if let reply {
