@@ -312,8 +312,7 @@ package struct Node: Sendable {
         tick.isLeaving = state.isDraining
         tick.cursor = reads.cursor
         tick.reads = reads.nextPage(at: now)
-        let peers = state.peers
-        lease.bid(with: &tick, peers: peers, defers: handover.defers(to: peers), at: now)
+        lease.bid(with: &tick, peers: state.peers, defers: handover.defers(to: state.peers), at: now)
         context.send(.tick(tick))
     }
 

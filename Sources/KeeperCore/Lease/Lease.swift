@@ -32,11 +32,11 @@ struct Lease {
     /// Tells the store under which conditions this tick takes the lease.
     ///
     /// With `defers`, a released lease is left to the others; one that has expired is taken all the same.
-    func bid(with tick: inout Tick, peers: [Member], defers: Bool, at now: Instant) {
+    func bid(with tick: inout Tick, peers: @autoclosure () -> [Member], defers: Bool, at now: Instant) {
         guard now >= abstainsUntil else { return }
         tick.highestEpoch = epoch
 
-        let isAsFitAsAny = reachesWeChat(at: now) || !peers.contains(where: \.reachesWeChat)
+        let isAsFitAsAny = reachesWeChat(at: now) || !peers().contains(where: \.reachesWeChat)
         tick.takesReleased = isAsFitAsAny && !defers
 
         // A lease that vanishes goes back to its holder, so that a Redis that evicts keys does not change the leader.
