@@ -17,7 +17,7 @@ struct WorldTests {
     @Test(arguments: Rule.allCases)
     func callsOverlapWithoutAnyOneRule(rule: Rule) {
         let trial = Trial(.ordinary, without: rule)
-        let findsOverlap = (1...5000).contains { seed in
+        let findsOverlap = (UInt64(1)...5000).contains { seed in
             let violation = trial.run(seed: seed).violation
             return violation?.text.hasSuffix("overlap") == true
         }
