@@ -275,6 +275,7 @@ struct TokenTests {
 
         cluster.leader.handle(.configured([CredentialSpec.stable].apps))
         cluster.run(for: 1)
+        #expect(cluster.rotations.count == 1)
         #expect(cluster.leader.read(.classic) == nil)
         #expect(cluster.follower.read(.classic)?.credential.token == cluster.world.weChat.newest(.classic))
     }
