@@ -1,5 +1,5 @@
-import HTTPTypes
 import Basics
+import HTTPTypes
 import HummingbirdCore
 import KeeperConfiguration
 import KeeperCore

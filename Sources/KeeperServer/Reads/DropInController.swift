@@ -94,7 +94,7 @@ struct DropInController: Sendable {
         return try logIn(to: app.map { [$0] } ?? [], secret: secret, wrongSecretErrcode: 40_125, from: requester)
     }
 
-    /// Finds the one of `apps` that the secret opens. A key that lacks a right counts as a wrong secret.
+    /// Finds the one of `apps` that the secret opens; a key that lacks a right counts as a wrong secret.
     private func logIn(
         to apps: [App],
         secret: String,
