@@ -20,6 +20,8 @@ package final class KeeperServer: Sendable {
     private static let quietTime = Duration.seconds(2)
     /// How much of a response the kernel takes from us while the caller does not read; by default it takes megabytes.
     private static let maxUnsentBytes: SocketOptionValue = 16 << 10
+    /// How far beyond the limit the listener goes on accepting; without any, a full table would never see a newcomer.
+    private static let connectionSlack = 8
 
     let directory: CurrentDirectory
     let connections: ConnectionTable
@@ -112,8 +114,10 @@ package final class KeeperServer: Sendable {
     package func run(onListening: @escaping @Sendable (Int) async -> Void) async throws {
         var quietLogger = logger
         quietLogger.logLevel = .error
-        // The table makes room for new connections; this only stops accepting while those that it closes are going.
-        let brake = MaximumAvailableConnections(connectionSettings.limits.count + 8, logger: logger)
+        let limits = connectionSettings.limits
+        // The `ConnectionTable` enforces the limit, by closing other connections when a new one arrives. Closing takes
+        // a moment, so the listener pauses if it gets too far ahead.
+        let brake = MaximumAvailableConnections(limits.count + Self.connectionSlack, logger: logger)
         let application = Application(
             responder: RootResponder(
                 router: routes.makeRouter(gatekeeper: gatekeeper, gateway: gateway),
@@ -128,9 +132,10 @@ package final class KeeperServer: Sendable {
                 availableConnectionsDelegate: brake
             ),
             onServerRunning: { listener in
-                // Accepted connections inherit the option.
+                // Accepted connections inherit this option, but not the next.
                 let option = ChannelOptions.tcpOption(.init(rawValue: TCP_NOTSENT_LOWAT))
                 try? await listener.setOption(option, value: Self.maxUnsentBytes).get()
+                try? await listener.setOption(.maxMessagesPerRead, value: UInt(limits.acceptsPerTurn)).get()
                 await onListening(listener.localAddress?.port ?? 0)
             },
             logger: quietLogger

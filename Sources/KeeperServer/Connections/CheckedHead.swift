@@ -74,8 +74,14 @@ struct CheckedHead {
         }
     }
 
+    /// Accepts only what llhttp, the parser in NIO's decoder, also takes for chunked.
+    ///
+    /// It skips spaces after the word, but takes a tab for a part of it. If such a request also offers an upgrade, it
+    /// ends at its head without an error, and the call would reach WeChat with an empty body.
     private mutating func noteTransferEncoding(_ value: String) throws(Failure) {
-        guard value.trimmed.equalsIgnoringCase("chunked"), head.version == .http1_1, !isChunked else {
+        let hasTab = value.utf8.contains(UInt8(ascii: "\t"))
+        let saysChunked = value.trimmed.equalsIgnoringCase("chunked") && !hasTab
+        guard saysChunked, head.version == .http1_1, !isChunked else {
             throw Failure(.notImplemented, .unsupportedHTTP(name: "Transfer-Encoding"))
         }
         isChunked = true

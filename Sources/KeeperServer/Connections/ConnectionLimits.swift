@@ -4,6 +4,7 @@ import NIOCore
 package struct ConnectionLimits: Sendable {
     /// Descriptors that callers must leave to Redis, WeChat and the gateway.
     private static let reservedDescriptors = 1200
+    private static let maxAcceptsPerTurn = 128
 
     /// The most connections at a time.
     var count: Int
@@ -16,12 +17,18 @@ package struct ConnectionLimits: Sendable {
     /// For any progress of an upload to WeChat.
     var upload = TimeAmount.seconds(30)
 
+    /// How many connections the listener accepts in one turn of its event loop.
+    ///
+    /// With thousands of busy connections a turn is long, and at NIO's default of 4 a health check would wait in the
+    /// backlog for seconds. One turn can exceed `count` by this many, which the reserved descriptors must cover.
+    var acceptsPerTurn: Int { max(1, min(count / 16, Self.maxAcceptsPerTurn)) }
+
     /// The limits of a process that may open `descriptors` files.
     ///
     /// A connection's buffers, head and body are each bounded, so this count also bounds the memory of them all.
     /// TLS doubles what one connection can hold.
     package init(usesTLS: Bool = false, descriptors: Int = 65_536) {
-        let allowedByMemory = usesTLS ? 2048 : 4096
+        let allowedByMemory = usesTLS ? 1536 : 3072
         let allowedByDescriptors = descriptors - min(descriptors / 2, Self.reservedDescriptors)
         count = min(allowedByMemory, allowedByDescriptors)
     }

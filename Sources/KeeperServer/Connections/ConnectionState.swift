@@ -71,6 +71,13 @@ struct ConnectionState {
         }
     }
 
+    /// Whether the socket may be read.
+    ///
+    /// While a response is being streamed, the caller may have all of it before we know that it has ended, and then
+    /// its next request must wait in the kernel. Once it has ended, input can only be pipelined. That is read and
+    /// dropped, or each caller that never reads would leave 128 KB in the kernel's receive buffer.
+    var allowsReads: Bool { isReading || phase == .sending }
+
     /// Whether input is read only to be dropped: a caller may send its whole upload before it looks for the response.
     var isDiscardingInput: Bool { hasUnwantedInput && !isReading }
 

@@ -10,8 +10,8 @@ import NIOTLS
 /// Lets one request at a time through a connection, and ends the connection when its `ConnectionState` says so.
 ///
 /// It stands behind NIO's decoder and encoder, so it sees the responses of the `ReadHandler` as well as the router's.
-/// Nothing is read between the end of a request and the moment when the kernel has taken its response. A caller that
-/// never reads therefore holds one response at most.
+/// No request is decoded between the end of another and the moment when the kernel has taken its response. A caller
+/// that never reads therefore holds one response at most.
 ///
 /// A caller that pipelines a request behind one that is still being answered gets that first response, and then the
 /// connection closes. NIO's `HTTPServerPipelineHandler` would queue all such requests in memory.
@@ -137,7 +137,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
     }
 
     private func resumeReading(_ context: ChannelHandlerContext) {
-        guard hasPendingRead, state.isReading else { return }
+        guard hasPendingRead, state.allowsReads else { return }
         hasPendingRead = false
         context.read()
     }
@@ -206,6 +206,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
 
     private func endResponse(_ context: ChannelHandlerContext) -> EventLoopFuture<Void> {
         state.responseEnded(at: loop.now)
+        resumeReading(context)
         discardUnwantedInput(context)
         let sent = context.write(Self.wrapOutboundOut(.end(nil)))
         sent.assumeIsolated().whenComplete { result in

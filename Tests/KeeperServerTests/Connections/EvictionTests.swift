@@ -109,6 +109,11 @@ import Testing
         }
     }
 
+    @Test(arguments: [(65_536, 128), (1024, 32), (16, 1)])
+    func `one turn accepts a sixteenth of the limit, and at most 128`(descriptors: Int, accepted: Int) {
+        #expect(ConnectionLimits(descriptors: descriptors).acceptsPerTurn == accepted)
+    }
+
     @Test func `no call begins on a connection that is being evicted`() throws {
         try EmbeddedConnection.with { caller in
             #expect(caller.connection.markForEviction())

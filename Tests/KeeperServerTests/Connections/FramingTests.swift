@@ -19,6 +19,48 @@ import Testing
         }
     }
 
+    /// With an offer to upgrade, the decoder ends a request at its head unless it knows the framing of the body.
+    @Test(arguments: [[], ["Connection: upgrade", "Upgrade: h2c"]])
+    func `however the framing is spelled, the router gets the whole body or no complete request`(
+        offer: [String]
+    ) throws {
+        let encodings = [
+            "chunked", "CHUNKED", "chunked,", ",chunked", "chunked;a=b", "identity", "chunked, chunked", "",
+        ]
+        let lengths = ["5", "05", "+5", "0x5", "5,5", "5 5", "18446744073709551621", ""]
+        var bodiesByHeader: [String: String] = [:]
+        for header in Self.spellings(ofHeader: "Transfer-Encoding", values: encodings) {
+            bodiesByHeader[header] = chunk("hello") + chunk("")
+        }
+        for header in Self.spellings(ofHeader: "Content-Length", values: lengths) {
+            bodiesByHeader[header] = "hello"
+        }
+
+        try EmbeddedConnection.withServer { server in
+            for (header, body) in bodiesByHeader {
+                try EmbeddedConnection.with(server) { caller in
+                    caller.send(http("POST /cgi-bin/media/upload", offer + [header]) + body)
+                    if caller.router.completeRequestCount == 0 {
+                        #expect(caller.takeReply()?.header("Connection") == "close", "\(header.debugDescription)")
+                    } else {
+                        #expect(caller.router.body == "hello", "\(header.debugDescription)")
+                    }
+                }
+            }
+        }
+    }
+
+    /// Each value with every kind of white space before the colon, after it, and at the end.
+    private static func spellings(ofHeader name: String, values: [String]) -> [String] {
+        var headers: [String] = []
+        for value in values {
+            for space in ["", " ", "\t", " \t", "\t ", "\r\n ", "\r\n\t", "\u{B}", "\u{C}", "\u{7F}", "\u{A0}"] {
+                headers += ["\(name)\(space):\(value)", "\(name):\(space)\(value)", "\(name):\(value)\(space)"]
+            }
+        }
+        return headers
+    }
+
     @Test func `raw Chinese is escaped in the target and kept in the body, wherever a read ends`() throws {
         let request = Array(http("POST /cgi-bin/echo?name=商城", body: "你好\n世界").utf8)
         try EmbeddedConnection.with { caller in

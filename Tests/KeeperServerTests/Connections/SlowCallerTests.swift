@@ -1,4 +1,5 @@
 import NIOCore
+import NIOHTTP1
 import TestSupport
 import Testing
 
@@ -66,17 +67,37 @@ import Testing
         }
     }
 
-    @Test func `nothing is read until the response has left`() throws {
+    @Test func `nothing is read until the response is complete`() throws {
         try EmbeddedConnection.with { caller in
-            caller.socket.isFull = true
             caller.send(Requests.report)
             #expect(!caller.socket.wantsInput)
 
-            caller.respond()
+            caller.beginResponse(headers: ["Content-Length": "2"])
+            caller.continueResponse("{}")
             #expect(!caller.socket.wantsInput)
 
-            caller.socket.isFull = false
+            caller.endResponse()
             #expect(caller.socket.wantsInput)
+        }
+    }
+
+    @Test(arguments: [Requests.read, Requests.report])
+    func `what is pipelined behind an unread response is read and dropped`(request: String) throws {
+        try EmbeddedConnection.with { caller in
+            caller.socket.isFull = true
+            caller.send(request)
+            if request == Requests.report {
+                caller.respond()
+            }
+            for _ in 0..<3 {
+                #expect(caller.socket.wantsInput)
+                caller.send(Requests.read)
+            }
+
+            caller.socket.isFull = false
+            #expect(caller.takeReply()?.status == 200)
+            #expect(caller.socket.output.isEmpty)
+            #expect(caller.socket.isOutputClosed)
         }
     }
 

@@ -16,9 +16,14 @@ final class EmbeddedConnection {
 
     /// Runs `body` with a connection to a server that has this configuration and does not listen.
     static func with(_ yaml: String = TestConfiguration.standard, _ body: (EmbeddedConnection) throws -> Void) throws {
+        try withServer(yaml) { server in try with(server, body) }
+    }
+
+    /// Runs `body` with a server that has this configuration and does not listen.
+    static func withServer(_ yaml: String = TestConfiguration.standard, _ body: (KeeperServer) throws -> Void) throws {
         let configuration = try Configuration(yaml: yaml)
         let provider = FakeProvider(configuration.apps)
-        try with(KeeperServer(configuration, provider: provider, logger: LogBook().logger), body)
+        try body(KeeperServer(configuration, provider: provider, logger: LogBook().logger))
     }
 
     static func with<Value>(_ server: KeeperServer, _ body: (EmbeddedConnection) throws -> Value) throws -> Value {
