@@ -19,7 +19,7 @@ extension String: Localizable {
 extension Duration: Localizable {
     /// The duration in one unit, such as `90 s` or `5 分钟`.
     ///
-    /// Seconds are rounded up, so that a caller who is told to wait does not come back too early.
+    /// Seconds are rounded up, so that a short wait is never "0 s"; minutes and hours are rounded to the nearest.
     package func text(in language: Language) -> String {
         let seconds = Int((milliseconds + 999) / 1000)
         if seconds < 120 {

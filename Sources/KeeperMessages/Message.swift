@@ -5,6 +5,8 @@
 /// what one part of the program says by itself.
 package struct Message: Error, Localizable, Hashable, Sendable {
     /// Names the message in the log and in `/status`; people search and alert by it, so it does not change.
+    ///
+    /// It names the words, so it can differ from the `Alarm.Kind`: `stopped` and `failing` are both `failing`.
     package let code: String
     package let severity: Severity
     /// What happened, without a full stop.
@@ -50,7 +52,7 @@ package struct Message: Error, Localizable, Hashable, Sendable {
         summary.followed(by: fullAdvice).text(in: language)
     }
 
-    var fullAdvice: Localized? { advice?.followed(by: consequence) }
+    var fullAdvice: Localized? { advice?.followed(by: consequence) ?? consequence }
 }
 
 extension Localized {

@@ -47,6 +47,22 @@ import Testing
         #expect(!Message.mirrorUnwritten(cause: refusal).sentence().contains("not renewed"))
     }
 
+    @Test func `a long mistake in the configuration keeps its end, on one line`() {
+        let mistake = String(repeating: "/folder", count: 50) + "\n: did you mean apps?"
+
+        #expect(Message.reloadFailed(mistake: mistake).text().hasSuffix("/folder : did you mean apps?"))
+    }
+
+    @Test func `a list of long names keeps every name`() {
+        let names = (1...5).map { String(repeating: "商城", count: 15) + "\($0)" }
+
+        #expect(Localized.appList(names, total: 5).text(in: .chinese) == names.joined(separator: "、"))
+    }
+
+    @Test func `a state file that cannot be saved is critical, whatever the reason`() {
+        #expect(Alarm.stateFile(.systemError(Excerpt("Input/output error"))).message.severity == .critical)
+    }
+
     @Test func `a difference names the node that has the app first`() {
         let here = Alarm.differs(.onlyHere(.app(shop)), node: NodeName("a"), peers: [NodeName("b"), NodeName("c")])
         let there = Alarm.differs(.onlyThere(.app(shop)), node: NodeName("a"), peers: [NodeName("b")])

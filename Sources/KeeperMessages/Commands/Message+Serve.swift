@@ -1,3 +1,4 @@
+import Basics
 package import KeeperCore
 
 /// What `wxkeeper serve` writes to the log as it starts, reloads and stops.
@@ -94,11 +95,13 @@ extension Message {
     }
 
     /// One mistake in the configuration that a reload has found, as a line for the log.
+    ///
+    /// It is not cut like other strings, because the remedy comes at its end.
     package static func reloadFailed(mistake: String) -> Message {
         let cause = Message(
             code: "reload-mistakes",
             severity: .info,
-            summary: Localized(en: "\(mistake)", zh: "\(mistake)")
+            summary: Localized(verbatim: mistake.withoutControls())
         )
         return reloadFailed(cause: cause)
     }

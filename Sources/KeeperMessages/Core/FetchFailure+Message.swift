@@ -102,7 +102,10 @@ extension FetchFailure {
             Message(
                 code: "app-removed",
                 severity: .info,
-                summary: Localized(en: "the app is no longer configured", zh: "该应用已从配置中移除")
+                summary: Localized(
+                    en: "a reload has just removed the app or changed its account",
+                    zh: "该应用刚从配置中移除，或已改用其他账号"
+                )
             )
         }
     }

@@ -35,7 +35,7 @@ extension StoreRefusal {
         case .systemError(let error):
             Message(
                 code: "system-error",
-                severity: .info,
+                severity: .critical,
                 summary: Localized(en: "\(error)", zh: "系统错误：\(error)")
             )
         }

@@ -42,7 +42,12 @@ extension Localized {
 
     /// Lists the names of the first of `total` apps.
     package static func appList(_ names: [String], total: Int) -> Localized {
-        let list = Localized(en: "\(names.joined(separator: ", "))", zh: "\(names.joined(separator: "、"))")
+        // Each name is cut and cleaned by itself, so that a long list does not lose its end.
+        let safeNames = names.map { $0.text(in: .english) }
+        let list = Localized(
+            en: "\(verbatim: safeNames.joined(separator: ", "))",
+            zh: "\(verbatim: safeNames.joined(separator: "、"))"
+        )
         guard total > names.count else { return list }
         return Localized(en: "\(list) (\(total) in all)", zh: "\(list) 等 \(total) 个应用")
     }
