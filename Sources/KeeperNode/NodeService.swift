@@ -72,6 +72,7 @@ package final class NodeService: Sendable {
             weChat: WeChatAPI(try WeChatRoute(configuration)),
             peers: peers,
             apps: apps,
+            secret: secret,
             inventories: inventories,
             shellAlarms: shellAlarms,
             schedule: schedule,
@@ -136,6 +137,8 @@ package final class NodeService: Sendable {
 
     /// Replaces the apps, and returns once reads show the change.
     package func configure(_ apps: [App]) async {
+        // The table comes first, so that the core's first calls find their apps. The `ActionPerformer` drops a call that
+        // was planned for the previous account.
         self.apps.replace(with: apps)
         await inbox.send(.configured(apps))
     }

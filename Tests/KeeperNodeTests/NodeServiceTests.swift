@@ -1,9 +1,9 @@
 import Basics
-import KeeperCore
 import TestSupport
 import Testing
 import WeChatSimulator
 
+@testable import KeeperCore
 @testable import KeeperNode
 
 @Suite(.timeLimit(.minutes(3))) struct NodeServiceTests {
@@ -92,6 +92,26 @@ import WeChatSimulator
             #expect(node.service.read(shopToken) == .unknownApp)
             #expect(node.service.owner(of: old.token) == nil)
             try await node.waitForCredential(CredentialID(blog))
+        }
+    }
+
+    @Test func callPlannedForOneAccountIsNotMadeForAnother() async throws {
+        try await TestCluster.run { cluster in
+            let app = App(id: shop, secret: Secret(appSecret), tokenType: .classic)
+            var movedApp = app
+            movedApp.baseURL = cluster.weChat.url
+            // A new store allows no classic fetch for the length of a call.
+            let node = try cluster.start(apps: [app], callTimeout: .seconds(2), isStoreDown: true)
+
+            node.store.update { store in
+                store.onAnnouncement = { [movedApp] in await node.service.configure([movedApp]) }
+                store.isDown = false
+            }
+
+            try await eventually("a token is stored") { !node.store.state.storedCredentials.isEmpty }
+            // Only the app with a `baseURL` has an account.
+            #expect(node.store.state.storedCredentials.first?.account != nil)
+            try await node.waitForCredential()
         }
     }
 

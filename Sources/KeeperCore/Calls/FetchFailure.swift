@@ -27,7 +27,7 @@ package struct FetchFailure: Error, Hashable, Codable, Sendable {
         case needsStore
         /// The only credential known was fetched by a node on which the app names another account.
         case otherAccount
-        /// A reload has removed the app.
+        /// A reload has removed the app, or pointed it at another account, since the call was planned.
         case appRemoved
     }
 

@@ -22,6 +22,8 @@ package indirect enum Action: Sendable {
 
     package struct Call: Sendable {
         package var credentialID: CredentialID
+        /// The account that the result will be stored under; see `App.account`.
+        package var account: Fingerprint?
         package var kind: CallKind
         /// Nothing may be sent after this; see rule 1 of `CallGuard`.
         package var deadline: Instant
@@ -29,6 +31,8 @@ package indirect enum Action: Sendable {
 
     package struct Probe: Sendable {
         package var credentialID: CredentialID
+        /// The account that the token belongs to; see `App.account`.
+        package var account: Fingerprint?
         package var token: Token
         package var deadline: Instant
     }

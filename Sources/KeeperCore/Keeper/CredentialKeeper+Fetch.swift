@@ -75,7 +75,13 @@ extension CredentialKeeper {
 
     private mutating func call(_ fetch: Fetch, _ context: inout NodeContext) {
         activity = .calling(fetch)
-        context.actions.append(.call(Action.Call(credentialID: id, kind: fetch.kind, deadline: context.callDeadline)))
+        let call = Action.Call(
+            credentialID: id,
+            account: fetch.spec.account,
+            kind: fetch.kind,
+            deadline: context.callDeadline
+        )
+        context.actions.append(.call(call))
     }
 
     // MARK: Its outcome

@@ -27,7 +27,12 @@ extension CredentialKeeper {
     mutating func probe(_ context: inout NodeContext) {
         guard let current else { return }
         activity = .probing(current.fingerprint, isReported: demand.hasReport)
-        let probe = Action.Probe(credentialID: id, token: current.token, deadline: context.callDeadline)
+        let probe = Action.Probe(
+            credentialID: id,
+            account: current.account,
+            token: current.token,
+            deadline: context.callDeadline
+        )
         context.actions.append(.probe(probe))
     }
 

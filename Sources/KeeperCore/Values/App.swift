@@ -41,9 +41,14 @@ package struct App: Equatable, Sendable {
     /// `name (appid)`, or the appid alone.
     package var label: String { name == id.rawValue ? name : "\(name) (\(id))" }
 
+    /// Tells apart the accounts that one id can name before and after a reload; nil if the appid alone selects it.
+    package func account(fingerprint: (Token) -> Fingerprint) -> Fingerprint? {
+        accountIdentity.map { fingerprint(Token($0)) }
+    }
+
     /// Its token, then its tickets.
     func credentials(fingerprint: (Token) -> Fingerprint) -> [CredentialSpec] {
-        let account = accountIdentity.map { fingerprint(Token($0)) }
+        let account = account(fingerprint: fingerprint)
         let tokenSpec = CredentialSpec(id: CredentialID(id), tokenType: tokenType, account: account)
         let ticketSpecs = tickets.map { ticket in
             CredentialSpec(id: CredentialID(id, ticket: ticket), tokenType: .ticket(ticket), account: account)

@@ -8,6 +8,7 @@ struct ActionPerformer: Sendable {
     let weChat: WeChatAPI
     let peers: PeerClient
     let apps: ConfiguredApps
+    let secret: ClusterSecret
     let inventories: InventoryMonitor
     let shellAlarms: ShellAlarms
     let schedule: Schedule
@@ -49,13 +50,28 @@ struct ActionPerformer: Sendable {
     }
 
     private func fetch(_ call: Action.Call) async -> CallOutcome {
-        guard let app = apps[call.credentialID.app] else { return .notSent(FetchFailure(.appRemoved)) }
+        guard let app = app(call.credentialID.app, ifStillOf: call.account) else {
+            return .notSent(FetchFailure(.appRemoved))
+        }
         return await weChat.fetch(app, call.kind, before: clock.deadline(at: call.deadline))
     }
 
     private func check(_ probe: Action.Probe) async -> ProbeOutcome {
-        guard let app = apps[probe.credentialID.app] else { return .inconclusive(FetchFailure(.appRemoved)) }
+        guard let app = app(probe.credentialID.app, ifStillOf: probe.account) else {
+            return .inconclusive(FetchFailure(.appRemoved))
+        }
         return await weChat.probe(app, probe.token, before: clock.deadline(at: probe.deadline))
+    }
+
+    /// The app as it is configured now; nil if a reload has removed it or pointed it at another account.
+    ///
+    /// A reload can come between the core's plan and the call, for example while the store records the call. Calling
+    /// the new account then would store its token under the old one, and nodes that have not reloaded would serve it.
+    /// A probe would show the old account's token to the new account's server.
+    private func app(_ id: AppID, ifStillOf plannedAccount: Fingerprint?) -> App? {
+        guard let app = apps[id] else { return nil }
+        let account = app.account { secret.fingerprint(of: $0) }
+        return account == plannedAccount ? app : nil
     }
 
     private func send(_ forward: Forward) async -> RefreshAnswer? {

@@ -13,6 +13,10 @@ final class SpyStore: Store {
         /// Reads of the history do not return while this is set.
         var holdsHistoryReads = false
         var historyReads = 0
+        /// Runs when the node has announced a call, before the store hears of it.
+        var onAnnouncement: (@Sendable () async -> Void)?
+        /// The results of announced calls.
+        var storedCredentials: [Credential] = []
         /// The tokens by their keys in Redis.
         var mirrors: [String: Token] = [:]
     }
@@ -37,6 +41,13 @@ final class SpyStore: Store {
         before deadline: ContinuousClock.Instant
     ) async throws(StoreError) -> StoreReply {
         if state.isDown { throw .timedOut }
+
+        if case .begin = command {
+            await state.onAnnouncement?()
+        }
+        if case .store(let result) = command {
+            update { $0.storedCredentials.append(result.credential) }
+        }
         return try await store.perform(command, before: deadline)
     }
 

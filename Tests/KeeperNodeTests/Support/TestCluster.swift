@@ -41,6 +41,7 @@ final class TestCluster {
         _ name: String = "a",
         apps: [App] = [makeApp()],
         overlap: Duration = .seconds(300),
+        callTimeout: Duration = .seconds(30),
         yaml: String = "",
         hints: AsyncStream<Void> = AsyncStream { _ in },
         isStoreDown: Bool = false
@@ -49,7 +50,7 @@ final class TestCluster {
         var configuration = try makeConfiguration(sections + yaml)
         configuration.apps = apps
         // The lease and the calls last so long that a slow machine does not make them time out.
-        configuration.schedule = Schedule(ttl: .seconds(60), callTimeout: .seconds(30), overlap: overlap)
+        configuration.schedule = Schedule(ttl: .seconds(60), callTimeout: callTimeout, overlap: overlap)
 
         let spy = SpyStore(store, hints: hints)
         spy.update { $0.isDown = isStoreDown }
