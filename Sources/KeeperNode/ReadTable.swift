@@ -52,12 +52,12 @@ final class ReadTable: Sendable {
     // MARK: Writing
 
     /// Applies the result of one event in one step, so that no reader sees an old token with a new confirmation.
-    /// - Returns: The apps to which a `publish` action has given another token.
+    /// - Returns: The apps whose token or its expiry a `publish` action has changed.
     func publish(_ actions: [Action], node: NodeState) -> [AppID] {
         latest.withLock { snapshot in
             var changedApps: [AppID] = []
             for action in actions {
-                if case .publish(let state) = action, snapshot.holdsAnotherToken(than: state) {
+                if case .publish(let state) = action, snapshot.tokenOrExpiryDiffers(from: state) {
                     changedApps.append(state.id.app)
                 }
                 snapshot.apply(action)
@@ -73,7 +73,7 @@ final class ReadTable: Sendable {
 }
 
 extension Snapshot {
-    fileprivate func holdsAnotherToken(than state: CredentialState) -> Bool {
+    fileprivate func tokenOrExpiryDiffers(from state: CredentialState) -> Bool {
         !state.id.isTicket && credentials[state.id]?.credential != state.credential
     }
 }

@@ -150,7 +150,7 @@ import Testing
 
     // MARK: Helpers
 
-    /// Asks a book every five seconds, and returns "SECOND STATE KIND" for each group that it wants to send.
+    /// Asks a book every five seconds, and returns "SECOND STATE KIND" for each report that it wants to send.
     /// - Parameters:
     ///   - end: The second at which to stop.
     ///   - following: The seconds in which another node leads, and so owns the alarms.
@@ -167,20 +167,20 @@ import Testing
 
         for second in stride(from: 0, to: end, by: 5) {
             let now = Instant(.seconds(second))
-            let groups =
+            let reports =
                 if following.contains(second) {
                     book.due([], unowned: alarms(second), at: now)
                 } else {
                     book.due(alarms(second), unowned: [], at: now)
                 }
-            guard !groups.isEmpty else { continue }
+            guard !reports.isEmpty else { continue }
 
             if second < failingBefore {
-                book.noteFailed(groups, at: now)
+                book.noteFailed(reports, at: now)
             } else {
-                book.noteSent(groups, at: now)
+                book.noteSent(reports, at: now)
             }
-            messages += groups.map { "\(second) \($0.state) \($0.representative.kind.rawValue)" }
+            messages += reports.map { "\(second) \($0.state) \($0.group.representative.kind.rawValue)" }
         }
         return messages
     }

@@ -3,6 +3,7 @@ import CurlClient
 import FoundationEssentials
 import KeeperConfiguration
 import KeeperCore
+import KeeperMessages
 import TestSupport
 import Testing
 
@@ -12,12 +13,12 @@ import Testing
 ///
 /// The expected signatures come from Python's `hmac`.
 @Suite struct WebhookTests {
-    private let oneAlarm = AlarmFormatter.Batch(groups: [makeGroup()])
+    private let oneAlarm = AlarmFormatter.Batch(reports: [makeReport()])
     private let signingTime = Date(timeIntervalSince1970: 1_700_000_000)
 
     @Test func messageFitsARobotAndSaysWhenItIsOver() throws {
         let formatter = try makeWebhook("language: zh").formatter
-        let due = [makeGroup(.cleared)] + Array(repeating: makeGroup(appCount: 50), count: 20)
+        let due = [makeReport(.cleared)] + Array(repeating: makeReport(appCount: 50), count: 20)
 
         let batch = formatter.batch(from: due)
         let text = formatter.text(of: batch)
@@ -26,7 +27,48 @@ import Testing
         #expect(text.ranges(of: "处理方法").count == 1)
         #expect(text.contains("【已恢复】原告警：商城 (wx1)"))
         #expect(text.contains("等 50 个"))
-        #expect(text.contains("另有 \((due.count - batch.groups.count) * 50) 条"))
+        #expect(text.contains("另有 \((due.count - batch.reports.count) * 50) 条"))
+    }
+
+    @Test(arguments: zip([1, 2], ["wxkeeper refresh wx1", "wxkeeper refresh APPID"]))
+    func adviceNamesAnAppOnlyIfItIsTheOnlyOne(appCount: Int, command: String) throws {
+        let formatter = try makeWebhook("language: en").formatter
+        let alarms = appIDs(count: appCount).map { app in
+            let error = WeChatError(.quotaExhausted, errcode: 45009, app: app)
+            return Alarm.stopped(CredentialID(app), FetchFailure(refusedWith: error))
+        }
+        var book = AlarmBook()
+
+        let due = book.due(alarms, unowned: [], at: .origin)
+
+        #expect(formatter.text(of: formatter.batch(from: due)).contains(command))
+    }
+
+    @Test func failedCallIsNotToldBesideTheMissingTokenThatItCauses() throws {
+        let formatter = try makeWebhook("language: en").formatter
+        let failure = FetchFailure(refusedWith: WeChatError(.wrongSecret, errcode: 40125))
+        let reports = AlarmReport.reports(
+            of: [.stopped(shopToken, failure), .noToken(shopToken, failure)],
+            in: .raised
+        )
+
+        let text = formatter.text(of: formatter.batch(from: reports))
+
+        #expect(text.contains("no valid token"))
+        #expect(!text.contains("cannot renew"))
+    }
+
+    @Test func failureToConnectIsExplainedWithoutTheRobotsKey() async throws {
+        try await Sandbox.with { sandbox in
+            let closedPort = try sandbox.port()
+            let webhook = try makeWebhook("format: json", url: "http://127.0.0.1:\(closedPort)/hook/key1?key=key2")
+
+            let failure = await #expect(throws: Message.self) { try await webhook.post(oneAlarm) }
+
+            let text = try #require(failure).text()
+            #expect(text.contains("connect to"))
+            #expect(!text.contains("key"))
+        }
     }
 
     @Test func onlyWeComRobotsAreReachedThroughTheProxy() async throws {
@@ -97,9 +139,9 @@ private func makeWebhook(
     return try #require(Webhook(configuration, apps: apps))
 }
 
-private func makeGroup(_ state: AlarmGroup.State = .raised, appCount: Int = 1) -> AlarmGroup {
+private func makeReport(_ state: AlarmReport.State = .raised, appCount: Int = 1) -> AlarmReport {
     let alarms = appIDs(count: appCount).map { Alarm.externalRotation(CredentialID($0), isSingleNode: false) }
-    return AlarmGroup(state: state, alarms: alarms)
+    return AlarmReport(state: state, group: AlarmGroup.groups(of: alarms)[0])
 }
 
 private func appIDs(count: Int) -> [AppID] {

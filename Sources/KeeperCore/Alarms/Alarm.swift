@@ -108,7 +108,24 @@ package enum Alarm: Hashable, Codable, Sendable {
         switch self {
         case .noToken(_, let failure): failure
         case .stopped(_, let failure), .failing(_, let failure), .addressRefused(_, let failure): failure
-        default: nil
+        case .notReady, .storeUnreachable, .storeRefuses, .stateFile, .foreignWriting, .noLeader, .reloadFailed,
+            .nameContested, .differs, .moreDifferences, .nodeMissing, .certificateExpiring, .certificateExpired,
+            .certificateUnusable, .classicExpiring, .externalRotation:
+            nil
+        }
+    }
+
+    /// The same alarm with another `failure`; unchanged if its kind has none.
+    package func replacingFailure(with failure: FetchFailure) -> Alarm {
+        switch self {
+        case .noToken(let id, _): .noToken(id, failure)
+        case .stopped(let id, _): .stopped(id, failure)
+        case .failing(let id, _): .failing(id, failure)
+        case .addressRefused(let id, _): .addressRefused(id, failure)
+        case .notReady, .storeUnreachable, .storeRefuses, .stateFile, .foreignWriting, .noLeader, .reloadFailed,
+            .nameContested, .differs, .moreDifferences, .nodeMissing, .certificateExpiring, .certificateExpired,
+            .certificateUnusable, .classicExpiring, .externalRotation:
+            self
         }
     }
 

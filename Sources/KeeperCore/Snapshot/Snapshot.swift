@@ -157,6 +157,8 @@ package struct Snapshot: Sendable {
     // MARK: Alarms
 
     /// What a person should look at; see `NodeState.reportsOnApps` for who reports on apps and missing nodes.
+    ///
+    /// Wherever one alarm hides another here, `AlarmSubject.hiddenSubjects` has to say so.
     package func alarms(at now: Instant) -> [Alarm] {
         guard !node.isDraining else { return [] }
 

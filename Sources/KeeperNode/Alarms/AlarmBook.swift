@@ -38,7 +38,7 @@ struct AlarmBook {
     ///   - unowned: The alarms that another node has to raise. We may have raised them when we led, and then still owe
     ///     the all-clear, but not before they are over.
     ///   - now: The time of this check.
-    mutating func due(_ alarms: [Alarm], unowned: [Alarm], at now: Instant) -> [AlarmGroup] {
+    mutating func due(_ alarms: [Alarm], unowned: [Alarm], at now: Instant) -> [AlarmReport] {
         updateEntries(alarms, unowned: unowned, at: now)
         guard !entries.isEmpty, pacer.allowsMessage(at: now) else { return [] }
 
@@ -46,23 +46,23 @@ struct AlarmBook {
         let muted = Set(hidden + unowned.map(\.subject))
         let stoppedIDs = Set(alarms.filter { $0.kind == .stopped }.map(\.credentialID))
 
-        var dueAlarms: [AlarmGroup.State: [Alarm]] = [:]
+        var dueAlarms: [AlarmReport.State: [Alarm]] = [:]
         for (subject, entry) in entries where !muted.contains(subject) {
             // If a stopped app has no token either, the first message must say so.
-            let accompaniesStop = subject.kind == .noToken && stoppedIDs.contains(entry.alarm.credentialID)
+            let accompaniesStop = entry.alarm.kind == .noToken && stoppedIDs.contains(entry.alarm.credentialID)
             if let state = dueState(of: entry, isUrgent: entry.alarm.isUrgent || accompaniesStop, at: now) {
                 dueAlarms[state, default: []].append(entry.alarm)
             }
         }
 
-        let groups = AlarmGroup.State.allCases.flatMap { AlarmGroup.groups(of: dueAlarms[$0, default: []], in: $0) }
-        return groups.filter { pacer.allows($0, at: now) }
+        let reports = AlarmReport.State.allCases.flatMap { AlarmReport.reports(of: dueAlarms[$0, default: []], in: $0) }
+        return reports.filter { pacer.allows($0, at: now) }
     }
 
-    mutating func noteSent(_ groups: [AlarmGroup], at now: Instant) {
-        for group in groups {
-            for alarm in group.alarms {
-                if group.state == .cleared {
+    mutating func noteSent(_ reports: [AlarmReport], at now: Instant) {
+        for report in reports {
+            for alarm in report.group.alarms {
+                if report.state == .cleared {
                     entries[alarm.subject] = nil
                 } else {
                     entries[alarm.subject]?.lastDelivery = Delivery(alarm: alarm, sentAt: now)
@@ -70,14 +70,14 @@ struct AlarmBook {
                 }
             }
         }
-        pacer.noteSent(groups, at: now)
+        pacer.noteSent(reports, at: now)
     }
 
-    mutating func noteFailed(_ groups: [AlarmGroup], at now: Instant) {
-        for group in groups {
-            for alarm in group.alarms {
+    mutating func noteFailed(_ reports: [AlarmReport], at now: Instant) {
+        for report in reports {
+            for alarm in report.group.alarms {
                 entries[alarm.subject]?.needsAllClear = true
-                if group.state == .cleared {
+                if report.state == .cleared {
                     // The all-clear may have arrived, so the alarm has to be raised again if it comes back.
                     entries[alarm.subject]?.lastDelivery = nil
                 }
@@ -101,7 +101,7 @@ struct AlarmBook {
     }
 
     /// What is to be said about an alarm now; nil if nothing is.
-    private func dueState(of entry: Entry, isUrgent: Bool, at now: Instant) -> AlarmGroup.State? {
+    private func dueState(of entry: Entry, isUrgent: Bool, at now: Instant) -> AlarmReport.State? {
         let isGone = entry.lastSeen < now
         if isGone {
             return now - entry.lastSeen >= Self.patience ? .cleared : nil
@@ -113,39 +113,5 @@ struct AlarmBook {
 
         let hasLasted = now - entry.firstSeen >= Self.patience
         return isUrgent || hasLasted ? .raised : nil
-    }
-}
-
-extension Alarm {
-    /// Whether waiting is pointless, because the alarm does not go away by itself or points to another program.
-    fileprivate var isUrgent: Bool {
-        switch kind {
-        case .stopped, .addressRefused, .reloadFailed, .certificateExpiring, .certificateExpired: true
-        case .externalRotation, .foreignWriting: true
-        default: false
-        }
-    }
-
-    /// A certificate's alarm comes two weeks ahead, and hourly reminders would teach people to ignore the chat.
-    fileprivate var reminderInterval: Duration {
-        kind == .certificateExpiring ? Schedule.day : .seconds(3600)
-    }
-
-    /// Whether this alarm calls for another remedy than the one about the same subject that was sent.
-    fileprivate func isNews(after sent: Alarm) -> Bool {
-        switch self {
-        case .certificateExpired:
-            return sent.kind != .certificateExpired
-        case .storeRefuses(let refusal):
-            guard case .storeRefuses(let sentRefusal) = sent else { return true }
-            return refusal.redisReason != sentRefusal.redisReason
-        case .noToken:
-            // A new cause comes with an alarm of its own.
-            return false
-        default:
-            // The errcode -1 only means that WeChat is busy.
-            guard let errcode = failure?.errcode, errcode > 0 else { return false }
-            return errcode != sent.failure?.errcode
-        }
     }
 }

@@ -6,7 +6,7 @@ import KeeperMessages
 struct AlarmFormatter {
     /// The alarms of one message.
     struct Batch {
-        let groups: [AlarmGroup]
+        let reports: [AlarmReport]
         /// How many more alarms are due, but did not fit.
         var omittedCount = 0
     }
@@ -35,7 +35,7 @@ struct AlarmFormatter {
     /// WeCom's robots accept 2048.
     private static let maxTextBytes = 2000
     private static let maxAppsInHeadline = 5
-    private static let maxEntriesPerGroup = 100
+    private static let maxEntriesPerReport = 100
 
     let language: Language
     /// Nil for a single node.
@@ -43,26 +43,26 @@ struct AlarmFormatter {
     let node: NodeName
     let apps: ConfiguredApps
 
-    /// As many of the first groups as fit into one message, and at least one.
-    func batch(from groups: [AlarmGroup]) -> Batch {
+    /// As many of the first reports as fit into one message, and at least one.
+    func batch(from reports: [AlarmReport]) -> Batch {
         var count = 1
-        while count < groups.count, fits(groups.prefix(count + 1)) {
+        while count < reports.count, fits(reports.prefix(count + 1)) {
             count += 1
         }
-        let omitted = groups.dropFirst(count).flatMap(\.alarms)
-        return Batch(groups: Array(groups.prefix(count)), omittedCount: omitted.count)
+        let omitted = reports.dropFirst(count).flatMap(\.group.alarms)
+        return Batch(reports: Array(reports.prefix(count)), omittedCount: omitted.count)
     }
 
-    /// The message for a chat; it is cut off if its only group is too long.
+    /// The message for a chat; it is cut off if its only report is too long.
     func text(of batch: Batch) -> String {
         String(utf8: fullText(of: batch).utf8.prefix(Self.maxTextBytes))
     }
 
     func document(of batch: Batch) -> Document {
-        let entries = batch.groups.flatMap { group in
-            group.alarms.prefix(Self.maxEntriesPerGroup).map { entry(for: $0, in: group.state) }
+        let entries = batch.reports.flatMap { report in
+            report.group.alarms.prefix(Self.maxEntriesPerReport).map { entry(for: $0, in: report.state) }
         }
-        let unlistedCount = batch.groups.flatMap(\.alarms).count - entries.count
+        let unlistedCount = batch.reports.flatMap(\.group.alarms).count - entries.count
         return Document(
             cluster: cluster,
             node: node.rawValue,
@@ -73,8 +73,8 @@ struct AlarmFormatter {
     }
 
     /// Leaves room for the last line to count any number of omitted alarms.
-    private func fits(_ groups: ArraySlice<AlarmGroup>) -> Bool {
-        let batch = Batch(groups: Array(groups), omittedCount: .max)
+    private func fits(_ reports: ArraySlice<AlarmReport>) -> Bool {
+        let batch = Batch(reports: Array(reports), omittedCount: .max)
         return fullText(of: batch).utf8.count <= Self.maxTextBytes
     }
 
@@ -82,9 +82,9 @@ struct AlarmFormatter {
         let blankLine = Localized(verbatim: "")
         var lines = [Localized.alarmTitle(cluster: cluster, node: node)]
 
-        for group in batch.groups where !isRedundant(group, among: batch.groups) {
-            lines += [blankLine, headline(of: group)]
-            if let advice = advice(for: group), !lines.contains(advice) {
+        for report in withoutRepeatedCauses(batch.reports) {
+            lines += [blankLine, headline(of: report)]
+            if let advice = advice(for: report), !lines.contains(advice) {
                 lines.append(advice)
             }
         }
@@ -94,31 +94,33 @@ struct AlarmFormatter {
         return lines.map { $0.text(in: language) }.joined(separator: "\n")
     }
 
-    /// Whether the group is about failed calls for the very apps whose "no token" already gives that reason.
-    private func isRedundant(_ group: AlarmGroup, among groups: [AlarmGroup]) -> Bool {
-        guard group.representative.subject.kind == .failing else { return false }
-        let noTokenGroups = groups.filter { $0.state == group.state && $0.representative.kind == .noToken }
-        return noTokenGroups.contains { $0.credentialIDs == group.credentialIDs }
+    /// Drops a report if the others in the same state already give the cause of each of its alarms.
+    private func withoutRepeatedCauses(_ reports: [AlarmReport]) -> [AlarmReport] {
+        AlarmReport.State.allCases.flatMap { state in
+            let inThisState = reports.filter { $0.state == state }
+            let worthTelling = Set(inThisState.flatMap(\.group.alarms).withoutRepeatedCauses)
+            return inThisState.filter { $0.group.alarms.contains(where: worthTelling.contains) }
+        }
     }
 
-    private func headline(of group: AlarmGroup) -> Localized {
-        let message = group.representative.message
-        let ids = group.credentialIDs
+    private func headline(of report: AlarmReport) -> Localized {
+        let message = report.group.representative.message
+        let ids = report.group.credentialIDs
         let labels = ids.prefix(Self.maxAppsInHeadline).map { apps[$0.app]?.label ?? $0.description }
         let appList = ids.isEmpty ? nil : Localized.appList(labels, total: ids.count)
 
-        return switch group.state {
+        return switch report.state {
         case .raised: .alarmRaised(message, apps: appList)
         case .lasting: .alarmLasting(message, apps: appList)
         case .cleared: .alarmCleared(message, apps: appList)
         }
     }
 
-    private func advice(for group: AlarmGroup) -> Localized? {
-        group.state == .cleared ? nil : Localized.whatToDo(about: group.representative.message)
+    private func advice(for report: AlarmReport) -> Localized? {
+        report.state == .cleared ? nil : Localized.whatToDo(about: report.group.representative.message)
     }
 
-    private func entry(for alarm: Alarm, in state: AlarmGroup.State) -> Document.Entry {
+    private func entry(for alarm: Alarm, in state: AlarmReport.State) -> Document.Entry {
         let message = alarm.message
         return Document.Entry(
             state: state.rawValue,

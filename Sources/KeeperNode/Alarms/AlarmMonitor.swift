@@ -15,10 +15,6 @@ struct AlarmMonitor {
     }
 
     private static let period = Duration.seconds(2)
-    /// For the other kinds, the cause is already in the log.
-    private static let loggedKinds: Set<Alarm.Kind> = [
-        .appsDiffer, .clientsDiffer, .nameContested, .foreignWriting, .nodeMissing, .addressRefused,
-    ]
 
     private let table: ReadTable
     private let apps: ConfiguredApps
@@ -62,7 +58,7 @@ struct AlarmMonitor {
     }
 
     private mutating func logNewAlarms(among alarms: [Alarm]) {
-        let loggable = alarms.filter { Self.loggedKinds.contains($0.kind) }
+        let loggable = alarms.filter(\.needsLogLine)
         for alarm in loggable where !loggedSubjects.contains(alarm.subject) {
             logger.log(alarm.message, metadata: apps.logMetadata(for: alarm.credentialID))
         }
@@ -77,10 +73,10 @@ struct AlarmMonitor {
         let batch = webhook.formatter.batch(from: due)
         do {
             try await webhook.post(batch)
-            book.noteSent(batch.groups, at: clock.now)
+            book.noteSent(batch.reports, at: clock.now)
             lastWebhookFailure = nil
         } catch {
-            book.noteFailed(batch.groups, at: clock.now)
+            book.noteFailed(batch.reports, at: clock.now)
             if error != lastWebhookFailure, !Task.isCancelled {
                 logger.log(error)
             }

@@ -10,8 +10,8 @@ struct AlarmPacer {
         case raised(Alarm.Kind)
         case remindersAndAllClears
 
-        init(_ group: AlarmGroup) {
-            self = group.state == .raised ? .raised(group.representative.kind) : .remindersAndAllClears
+        init(_ report: AlarmReport) {
+            self = report.state == .raised ? .raised(report.group.representative.kind) : .remindersAndAllClears
         }
     }
 
@@ -34,14 +34,14 @@ struct AlarmPacer {
     /// Whether any message may be sent.
     func allowsMessage(at now: Instant) -> Bool { now >= nextMessageAt }
 
-    /// Whether a message may include this group.
-    func allows(_ group: AlarmGroup, at now: Instant) -> Bool {
-        guard let backOff = backOffs[Topic(group)] else { return true }
+    /// Whether a message may include this report.
+    func allows(_ report: AlarmReport, at now: Instant) -> Bool {
+        guard let backOff = backOffs[Topic(report)] else { return true }
         return now >= backOff.until
     }
 
-    mutating func noteSent(_ groups: [AlarmGroup], at now: Instant) {
-        for topic in Set(groups.map(Topic.init)) {
+    mutating func noteSent(_ reports: [AlarmReport], at now: Instant) {
+        for topic in Set(reports.map(Topic.init)) {
             let pause = nextPause(for: topic, at: now)
             backOffs[topic] = BackOff(pause: pause, until: now + pause)
         }

@@ -5,9 +5,12 @@ import Synchronization
 final class ShellAlarms: Sendable {
     /// WeChat refused this node's address in an app's last call through the gateway.
     private struct AddressRefusal {
+        let app: AppID
         let failure: FetchFailure
         /// The alarm ends then, because there may never be another call that clears it.
         let until: Instant
+
+        var alarm: Alarm { .addressRefused(CredentialID(app), failure) }
     }
 
     private struct State {
@@ -26,33 +29,21 @@ final class ShellAlarms: Sendable {
     }
 
     var all: [Alarm] {
-        let state = state.withLock { $0 }
-        let now = clock.now
-
-        let refusals = state.addressRefusals.filter { app, refusal in now < refusal.until && apps[app] != nil }
-        var alarms = refusals.sorted { $0.key < $1.key }.map { app, refusal in
-            Alarm.addressRefused(CredentialID(app), refusal.failure)
-        }
-        if let reloadAlarm = state.reloadAlarm {
-            alarms.append(reloadAlarm)
-        }
-        for role in CertificateRole.allCases {
-            alarms += state.certificateAlarms[role, default: []]
-        }
-        return alarms
+        let refusals = currentRefusals.sorted { $0.app < $1.app }
+        return refusals.map(\.alarm) + nodeAlarms
     }
 
-    /// The alarms that every heartbeat carries: those about the node, and of each kind about apps only the first.
+    /// The alarms that every heartbeat carries: those about the node, and only the first app's refusal.
     ///
-    /// Ten thousand apps may have the same alarm.
+    /// Ten thousand apps may have one.
     var forHeartbeat: [Alarm] {
-        var seenKinds: Set<Alarm.Kind> = []
-        return all.filter { $0.credentialID == nil || seenKinds.insert($0.kind).inserted }
+        guard let first = currentRefusals.min(by: { $0.app < $1.app }) else { return nodeAlarms }
+        return [first.alarm] + nodeAlarms
     }
 
     /// Raises an alarm for a day at most; nil clears it.
     func setAddressRefusal(_ failure: FetchFailure?, of app: AppID) {
-        let refusal = failure.map { AddressRefusal(failure: $0, until: clock.now + Schedule.day) }
+        let refusal = failure.map { AddressRefusal(app: app, failure: $0, until: clock.now + Schedule.day) }
         state.withLock { $0.addressRefusals[app] = refusal }
     }
 
@@ -63,5 +54,18 @@ final class ShellAlarms: Sendable {
 
     func setCertificateAlarms(_ alarms: [Alarm], for role: CertificateRole) {
         state.withLock { $0.certificateAlarms[role] = alarms }
+    }
+
+    private var currentRefusals: [AddressRefusal] {
+        let refusals = state.withLock { $0.addressRefusals }
+        let now = clock.now
+        return refusals.values.filter { now < $0.until && apps[$0.app] != nil }
+    }
+
+    private var nodeAlarms: [Alarm] {
+        let state = state.withLock { $0 }
+        let certificateAlarms = CertificateRole.allCases.flatMap { state.certificateAlarms[$0, default: []] }
+        guard let reloadAlarm = state.reloadAlarm else { return certificateAlarms }
+        return [reloadAlarm] + certificateAlarms
     }
 }

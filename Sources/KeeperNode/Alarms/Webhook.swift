@@ -30,15 +30,14 @@ struct Webhook {
 
     /// Posts one message, once.
     ///
-    /// No error shows any part of the URL, because it contains the robot's key.
+    /// No error shows the path or the query of the URL, because they contain the robot's key.
     func post(_ batch: AlarmFormatter.Batch) async throws(Message) {
         let response: CurlResponse
         do {
             response = try await CurlClient.shared.send(request(for: batch, at: .now), timeout: Self.timeout)
-        } catch let error as CurlError {
-            throw .webhookFailed(error: "\(error.cause)")
         } catch {
-            throw .webhookFailed(error: "URL")
+            // Neither a `CurlError` nor an `HTTPURL.Invalid` quotes more of a URL than its host and port.
+            throw .webhookFailed(error: "\(error)")
         }
 
         if let failure = failure(status: response.status, body: response.body) {
@@ -55,10 +54,11 @@ struct Webhook {
         switch settings.format {
         case .json:
             body = JSON.encode(formatter.document(of: batch))
-        case .wecom, .dingtalk:
+        case .wecom:
+            body = textMessage(of: batch)
+        case .dingtalk:
             url = signedForDingTalk(url, at: unixSeconds)
-            let text = JSON.quoted(formatter.text(of: batch))
-            body = Array(#"{"msgtype":"text","text":{"content":\#(text)}}"#.utf8)
+            body = textMessage(of: batch)
         case .feishu:
             let signature = feishuSignatureMembers(at: unixSeconds)
             let text = JSON.quoted(formatter.text(of: batch))
@@ -86,8 +86,14 @@ struct Webhook {
         }
 
         // Many programs repeat the HTTP status in `code`.
-        let successCodes = isProgram ? 0..<300 : 0..<1
-        return successCodes.contains(code) ? nil : "errcode \(code)"
+        let isSuccess = isProgram ? (0..<300).contains(code) : code == 0
+        return isSuccess ? nil : "errcode \(code)"
+    }
+
+    /// The body that the robots of both WeCom and DingTalk take.
+    private func textMessage(of batch: AlarmFormatter.Batch) -> [UInt8] {
+        let text = JSON.quoted(formatter.text(of: batch))
+        return Array(#"{"msgtype":"text","text":{"content":\#(text)}}"#.utf8)
     }
 
     /// DingTalk signs "milliseconds\nsecret" with the secret, and expects the signature in the query.

@@ -26,7 +26,8 @@ struct HistoryWriter: Sendable {
 
     /// Queues an entry and returns at once.
     func append(_ entry: HistoryEntry) {
-        let queue = entry.app == nil ? terms : rotations
+        let isAboutLease = entry.app == nil
+        let queue = isAboutLease ? terms : rotations
         queue.continuation.yield(entry)
     }
 

@@ -48,18 +48,21 @@ struct PeerClient: Sendable {
         timeout: Duration
     ) async throws(Message) -> PeerRequest.Reply {
         var theirTime = clock.now
-        var lastStatus = 0
 
         for _ in 1...Self.maxAttempts {
             let request = PeerRequest(question: question, recipient: node.incarnation, time: theirTime)
             let response = try await post(request, to: node, timeout: timeout)
-            lastStatus = response.status
 
-            guard let reply: PeerRequest.Reply = seal.open(response.text, for: request.replyPurpose) else { break }
+            guard let reply: PeerRequest.Reply = seal.open(response.text, for: request.replyPurpose) else {
+                let error =
+                    response.status == 200
+                    ? "the reply is not sealed with our cluster.secret" : "HTTP \(response.status)"
+                throw .forwardFailed(to: node, error: error)
+            }
             guard case .wrongTime(let correctTime) = reply else { return reply }
             theirTime = correctTime
         }
-        throw .forwardFailed(to: node, error: "HTTP \(lastStatus)")
+        throw .forwardFailed(to: node, error: "the node keeps rejecting the time of our request")
     }
 
     private func post(_ request: PeerRequest, to node: Member, timeout: Duration) async throws(Message) -> CurlResponse

@@ -6,6 +6,7 @@ import Synchronization
 
 /// Answers the requests of the cluster's other nodes; `PeerRequest` describes how they are protected.
 package final class PeerResponder: Sendable {
+    /// Every `PeerRequest.Question` goes here, not only a refresh.
     package static let path = "/internal/refresh"
     package static let maxRequestBytes = 2048
 

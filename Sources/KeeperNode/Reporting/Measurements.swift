@@ -13,7 +13,9 @@ package struct Measurements: Sendable {
     /// What came of a request to another node.
     package enum ForwardResult: String, CaseIterable, Sendable {
         case token
+        /// The node says why there is no token: a limit, an unknown app, or a call to WeChat that failed.
         case refused
+        /// The node did not answer, does not lead, or is too slow or too busy.
         case failed
     }
 
@@ -22,8 +24,8 @@ package struct Measurements: Sendable {
     /// The terms that this node has won, by how the previous one ended.
     package private(set) var terms = Tally<Notice.TermEnd>()
     package private(set) var lostLeases = 0
-    package private(set) var heartbeats = Histogram()
-    package private(set) var failedHeartbeats = 0
+    package private(set) var ticks = Histogram()
+    package private(set) var failedTicks = 0
     package private(set) var storeReplacements = 0
     /// The credentials that were written back after the store had lost them.
     package private(set) var restorations = 0
@@ -76,13 +78,13 @@ package struct Measurements: Sendable {
         }
     }
 
-    /// Counts a finished heartbeat, call to WeChat or request to another node, and ignores every other action.
+    /// Counts a finished tick, call to WeChat or request to another node, and ignores every other action.
     mutating func count(_ action: Action, answeredBy event: Event, after duration: Duration) {
         switch (action, event) {
         case (.send(.tick), .replied(_, let result)):
-            heartbeats.record(duration)
+            ticks.record(duration)
             if case .failure = result {
-                failedHeartbeats += 1
+                failedTicks += 1
             }
         case (.call(let call), .called(_, let outcome)):
             calls.record(duration)
@@ -129,8 +131,8 @@ extension Measurements.ForwardResult {
         self =
             switch answer {
             case .token: .token
-            case nil, .noLeader: .failed
-            default: .refused
+            case .tooSoon, .refused, .unreachable, .unknownApp: .refused
+            case nil, .noLeader, .timedOut, .tooManyWaiting: .failed
             }
     }
 }

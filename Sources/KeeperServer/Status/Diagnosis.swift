@@ -6,10 +6,10 @@ import KeeperMessages
 /// Alarms are divided among the nodes, so that the chat gets each of them once. The page has to show them all,
 /// whichever node answers, but leaves out what merely follows from something else.
 struct Diagnosis {
-    /// Something that is wrong, with all the apps that it affects.
+    /// Something that is wrong, with all the tokens and tickets that it affects.
     struct Finding {
         let message: Message
-        var apps: [CredentialID] = []
+        var credentialIDs: [CredentialID] = []
     }
 
     /// The other reasons not to be ready show as alarms about the store or the apps.
@@ -24,12 +24,12 @@ struct Diagnosis {
         let reasons = status.health.reasonsNotReady.filter(Self.reasonsOfTheNodeItself.contains)
         var findings = reasons.map { Finding(message: $0.message) }
 
-        let alarms = withoutConsequences(alarmsOfAllNodes())
-        findings += grouped(alarms)
+        let alarms = alarmsOfAllNodes().filter { $0.kind != .notReady }.withoutRepeatedCauses
+        findings += groupedFindings(about: alarms)
 
         let uncertain = status.credentials.filter { $0.state == .uncertain }
         if !uncertain.isEmpty {
-            findings.append(Finding(message: .inDoubt, apps: uncertain.map(\.id)))
+            findings.append(Finding(message: .inDoubt, credentialIDs: uncertain.map(\.id)))
         }
 
         // That a node cannot reach WeChat is worth saying only if no alarm gives a more exact cause.
@@ -51,34 +51,11 @@ struct Diagnosis {
         return alarms + snapshot.node.comparison.alarms
     }
 
-    private func withoutConsequences(_ alarms: [Alarm]) -> [Alarm] {
-        let idsWithoutToken = Set(alarms.filter { $0.kind == .noToken }.map(\.credentialID))
-        return alarms.filter { alarm in
-            switch alarm.kind {
-            case .notReady: false
-            // "No token" already says why the call failed.
-            case .failing, .stopped: !idsWithoutToken.contains(alarm.credentialID)
-            default: true
-            }
-        }
-    }
-
-    /// Makes one finding of the apps that have the same alarm, since ten thousand may have it at once.
-    private func grouped(_ alarms: [Alarm]) -> [Finding] {
+    private func groupedFindings(about alarms: [Alarm]) -> [Finding] {
         // A finding is worded after its first alarm, which should be the one with the least time left.
         let mostUrgentFirst = alarms.sorted { $0.timeLeftOrZero < $1.timeLeftOrZero }
-
-        var groups: [[Alarm]] = []
-        for alarm in mostUrgentFirst {
-            if let index = groups.firstIndex(where: { $0[0].canStand(for: alarm) }) {
-                groups[index].append(alarm)
-            } else {
-                groups.append([alarm])
-            }
-        }
-        return groups.map { group in
-            let representative = group[0].generalized(forManyApps: group.count > 1)
-            return Finding(message: representative.message, apps: group.compactMap(\.credentialID))
+        return AlarmGroup.groups(of: mostUrgentFirst).map { group in
+            Finding(message: group.representative.withoutDetailsOfTheCall.message, credentialIDs: group.credentialIDs)
         }
     }
 }
@@ -86,56 +63,15 @@ struct Diagnosis {
 extension Alarm {
     fileprivate var timeLeftOrZero: Duration { timeLeft ?? .zero }
 
-    /// Whether the alarm says why something fails.
-    fileprivate var namesItsCause: Bool {
-        switch self {
-        case .noToken(_, .some), .stopped, .failing, .storeUnreachable(.some), .reloadFailed: true
-        default: false
-        }
-    }
-
-    /// Whether both alarms are about apps, and the words of this one are true of the other too.
-    fileprivate func canStand(for other: Alarm) -> Bool {
-        guard let credentialID, credentialID.noun == other.credentialID?.noun else { return false }
-        guard failure?.signature == other.failure?.signature else { return false }
-
-        switch (self, other) {
-        case (.stopped, .failing), (.failing, .stopped):
-            return true
-        case (.addressRefused(_, let ours), .addressRefused(_, let theirs)):
-            return ours.weChatError?.node == theirs.weChatError?.node
-        default:
-            return kind == other.kind
-        }
-    }
-
-    /// The alarm without the details that belong to one call, or to one app of many.
-    fileprivate func generalized(forManyApps: Bool) -> Alarm {
-        guard let failure = failure?.generalized(forManyApps: forManyApps) else { return self }
-        return switch self {
-        case .noToken(let id, _): .noToken(id, failure)
-        case .stopped(let id, _): .stopped(id, failure)
-        case .failing(let id, _): .failing(id, failure)
-        case .addressRefused(let id, _): .addressRefused(id, failure)
-        default: self
-        }
-    }
-}
-
-extension FetchFailure {
-    fileprivate func generalized(forManyApps: Bool) -> FetchFailure {
-        switch reason {
-        case .refused(var error):
+    /// The alarm without WeChat's rid and libcurl's English, which would fill the headline; the history has both.
+    fileprivate var withoutDetailsOfTheCall: Alarm {
+        if var error = failure?.weChatError {
             error.requestID = nil
-            if forManyApps {
-                error.app = nil
-            }
-            return FetchFailure(refusedWith: error)
-        case .unreachable:
-            // The detail is libcurl's English, which would fill the headline. The history still has it.
-            return FetchFailure(.unreachable(detail: nil), contact: contact)
-        default:
-            return self
+            return replacingFailure(with: FetchFailure(refusedWith: error))
         }
+        if case .unreachable = failure?.reason {
+            return replacingFailure(with: FetchFailure(.unreachable(detail: nil)))
+        }
+        return self
     }
 }

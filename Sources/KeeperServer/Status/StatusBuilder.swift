@@ -69,7 +69,7 @@ struct StatusBuilder {
 
     private func concern(from finding: Diagnosis.Finding) -> StatusDocument.Concern {
         let message = finding.message
-        let shownIDs = Set(finding.apps.prefix(Self.maxAppsPerConcern))
+        let shownIDs = Set(finding.credentialIDs.prefix(Self.maxAppsPerConcern))
         return StatusDocument.Concern(
             code: message.code,
             level: message.severity == .critical ? .bad : .attention,
@@ -77,7 +77,7 @@ struct StatusBuilder {
             summary: message.text(in: language),
             advice: message.advice(in: language),
             apps: status.credentials.filter { shownIDs.contains($0.id) }.map(credential),
-            appCount: finding.apps.count
+            appCount: finding.credentialIDs.count
         )
     }
 

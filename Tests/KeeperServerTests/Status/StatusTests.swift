@@ -57,6 +57,17 @@ import Testing
         }
     }
 
+    @Test func `apps that were refused for different addresses are separate concerns`() async throws {
+        try await TestServer.with { node in
+            node.failFetch(of: "crm", losingToken: true, address: "203.0.113.1")
+            node.failFetch(of: "hr", losingToken: true, address: "203.0.113.2")
+
+            let concerns = try await node.status().concerns
+            #expect(concerns.map(\.appCount) == [1, 1])
+            #expect(concerns.last?.summary.contains("203.0.113.2") == true)
+        }
+    }
+
     @Test func `apps can be searched, sorted and paged`() async throws {
         let appsByQuery = [
             "search=WXk": ["wxK"],

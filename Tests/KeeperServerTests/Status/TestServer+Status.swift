@@ -10,9 +10,9 @@ extension TestServer {
     }
 
     /// Pretends that WeChat has refused the last fetch of a credential for this node's address.
-    func failFetch(of id: String, losingToken: Bool) {
+    func failFetch(of id: String, losingToken: Bool, address: String = "203.0.113.7") {
         var error = WeChatError(.addressRejected, errcode: 40_164, app: AppID(id))
-        error.address = Excerpt("203.0.113.7")
+        error.address = Excerpt(address)
         error.requestID = Excerpt(id)
         provider.changeCredential(id) { state in
             state.lastFailure = FetchFailure(refusedWith: error)

@@ -10,7 +10,7 @@ extension MetricsText {
         add("ready", "Whether callers should be sent to this node.", flag: health.isReady)
         add("leader", "Whether this node leads.", flag: health.role == .leader)
         add("epoch", "The current term.", health.epoch)
-        add("redis_reachable", "Whether Redis answered the last heartbeat.", flag: health.isStoreReachable)
+        add("redis_reachable", "Whether Redis answered the last tick.", flag: health.isStoreReachable)
         add("stale", "Whether this node cannot confirm that it is up to date.", flag: health.isStale)
         add("nodes", "Nodes seen in the last five seconds.", status.members.count { !$0.isMissing })
         add("apps", "Configured apps.", health.appCount)
@@ -62,17 +62,32 @@ extension MetricsText {
         }
     }
 
+    /// Alerts and dashboards depend on the metrics' names, so these differ from those of `Measurements`.
+    ///
+    /// In them a "renewal" is a tick, and a "refresh" is a caller's request if it is "asked", but otherwise a fetch.
     mutating func addCounters(of counts: Measurements) {
-        add("ticks_total", "Heartbeats sent to Redis.", counts.heartbeats.count)
-        add("renewals_failed_total", "Heartbeats that failed.", counts.failedHeartbeats)
+        add("ticks_total", "Ticks sent to the store; each renews or looks at the lease.", counts.ticks.count)
+        add("renewals_failed_total", "Ticks that failed; this does not count renewals of tokens.", counts.failedTicks)
         add("terms_total", "Terms won, by how the previous one ended.", by: "before", counts.terms.counts)
         add("lease_lapses_total", "Leases lost without being released.", counts.lostLeases)
         add("redis_replacements_total", "Times Redis was restarted, replaced or emptied.", counts.storeReplacements)
         add("restorations_total", "Credentials written back after Redis lost them.", counts.restorations)
 
-        add("refreshes_asked_total", "Refreshes that callers requested.", counts.refreshWaits.count)
-        add("refreshes_done_total", "New tokens and tickets fetched.", counts.fetches.total)
-        add("refreshes_failed_total", "Fetches that failed.", counts.failedFetches)
+        add(
+            "refreshes_asked_total",
+            "Reports and forced refreshes by this node's callers; most need no fetch.",
+            counts.refreshWaits.count
+        )
+        add(
+            "refreshes_done_total",
+            "New tokens and tickets fetched for any cause: the sum of rotations_total.",
+            counts.fetches.total
+        )
+        add(
+            "refreshes_failed_total",
+            "Fetches that failed, whether or not a caller asked for them.",
+            counts.failedFetches
+        )
         add("rotations_total", "New tokens and tickets, by why they were fetched.", by: "cause", counts.fetches.counts)
         add("unknown_calls_total", "Failed fetches that may have replaced a token.", counts.possibleRotations)
         add("stale_publications_total", "Tokens that arrived too late to be stored.", counts.storedLate)
@@ -85,13 +100,18 @@ extension MetricsText {
             and: "outcome",
             counts.callResults
         )
-        add("forward_requests_total", "Refreshes forwarded to the leader.", by: "outcome", counts.forwardResults.counts)
+        add(
+            "forward_requests_total",
+            "Requests for a credential sent to other nodes, usually the leader.",
+            by: "outcome",
+            counts.forwardResults.counts
+        )
     }
 
     mutating func addDurations(of counts: Measurements) {
-        add("lease_renewal_seconds", "Duration of heartbeats.", histogram: counts.heartbeats)
+        add("lease_renewal_seconds", "Duration of ticks, on leaders and followers alike.", histogram: counts.ticks)
         add("wechat_call_seconds", "Duration of calls to fetch or check a credential.", histogram: counts.calls)
-        add("forward_seconds", "Duration of requests to the leader.", histogram: counts.forwards)
+        add("forward_seconds", "Duration of requests for a credential to other nodes.", histogram: counts.forwards)
         add("refresh_wait_seconds", "Time that callers waited for a refresh.", histogram: counts.refreshWaits)
     }
 }
