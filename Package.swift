@@ -217,7 +217,7 @@ let package = Package(
         ),
         .testTarget(
             name: "KeeperCoreTests",
-            dependencies: ["Basics", "ClusterSimulation", "KeeperCore"],
+            dependencies: ["Basics", "ClusterSimulation", "KeeperCore", "TestSupport"],
             swiftSettings: settings
         ),
         .testTarget(

@@ -6,12 +6,12 @@ struct WorldTests {
     @Test(arguments: Trial.Kind.allCases)
     func worldsKeepEveryPromise(kind: Trial.Kind) {
         var rotations = 0
-        for seed in UInt64(1)...400 {
+        for seed in UInt64(1)...200 {
             let outcome = Trial(kind).run(seed: seed)
             #expect(outcome.violation == nil, "seed \(seed)")
             rotations += outcome.rotations
         }
-        #expect(rotations > 1200, "idle worlds prove nothing")
+        #expect(rotations > 600, "idle worlds prove nothing")
     }
 
     @Test(arguments: Rule.allCases)

@@ -1,3 +1,4 @@
+import TestSupport
 import Testing
 
 @testable import ClusterSimulation
@@ -9,13 +10,15 @@ struct OutageTests {
 
     // MARK: Who fetches
 
+    /// A whole day takes minutes without optimisation, so an ordinary run stops after three lifetimes of a token.
     @Test func forADayOnlyTheLastLeaderFetchesAndEveryNodeServes() {
+        let renewals = isLongRun ? 12.0 : 3.0
         let cluster = SimulatedCluster([.classic, .stable, .stableTicket, .wecom])
         let leader = cluster.startOutage()
         var gaps = 0
         var deadStableTokens = 0
         var deadWeComTime = 0.0
-        cluster.run(for: 86_400, every: 0.5) {
+        cluster.run(for: renewals * 7200, every: 0.5) {
             for id in [CredentialID.stable, .stableTicket, .wecom] {
                 gaps += cluster.running.count { $0.read(id) == nil }
             }
@@ -25,7 +28,7 @@ struct OutageTests {
 
         #expect(gaps == 0)
         #expect(deadStableTokens == 0)
-        #expect(deadWeComTime <= 12 * 2, "two seconds for each of twelve renewals")
+        #expect(deadWeComTime <= renewals * 2, "two seconds for each renewal")
         #expect(cluster.fetchers == [leader.name])
         #expect(cluster.rotations.isEmpty)
         #expect(cluster.isReady)
