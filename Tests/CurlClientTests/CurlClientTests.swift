@@ -55,6 +55,22 @@ struct CurlClientTests {
         }
     }
 
+    /// libcurl 7.88 drops a timer that is due less than a millisecond after another one has fired.
+    @Test(arguments: 290...300)
+    func `the deadline holds when the connect timeout ends just before it`(connectMilliseconds: Int) async throws {
+        try await SimulatorServer.run(apps: apps) { server in
+            server.arm(SimulatedFault(.hang))
+            var request = try makeRequest(to: server.url)
+            request.connectTimeout = .milliseconds(connectMilliseconds)
+
+            for _ in 0..<5 {
+                let deadline = ContinuousClock.now + .milliseconds(300)
+                await #expect(throws: CurlError.self) { try await client.send(request, before: deadline) }
+                try #require(.now - deadline < .seconds(30))
+            }
+        }
+    }
+
     @Test func `a request beyond the limit is refused until a stream is released`() async throws {
         try await SimulatorServer.run(apps: apps) { server in
             let client = CurlClient(limit: 1)

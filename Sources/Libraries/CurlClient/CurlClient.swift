@@ -168,7 +168,7 @@ package actor CurlClient {
 
     /// Lets libcurl move bytes, and resumes the tasks that can go on.
     ///
-    /// - Returns: When the next idle timeout is due. We watch those ourselves, because libcurl's are coarse.
+    /// - Returns: When the next timeout is due. We watch those ourselves, because libcurl's are coarse and can get lost.
     private func performRound() -> ContinuousClock.Instant? {
         thread.moveBytes()
 
@@ -183,6 +183,6 @@ package actor CurlClient {
         for transfer in inFlight.values.filter({ $0.hasEnded }) {
             inFlight[transfer.id] = nil
         }
-        return inFlight.values.lazy.compactMap { $0.idleDeadline }.min()
+        return inFlight.values.lazy.map { $0.nextCheck }.min()
     }
 }

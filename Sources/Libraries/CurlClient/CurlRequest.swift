@@ -33,6 +33,12 @@ package struct CurlRequest: Sendable, CustomStringConvertible, CustomReflectable
     package var connectTimeout = Duration.seconds(5)
     /// The request fails if the server neither takes nor sends a byte for this long, unless it is waiting for us.
     package var idleTimeout: Duration?
+    /// Whether a response without a length is complete as soon as it forms one small JSON object, if it arrives while
+    /// the request's body is still being sent.
+    ///
+    /// libcurl does not report the end of a chunked response while it is sending. Set this for a server that refuses
+    /// an upload with such an object and then stops reading.
+    package var endsAtEarlyJSON = false
 
     package init(
         _ url: HTTPURL,

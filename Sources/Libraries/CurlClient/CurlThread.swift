@@ -70,7 +70,8 @@ import Synchronization
             runJobs()
             let nextRound = performRound()
             // These are the tasks that the round has resumed. If one of them adds or unpauses a transfer, libcurl cuts
-            // the sleep short by itself.
+            // the sleep short by itself, and the next round works out a new deadline. Otherwise they can only end a
+            // transfer, which makes no deadline earlier.
             runJobs()
             sleep(until: nextRound)
         }
@@ -96,7 +97,8 @@ import Synchronization
         }
         guard maySleep else { return }
 
-        let timeout = deadline.map { ($0 - .now).atLeastZero } ?? Self.maxSleep
+        let timeLeft = deadline.map { ($0 - .now).atLeastZero } ?? Self.maxSleep
+        let timeout = min(timeLeft, Self.maxSleep)
         let roundedUpMilliseconds = CInt(clamping: timeout.milliseconds + 1)
         if unsafe curl_multi_poll(multi, nil, 0, roundedUpMilliseconds, nil) != CURLM_OK {
             // Do not spin while `poll` fails.

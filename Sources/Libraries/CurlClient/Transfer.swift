@@ -24,6 +24,11 @@ final class Transfer: @unchecked Sendable {
         let continuation: CheckedContinuation<Void, Never>
     }
 
+    /// How long after the deadline we end a transfer that libcurl has not ended.
+    ///
+    /// libcurl comes first, because its error says in which step the time ran out.
+    private static let deadlineGrace = Duration.milliseconds(100)
+
     private let handle: EasyHandle
     private let thread: CurlThread
     private let request: CurlRequest
@@ -62,6 +67,8 @@ final class Transfer: @unchecked Sendable {
     private var bufferLimit = CurlStream.chunkSize
     /// How many bytes of the body have yet to arrive, if that is known.
     private var bytesToCome: Int?
+    /// Whether the body so far is what `CurlRequest.endsAtEarlyJSON` describes.
+    private var hasEarlyJSON = false
 
     init(_ request: CurlRequest, deadline: ContinuousClock.Instant, on thread: CurlThread) throws(CurlError) {
         self.handle = try EasyHandle()
@@ -74,8 +81,20 @@ final class Transfer: @unchecked Sendable {
 
     var id: EasyHandle.ID { handle.id }
 
+    /// When `roundEnded` must be called at the latest, even if libcurl has nothing to do.
+    var nextCheck: ContinuousClock.Instant {
+        guard let idleDeadline else { return hardDeadline }
+        return min(idleDeadline, hardDeadline)
+    }
+
+    /// When we end the transfer ourselves, because libcurl's timer can get lost.
+    ///
+    /// Version 7.88 drops a timer that is due less than a millisecond after another one has fired. If the server is
+    /// silent, nothing else would wake the thread.
+    private var hardDeadline: ContinuousClock.Instant { deadline + Self.deadlineGrace }
+
     /// When the idle timeout ends the request unless bytes move; nil while it is not the server that keeps us waiting.
-    var idleDeadline: ContinuousClock.Instant? {
+    private var idleDeadline: ContinuousClock.Instant? {
         let isWaitingForServer = wasSent && !isPaused && !hasEnded
         guard isWaitingForServer, let timeout = request.idleTimeout else { return nil }
         return lastProgress + timeout
@@ -83,6 +102,11 @@ final class Transfer: @unchecked Sendable {
 
     private var isBufferFull: Bool { response.body.count >= bufferLimit }
     private var isSending: Bool { expectsMoreBody || !unsent.isEmpty }
+
+    private var hasWholeBody: Bool {
+        guard let bytesToCome else { return hasEarlyJSON }
+        return bytesToCome <= 0
+    }
 
     // MARK: What the task does
 
@@ -155,8 +179,8 @@ final class Transfer: @unchecked Sendable {
 
     /// Does what must not be done inside a callback: ends the transfer if it is over, and resumes the waiting task.
     func roundEnded(at now: ContinuousClock.Instant) {
-        // Only small requests care about leaving late, and those have left once libcurl has taken the body and
-        // returned.
+        // A body that fits into one write has left once libcurl has taken it and returned. Of a longer one, the last
+        // part may still be in libcurl's buffer, so `mayHaveLeftLate` is only good for short requests.
         if wasSent, unsent.isEmpty, now < deadline {
             hasLeftInTime = true
         }
@@ -171,8 +195,12 @@ final class Transfer: @unchecked Sendable {
         }
 
         // A server that refuses an upload may answer early and stop reading, and libcurl would go on trying to send.
-        if let bytesToCome, bytesToCome <= 0, isSending {
+        if hasWholeBody, isSending {
             finish(CURLE_OK)
+        }
+
+        if now >= hardDeadline {
+            finish(CURLE_OPERATION_TIMEDOUT)
         }
 
         if let waiter, hasReached(waiter.milestone) {
@@ -272,8 +300,8 @@ final class Transfer: @unchecked Sendable {
 extension Transfer {
     /// A data callback makes libcurl fail the transfer by taking fewer bytes than it was given.
     private static let abort = 0
-    /// The JSON object with which a server refuses an upload is shorter than this, in bytes.
-    private static let maxRefusalSize = 1024
+    /// An object that counts for `CurlRequest.endsAtEarlyJSON` is shorter than this, in bytes.
+    private static let maxEarlyJSONSize = 1024
 
     /// Runs between connecting and sending, which is the last moment at which "not sent" is certain.
     ///
@@ -348,15 +376,17 @@ extension Transfer {
         }
         // SAFETY: The bytes are copied, and any memory may be read as `UInt8`.
         unsafe response.body.append(contentsOf: bytes.assumingMemoryBound(to: UInt8.self))
-        bytesToCome? &-= bytes.count
 
-        // While it is sending, libcurl does not report the end of a chunked response. But a server that answers so
-        // early is refusing the upload, and its refusal is complete when it forms one small JSON object.
-        let mayBeRefusal = bytesToCome == nil && isSending && response.body.count < Self.maxRefusalSize
-        if mayBeRefusal, JSON.Object(response.body) != nil {
-            bytesToCome = 0
+        if let expectedCount = bytesToCome {
+            bytesToCome = expectedCount - bytes.count
+        } else if request.endsAtEarlyJSON, isSending, isBodySmallJSONObject {
+            hasEarlyJSON = true
         }
         return bytes.count
+    }
+
+    private var isBodySmallJSONObject: Bool {
+        response.body.count < Self.maxEarlyJSONSize && JSON.Object(response.body) != nil
     }
 
     /// Makes libcurl call the methods above.

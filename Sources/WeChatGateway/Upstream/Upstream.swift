@@ -71,6 +71,7 @@ final class Upstream: Sendable {
             var request = call.request(to: server, token: token, body: firstChunk)
             request.remainder = upload.remainder
             request.idleTimeout = timeout
+            request.endsAtEarlyJSON = true
             return request
         } finish: { stream throws(CurlError) in
             while upload.remainder != .nothing {

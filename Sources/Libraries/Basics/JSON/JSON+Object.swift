@@ -17,7 +17,7 @@ extension JSON {
 
         /// Reads an object, or returns nil if the bytes are not one.
         ///
-        /// What follows the first `limit` members is ignored.
+        /// What follows the first `limit` members is not read, so an object that long may be cut off or malformed there.
         package init?(_ bytes: some Sequence<UInt8>, limit: Int = 32) {
             var scanner = JSONScanner(Array(bytes))
             guard scanner.skip("{") else { return nil }
