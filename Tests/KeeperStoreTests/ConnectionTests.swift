@@ -64,6 +64,22 @@ extension StoreTests {
             }
         }
 
+        @Test func deniedSubscriptionIsLoggedAgainWhenItComesBack() async throws {
+            let log = LogBook()
+            let withoutSubscribe = ["--user", "default", "on", "nopass", "~*", "&*", "+@all", "-subscribe"]
+
+            try await withRedis(withoutSubscribe, log: log) { store, server in
+                try await eventually("the first warning") { log.lines.count { $0.contains("SUBSCRIBE") } == 1 }
+                try await server.send(line: "ACL SETUSER default +subscribe")
+                try #require(await store.nextHint())
+
+                try await server.send(line: "ACL SETUSER default -subscribe")
+                try await server.send("CLIENT", "KILL", "TYPE", "pubsub")
+
+                try await eventually("the second warning") { log.lines.count { $0.contains("SUBSCRIBE") } == 2 }
+            }
+        }
+
         @Test func nameIsFollowedOnlyWhenItDropsOurAddress() async throws {
             try await Sandbox.with { sandbox in
                 let oldServer = try await RedisServer(in: sandbox)

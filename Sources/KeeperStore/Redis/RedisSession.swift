@@ -84,7 +84,11 @@ final class RedisSession: Sendable {
         guard let replicaWait else { return true }
 
         do {
-            return try await replicaWait.isReplicated(scripts.confirm(begin), before: deadline)
+            let isReplicated = try await replicaWait.isReplicated(scripts.confirm(begin), before: deadline)
+            if isReplicated {
+                logger.log(nil, on: .replication)
+            }
+            return isReplicated
         } catch {
             if let refusal = StoreError(error).refusal {
                 logger.log(refusal.message, on: .replication)

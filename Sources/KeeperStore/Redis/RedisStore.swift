@@ -133,6 +133,7 @@ package final class RedisStore: Store {
         repeat {
             do {
                 try await session.subscribeToHints { [hintContinuation] in hintContinuation.yield() }
+                logger.log(nil, on: .subscription)
             } catch {
                 // Any other error also hits the node's ticks, and is reported there.
                 if error.isDenial {

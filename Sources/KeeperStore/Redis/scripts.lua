@@ -1,9 +1,10 @@
 -- Everything that wxkeeper does to its keys in Redis. ARGV[1] names the script to run.
 --
--- KeeperCore/MemoryStore.swift does the same in Swift. What this file adds is distrust: anyone may have written to
+-- KeeperCore's MemoryStore does the same in Swift. What this file adds is distrust: anyone may have written to
 -- these keys. Replies and comparisons use the same readers, so a node can always overwrite what it was shown.
 --
 -- Scripts/Scripts.swift makes the arguments, and Scripts/ScriptReply.swift reads the replies, both by position.
+-- Errors/UsedCommands.swift searches this text for the commands, so write each name in single quotes, in its call.
 
 local leaseKey, nodesKey, changesKey = KEYS[1], KEYS[2], KEYS[3]
 local ownKey = KEYS[4] -- The record or list that the script is about; a tick has any number of records here.
@@ -19,15 +20,17 @@ local MAX_NODES = 256
 local MAX_CHANGES = 200000
 local MAX_NAME_BYTES = 256
 local MAX_MEMBER_BYTES = 8192
-local MAX_ENTRY_BYTES = 6000
+local MAX_ENTRY_BYTES = 6000 -- HistoryList.maxEntryBytes, sealed and in base64, with room to spare.
 local MAX_FIELD_BYTES = 32768
 
 -- Reading with distrust ----------------------------------------------------------------------------------------------
 
 -- A whole number within bounds; anything else is zero.
 local function integer(text, min, max)
-  local number = #text <= 17 and text:match('^%-?%d+$') and tonumber(text)
-  return number and number >= min and number <= max and number or 0
+  if #text > 17 or not text:match('^%-?%d+$') then return 0 end
+  local number = tonumber(text)
+  if not number or number < min or number > max then return 0 end
+  return number
 end
 
 -- An epoch, beat or version. The bound rises with the clock, so a forged value always leaves room for the next one.
@@ -138,22 +141,23 @@ local function newestChange()
   return position(newest[2])
 end
 
--- The apps that changed after a position, and the next cursor.
+-- The ids of the credentials that changed after a position, and the next cursor.
 local function readChanges(after, pageSize)
-  local apps, cursor = {}, newestChange()
-  if after == '' then return apps, cursor end
+  local ids, cursor = {}, newestChange()
+  if after == '' then return ids, cursor end
   local page = redis.call('ZRANGEBYSCORE', changesKey, '(' .. after, '+inf', 'WITHSCORES', 'LIMIT', 0, pageSize)
   for index = 1, #page, 2 do
-    local app = page[index]
-    if #app <= MAX_NAME_BYTES then table.insert(apps, app) else redis.call('ZREM', changesKey, app) end
+    local id = page[index]
+    if #id <= MAX_NAME_BYTES then table.insert(ids, id) else redis.call('ZREM', changesKey, id) end
     cursor = position(page[index + 1])
   end
-  return apps, cursor
+  return ids, cursor
 end
 
 -- Records ------------------------------------------------------------------------------------------------------------
 
--- The field `trouble` holds the sealed failure of the last call.
+-- The field `token` holds the sealed credential, and `trouble` the sealed failure of the last call.
+-- Nothing deletes a record, not even when its app is removed from the configuration.
 local function readRecord(key)
   local record = readHash(key, { 'version', 'token', 'trouble', 'call', 'window', 'doubt' })
   if not record then return nil end
@@ -169,11 +173,11 @@ local function recordReply(key)
   return { record.version, record.token, record.trouble, record.call, record.window, record.doubt }
 end
 
--- Writes these fields of the app's record, and tells the other nodes.
-local function update(app, fields)
+-- Writes these fields of the credential's record, and tells the other nodes.
+local function update(credentialID, fields)
   writeHash(ownKey, fields)
   -- Positions follow the clock, so that they keep rising after Redis was emptied.
-  redis.call('ZADD', changesKey, digits(math.max(now * 1000, newestChange() + 1)), app)
+  redis.call('ZADD', changesKey, digits(math.max(now * 1000, newestChange() + 1)), credentialID)
   hint()
 end
 
@@ -182,7 +186,7 @@ end
 local scripts = {}
 
 function scripts.tick(incarnation, node, address, sealedHolder, sealedMember, isLeaving, takesReleased,
-                      expiredEpoch, expiredBeat, highestEpoch, after, pageSize)
+                      expiredEpoch, expiredBeat, highestEpoch, cursor, pageSize)
   local me = { holder = incarnation, node = node, address = address, member = sealedHolder }
   local lease =
     renewOrTakeLease(me, takesReleased == '1', tonumber(expiredEpoch), tonumber(expiredBeat), counter(highestEpoch))
@@ -192,10 +196,10 @@ function scripts.tick(incarnation, node, address, sealedHolder, sealedMember, is
   else
     redis.call('HSET', nodesKey, node, digits(now) .. ' ' .. sealedMember)
   end
-  local changes, cursor = readChanges(after, pageSize)
+  local changes, nextCursor = readChanges(cursor, pageSize)
   local records = {}
   for index = 4, #KEYS do table.insert(records, recordReply(KEYS[index])) end
-  return { lease.epoch, lease.beat, lease.holder, lease.member, nodes, changes, cursor, records }
+  return { lease.epoch, lease.beat, lease.holder, lease.member, nodes, changes, nextCursor, records }
 end
 
 function scripts.release(node)
@@ -207,46 +211,50 @@ function scripts.release(node)
   return false
 end
 
--- seenVersion is '' if the sender saw no record.
-function scripts.begin(app, call, window, seenVersion, seenCall, incarnation, epoch, isInDoubt)
+-- expectedVersion is '' if the sender saw no record.
+function scripts.begin(credentialID, callID, window, expectedVersion, expectedCall, holder, epoch, isInDoubt)
   local lease, record = readLease(), readRecord(ownKey)
-  local isHolder = lease.holder == incarnation and lease.epoch == tonumber(epoch)
-  local isAsSeen = seenVersion == ''
-  if record then isAsSeen = record.version == tonumber(seenVersion) and record.call == tonumber(seenCall) end
-  if isHolder and isAsSeen then
-    local fields = { call = call, window = window }
+  local isHolder = lease.holder == holder and lease.epoch == tonumber(epoch)
+  local isAsExpected = expectedVersion == ''
+  if record then
+    isAsExpected = record.version == tonumber(expectedVersion) and record.call == tonumber(expectedCall)
+  end
+  if isHolder and isAsExpected then
+    local fields = { call = callID, window = window }
     if isInDoubt == '1' then fields.doubt = 1 end
-    update(app, fields)
+    update(credentialID, fields)
   end
   return recordReply(ownKey)
 end
 
-function scripts.store(app, call, version, token, fingerprint)
+function scripts.store(credentialID, callID, version, credential, fingerprint)
   local record = readRecord(ownKey)
   -- Rule 5: store only under the open call.
-  if record and record.call == tonumber(call) then
-    update(app, {
-      version = version, token = token, fingerprint = fingerprint, trouble = '', call = 0, window = 0, doubt = 0,
+  if record and record.call == tonumber(callID) then
+    update(credentialID, {
+      version = version, token = credential, fingerprint = fingerprint,
+      trouble = '', call = 0, window = 0, doubt = 0,
     })
   elseif record and record.version ~= tonumber(version) then -- The same version is a retry after a lost reply.
-    update(app, { doubt = 1 })
+    update(credentialID, { doubt = 1 })
   end
   return recordReply(ownKey)
 end
 
-function scripts.finish(app, call)
+function scripts.finish(credentialID, callID)
   local record = readRecord(ownKey)
-  if record and record.call == tonumber(call) then update(app, { call = 0, window = 0 }) end
+  if record and record.call == tonumber(callID) then update(credentialID, { call = 0, window = 0 }) end
   return recordReply(ownKey)
 end
 
-function scripts.put(app, version, token, fingerprint, failure, seenVersion, placeholder, window, isInDoubt)
+function scripts.put(credentialID, version, credential, fingerprint, lastFailure, expectedVersion,
+                     placeholderID, window, isInDoubt)
   local record = readRecord(ownKey)
-  if (record and record.version or 0) == tonumber(seenVersion) then
-    local fields = { version = version, token = token, fingerprint = fingerprint, trouble = failure }
-    if not record then fields.call, fields.window = placeholder, window end
+  if (record and record.version or 0) == tonumber(expectedVersion) then
+    local fields = { version = version, token = credential, fingerprint = fingerprint, trouble = lastFailure }
+    if not record then fields.call, fields.window = placeholderID, window end
     if isInDoubt == '1' then fields.doubt = 1 end
-    update(app, fields)
+    update(credentialID, fields)
   end
   return recordReply(ownKey)
 end
@@ -254,10 +262,10 @@ end
 -- Outside the protocol -----------------------------------------------------------------------------------------------
 
 -- Writes an open call once more, because WAIT only covers the writes of its own connection.
-function scripts.confirm(call)
+function scripts.confirm(callID)
   local record = readRecord(ownKey)
-  if not record or record.call ~= tonumber(call) then return 0 end
-  writeHash(ownKey, { call = call })
+  if not record or record.call ~= tonumber(callID) then return 0 end
+  writeHash(ownKey, { call = callID })
   return 1
 end
 

@@ -3,13 +3,15 @@ package import Certificates
 
 /// Why a command has no result.
 package indirect enum RedisError: Error, Equatable, Sendable {
-    // MARK: The command was sent
+    // MARK: The command may have been sent
 
     /// Redis answered with an error. Its text counts as a secret, because it may quote a password or other arguments.
     case errorReply(Secret)
     /// The reply is valid RESP, but not what the command should have returned.
     case unexpectedReply
     /// No reply came before the deadline or the end of the connection. The command may have run, or may still run.
+    ///
+    /// This is also the error of a command that was never written, because its time was up or the queue was full.
     case timedOut
 
     // MARK: There is no connection

@@ -4,7 +4,9 @@ package import Certificates
 package enum RedisRoute: Sendable, CustomStringConvertible {
     /// One server, or whatever answers behind one address.
     case address(RedisEndpoint)
-    /// The master that the sentinels name. `server` says how to log in there; its host and port are ignored.
+    /// The master that the sentinels name. `server` says how to log in there.
+    ///
+    /// Nothing connects to the host and port of `server`. But `endpoints` lists them, so repeat a sentinel's there.
     case sentinel(master: String, sentinels: [RedisEndpoint], server: RedisEndpoint)
 
     /// The server, followed by any sentinels.

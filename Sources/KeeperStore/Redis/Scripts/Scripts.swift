@@ -6,7 +6,8 @@ import Synchronization
 
 /// The Swift side of `scripts.lua`: it seals the arguments of the scripts, and opens their results.
 ///
-/// Each list of arguments has the order of the parameters of the Lua function of the same name.
+/// Each list of arguments has the order of the parameters of the Lua function of the same name. In the longer
+/// lists, a comment names the parameter at each position.
 final class Scripts: Sendable {
     /// A node's description, sealed for each of the two places where a tick writes it.
     private struct SealedMember {
@@ -52,54 +53,55 @@ final class Scripts: Sendable {
     private func arguments(of tick: Tick) -> [String] {
         let sealed = sealed(tick.member)
         return [
-            number(tick.member.incarnation),
-            tick.member.name.rawValue,
-            tick.member.address,
-            sealed.forLease,
-            sealed.forNodeList,
-            flag(tick.isLeaving),
-            flag(tick.takesReleased),
-            number(tick.expired?.epoch),
-            number(tick.expired?.beat),
-            number(tick.highestEpoch),
-            number(tick.cursor),
-            number(Tick.pageSize),
+            number(tick.member.incarnation),  // incarnation
+            tick.member.name.rawValue,  // node
+            tick.member.address,  // address
+            sealed.forLease,  // sealedHolder
+            sealed.forNodeList,  // sealedMember
+            flag(tick.isLeaving),  // isLeaving
+            flag(tick.takesReleased),  // takesReleased
+            number(tick.expired?.epoch),  // expiredEpoch
+            number(tick.expired?.beat),  // expiredBeat
+            number(tick.highestEpoch),  // highestEpoch
+            number(tick.cursor),  // cursor
+            number(Tick.pageSize),  // pageSize
         ]
     }
 
     private func arguments(of begin: StoreCommand.Begin) -> [String] {
         [
-            number(begin.call.id),
-            number(begin.call.window.milliseconds),
-            number(begin.expected?.version),
-            number(begin.expected?.call ?? 0),
-            number(begin.holder),
-            number(begin.epoch),
-            flag(begin.isInDoubt),
+            number(begin.call.id),  // callID
+            number(begin.call.window.milliseconds),  // window
+            number(begin.expected?.version),  // expectedVersion
+            number(begin.expected?.call ?? 0),  // expectedCall
+            number(begin.holder),  // holder
+            number(begin.epoch),  // epoch
+            flag(begin.isInDoubt),  // isInDoubt
         ]
     }
 
     private func arguments(of store: StoreCommand.Store) -> [String] {
         let version = Record.version(holding: store.credential)
+        let purpose = Purpose.credential(store.credentialID, version: version)
         return [
-            number(store.callID),
-            number(version),
-            seal.seal(store.credential, for: Purpose.credential(store.credentialID, version: version)),
-            store.credential.fingerprint.rawValue,
+            number(store.callID),  // callID
+            number(version),  // version
+            seal.seal(store.credential, for: purpose),  // credential
+            store.credential.fingerprint.rawValue,  // fingerprint
         ]
     }
 
     private func arguments(of put: StoreCommand.Put) -> [String] {
         let version = Record.version(holding: put.credential)
         return [
-            number(version),
-            seal.seal(put.credential, for: Purpose.credential(put.credentialID, version: version)),
-            put.credential?.fingerprint.rawValue ?? "",
-            seal.seal(put.lastFailure, for: Purpose.failure(put.credentialID, version: version)),
-            number(put.expectedVersion),
-            number(put.placeholder.id),
-            number(put.placeholder.window.milliseconds),
-            flag(put.isInDoubt),
+            number(version),  // version
+            seal.seal(put.credential, for: Purpose.credential(put.credentialID, version: version)),  // credential
+            put.credential?.fingerprint.rawValue ?? "",  // fingerprint
+            seal.seal(put.lastFailure, for: Purpose.failure(put.credentialID, version: version)),  // lastFailure
+            number(put.expectedVersion),  // expectedVersion
+            number(put.placeholder.id),  // placeholderID
+            number(put.placeholder.window.milliseconds),  // window
+            flag(put.isInDoubt),  // isInDoubt
         ]
     }
 

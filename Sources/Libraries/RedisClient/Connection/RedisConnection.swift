@@ -17,6 +17,7 @@ import Threads
 
     private let handler: NIOLoopBound<RedisChannelHandler>
     private var isRetired = false
+    private var isSubscribed = false
 
     init(to endpoint: RedisEndpoint, at ipAddress: String, handler: NIOLoopBound<RedisChannelHandler>) {
         self.endpoint = endpoint
@@ -58,10 +59,11 @@ import Threads
     /// `onMessage` is called for each message, without its content. It is also called when the subscription begins,
     /// because messages may have been missed until then.
     package func subscribe(to channel: String, onMessage: @escaping @Sendable () -> Void) async throws(RedisError) {
-        let isNew = handler.value.onMessage == nil
         handler.value.onMessage = onMessage
         try await send(["SUBSCRIBE", channel])
-        if isNew {
+
+        if !isSubscribed {
+            isSubscribed = true
             onMessage()
         }
     }
