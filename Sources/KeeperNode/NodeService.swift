@@ -41,8 +41,7 @@ package final class NodeService: Sendable {
     private let unstartedLoop: Mutex<NodeLoop?>
 
     /// Prepares a node; nothing happens until `run`.
-    /// - Throws: If an address of WeChat is not a URL.
-    package init(_ configuration: Configuration, store: any Store, secret: Secret, logger: Logger) throws {
+    package init(_ configuration: Configuration, store: any Store, secret: Secret, logger: Logger) {
         let secret = ClusterSecret(secret, cluster: configuration.clusterName)
         self.secret = secret
         self.store = store
@@ -69,7 +68,7 @@ package final class NodeService: Sendable {
 
         let performer = ActionPerformer(
             store: store,
-            weChat: WeChatAPI(try WeChatRoute(configuration)),
+            weChat: WeChatAPI(WeChatRoute(configuration)),
             peers: peers,
             apps: apps,
             secret: secret,
@@ -165,7 +164,7 @@ package final class NodeService: Sendable {
         let me = Member(
             name: configuration.node.id,
             incarnation: .random(in: 1 ... .max),
-            address: configuration.node.advertise
+            address: configuration.node.advertise.text
         )
         return Node(me: me, apps: configuration.apps, schedule: configuration.schedule, seed: .random(in: 0 ... .max)) {
             secret.fingerprint(of: $0)

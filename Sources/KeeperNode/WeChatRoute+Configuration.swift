@@ -1,15 +1,14 @@
-import Basics
 package import KeeperConfiguration
 package import WeChatAPI
 
 extension WeChatRoute {
     /// The route that the `wechat` section describes.
-    package convenience init(_ configuration: Configuration) throws {
+    package convenience init(_ configuration: Configuration) {
         let wechat = configuration.wechat
-        try self.init(
-            base: HTTPURL(wechat.baseURL),
-            wecom: HTTPURL(wechat.wecomURL),
-            fallbacks: wechat.fallbackURLs.map { try HTTPURL($0) },
+        self.init(
+            base: wechat.baseURL,
+            wecom: wechat.wecomURL,
+            fallbacks: wechat.fallbackURLs,
             proxy: wechat.proxy,
             caFile: wechat.ca,
             node: configuration.node.id

@@ -1,5 +1,5 @@
 package import Basics
-import Certificates
+package import Certificates
 import Glibc
 import Hummingbird
 import HummingbirdCore
@@ -39,7 +39,7 @@ package final class KeeperServer: Sendable {
     private let connectionSettings: ExchangeHandler.Settings
     private let logger: Logger
 
-    /// Prepares a server; throws if an address of WeChat is not a URL, or if NIOSSL refuses the certificate.
+    /// Prepares a server; throws if NIOSSL refuses the certificate.
     /// - Parameter formerSecret: what this node had as a single node; passes signed with it work until they expire.
     package init(
         _ configuration: Configuration,
@@ -62,7 +62,7 @@ package final class KeeperServer: Sendable {
         let callers = Callers(passes: passes, reservedPrefixes: Routes.reservedPrefixes)
         gatekeeper = Gatekeeper(limiter: limiter)
         gateway = Gateway(
-            route: try WeChatRoute(configuration),
+            route: WeChatRoute(configuration),
             timeout: configuration.wechat.gatewayTimeout,
             tokens: tokens,
             callers: callers,
@@ -99,14 +99,15 @@ package final class KeeperServer: Sendable {
         )
     }
 
-    /// Takes clients and apps from the next request on, and the certificate from the next connection on.
-    ///
-    /// Turning TLS on or off needs a restart.
+    /// Takes clients and apps from the next request on.
     package func reload(_ configuration: Configuration) {
-        if let identity = configuration.node.tls {
-            tls?.renew(identity)
-        }
         directory.reload(configuration)
+    }
+
+    /// Shows this certificate from the next connection on; a server that was made without TLS stays without it.
+    /// - Throws: If NIOSSL refuses the certificate; the previous one then stays in use.
+    package func renewTLS(_ identity: TLSIdentity) throws {
+        try tls?.renew(identity)
     }
 
     /// Serves until it is canceled or shut down gracefully, which finishes the requests in progress.

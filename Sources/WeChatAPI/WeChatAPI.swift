@@ -7,9 +7,10 @@ package import KeeperCore
 /// Each call is sent at most once, on a new connection, from a thread that no other traffic shares. No outcome contains
 /// a secret. The core decides when to try again.
 package struct WeChatAPI: Sendable {
+    /// The longest token or ticket that is accepted; WeChat documents 512 bytes, and may make them longer.
+    package static let maxCredentialBytes = 8192
+
     private static let maxResponseBytes = 256 << 10
-    /// WeChat documents tokens of 512 bytes, and may make them longer.
-    private static let validCredentialBytes = 1...8192
     /// WeChat documents two hours, and may raise that.
     private static let validLifeSeconds = 1...(30 * 86_400)
 
@@ -52,8 +53,7 @@ package struct WeChatAPI: Sendable {
         if reply.refusesToken { return .dead(errcode: reply.errcode) }
 
         let refusal = reply.refusal(for: app, token: token)
-        let isBusy = refusal.reaction == .backOff
-        if isBusy || reply.refusesAddress {
+        if reply.isBusy || reply.refusesAddress {
             // WeChat has nothing against the question itself, so another moment or another node may get an answer.
             return .inconclusive(refusal.failure)
         }
@@ -134,7 +134,7 @@ package struct WeChatAPI: Sendable {
 
     /// Callers paste a credential into URLs and shell commands, so it must have no space or control character.
     private static func isUsable(_ credential: String) -> Bool {
-        validCredentialBytes.contains(credential.utf8.count) && credential.utf8.allSatisfy(\.isVisible)
+        (1...maxCredentialBytes).contains(credential.utf8.count) && credential.utf8.allSatisfy(\.isVisible)
     }
 
     /// The failure does not quote the body, which may hold a credential or echo our secret.

@@ -41,6 +41,9 @@ package struct WeChatReply {
     /// Whether our IP address is missing from the account's allow-list.
     package var refusesAddress: Bool { ErrorTable.entry(for: errcode, isWeCom: false).kind.rejectsAddress }
 
+    /// Whether WeChat has a passing fault of its own.
+    var isBusy: Bool { ErrorTable.entry(for: errcode, isWeCom: false).kind == .busy }
+
     /// Explains the errcode of a call that was made with `token`, or with the app's secret if that is nil.
     ///
     /// The result is safe to log and to send as an alarm: it has neither the token nor the secret.

@@ -6,7 +6,7 @@ import Synchronization
 /// The way to WeChat and WeCom: their domains, the proxy, and which domain to try first.
 package final class WeChatRoute: Sendable {
     /// Whose servers a call goes to.
-    package enum Destination: Equatable, Sendable {
+    package enum Destination: Hashable, Sendable {
         case weChat
         case weCom
         /// An app's `base-url`, such as a private WeCom.
@@ -135,7 +135,7 @@ package final class WeChatRoute: Sendable {
         }
     }
 
-    /// Makes later calls start with the domain after `server`.
+    /// Makes later calls start with the domain after `server`, until that one fails in turn.
     ///
     /// It does nothing unless `server` is the preferred domain, so calls that fail together move on by only one.
     private func avoid(_ server: HTTPURL) {

@@ -61,8 +61,8 @@ struct KeylessCalls: Sendable {
         return !isProxied && !request.mayBeCrossSite
     }
 
-    private func url(of call: Call, at server: WeChatPath.Server, in configuration: Configuration) -> String? {
+    private func url(of call: Call, at server: WeChatPath.Server, in configuration: Configuration) -> String {
         let base = server == .weCom ? configuration.wechat.wecomURL : configuration.wechat.baseURL
-        return try? call.url(at: HTTPURL(base), token: nil).text
+        return call.url(at: base, token: nil).text
     }
 }

@@ -6,7 +6,8 @@ import KeeperMessages
 
 /// Prepares the process and runs the command in a task, which leaves the main thread free for `StopSignals`.
 ///
-/// Commands end with `_exit`, because exit handlers would tear down OpenSSL under the threads that still use it.
+/// Commands end with `_exit`, because exit handlers would tear down OpenSSL under the threads that still use it. Only
+/// the help and mistakes on the command line end with ArgumentParser's `exit`, before there are such threads.
 @main
 enum EntryPoint {
     static func main() {
@@ -20,6 +21,7 @@ enum EntryPoint {
 
         Task.detached { await runCommand() }
 
+        // `clinux_block_signals` has made the same test before `main`; the two must agree.
         let isServing = CommandLine.arguments.dropFirst().first == "serve"
         if isServing {
             StopSignals.handle()

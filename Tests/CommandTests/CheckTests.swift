@@ -47,6 +47,23 @@ import WeChatSimulator
         }
     }
 
+    @Test func liveChecksWeChatAlthoughWeComIsUnreachable() async throws {
+        try await Machine.with { machine in
+            let yaml = """
+                wechat: { wecom-url: 'http://127.0.0.1:1' }
+                apps:
+                  - { appid: hr, kind: wecom, corpid: ww1, secret: { value: \(appSecret) } }
+                  - { appid: \(appid), secret: { value: \(appSecret) } }
+                """
+            try machine.sandbox.write(yaml, to: "a.yaml")
+
+            let result = try await machine.run(liveCheck)
+
+            #expect(result.ending == .exited(69))
+            #expect(result.output.contains("✓ \(appid)"))
+        }
+    }
+
     @Test func liveFindsWrongAddresses() async throws {
         try await Machine.with { machine in
             try machine.configure()

@@ -61,15 +61,16 @@ import WeChatSimulator
                 import os, pty
                 child, terminal = pty.fork()
                 if child == 0: os.execlp("wxkeeper", "wxkeeper", "init", "--id", "a", "--listen", "\(machine.address)")
+                # The last answer to each question is the good one.
                 questions = [
                     ("AppID", "wx.1", "wx1"),
                     ("Kind", "game", "mini-program"),
                     ("AppSecret", "short", "\(appSecret)"),
                     ("App name", "x" * 65, "shop"),
-                    ("Redis URL", "http://a", ""),
+                    ("Redis URL", "http://a", "redis：//a", ""),
                 ]
-                for prompt, bad_answer, good_answer in questions:
-                    for answer in (bad_answer, good_answer):
+                for prompt, *answers in questions:
+                    for answer in answers:
                         shown = b""
                         while not shown.endswith(b": "): shown += os.read(terminal, 1)
                         assert prompt.encode() in shown, shown
@@ -77,6 +78,15 @@ import WeChatSimulator
                 assert os.wait()[1] == 0
                 """
             try await machine.run("python3 -c '\(script)'").checked()
+        }
+    }
+
+    @Test func aJoiningNodeCannotNameAnotherCluster() async throws {
+        try await Machine.with { machine in
+            let result = try await machine.run("wxkeeper init b --join a --cluster other")
+
+            #expect(result.ending == .exited(64))
+            #expect(result.errors.contains("--join takes the apps and Redis from the other node"))
         }
     }
 

@@ -29,7 +29,7 @@ import Testing
 
         #expect(configuration.warnings.isEmpty)
         #expect(configuration.clusterName == "prod")
-        #expect(configuration.node.advertise == "http://a:2")
+        #expect(configuration.node.advertise.text == "http://a:2")
         #expect(configuration.schedule == Schedule(ttl: .milliseconds(4500), watch: .zero))
     }
 
@@ -37,13 +37,23 @@ import Testing
         let wechat = try readEverySection().wechat
 
         #expect(wechat.proxy == Secret("http://u:a%40%26@p:3128"))
-        #expect(wechat.wecomURL == "https://localhost:9")
+        #expect(wechat.wecomURL.text == "https://localhost:9")
+    }
+
+    @Test func aRobotsKeyInThePathIsNeverPrinted() throws {
+        let yaml = """
+            alarms: { webhook: { value: 'https://h/hook/robot-key' } }
+            apps: [{ appid: wx1, secret: { env: S } }]
+            """
+        let configuration = try read(yaml)
+
+        #expect(!String(reflecting: configuration).contains("robot-key"))
     }
 
     @Test func alarmsAreRead() throws {
         let alarms = try #require(readEverySection().alarms)
 
-        #expect(alarms.webhook == Secret("https://h/?k=a%40%26"))
+        #expect(alarms.webhook.text == "https://h/?k=a%40%26")
         #expect(alarms.secret == Secret("s"))
         #expect(alarms.format == .dingtalk)
         #expect(alarms.language == .chinese)

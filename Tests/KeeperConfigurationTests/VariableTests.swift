@@ -12,7 +12,7 @@ import Testing
         #expect(configuration.clients.isEmpty)
         #expect(configuration.warnings.isEmpty)
         #expect(configuration.apps == [App(id: AppID("wx1"), secret: Secret(secret))])
-        #expect(configuration.node.advertise == "http://127.0.0.1:2130")
+        #expect(configuration.node.advertise.text == "http://127.0.0.1:2130")
     }
 
     @Test(arguments: [

@@ -96,7 +96,7 @@ import Testing
     @Test func dingTalkMessageIsSignedInTheQuery() throws {
         let webhook = try makeWebhook("format: dingtalk, secret: { value: SEC1 }")
 
-        let request = try webhook.request(for: oneAlarm, at: signingTime)
+        let request = webhook.request(for: oneAlarm, at: signingTime)
 
         let signature = "ukR4%2BWoOOBTGaOauYqugxVrMSFyr92q4hPxJxuOkiio%3D"
         #expect(request.url.query == "key=1&timestamp=1700000000000&sign=\(signature)")
@@ -105,7 +105,7 @@ import Testing
     @Test func feishuMessageIsSignedInTheBody() throws {
         let webhook = try makeWebhook("format: feishu, secret: { value: SEC1 }")
 
-        let request = try webhook.request(for: oneAlarm, at: signingTime)
+        let request = webhook.request(for: oneAlarm, at: signingTime)
 
         let signature = "s3Va4ru9IQUY6HTJcYx7OEVyXl0V0S/y32v4ZbfOHCI="
         #expect(String(utf8: request.body).hasPrefix(#"{"timestamp":"1700000000","sign":"\#(signature)","#))

@@ -74,11 +74,15 @@ extension Value {
     }
 
     /// Reads an HTTP URL to which a path can be appended, and returns it without a trailing slash.
-    func baseURL(_ allowed: Allowed, where isAllowed: (HTTPURL) -> Bool) -> String? {
+    func baseURL(_ allowed: Allowed, where isAllowed: (HTTPURL) -> Bool) -> HTTPURL? {
         read(allowed) { text in
             guard !text.contains("?") else { return nil }
-            guard let url = try? HTTPURL(text), isAllowed(url) else { return nil }
-            return text.hasSuffix("/") ? String(text.dropLast()) : text
+            guard var url = try? HTTPURL(text), isAllowed(url) else { return nil }
+
+            if url.path.hasSuffix("/") {
+                url.path.removeLast()
+            }
+            return url
         }
     }
 }

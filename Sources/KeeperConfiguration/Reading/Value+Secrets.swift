@@ -27,11 +27,11 @@ extension Value {
         if !isFromVariable {
             guard let source = onlyKey(of: ["sha256"] + Self.secretSources) else { return nil }
             if source == "sha256" {
-                return self["sha256"].read(.keyDigest) { $0.utf8.count == 64 ? [UInt8](hex: $0) : nil }
+                return key("sha256").read(.keyDigest) { $0.utf8.count == 64 ? [UInt8](hex: $0) : nil }
             }
         }
-        guard let key = secret() else { return nil }
-        return Crypto.sha256(key.reveal().utf8)
+        guard let clientKey = secret() else { return nil }
+        return Crypto.sha256(clientKey.reveal().utf8)
     }
 
     /// Reads text that may be written plainly or like a secret, such as a URL with a password.
@@ -53,7 +53,7 @@ extension Value {
         if isFromVariable { return written }
         guard let source = onlyKey(of: Self.secretSources) else { return nil }
 
-        let value = self[source]
+        let value = key(source)
         switch source {
         case "file":
             return value.file(maxBytes: Self.maxSecretFileBytes, isSecret: true)?.text
@@ -72,7 +72,7 @@ extension Value {
 
     /// The one of `keys` that this mapping has; anything else is a mistake.
     private func onlyKey(of keys: [String]) -> String? {
-        let givenKeys = isMapping ? keys.filter { self[$0].isGiven } : []
+        let givenKeys = isMapping ? keys.filter { key($0).isGiven } : []
         if givenKeys.count == 1 { return givenKeys[0] }
 
         if written != nil {

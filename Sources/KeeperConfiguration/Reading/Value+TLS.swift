@@ -10,9 +10,6 @@ extension Value {
         let certificates: [X509Certificate]
     }
 
-    private static let maxPEMBytes = 1 << 20
-    private static let expiryWarningSeconds: TimeInterval = 14 * 86_400
-
     /// Reads a server's `certificate` and `key` in this section.
     ///
     /// A certificate that one of `privateAuthorities` has issued needs no chain.
@@ -21,13 +18,13 @@ extension Value {
         guard isPresent, let identity = identity() else { return nil }
 
         let expiry = Date(timeIntervalSince1970: Double(identity.expiry))
-        if expiry.timeIntervalSinceNow < Self.expiryWarningSeconds {
+        if expiry.timeIntervalSinceNow < CertificateLimits.expiryWarning.inSeconds {
             let day = expiry.rfc3339(utcOffset: 0).prefix { $0 != "T" }
-            self["certificate"].warn(.certificateExpires(lastDay: String(day)))
+            key("certificate").warn(.certificateExpires(lastDay: String(day)))
         }
 
         if !identity.hasIssuer(orAmong: privateAuthorities) {
-            self["certificate"].warn(.certificateWithoutChain)
+            key("certificate").warn(.certificateWithoutChain)
         }
         return identity
     }
@@ -35,16 +32,16 @@ extension Value {
     /// Reads a client's `ca`, `certificate` and `key` in this section, all of which are optional.
     func clientTLS() -> TLSClientSettings {
         var settings = TLSClientSettings()
-        if self["certificate"].isGiven || self["key"].isGiven {
+        if key("certificate").isGiven || key("key").isGiven {
             settings.identity = identity()
         }
-        settings.authorities = self["ca"].certificateFile()?.certificates
+        settings.authorities = key("ca").certificateFile()?.certificates
         return settings
     }
 
     /// Reads the certificates in the file that this value names.
     func certificateFile() -> CertificateFile? {
-        guard let file = file(maxBytes: Self.maxPEMBytes, isSecret: false) else { return nil }
+        guard let file = file(maxBytes: CertificateLimits.maxFileBytes, isSecret: false) else { return nil }
 
         let certificates = X509Certificate.all(inPEM: file.text)
         guard !certificates.isEmpty else {
@@ -56,17 +53,18 @@ extension Value {
 
     private func identity() -> TLSIdentity? {
         // Both files are read before either is judged, so that one pass reports the mistakes of both.
-        let chainFile = self["certificate"].required.certificateFile()
-        guard let keyFile = self["key"].required.file(maxBytes: Self.maxPEMBytes, isSecret: true) else { return nil }
-        guard let key = PrivateKey(pem: keyFile.text) else {
-            self["key"].reject(found: .fileWithoutPrivateKey, allowed: .pemPrivateKey)
+        let chainFile = key("certificate").required.certificateFile()
+        let keyValue = key("key").required
+        guard let keyFile = keyValue.file(maxBytes: CertificateLimits.maxFileBytes, isSecret: true) else { return nil }
+        guard let privateKey = PrivateKey(pem: keyFile.text) else {
+            keyValue.reject(found: .fileWithoutPrivateKey, allowed: .pemPrivateKey)
             return nil
         }
         guard let chainFile else { return nil }
 
         do {
             let files = TLSIdentity.Files(certificate: chainFile.path, key: keyFile.path)
-            return try TLSIdentity(chain: chainFile.certificates, key: key, files: files)
+            return try TLSIdentity(chain: chainFile.certificates, key: privateKey, files: files)
         } catch {
             rejectIdentity(error)
             return nil
@@ -76,11 +74,11 @@ extension Value {
     private func rejectIdentity(_ mistake: TLSIdentity.Mistake) {
         switch mistake {
         case .keyOfAnotherCertificate:
-            self["key"].reject(found: .keyOfAnotherCertificate, allowed: .keyOfFirstCertificate)
+            key("key").reject(found: .keyOfAnotherCertificate, allowed: .keyOfFirstCertificate)
         case .weakCertificate:
-            self["certificate"].reject(found: .weakCertificate, allowed: .strongCertificate)
+            key("certificate").reject(found: .weakCertificate, allowed: .strongCertificate)
         case .unsupportedCertificate:
-            self["certificate"].reject(found: .unsupportedCertificate, allowed: .strongCertificate)
+            key("certificate").reject(found: .unsupportedCertificate, allowed: .strongCertificate)
         }
     }
 }

@@ -37,8 +37,13 @@ extension Value {
             rest = rest[closing...].dropFirst()
 
             let isInURL = result.contains("://")
-            let isInLoginOrQuery = rest.contains("@") || result.contains("?")
-            result += isInURL && isInLoginOrQuery ? value.percentEncoded() : value
+            let isInLogin = isInURL && rest.contains("@")
+            let isInQuery = isInURL && result.contains("?")
+            if isInLogin || isInQuery {
+                result += value.percentEncoded()
+            } else {
+                result += value
+            }
         }
         return result + rest
     }

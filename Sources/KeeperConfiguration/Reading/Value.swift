@@ -5,6 +5,17 @@ import KeeperMessages
 ///
 /// This file leads from one place to the next, and the extensions beside it read what is there. They return nil if the
 /// value is left out or wrong, and record the mistake in the `Reader`.
+///
+/// There is no list of the allowed keys: a key is known once `key(_:)` has asked for it, and all others are reported
+/// as unknown. So **ask for a key before you branch**, or on every branch. One that is only asked for behind a `guard`
+/// or an `&&` would be called unknown whenever that branch is not taken. Where a key does not apply, ask for it all the
+/// same and call `forbid`, which tells the operator what it needs.
+///
+/// | The key is    | `isPresent` | `isGiven` | A mistake after            |
+/// |---------------|-------------|-----------|----------------------------|
+/// | left out      | no          | no        | `required`                 |
+/// | blank: `key:` | yes         | no        | `required` and `notBlank`  |
+/// | `key: value`  | yes         | yes       | `forbid`                   |
 struct Value {
     let reader: Reader
     /// The path of the file, or the name of the variable, that the value comes from.
@@ -28,6 +39,7 @@ struct Value {
     var isGiven: Bool { yaml?.isNull == false }
     var isList: Bool { yaml?.items != nil }
     var isMapping: Bool { yaml?.entries != nil }
+    /// Whether a variable has stood in for the key; only then is its name also the `source`.
     var isFromVariable: Bool { source == variableName }
     /// The text before `${NAME}` is replaced; nil for a list, a mapping or nothing.
     var written: String? { yaml?.text }
@@ -48,8 +60,8 @@ struct Value {
 
     // MARK: Keys
 
-    /// The value of a key in this section; only keys that are asked for count as known.
-    subscript(key: String) -> Value {
+    /// Makes a key known in this section, and returns its value; it is a mistake if the section is not a mapping.
+    func key(_ key: String) -> Value {
         if !reader.knownKeys[pattern, default: []].contains(key) {
             reader.knownKeys[pattern, default: []].append(key)
         }
@@ -61,9 +73,9 @@ struct Value {
         return child(key, entry?.value)
     }
 
-    /// The value of the variable `name` if that is set and not empty, and otherwise the value of the key.
-    subscript(key: String, or name: String?) -> Value {
-        var value = self[key]
+    /// Like `key(_:)`, but returns the value of the variable `name` if that is set and not empty.
+    func key(_ key: String, or name: String?) -> Value {
+        var value = self.key(key)
         guard let name else { return value }
 
         let variable = value.variable(name)

@@ -2,22 +2,25 @@ import Basics
 import KeeperMessages
 
 extension AlarmSettings {
-    /// Reads `alarms`; nil if the section is left out or blank.
+    /// Reads `alarms`; nil if the section is left out or blank, or if its webhook is wrong.
     init?(_ section: Value) {
         guard section.isGiven else { return nil }
 
-        webhook = Self.webhook(section["webhook"].required) ?? Secret("")
-        format = section["format"].choice(of: Format.allCases) ?? .json
-        language = section["language"].choice(of: Language.allCases) ?? .english
-        secret = section["secret"].secret(minLength: 1)
+        let webhook = Self.webhook(section.key("webhook").required)
+        format = section.key("format").choice(of: Format.allCases) ?? .json
+        language = section.key("language").choice(of: Language.allCases) ?? .english
+        secret = section.key("secret").secret(minLength: 1)
 
         let isSigned = format == .dingtalk || format == .feishu
         if !isSigned {
-            section["secret"].forbid(without: "format: dingtalk | feishu")
+            section.key("secret").forbid(without: "format: dingtalk | feishu")
         }
+
+        guard let webhook else { return nil }
+        self.webhook = webhook
     }
 
-    private static func webhook(_ value: Value) -> Secret? {
+    private static func webhook(_ value: Value) -> HTTPURL? {
         guard let secret = value.secret(minLength: 1) else { return nil }
         guard let url = try? HTTPURL(secret.reveal()) else {
             value.reject(found: .hiddenValue, allowed: .webhookURL)
@@ -26,6 +29,6 @@ extension AlarmSettings {
         if url.exposesPlaintext {
             value.warn(.plaintextWebhook)
         }
-        return secret
+        return url
     }
 }

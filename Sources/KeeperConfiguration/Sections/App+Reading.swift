@@ -47,39 +47,43 @@ extension App {
         guard appid.isGiven else {
             return sections.count == 1 ? 0 : nil
         }
-        return sections.firstIndex { $0["appid"].name(punctuation: appidPunctuation) == appid.written }
+        return sections.firstIndex { $0.key("appid").name(punctuation: appidPunctuation) == appid.written }
     }
 
     private init(_ section: Value, takesVariables: Bool, hasRedis: Bool) {
-        let appid = section["appid", or: takesVariables ? "WXKEEPER_APPID" : nil].required
-        let secret = section["secret", or: takesVariables ? "WXKEEPER_APPSECRET" : nil].required
-        let api = section["api", or: takesVariables ? "WXKEEPER_API" : nil]
+        let appid = section.key("appid", or: takesVariables ? "WXKEEPER_APPID" : nil).required
+        let secret = section.key("secret", or: takesVariables ? "WXKEEPER_APPSECRET" : nil).required
+        let api = section.key("api", or: takesVariables ? "WXKEEPER_API" : nil)
 
         self.init(
             id: AppID(appid.name(punctuation: Self.appidPunctuation) ?? ""),
             secret: secret.secret() ?? Secret("")
         )
         appid.requireUnique(id.rawValue, among: .apps)
-        name = section["name"].text(.displayName(maxLength: Self.maxNameLength), where: Self.isDisplayName) ?? name
+        name = Self.displayName(section.key("name")) ?? name
 
-        let isWeCom = section["kind"].choice(of: Kind.allCases) == .wecom
+        let isWeCom = section.key("kind").choice(of: Kind.allCases) == .wecom
         if isWeCom {
             tokenType = .wecom
-            corporation = section["corpid"].required.name(punctuation: Self.appidPunctuation)
+            corporation = section.key("corpid").required.name(punctuation: Self.appidPunctuation)
             api.forbid(without: "kind: official-account | mini-program")
         } else {
             tokenType = api.choice(of: API.allCases) == .classic ? .classic : .stable
-            section["corpid"].forbid(without: "kind: wecom")
+            section.key("corpid").forbid(without: "kind: wecom")
             if id.rawValue.looksLikeCorpID {
                 appid.warn(.appidLooksLikeCorpID)
             }
         }
 
-        baseURL = section["base-url"].wechatURL()
-        tickets = Self.tickets(in: section["tickets"], isWeCom: isWeCom)
-        jsDomains = section["js-domains"].list(mayBeEmpty: false).compactMap(Self.jsDomain)
-        takesSecretAsKey = section["drop-in"].word(of: ["appsecret"]) != nil
-        mirrors = MirrorKey.all(in: section["publish"], of: id, isWeCom: isWeCom, hasRedis: hasRedis)
+        baseURL = section.key("base-url").wechatURL()?.text
+        tickets = Self.tickets(in: section.key("tickets"), isWeCom: isWeCom)
+        jsDomains = section.key("js-domains").list(mayBeEmpty: false).compactMap(Self.jsDomain)
+        takesSecretAsKey = section.key("drop-in").word(of: ["appsecret"]) != nil
+        mirrors = MirrorKey.all(in: section.key("publish"), of: id, isWeCom: isWeCom, hasRedis: hasRedis)
+    }
+
+    static func displayName(_ value: Value) -> String? {
+        value.text(.displayName(maxLength: maxNameLength), where: isDisplayName)
     }
 
     /// A name appears in logs and chats, where an invisible character or a line break could forge other text.

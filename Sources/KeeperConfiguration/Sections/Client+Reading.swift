@@ -21,30 +21,30 @@ extension Client {
     }
 
     private init(_ section: Value, knownApps: Set<AppID>, defaultKey: Value) {
-        id = section["id"].required.name() ?? ""
-        section["id"].requireUnique(id, among: .clients)
+        id = section.key("id").required.name() ?? ""
+        section.key("id").requireUnique(id, among: .clients)
 
         let takesDefaultKey = id == Self.defaultID && defaultKey.isGiven
         keys = Self.keyValues(in: section, replacedBy: takesDefaultKey ? defaultKey : nil).compactMap(Self.key)
-        apps = Self.apps(section["apps"], known: knownApps)
-        rights = Self.rights(section["can"])
+        apps = Self.apps(section.key("apps"), known: knownApps)
+        rights = Self.rights(section.key("can"))
 
-        calls = section["calls"].list(mayBeEmpty: false).compactMap(Self.pathPrefix)
+        calls = section.key("calls").list(mayBeEmpty: false).compactMap(Self.pathPrefix)
         if !rights.contains(.call) {
-            section["calls"].forbid(without: "can: [call]")
+            section.key("calls").forbid(without: "can: [call]")
         }
 
-        networks = section["from"].networks(mayBeEmpty: false)
+        networks = section.key("from").networks(mayBeEmpty: false)
 
-        limits.reads = section["limits"]["reads"].notBlank.rate()
-        limits.reports = section["limits"]["reports"].notBlank.rate() ?? limits.reports
-        limits.calls = section["limits"]["calls"].notBlank.rate()
+        limits.reads = section.key("limits").key("reads").notBlank.rate()
+        limits.reports = section.key("limits").key("reports").notBlank.rate() ?? limits.reports
+        limits.calls = section.key("limits").key("calls").notBlank.rate()
     }
 
     /// Where the client's keys are written: in the variable, in `keys` or in `key`.
     private static func keyValues(in section: Value, replacedBy variable: Value?) -> [Value] {
-        let single = section["key"]
-        let list = section["keys"]
+        let single = section.key("key")
+        let list = section.key("keys")
         if single.isGiven && list.isGiven {
             list.reject(found: .bothKeyAndKeys, allowed: .keyOrKeys)
         }
@@ -54,7 +54,7 @@ extension Client {
     }
 
     private static func key(_ value: Value) -> Key? {
-        let expiry = value.isMapping ? value["until"].notBlank.endOfDay() : nil
+        let expiry = value.isMapping ? value.key("until").notBlank.endOfDay() : nil
         guard let digest = value.required.keyDigest() else { return nil }
 
         value.requireUnique(digest.hex, among: .clientKeys)

@@ -6,17 +6,17 @@ import RedisClient
 extension ClusterSettings {
     /// Reads `cluster`; nil for a single node.
     init?(_ section: Value, needsSecret: Bool = true) {
-        let url = section["redis", or: "WXKEEPER_REDIS"]
-        let secret = section["secret", or: "WXKEEPER_CLUSTER_SECRET"]
+        let url = section.key("redis", or: "WXKEEPER_REDIS")
+        let secret = section.key("secret", or: "WXKEEPER_CLUSTER_SECRET")
 
         // An empty `cluster:` is a mistake, not a single node: single nodes would replace each other's tokens.
         guard section.isPresent || url.isGiven || secret.isGiven else { return nil }
 
-        name = section["name"].name() ?? Self.defaultName
+        name = section.key("name").name() ?? Self.defaultName
 
-        let route = Self.route(url: url.required, tls: section["redis-tls"], sentinel: section["sentinel"])
+        let route = Self.route(url: url.required, tls: section.key("redis-tls"), sentinel: section.key("sentinel"))
         redis = route ?? .address(RedisEndpoint(host: "localhost"))
-        redisCA = section["redis-tls"]["ca"].filePath()
+        redisCA = section.key("redis-tls").key("ca").filePath()
 
         let clusterSecret = needsSecret ? secret.required.secret() : nil
         self.secret = clusterSecret ?? Secret("")
@@ -25,8 +25,8 @@ extension ClusterSettings {
     /// Reads `cluster.redis` with the two sections that belong to it.
     private static func route(url urlValue: Value, tls tlsSection: Value, sentinel: Value) -> RedisRoute? {
         // Everything is read before the URL is judged, so that one pass reports all mistakes.
-        let sentinelUser = sentinel["user"].name()
-        let sentinelPassword = sentinel["password"].required(if: sentinel.isGiven).secret(minLength: 1)
+        let sentinelUser = sentinel.key("user").name()
+        let sentinelPassword = sentinel.key("password").required(if: sentinel.isGiven).secret(minLength: 1)
         let url = redisURL(urlValue)
         let certificates = tlsSection.clientTLS()
         guard let url else { return nil }
@@ -54,7 +54,7 @@ extension ClusterSettings {
         return .sentinel(master: master, sentinels: sentinels, server: server)
     }
 
-    private static func redisURL(_ value: Value) -> RedisURL? {
+    static func redisURL(_ value: Value) -> RedisURL? {
         guard let text = value.plainOrSecretText(.redisURL) else { return nil }
         do {
             return try RedisURL(text)

@@ -3,7 +3,7 @@ import KeeperCore
 /// Each section reads itself from a `Value`, and asking for a key is what makes it a known key.
 ///
 /// A wrong value is recorded and reads as nil, so that one pass finds every mistake. The section then goes on with a
-/// placeholder, such as an empty secret, which nobody sees: a configuration with mistakes is never returned.
+/// placeholder, such as an empty secret, which does no harm: a configuration with mistakes is never returned.
 extension Configuration {
     /// Reads a file and the variables that override it, or the variables alone.
     ///
@@ -23,13 +23,13 @@ extension Configuration {
 
     init(_ reader: Reader) throws(ConfigurationError) {
         let root = try reader.parse()
-        cluster = ClusterSettings(root["cluster"])
-        node = NodeSettings(root["node"], cluster: cluster)
-        wechat = WeChatSettings(root["wechat"])
-        schedule = Schedule(lease: root["cluster"]["lease"], wechat: root["wechat"])
-        apps = App.all(in: root["apps"], hasRedis: cluster != nil)
-        clients = Client.all(in: root["clients"], knownApps: Set(apps.map(\.id)))
-        alarms = AlarmSettings(root["alarms"])
+        cluster = ClusterSettings(root.key("cluster"))
+        node = NodeSettings(root.key("node"), cluster: cluster)
+        wechat = WeChatSettings(root.key("wechat"))
+        schedule = Schedule(lease: root.key("cluster").key("lease"), wechat: root.key("wechat"))
+        apps = App.all(in: root.key("apps"), hasRedis: cluster != nil)
+        clients = Client.all(in: root.key("clients"), knownApps: Set(apps.map(\.id)))
+        alarms = AlarmSettings(root.key("alarms"))
 
         // Only now has every known key and variable been asked for.
         root.rejectUnknownKeys()
@@ -50,8 +50,8 @@ extension Configuration {
         let root = try reader.parse(only: ["cluster", "node"])
 
         var membership: Membership?
-        if let cluster = ClusterSettings(root["cluster"], needsSecret: false) {
-            membership = Membership(node: NodeSettings.id(in: root["node"]), cluster: cluster)
+        if let cluster = ClusterSettings(root.key("cluster"), needsSecret: false) {
+            membership = Membership(node: NodeSettings.id(in: root.key("node")), cluster: cluster)
         }
         try reader.finish()
         return membership

@@ -53,8 +53,8 @@ extension MirrorKey {
     /// Reads one mirror: the name of a preset, or `{ key: …, expires-key: … }`.
     private static func keys(in mirror: Value, of app: AppID, isWeCom: Bool) -> [MirrorKey] {
         if mirror.isMapping {
-            let token = key(mirror["key"].required, holding: .token)
-            let expiry = key(mirror["expires-key"], holding: .end(lessSeconds: 0))
+            let token = key(mirror.key("key").required, holding: .token)
+            let expiry = key(mirror.key("expires-key"), holding: .end(lessSeconds: 0))
             return [token, expiry].compactMap(\.self)
         }
         if isWeCom {

@@ -7,24 +7,23 @@ import RedisClient
 
 extension NodeSettings {
     private static let hostName = ProcessInfo.processInfo.hostName
-    private static let defaultListen = HostPort(host: "127.0.0.1", port: 2130)
 
     /// Reads `node`; `cluster` is nil for a single node.
     init(_ section: Value, cluster: ClusterSettings?) {
-        let listenValue = section["listen", or: "WXKEEPER_LISTEN"]
-        let authorities = section["peers-ca"].certificateFile()
+        let listenValue = section.key("listen", or: "WXKEEPER_LISTEN")
+        let authorities = section.key("peers-ca").certificateFile()
         let defaultDrain: Duration = cluster == nil ? .zero : .seconds(6)
 
         id = Self.id(in: section)
         listen = listenValue.read(.listenAddress) { HostPort($0) } ?? Self.defaultListen
         advertise = Self.advertise(in: section, listen: listen, cluster: cluster)
-        drain = section["drain"].duration(in: .zero ... .seconds(300)) ?? defaultDrain
-        tls = section["tls"].serverTLS(privateAuthorities: authorities?.certificates ?? [])
+        drain = section.key("drain").duration(in: .zero ... .seconds(300)) ?? defaultDrain
+        tls = section.key("tls").serverTLS(privateAuthorities: authorities?.certificates ?? [])
         peersCA = authorities?.path
-        trustedProxies = section["trusted-proxies"].networks()
-        state = Self.state(section["state", or: "WXKEEPER_STATE"], isUsed: cluster == nil)
+        trustedProxies = section.key("trusted-proxies").networks()
+        state = Self.state(section.key("state", or: "WXKEEPER_STATE"), isUsed: cluster == nil)
 
-        let acceptsPlaintext = section["plaintext", or: "WXKEEPER_PLAINTEXT"].flag() ?? false
+        let acceptsPlaintext = section.key("plaintext", or: "WXKEEPER_PLAINTEXT").flag() ?? false
         let exposesPlaintext = tls == nil && !listen.isLoopback
         if exposesPlaintext && !acceptsPlaintext {
             listenValue.warn(.plaintextListener)
@@ -33,28 +32,29 @@ extension NodeSettings {
 
     /// Reads `node.id`, which may be left out if the host name will do as a name.
     static func id(in section: Value) -> NodeName {
-        let value = section["id", or: "WXKEEPER_NODE_ID"].required(if: !hostName.isName())
+        let value = section.key("id", or: "WXKEEPER_NODE_ID").required(if: !hostName.isName())
         return NodeName(value.name() ?? hostName)
     }
 
-    private static func advertise(in section: Value, listen: HostPort, cluster: ClusterSettings?) -> String {
-        let scheme = section["tls"].isGiven ? "https" : "http"
+    private static func advertise(in section: Value, listen: HostPort, cluster: ClusterSettings?) -> HTTPURL {
+        let isTLS = section.key("tls").isGiven
+        let scheme = isTLS ? "https" : "http"
 
         // An address such as 0.0.0.0 does not tell the other nodes where to find this one.
         let isRequired = cluster != nil && !listen.isConcrete
-        let value = section["advertise", or: "WXKEEPER_ADVERTISE"].required(if: isRequired)
+        let value = section.key("advertise", or: "WXKEEPER_ADVERTISE").required(if: isRequired)
         let configured = value.baseURL(.advertisedURL(scheme: scheme)) { url in
             let hasPath = url.path.utf8.count > 1
             return url.address.isConcrete && !hasPath
         }
-        let url = configured ?? "\(scheme)://\(listen)"
+        let url = configured ?? HTTPURL(isTLS: isTLS, address: listen)
 
-        if !url.hasPrefix("\(scheme):") {
+        if url.isTLS != isTLS {
             value.warn(.advertisesOtherScheme(than: scheme))
         }
         // If Redis is on another machine, the other nodes probably are too.
-        if let cluster, !cluster.redis.isOnThisMachine, HTTPURL.isLoopback(url) {
-            value.warn(.advertisesLoopback(url: url))
+        if let cluster, !cluster.redis.isOnThisMachine, url.address.isLoopback {
+            value.warn(.advertisesLoopback(url: url.text))
         }
         return url
     }

@@ -2,22 +2,27 @@ import Basics
 import KeeperMessages
 
 extension WeChatSettings {
+    private static let weChatServer = HTTPURL(isTLS: true, address: HostPort(host: "api.weixin.qq.com", port: 443))
+    private static let weComServer = HTTPURL(isTLS: true, address: HostPort(host: "qyapi.weixin.qq.com", port: 443))
     /// Just below the 60 s after which many load balancers give up, so that the caller gets our 504.
     private static let defaultGatewayTimeout = Duration.seconds(55)
     private static let allowedGatewayTimeout = Duration.milliseconds(100) ... .seconds(600)
 
     /// Reads `wechat`, except for the times that belong to the `Schedule`.
     init(_ section: Value) {
-        baseURL = section["base-url", or: "WXKEEPER_WECHAT_BASE_URL"].wechatURL() ?? "https://api.weixin.qq.com"
+        baseURL = section.key("base-url", or: "WXKEEPER_WECHAT_BASE_URL").wechatURL() ?? Self.weChatServer
 
         // A server on this machine is taken for the simulator, which stands in for WeCom too.
-        let defaultWeComURL = HTTPURL.isLoopback(baseURL) ? baseURL : "https://qyapi.weixin.qq.com"
-        wecomURL = section["wecom-url"].wechatURL() ?? defaultWeComURL
+        let defaultWeComURL = baseURL.address.isLoopback ? baseURL : Self.weComServer
+        wecomURL = section.key("wecom-url").wechatURL() ?? defaultWeComURL
 
-        fallbackURLs = section["fallback-urls"].list(maxCount: 4).compactMap { $0.wechatURL() }
-        proxy = Self.proxy(section["proxy", or: "WXKEEPER_WECHAT_PROXY"])
-        ca = section["ca"].certificateFile()?.path
-        gatewayTimeout = section["call-timeout"].duration(in: Self.allowedGatewayTimeout) ?? Self.defaultGatewayTimeout
+        fallbackURLs = section.key("fallback-urls").list(maxCount: 4).compactMap { $0.wechatURL() }
+        proxy = Self.proxy(section.key("proxy", or: "WXKEEPER_WECHAT_PROXY"))
+        ca = section.key("ca").certificateFile()?.path
+
+        // To an operator, a "call" is what a client makes through the gateway.
+        let timeout = section.key("call-timeout").duration(in: Self.allowedGatewayTimeout)
+        gatewayTimeout = timeout ?? Self.defaultGatewayTimeout
     }
 
     private static func proxy(_ value: Value) -> Secret? {
@@ -38,11 +43,11 @@ extension WeChatSettings {
 
 extension Value {
     /// Reads the URL of a server that will be sent AppSecrets and tokens.
-    func wechatURL() -> String? {
-        guard let text = baseURL(.wechatURL, where: { $0.isTLS || $0.address.isPrivate }) else { return nil }
-        if let url = try? HTTPURL(text), url.exposesPlaintext {
+    func wechatURL() -> HTTPURL? {
+        guard let url = baseURL(.wechatURL, where: { $0.isTLS || $0.address.isPrivate }) else { return nil }
+        if url.exposesPlaintext {
             warn(.plaintextWeChat(url: url))
         }
-        return text
+        return url
     }
 }

@@ -4,11 +4,14 @@ package import KeeperCore
 
 /// The section `node`: what differs from one node to the next.
 package struct NodeSettings: Sendable, Equatable {
+    /// Where a node listens, and so where the commands look for it, unless they are told otherwise.
+    package static let defaultListen = HostPort(host: "127.0.0.1", port: 2130)
+
     /// Unique in the cluster, and the same after a restart.
     package var id: NodeName
     package var listen: HostPort
-    /// The URL at which the other nodes reach this one, without a trailing slash.
-    package var advertise: String
+    /// The URL at which the other nodes reach this one, without a path.
+    package var advertise: HTTPURL
     /// How long the node goes on serving after SIGTERM, so that the load balancer notices.
     package var drain: Duration
     /// Nil means plain HTTP.

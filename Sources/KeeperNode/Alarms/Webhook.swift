@@ -36,7 +36,7 @@ struct Webhook {
         do {
             response = try await CurlClient.shared.send(request(for: batch, at: .now), timeout: Self.timeout)
         } catch {
-            // Neither a `CurlError` nor an `HTTPURL.Invalid` quotes more of a URL than its host and port.
+            // A `CurlError` quotes no more of a URL than its host and port.
             throw .webhookFailed(error: "\(error)")
         }
 
@@ -45,10 +45,10 @@ struct Webhook {
         }
     }
 
-    /// The request in the configured format, signed if there is a secret; throws if the URL is malformed.
-    func request(for batch: AlarmFormatter.Batch, at date: Date) throws -> CurlRequest {
+    /// The request in the configured format, signed if there is a secret.
+    func request(for batch: AlarmFormatter.Batch, at date: Date) -> CurlRequest {
         let unixSeconds = Int(date.timeIntervalSince1970)
-        var url = try HTTPURL(settings.webhook.reveal())
+        var url = settings.webhook
         let body: [UInt8]
 
         switch settings.format {

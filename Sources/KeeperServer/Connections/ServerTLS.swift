@@ -19,8 +19,9 @@ final class ServerTLS: Sendable {
     var context: NIOSSLContext { current.withLock { $0.context } }
 
     /// Keeps the context if nothing has changed, because callers cannot resume their sessions with a new one.
-    func renew(_ next: TLSIdentity) {
-        guard next != identity, let context = try? next.makeServerContext() else { return }
+    func renew(_ next: TLSIdentity) throws {
+        guard next != identity else { return }
+        let context = try next.makeServerContext()
         current.withLock { $0 = Current(identity: next, context: context) }
     }
 }

@@ -2,10 +2,11 @@ import Basics
 import HummingbirdCore
 import KeeperCore
 import KeeperHTTP
+import WeChatAPI
 
 /// What business servers come for: tokens and tickets, and the report of a dead token.
 struct TokenController: Sendable {
-    private static let maxReportedTokenBytes = 8192
+    private static let maxReportedTokenBytes = WeChatAPI.maxCredentialBytes
 
     let tokens: Tokens
     let limiter: RateLimiter

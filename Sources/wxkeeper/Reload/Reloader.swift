@@ -100,12 +100,17 @@ final class Reloader: Service {
     private func apply(_ loaded: Configuration, in language: Language) async -> ReloadVerdict {
         logger.logWarnings(of: loaded)
         let next = defaultClient.added(to: loaded, logger: logger)
-        await activeConfiguration.apply(next)
+        let certificateAlarms = await activeConfiguration.apply(next)
 
         let summary = Message.reloaded(apps: next.apps.count, clients: next.clients.count)
         logger.log(summary, metadata: ["audit": .stringConvertible(true), "what": "reload"])
 
         var warnings = next.warnings.prefix(Self.maxProblems).map { $0.text(in: language) }
+        for alarm in certificateAlarms {
+            logger.log(alarm.message)
+            warnings.append(alarm.message.sentence(in: language))
+        }
+
         let unappliedSections = activeConfiguration.sectionsNeedingRestart(for: next)
         if !unappliedSections.isEmpty {
             let needsRestart = Message.needsRestart(sections: unappliedSections.joined(separator: ", "))

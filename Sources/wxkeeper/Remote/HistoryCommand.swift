@@ -3,6 +3,7 @@ import Basics
 import FoundationEssentials
 import KeeperMessages
 import KeeperServer
+import KeeperStore
 
 struct HistoryCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -13,10 +14,12 @@ struct HistoryCommand: AsyncParsableCommand {
         ).translated
     )
 
+    private static let maxLimit = HistoryList.rotations.capacity
+
     @Argument(help: ArgumentHelp(en: "Show only this app's tokens.", zh: "只显示该应用的 token 记录。"))
     var appid: String?
 
-    @Option(help: ArgumentHelp(en: "Entries of each kind, 1 to 2000.", zh: "每类记录的条数，1 到 2000。"))
+    @Option(help: ArgumentHelp(en: "Entries of each kind, 1 to \(maxLimit).", zh: "每类记录的条数，1 到 \(maxLimit)。"))
     var limit = 20
 
     @OptionGroup var node: RemoteOptions

@@ -11,7 +11,7 @@ struct RemoteOptions: ParsableArguments {
     private static let postTimeout = Duration.seconds(70)
 
     @Option(help: ArgumentHelp(en: "The URL of any node; also WXKEEPER_URL.", zh: "任一节点的 URL，也可以设置 WXKEEPER_URL。"))
-    var url = ProcessEnvironment.value(of: "WXKEEPER_URL") ?? "http://127.0.0.1:2130"
+    var url = ProcessEnvironment.value(of: "WXKEEPER_URL") ?? "http://\(NodeSettings.defaultListen)"
 
     @Option(
         help: ArgumentHelp(
@@ -108,8 +108,10 @@ struct RemoteOptions: ParsableArguments {
         // The key that a node has made on this machine is never sent to another.
         let usualStateFolder = NodeSettings.defaultState(ProcessEnvironment.variables)
         let defaultKey = DefaultKey(stateFolder: ProcessEnvironment.value(of: "WXKEEPER_STATE") ?? usualStateFolder)
-        guard node.address.isLoopback, defaultKey.exists else { throw CommandError(.usage, RemotePhrase.noKey) }
-        return try defaultKey.load()
+        guard node.address.isLoopback, let key = try defaultKey.load() else {
+            throw CommandError(.usage, RemotePhrase.noKey)
+        }
+        return key
     }
 
     private func send(_ request: CurlRequest, to node: HTTPURL, timeout: Duration) async throws -> CurlResponse {

@@ -12,6 +12,7 @@ import Synchronization
 /// so neither can undo the other's.
 final class ActiveConfiguration: Sendable {
     private struct State {
+        /// Its certificates are those from the start; the ones in use are in `certificates`.
         var configuration: Configuration
         /// Has the same roles for as long as the node runs, because turning TLS on or off needs a restart.
         var certificates: [CertificateRole: LoadedCertificates]
@@ -33,24 +34,29 @@ final class ActiveConfiguration: Sendable {
     // MARK: Reloading
 
     /// Applies the apps, clients and certificates of `next`, and clears the alarm about a reload that failed.
-    func apply(_ next: Configuration) async {
+    ///
+    /// - Returns: An alarm for each role whose previous certificates had to stay in use.
+    func apply(_ next: Configuration) async -> [Alarm] {
         // The node comes first. If an app now names another account, callers must not get the previous one's token.
         await node.configure(next.apps)
 
+        var alarms: [Alarm] = []
         let applied = state.withLock { state in
             state.configuration.apps = next.apps
             state.configuration.clients = next.clients
+            server.reload(state.configuration)
+
             for (role, certificates) in next.certificatesByRole where state.certificates[role] != nil {
-                state.certificates[role] = certificates
-                switch certificates {
-                case .server(let identity): state.configuration.node.tls = identity
-                case .redis(let settings, _): redisStore?.renewTLS(settings)
+                do throws(CertificateFailure) {
+                    try install(certificates, in: &state)
+                } catch {
+                    alarms.append(.certificateUnusable(next.node.id, role, error))
                 }
             }
-            server.reload(state.configuration)
             return state.configuration
         }
         node.noteReload(applied)
+        return alarms
     }
 
     /// The sections in which `next` differs by more than `apply` can change.
@@ -72,19 +78,26 @@ final class ActiveConfiguration: Sendable {
     /// Uses `renewed` for new connections, and changes nothing else.
     ///
     /// - Returns: False if a reload has replaced `previous` meanwhile. The reload wins, because it may name other files.
-    func replace(_ previous: LoadedCertificates, with renewed: LoadedCertificates) -> Bool {
-        state.withLock { state in
+    /// - Throws: A `CertificateFailure` if `previous` has to stay in use.
+    func replace(_ previous: LoadedCertificates, with renewed: LoadedCertificates) throws -> Bool {
+        try state.withLock { state in
             guard state.certificates[renewed.role] == previous else { return false }
-            state.certificates[renewed.role] = renewed
-
-            switch renewed {
-            case .server(let identity):
-                state.configuration.node.tls = identity
-                server.reload(state.configuration)
-            case .redis(let settings, _):
-                redisStore?.renewTLS(settings)
-            }
+            try install(renewed, in: &state)
             return true
         }
+    }
+
+    private func install(_ certificates: LoadedCertificates, in state: inout State) throws(CertificateFailure) {
+        switch certificates {
+        case .server(let identity):
+            do {
+                try server.renewTLS(identity)
+            } catch {
+                throw .unsupported
+            }
+        case .redis(let settings, _):
+            redisStore?.renewTLS(settings)
+        }
+        state.certificates[certificates.role] = certificates
     }
 }

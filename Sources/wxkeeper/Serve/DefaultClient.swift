@@ -17,7 +17,7 @@ struct DefaultClient {
         let key = DefaultKey(stateFolder: configuration.node.state)
         guard configuration.cluster == nil || key.exists else { return }
 
-        client = Client(defaultKey: try key.load())
+        client = Client(defaultKey: try key.loadOrCreate())
         greeting = Self.greeting(for: configuration, key: key)
     }
 
@@ -44,13 +44,13 @@ struct DefaultClient {
     }
 
     private static func isUnused(_ key: DefaultKey, by clients: [Client]) -> Bool {
-        guard key.exists, let hash = try? key.load().sha256 else { return false }
+        guard let hash = try? key.load()?.sha256 else { return false }
         return !clients.flatMap(\.keys).contains { $0.digest.hex == hash }
     }
 
     /// Names the key's file rather than the key, because standard output often ends up in a log.
     private static func greeting(for configuration: Configuration, key: DefaultKey) -> String {
-        let url = configuration.node.localURL
+        let url = configuration.node.localURL.text
         var target = "/token"
         if let app = configuration.apps.first {
             target += "?appid=\(app.id.rawValue.percentEncoded())"

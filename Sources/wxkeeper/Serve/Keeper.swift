@@ -42,13 +42,13 @@ struct Keeper {
         var formerSecret: Secret?
         if let cluster = configuration.cluster {
             let store = RedisStore(cluster: cluster.name, route: cluster.redis, secret: cluster.secret, logger: logger)
-            node = try NodeService(configuration, store: store, secret: cluster.secret, logger: logger)
+            node = NodeService(configuration, store: store, secret: cluster.secret, logger: logger)
             redisStore = store
             // If this was a single node before, the passes that it signed then go on working.
             formerSecret = FileStore.secret(in: configuration.node.state)
         } else {
             let store = try FileStore(folder: configuration.node.state, logger: logger)
-            node = try NodeService(configuration, store: store, secret: store.secret, logger: logger)
+            node = NodeService(configuration, store: store, secret: store.secret, logger: logger)
         }
 
         server = try KeeperServer(
@@ -84,7 +84,7 @@ struct Keeper {
     ///
     /// - Throws: If the server cannot listen; the lease is released first.
     func run(onListening: @escaping @Sendable () -> Void) async throws {
-        let stopRequests = StopSignals.requestShutdown(timeout: shutdownTimeout, logger: logger)
+        let stopRequests = StopSignals.stopRequests(timeout: shutdownTimeout, logger: logger)
         let handover = Handover(stopRequests: stopRequests, node: node, drain: drain, logger: logger)
         let listener = Listener(node: node, server: server) { [reloader] in
             onListening()

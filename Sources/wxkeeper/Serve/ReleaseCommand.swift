@@ -24,6 +24,7 @@ struct ReleaseCommand: AsyncParsableCommand {
         // A single node has no lease that anybody else could be waiting for.
         guard let membership else { return }
 
+        // The secret is empty here, which is enough, because `release` seals and opens nothing.
         let cluster = membership.cluster
         let silent = Logger(label: "wxkeeper") { _ in SwiftLogNoOpLogHandler() }
         let store = RedisStore(cluster: cluster.name, route: cluster.redis, secret: cluster.secret, logger: silent)

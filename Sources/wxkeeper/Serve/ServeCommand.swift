@@ -74,7 +74,8 @@ struct ServeCommand: AsyncParsableCommand {
         } catch {
             let message = CommandError(describing: error)?.message ?? "\(error)"
             logger.critical("\(message)")
-            // After 78, systemd would not try again, although the address may only be late at boot.
+            // The unit lists `Status.configuration` in `RestartPreventExitStatus=`. But an address may only be late at
+            // boot, so we exit with a status after which systemd tries again.
             throw ExitCode.failure
         }
     }

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Basics
 import FoundationEssentials
 import Glibc
 import KeeperConfiguration
@@ -37,7 +38,7 @@ struct CheckCommand: AsyncParsableCommand {
         guard live else { return }
 
         try Console.print("")
-        let failures = try await LiveCheck(configuration: configuration).run()
+        let failures = await LiveCheck(configuration: configuration).run()
         if let exitCode = ExitCode(gravestOf: failures) { throw exitCode }
     }
 

@@ -16,7 +16,7 @@ struct LiveCheck {
     let configuration: Configuration
 
     /// Prints one line for each check, and returns the failures among them.
-    func run() async throws -> [CommandError] {
+    func run() async -> [CommandError] {
         var failures: [CommandError] = []
         if let failure = await report("node.listen", checkPort) {
             failures.append(failure)
@@ -29,7 +29,7 @@ struct LiveCheck {
             }
         }
 
-        return try await failures + checkApps()
+        return await failures + checkApps()
     }
 
     /// Prints the result of one check, and returns its failure.
@@ -57,15 +57,13 @@ struct LiveCheck {
     /// Whether the program that has the port is a node with this name.
     private func isNodeRunning() async -> Bool {
         let node = configuration.node
-        guard let url = try? HTTPURL(node.localURL + "/livez") else { return false }
-
-        let request = CurlRequest(url, caFile: node.peersCA)
+        let request = CurlRequest(node.localURL.appending(path: "/livez"), caFile: node.peersCA)
         let response = try? await CurlClient.shared.send(request, timeout: Self.nodeTimeout)
         return response?.header("X-Wxkeeper-Node") == node.id.rawValue
     }
 
     private func warnIfAdvertisingForeignHost() {
-        guard let host = try? HTTPURL(configuration.node.advertise).address.host else { return }
+        let host = configuration.node.advertise.address.host
 
         // `checkPort` has already tried the host on which the node listens.
         guard host != configuration.node.listen.host else { return }
@@ -86,7 +84,7 @@ struct LiveCheck {
         }
 
         let conflict = CheckPhrase.otherSecret(cluster: cluster.name)
-        switch redis.otherSecret {
+        switch redis.clusterWithOtherSecret {
         case .running:
             throw CommandError(.configuration, conflict)
         case .stopped:
@@ -100,22 +98,25 @@ struct LiveCheck {
 
     // MARK: WeChat
 
-    private func checkApps() async throws -> [CommandError] {
-        let weChat = WeChatAPI(try WeChatRoute(configuration))
+    private func checkApps() async -> [CommandError] {
+        let weChat = WeChatAPI(WeChatRoute(configuration))
         var failures: [CommandError] = []
         var uncheckedCount = configuration.apps.count
 
-        // These are values of `apps[].base-url`, where nil is WeChat. Each further app there would cost another timeout.
-        var unreachableServers: Set<String?> = []
+        // Each further app at one of these would cost another timeout.
+        var unreachableServers: Set<WeChatRoute.Destination> = []
 
-        for app in configuration.apps.prefix(Self.maxApps) where !unreachableServers.contains(app.baseURL) {
+        for app in configuration.apps.prefix(Self.maxApps) {
+            let server = WeChatRoute.Destination(of: app)
+            guard !unreachableServers.contains(server) else { continue }
+
             uncheckedCount -= 1
             let failure = await report(app.label) { try await checkSecret(of: app, at: weChat) }
             guard let failure else { continue }
 
             failures.append(failure)
             if failure.status == .unreachable {
-                unreachableServers.insert(app.baseURL)
+                unreachableServers.insert(server)
             }
         }
 

@@ -11,8 +11,13 @@ struct DefaultKey {
 
     var exists: Bool { FileManager.default.fileExists(atPath: path) }
 
-    /// Reads the key, and creates it the first time.
-    func load() throws(CommandError) -> Secret {
+    /// Nil if there is no key yet.
+    func load() throws(CommandError) -> Secret? {
+        guard exists else { return nil }
+        return try Secret(file: path, source: path)
+    }
+
+    func loadOrCreate() throws(CommandError) -> Secret {
         if !exists {
             try PrivateFile.create(at: path, text: Secret.random().reveal())
         }

@@ -104,7 +104,8 @@ import Testing
             #expect(try await older.ask(http("GET /openapi.yaml")).status == 200)
 
             try await withCertificate { renewed in
-                try node.server.reload(Configuration(yaml: TestConfiguration.standard(with: renewed)))
+                let configuration = try Configuration(yaml: TestConfiguration.standard(with: renewed))
+                try node.server.renewTLS(#require(configuration.node.tls))
                 let newer = try await TestConnection(port: node.port, trusting: renewed.path)
                 #expect(try await newer.ask(Requests.read).status == 200)
                 #expect(try await older.ask(Requests.read).status == 200)

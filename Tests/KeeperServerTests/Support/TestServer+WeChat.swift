@@ -35,7 +35,7 @@ extension TestServer {
     ) async throws {
         try await withSimulator(clients: clients) { node, wechat in
             let configuration = node.server.directory.value.configuration
-            let api = WeChatAPI(try WeChatRoute(configuration))
+            let api = WeChatAPI(WeChatRoute(configuration))
             _ = await api.fetch(configuration.apps[0], .stable, before: .now + .seconds(60))
             node.provider.setToken(try #require(wechat.token(of: "wx1")), of: "wx1")
             try await body(node, wechat)

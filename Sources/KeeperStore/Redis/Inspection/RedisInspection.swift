@@ -8,7 +8,7 @@ package import RedisClient
 /// It writes only scratch keys, and removes them.
 package struct RedisInspection: Sendable {
     /// Whether a cluster's lease is held.
-    package enum Activity: Sendable {
+    package enum ClusterState: Sendable {
         case running
         case stopped
     }
@@ -28,7 +28,7 @@ package struct RedisInspection: Sendable {
     /// Settings that should be changed.
     package private(set) var warnings: [Message] = []
     /// Set if a cluster of the same name uses another secret.
-    package private(set) var otherSecret: Activity?
+    package private(set) var clusterWithOtherSecret: ClusterState?
 
     /// Runs every script as a node would, allowing `patience` for each.
     package init(
@@ -78,7 +78,7 @@ package struct RedisInspection: Sendable {
         if await trial.isSubscriptionDenied() {
             warnings.append(.redisWithoutSubscribe)
         }
-        otherSecret = try await trial.findOtherSecret()
+        clusterWithOtherSecret = try await trial.findClusterWithOtherSecret()
     }
 }
 

@@ -99,7 +99,7 @@ struct RedisTrial {
     }
 
     /// Looks in the cluster's real keys for a value that our secret does not open; nil if there is none.
-    func findOtherSecret() async throws(RedisError) -> RedisInspection.Activity? {
+    func findClusterWithOtherSecret() async throws(RedisError) -> RedisInspection.ClusterState? {
         let redis = try await connection()
         let lease = try await redis.send(["HMGET", clusterScripts.keys.lease, "holder", "member"], before: deadline)
         let holder = lease[0].text

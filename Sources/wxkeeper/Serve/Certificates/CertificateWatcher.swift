@@ -1,5 +1,6 @@
 import Certificates
 import FoundationEssentials
+import KeeperConfiguration
 import KeeperCore
 import KeeperMessages
 import KeeperNode
@@ -13,7 +14,6 @@ import Synchronization
 /// holds up a renewal. It polls, because inotify sees neither a swapped link further up the path nor a change on NFS.
 final class CertificateWatcher: Service {
     private static let interval = Duration.seconds(5)
-    private static let expiryWarning = Duration.seconds(14 * 86_400)
     /// A renewal writes its files one after the other, so they may be unusable for a moment without any fault.
     private static let gracePeriod = Duration.seconds(8)
     private static let readTimeout = Duration.seconds(10)
@@ -69,7 +69,7 @@ final class CertificateWatcher: Service {
         // Applying the same certificate again would make a new TLS context, in which no session can be resumed.
         guard onDisk != inUse else { return }
 
-        if activeConfiguration.replace(inUse, with: onDisk) {
+        if try activeConfiguration.replace(inUse, with: onDisk) {
             logger.log(.certificatesRenewed(role: role))
         }
     }
@@ -95,7 +95,7 @@ final class CertificateWatcher: Service {
         if timeLeft <= .zero {
             return .certificateExpired(node.state.me.name, role)
         }
-        if timeLeft <= Self.expiryWarning {
+        if timeLeft <= CertificateLimits.expiryWarning {
             return .certificateExpiring(node.state.me.name, role, timeLeft: timeLeft)
         }
         return nil

@@ -11,9 +11,6 @@ enum LoadedCertificates: Equatable {
     /// Without a file, the system's authorities are trusted.
     case redis(TLSClientSettings, authoritiesFile: String?)
 
-    /// The same limit as when the configuration is read.
-    private static let maxFileBytes = 1 << 20
-
     var role: CertificateRole {
         switch self {
         case .server: .server
@@ -75,7 +72,7 @@ enum LoadedCertificates: Equatable {
     private static func readText(_ file: CertificateFailure.File, at path: String) throws(CertificateFailure) -> String
     {
         do {
-            return try SmallFile(path: path, limit: maxFileBytes).text
+            return try SmallFile(path: path, limit: CertificateLimits.maxFileBytes).text
         } catch {
             throw .unreadable(file, reason: Excerpt("\(error)"))
         }

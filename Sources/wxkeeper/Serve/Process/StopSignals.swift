@@ -23,7 +23,7 @@ enum StopSignals {
     /// Turns the first signal into an element of the stream; until this is called, it ends the process.
     ///
     /// If the process is still running `timeout` after that signal, it exits with 1.
-    static func requestShutdown(timeout: Duration, logger: Logger) -> AsyncStream<Void> {
+    static func stopRequests(timeout: Duration, logger: Logger) -> AsyncStream<Void> {
         let (requests, continuation) = AsyncStream.makeStream(of: Void.self)
         shutdown.withLock { $0 = Shutdown(requests: continuation, timeout: timeout, logger: logger) }
         return requests

@@ -48,12 +48,13 @@ struct InitCommand: AsyncParsableCommand {
             throw CommandError(.usage, InitPhrase.fileExists(target.configurationFile))
         }
 
-        let interview = Interview(options: options, folder: folder)
+        let interview = Interview(options: options)
+        let cluster = options.cluster ?? InitOptions.defaultCluster
         let files =
             if let join {
                 try JoiningNodeSetup(source: NodeFolder(path: join), interview: interview).makeFiles()
             } else {
-                try FirstNodeSetup(interview: interview, cluster: options.cluster, target: target).makeFiles()
+                try FirstNodeSetup(interview: interview, cluster: cluster, target: target).makeFiles()
             }
 
         do {
@@ -89,7 +90,7 @@ struct InitCommand: AsyncParsableCommand {
     /// Whether Redis has a cluster of this name with another secret; a Redis that is not up yet only gets a warning.
     private func isNameTaken(_ cluster: ClusterSettings) async -> Bool {
         do {
-            return try await RedisInspection(cluster, hasMirrors: false).otherSecret != nil
+            return try await RedisInspection(cluster, hasMirrors: false).clusterWithOtherSecret != nil
         } catch {
             Console.warn("Redis: " + CommandError(inspection: error).message)
             return false
@@ -99,7 +100,7 @@ struct InitCommand: AsyncParsableCommand {
     private func nextSteps(for configuration: Configuration, in target: NodeFolder, files: [String]) -> String {
         let quotedFolder = folder.shellQuoted
         let quotedFile = target.configurationFile.shellQuoted
-        let url = configuration.node.localURL.shellQuoted
+        let url = configuration.node.localURL.text.shellQuoted
         let isForService = target.isForService
         let program = isForService ? "sudo wxkeeper" : "wxkeeper"
         let start = isForService ? "sudo systemctl enable --now wxkeeper" : "wxkeeper serve --config \(quotedFile)"

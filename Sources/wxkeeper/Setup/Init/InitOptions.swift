@@ -3,6 +3,8 @@ import KeeperMessages
 
 /// The answers to the questions of `wxkeeper init` that were given beforehand.
 struct InitOptions: ParsableArguments {
+    static let defaultCluster = "prod"
+
     @Option(
         help: ArgumentHelp(
             en: "The appid of the first app; for WeCom, the corpid.",
@@ -33,8 +35,13 @@ struct InitOptions: ParsableArguments {
     @Option(help: ArgumentHelp(en: "The Redis URL; omit it for a single node.", zh: "Redis 的 URL，单节点不用填。"))
     var redis: String?
 
-    @Option(help: ArgumentHelp(en: "The cluster's name in Redis.", zh: "集群在 Redis 中的名称。"))
-    var cluster = "prod"
+    @Option(
+        help: ArgumentHelp(
+            en: "The cluster's name in Redis; by default \(defaultCluster).",
+            zh: "集群在 Redis 中的名称，默认为 \(defaultCluster)。"
+        )
+    )
+    var cluster: String?
 
     @Option(help: ArgumentHelp(en: "The host:port at which others reach this node.", zh: "本节点对外的地址和端口。"))
     var listen: String?
@@ -44,6 +51,6 @@ struct InitOptions: ParsableArguments {
 
     /// Whether any option is given that makes sense only for the first node.
     var describesAppOrRedis: Bool {
-        [appid, kind, name, secretFile, redis].contains { $0 != nil }
+        [appid, kind, name, secretFile, redis, cluster].contains { $0 != nil }
     }
 }

@@ -13,7 +13,6 @@ struct Interview {
     }
 
     let options: InitOptions
-    let folder: String
 
     func askAppID() throws -> String {
         let question = Question(prompt: InitPhrase.appidPrompt, rule: InitPhrase.appidRule, option: "--appid")
@@ -46,9 +45,7 @@ struct Interview {
             option: "--secret-file",
             isHidden: true
         )
-        return try question.answer(given: given?.reveal()) { secret in
-            isAllowed("apps[0].secret", in: "apps: [{ secret: { env: ANSWER } }]", variables: ["ANSWER": secret])
-        }
+        return try question.answer(given: given?.reveal(), isValid: ValueRules.allowsAppSecret)
     }
 
     func askAppName() throws -> String? {
@@ -59,7 +56,7 @@ struct Interview {
             defaultAnswer: ""
         )
         let name = try question.answer(given: options.name) { name in
-            name.isEmpty || isAllowed("apps[0].name", in: "apps: [{ name: \(JSON.quoted(name)) }]")
+            name.isEmpty || ValueRules.allowsAppName(name, environment: ProcessEnvironment.variables)
         }
         return name.isEmpty ? nil : name
     }
@@ -78,7 +75,7 @@ struct Interview {
             defaultAnswer: ""
         )
         let url = try question.answer(given: nil) { url in
-            url.isEmpty || isAllowed("cluster.redis", in: "cluster: { redis: \(JSON.quoted(url)) }")
+            url.isEmpty || ValueRules.allowsRedisURL(url, environment: ProcessEnvironment.variables)
         }
         return url.isEmpty ? nil : url
     }
@@ -89,7 +86,7 @@ struct Interview {
             prompt: InitPhrase.listenPrompt,
             rule: InitPhrase.listenRule,
             option: "--listen",
-            defaultAnswer: "127.0.0.1:2130"
+            defaultAnswer: NodeSettings.defaultListen.description
         )
         let listen = try listenQuestion.answer(given: options.listen) { HostPort($0)?.isConcrete == true }
 
@@ -102,19 +99,5 @@ struct Interview {
         let id = try idQuestion.answer(given: options.id) { $0.isName() && $0 != takenID }
 
         return ["\(indent)id: \(id)", "\(indent)listen: \"\(listen)\""]
-    }
-
-    /// Whether the configuration's own rules allow what a fragment has at this key path; its other mistakes do not count.
-    private func isAllowed(
-        _ keyPath: String,
-        in yaml: String,
-        variables: [String: String] = ProcessEnvironment.variables
-    ) -> Bool {
-        do {
-            _ = try Configuration(yaml: yaml, environment: variables, folder: folder)
-            return true
-        } catch {
-            return !error.problems.contains { $0.keyPath.hasPrefix(keyPath) }
-        }
     }
 }
