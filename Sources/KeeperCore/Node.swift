@@ -4,7 +4,8 @@ import Basics
 ///
 /// It ticks, follows the store's changes, and passes each event to the part that it concerns: `Lease` decides who
 /// leads, `CredentialPool` whose turn it is, and each `CredentialKeeper` what to do for one token or ticket. There is
-/// no I/O and no clock here, so the server and the simulation run the same code.
+/// no I/O and no clock here, so the server and the simulation run the same code. Whichever of them sends the events
+/// and carries out the actions is called the *shell*.
 package struct Node: Sendable {
     /// The node's part of the snapshot, after the last event.
     package private(set) var state: NodeState
@@ -83,7 +84,9 @@ package struct Node: Sendable {
             sendTickOrRelease()
         }
 
+        state.update(from: lease, and: storeHealth)
         state.lastEventAt = now
+
         let actions = context.actions
         context.actions = []
         return actions
@@ -124,11 +127,11 @@ package struct Node: Sendable {
     private mutating func updateSituation() {
         let old = plannedFor
         // The wait for the last leader's answer starts afresh with each leader, and when the store leaves or returns.
-        if lease.holder?.incarnation != old.holder || storeHealth.isAway != old.isWithoutStore {
+        if lease.holder?.incarnation != old.holder || storeHealth.isWithoutStore != old.isWithoutStore {
             context.unansweredSince = nil
         }
         context.lastLeader = lease.holder
-        context.leaseEnd = lease.end
+        context.leaseEnd = lease.leadsUntil
 
         let new = currentSituation()
         context.situation = new
@@ -155,8 +158,8 @@ package struct Node: Sendable {
         situation.holder = lease.holder?.incarnation
         situation.canAskLeader = otherLeader != nil && now < context.leaderAnswerDeadline
         situation.leaderHasProvisional = otherLeader?.hasProvisional == true
-        situation.isStoreReachable = storeHealth.isReachable
-        situation.isWithoutStore = storeHealth.isAway
+        situation.isStoreReachable = storeHealth.isStoreReachable
+        situation.isWithoutStore = storeHealth.isWithoutStore
         situation.isIsolated = now - lastConfirmation >= context.schedule.isolatedAfter
         return situation
     }
@@ -176,7 +179,7 @@ package struct Node: Sendable {
         state.me.appsDigest = Self.digest(of: specs)
     }
 
-    /// FNV-1a (RFC 9923): it catches mistakes, and proves nothing.
+    /// A checksum with the steps of FNV-1a (RFC 9923), starting from zero: it catches mistakes, and proves nothing.
     private static func digest(of specs: [CredentialSpec]) -> UInt64 {
         var digest: UInt64 = 0
         for spec in specs {
@@ -231,7 +234,7 @@ package struct Node: Sendable {
         if contact == .addressRejected, credentials[id]?.isAddressRejectionKnown == true { return }
 
         let isUnfit = lease.noteContact(contact, at: context.now)
-        if isUnfit, context.situation.isLeader, state.peers.contains(where: \.reachesWeChat) {
+        if isUnfit, context.situation.isLeader, context.peers.contains(where: \.reachesWeChat) {
             resign(.cannotReachWeChat)
         }
     }
@@ -247,14 +250,13 @@ package struct Node: Sendable {
     private mutating func handOverIfSecretsDiffer(for app: AppID) {
         guard context.situation.isLeader, !context.situation.isWithoutStore else { return }
         let token = credentials[CredentialID(app)]?.current?.fingerprint
-        if handover.shouldResign(over: app, token: token, peers: state.peers) {
+        if handover.shouldResign(over: app, token: token, peers: context.peers) {
             resign(.secretRefused)
         }
     }
 
     private mutating func resign(_ reason: Notice.Resignation) {
         lease.resign(reason, &context)
-        state.holder = lease.holder
         nextTick = context.now
         updateSituation()
     }
@@ -289,7 +291,7 @@ package struct Node: Sendable {
     private mutating func sendTickOrRelease() {
         tickSentAt = context.now
         if lease.needsRelease {
-            lease.needsRelease = false
+            lease.releaseWasSent()
             nextTick = context.now + Schedule.retryPause
             context.send(.release(state.me.name))
         } else {
@@ -312,24 +314,18 @@ package struct Node: Sendable {
         tick.isLeaving = state.isDraining
         tick.cursor = reads.cursor
         tick.reads = reads.nextPage(at: now)
-        lease.bid(with: &tick, peers: state.peers, defers: handover.defers(to: state.peers), at: now)
+        lease.bid(with: &tick, peers: context.peers, defers: handover.defers(to: context.peers), at: now)
         context.send(.tick(tick))
     }
 
     // MARK: The store's replies
 
     private mutating func replied(to command: StoreCommand, _ result: Result<StoreReply, StoreError>) {
-        if case .success(let reply) = result, reply.server != server {
-            if server != nil {
-                recoverFromDataLoss()
-            }
-            server = reply.server
-            context.situation.storeChangedAt = context.now
-        }
+        let isFromNewServer = observeServer(in: result)
 
         switch command {
         case .tick(let tick):
-            tickEnded(tick, result)
+            tickEnded(tick, result, isFromNewServer: isFromNewServer)
         case .release:
             tickSentAt = nil
             hasSaidGoodbye = state.isDraining
@@ -339,11 +335,22 @@ package struct Node: Sendable {
         updateSituation()
     }
 
+    /// Notices a restart or a failover of the store.
+    /// - Returns: whether this is the first reply from its server.
+    private mutating func observeServer(in result: Result<StoreReply, StoreError>) -> Bool {
+        guard case .success(let reply) = result, reply.server != server else { return false }
+        if server != nil {
+            recoverFromDataLoss()
+        }
+        server = reply.server
+        context.situation.storeChangedAt = context.now
+        return true
+    }
+
     private mutating func writeEnded(_ command: StoreCommand, _ result: Result<StoreReply, StoreError>) {
         guard let id = command.credentialID else { return }
         if case .failure(.rejected(let refusal)) = result {
             storeHealth.writeWasRefused(refusal, &context)
-            state.update(from: storeHealth)
         }
 
         // The keeper has ignored the ticks that crossed its write.
@@ -352,12 +359,12 @@ package struct Node: Sendable {
         credentials.update(id, &context) { keeper, context in keeper.replied(to: command, reply, &context) }
     }
 
-    private mutating func tickEnded(_ tick: Tick, _ result: Result<StoreReply, StoreError>) {
+    private mutating func tickEnded(_ tick: Tick, _ result: Result<StoreReply, StoreError>, isFromNewServer: Bool) {
         switch result {
         case .success(let reply):
             // A reply that waited while this process was frozen is old news.
-            if let sentAt = tickSentAt, context.now - sentAt <= context.schedule.commandTimeout * 2 {
-                tickSucceeded(tick, reply, sentAt: sentAt)
+            if let sentAt = tickSentAt, context.now - sentAt <= context.schedule.maxTickAge {
+                tickSucceeded(tick, reply, sentAt: sentAt, isFromNewServer: isFromNewServer)
             } else {
                 tickFailed(tick, .timedOut)
             }
@@ -365,7 +372,6 @@ package struct Node: Sendable {
             tickFailed(tick, error)
         }
 
-        state.update(from: storeHealth)
         tickSentAt = nil
         hasSaidGoodbye = tick.isLeaving && !lease.needsRelease
     }
@@ -377,51 +383,61 @@ package struct Node: Sendable {
         }
     }
 
-    private mutating func tickSucceeded(_ tick: Tick, _ reply: StoreReply, sentAt: Instant) {
-        let now = context.now
-        let wasLeader = context.situation.isLeader
+    /// Takes in all that a tick has read.
+    ///
+    /// The order matters. What a keeper does with its record depends on who leads, so the lease comes before the
+    /// records. A loss of data makes every record unread, so it comes before the question whether any is left to read.
+    private mutating func tickSucceeded(_ tick: Tick, _ reply: StoreReply, sentAt: Instant, isFromNewServer: Bool) {
         storeHealth.tickSucceeded(&context)
 
-        // The lease comes first, because what a keeper does with its record depends on who leads.
-        lease.observe(reply, sentAt: sentAt, &context)
-        state.update(from: lease)
+        let wasLeader = context.situation.isLeader
+        let hasBegunTerm = lease.observe(reply, sentAt: sentAt, &context)
         observeMembers(reply)
         updateSituation()
 
-        context.storeOffset = reply.time - now
+        context.storeOffset = reply.time - context.now
         context.knowsStoreOffset = true
         observeRecords(tick.reads, in: reply, sentAt: sentAt)
 
-        // `FLUSHALL` does not change the server's identity. It shows in the list of changes, or in the leader finding
-        // itself in a new term.
-        let hasLostOurLease = wasLeader && lease.termStart == now
-        let isChangeKnown = context.situation.storeChangedAt >= now
-        if reads.isAhead(of: reply) || hasLostOurLease, !isChangeKnown {
+        // `observeServer` has dealt with a new server. `FLUSHALL` leaves the server the same, but it cuts the list of
+        // changes short, and the leader has to take its own lease again.
+        let showsDataLoss = reads.isAhead(of: reply) || (wasLeader && hasBegunTerm)
+        if showsDataLoss, !isFromNewServer {
             recoverFromDataLoss()
         }
 
+        let isUpToDate = observeChanges(in: reply)
+        if isUpToDate, !reply.isLeaseForeign {
+            state.confirmedAt = sentAt
+        }
+        bringNextTickForward(isUpToDate: isUpToDate, lastSentAt: sentAt)
+        handOverIfAnySecretIsRefused()
+    }
+
+    /// Queues the records that have changed.
+    /// - Returns: whether nothing is left to read, neither a record nor more of the list of changes.
+    private mutating func observeChanges(in reply: StoreReply) -> Bool {
         reads.advanceCursor(past: reply)
         for id in reply.changes {
             markUnread(id)
         }
-        let isUpToDate = reads.isEmpty && reply.changes.count < Tick.pageSize
-        if isUpToDate, !reply.isLeaseForeign {
-            state.confirmedAt = sentAt
-        }
+        return reads.isEmpty && reply.changes.count < Tick.pageSize
+    }
 
+    /// Ticks before the regular time if there is a reason to.
+    private mutating func bringNextTickForward(isUpToDate: Bool, lastSentAt: Instant) {
         if !isUpToDate || lease.needsRelease {
-            nextTick = now
+            nextTick = context.now
         }
-        // Ticking at the very moment when the lease expires shortens a takeover.
-        if sentAt < lease.expiresAt {
-            nextTick = min(nextTick, lease.expiresAt)
+        // Ticking at the very moment when the lease can be taken shortens a takeover.
+        if lastSentAt < lease.takeableAt {
+            nextTick = min(nextTick, lease.takeableAt)
         }
-        handOverIfAnySecretIsRefused()
     }
 
     private mutating func observeMembers(_ reply: StoreReply) {
         state.update(members: reply.members)
-        context.members = state.members
+        context.peers = state.peers
         for seen in reply.members {
             context.situation.maxCallWindow = max(context.situation.maxCallWindow, seen.member.callWindow)
         }
@@ -429,7 +445,7 @@ package struct Node: Sendable {
         // Our previous tick wrote the entry with our name, so another process in it must have written it since.
         let hasTickedBefore = reads.cursor != nil
         if hasTickedBefore, !state.isDraining, let other = reply.members.last(where: hasOurName) {
-            let until = context.now + Schedule.staleAfter
+            let until = context.now + Schedule.duplicateNameMemory
             state.duplicateName = NodeState.DuplicateName(address: other.member.address, until: until)
         }
         if let holder = reply.holder, holder.appsDigest != state.me.appsDigest {

@@ -16,11 +16,13 @@ struct NodeContext {
     /// The node that led last, whether or not its lease has ended.
     var lastLeader: Member?
     var leaseEnd = Instant.origin
-    /// The nodes as the store last listed them.
-    var members: [SeenMember] = []
+    /// See `NodeState.peers`.
+    var peers: [Member] = []
     /// When we sent the first request that the last leader has not answered since.
     var unansweredSince: Instant?
-    /// The callers who wait for an answer, for all credentials together.
+    /// The callers who have asked and have no answer yet, for all credentials together.
+    ///
+    /// `CredentialPool.ask` counts each one in, even one that is turned away, and `answer` counts it out.
     var waiterCount = 0
     /// What the shell is to do after this event.
     var actions: [Action] = []
@@ -35,9 +37,6 @@ struct NodeContext {
         guard let unansweredSince else { return .never }
         return unansweredSince + Schedule.answerWait
     }
-
-    /// The other nodes that were alive when the store last answered.
-    var peers: [Member] { members.filter { !$0.isMissing && $0.member.incarnation != incarnation }.map(\.member) }
 
     var callDeadline: Instant { now + schedule.callTimeout }
 

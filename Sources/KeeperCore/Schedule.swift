@@ -64,7 +64,13 @@ package struct Schedule: Equatable, Sendable {
     /// How long it then lets others lead.
     static let unfitPeriod = Duration.seconds(120)
 
+    /// A node that has not ticked for this long counts as missing.
+    static let missingAfter = Duration.seconds(5)
+
     // MARK: The store
+
+    /// The reply to a tick is ignored if it is handled later than this, because the process must have been frozen.
+    var maxTickAge: Duration { commandTimeout * 2 }
 
     /// Answers say `stale` when the store has not confirmed them for this long.
     package static let staleAfter = Duration.seconds(5)
@@ -86,6 +92,8 @@ package struct Schedule: Equatable, Sendable {
     package static let maxRefreshWait = Duration.seconds(10)
     /// Without the store, a node fetches for itself once the last leader has not answered for this long.
     package static let answerWait = Duration.seconds(3)
+    /// The pause between requests to the last leader is at most the credential's remaining life divided by this.
+    static let requestsInTimeLeft = 4
     /// A node that stands in and cannot reach WeChat asks a peer this often; a WeCom token may be about to end.
     static let lookupPause = Duration.seconds(1)
     /// The callers who may wait at once, for all apps together.
@@ -111,6 +119,7 @@ package struct Schedule: Equatable, Sendable {
     package func pause(after reaction: Refusal.Reaction, failures: Int, jitter: Double) -> Duration {
         switch reaction {
         case .backOff: backoff(failures: failures, jitter: jitter)
+        // WeChat's limit is per minute, and the two seconds are a margin.
         case .nextMinute: .seconds(62)
         case .slowly: .seconds(120)
         case .pause(let duration): duration
@@ -118,7 +127,7 @@ package struct Schedule: Equatable, Sendable {
         }
     }
 
-    /// Doubles from 1 s up to a tenth of the overlap (30 s); the jitter takes off up to half.
+    /// Doubles from 1 s up to 32 s or a tenth of the overlap (30 s), whichever is less; the jitter takes off up to half.
     private func backoff(failures: Int, jitter: Double) -> Duration {
         let doubled = Duration.seconds(1 << min(failures - 1, 5))
         let limit = max(overlap / 10, .seconds(1))
@@ -133,16 +142,21 @@ package struct Schedule: Equatable, Sendable {
     static let expiryTolerance = Duration.milliseconds(1500)
     /// WeCom has no new token until the old one ends, so the old one is served this much longer.
     static let weComGrace = Duration.seconds(2)
+    /// The minimum time between two fetches that return the same credential.
+    static let minPollPause = Duration.milliseconds(250)
+    /// One such fetch comes this long before the credential expires.
+    static let finalPollMargin = Duration.milliseconds(500)
 
     /// When to renew a credential; `jitter` in `0..<1` spreads apps that started together.
     func dueTime(of credential: Credential, jitter: Double) -> Instant {
         switch credential.tokenType.policy.renewal {
         case .atHalfLife:
+            // That is after 45 to 55 % of its life.
             return credential.expiresAt - credential.life.scaled(by: 0.55 - 0.1 * jitter)
         case .inLastMinutes:
             // WeChat renews these only in their last five minutes, so we ask five seconds into that window.
             let window = min(overlap, credential.life.scaled(by: 0.5))
-            return credential.expiresAt - window.scaled(by: 59 / 60)
+            return credential.expiresAt - window.scaled(by: 59.0 / 60)
         case .beforeTrustEnds:
             return credential.expiresAt - trust(in: credential)
         }
@@ -152,10 +166,10 @@ package struct Schedule: Equatable, Sendable {
     func pollPause(for credential: Credential) -> Duration {
         let pause: Duration =
             switch credential.tokenType.policy.renewal {
-            case .atHalfLife, .inLastMinutes: min(min(overlap, credential.life).scaled(by: 1 / 15), .seconds(20))
-            case .beforeTrustEnds: min(credential.life.scaled(by: 1 / 24), .seconds(300))
+            case .atHalfLife, .inLastMinutes: min(min(overlap, credential.life).scaled(by: 1.0 / 15), .seconds(20))
+            case .beforeTrustEnds: min(credential.life.scaled(by: 1.0 / 24), .seconds(300))
             }
-        return max(pause, Self.retryPause)
+        return max(pause, Self.minPollPause)
     }
 
     /// How long to rely on a credential whose age is unknown (10 minutes).
@@ -165,6 +179,8 @@ package struct Schedule: Equatable, Sendable {
 
     /// WeChat's verdict on a reported token answers everyone for this long.
     static let verdictLife = Duration.seconds(2)
+    /// After this many probes in a row without a verdict, a token that has no other check counts as unwatched.
+    static let failedProbesBeforeAlarm = 2
     /// Routine checks of different apps are this far apart on average, so `watch` stretches beyond 3000 apps.
     static let checkSpacing = Duration.milliseconds(20)
     /// The daily limit on an app's unplanned rotations; WeChat allows a new account 2000 calls.
@@ -176,7 +192,7 @@ package struct Schedule: Equatable, Sendable {
     package var repairSpacing: Duration { min(overlap.scaled(by: 0.2), .seconds(60)) }
 
     /// The minimum time between checks after takeovers, and the period of an isolated node's checks (10 s).
-    var closeWatch: Duration { max(overlap.scaled(by: 1 / 30), .seconds(1)) }
+    var closeWatch: Duration { max(overlap.scaled(by: 1.0 / 30), .seconds(1)) }
 
     /// How long a token certainly lives after a call that may have replaced it (270 s).
     var usableOverlap: Duration { overlap.scaled(by: 0.9) }
@@ -189,4 +205,8 @@ package struct Schedule: Equatable, Sendable {
     static let alarmMemory = Duration.seconds(60)
     /// The same for a token that died early.
     static let earlyDeathMemory = Duration.seconds(600)
+    /// The same for another process with this node's name.
+    static let duplicateNameMemory = Duration.seconds(5)
+    /// The same for a write that the store refused.
+    static let writeRefusalMemory = Duration.seconds(5)
 }

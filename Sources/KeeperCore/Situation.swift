@@ -1,4 +1,16 @@
 /// The facts about the cluster that every credential's plan depends on; when one changes, all of them plan again.
+///
+/// A node that loses the store goes through these stages, each of which adds to those before it:
+///
+/// | after | name | what changes |
+/// |---|---|---|
+/// | one failed tick | not `isStoreReachable` | It plans no writes and announces no calls. |
+/// | 0.5 s | `isWithoutStore` | Calls that replace nothing go on without the store; see `Duty`. |
+/// | 5 s | stale; see `NodeState.staleAt` | Its answers say `stale`. |
+/// | 210 s | `isIsolated` | It checks its classic tokens itself, and asks its peers for newer ones. |
+///
+/// `CredentialState.isWithheld` and `isOutOfStep` are not further stages, but what an isolated node concludes about one
+/// token: that it must not be served, and that callers should go to other nodes.
 struct Situation: Equatable {
     // The lease.
 

@@ -110,7 +110,7 @@ struct OutageTests {
 
         cluster.run(for: 600)
         #expect(cluster.fetchers == [leader.name])
-        #expect(cluster.running.map { $0.health.unhealthy.first?.lastFailure?.errcode } == [45009, 45009, 45009])
+        #expect(cluster.running.map { $0.unhealthy.first?.lastFailure?.errcode } == [45009, 45009, 45009])
         #expect(cluster.running.map { $0.expiresIn(.stable) } == [1, 1, 1])
         #expect(cluster.alarms.count { $0 == .noToken } == 3)
 

@@ -125,7 +125,7 @@ enum Gist: Equatable {
     /// The token that the node had all along.
     case current
     case refused(errcode: Int?)
-    case tooSoon, unreachable, noLeader, timedOut, tooManyWaiting, unknownApp
+    case tooSoon, unreachable, noLeader, timedOut, tooManyWaiting, unknownApp, lacksParentToken, nothingToOffer
 
     init(_ answer: RefreshAnswer) {
         self =
@@ -140,12 +140,17 @@ enum Gist: Equatable {
             case .timedOut: .timedOut
             case .tooManyWaiting: .tooManyWaiting
             case .unknownApp: .unknownApp
+            case .lacksParentToken: .lacksParentToken
+            case .nothingToOffer: .nothingToOffer
             }
     }
 }
 
 extension SimulatedNode {
     func token(_ id: CredentialID) -> Fingerprint { read(id)?.credential.fingerprint ?? Fingerprint("none") }
+
+    /// The tokens and tickets that are not healthy, by id.
+    var unhealthy: [CredentialStatus] { snapshot.status(at: now).credentials.filter { !$0.isHealthy } }
 
     /// What callers are promised; zero if they get an error.
     func expiresIn(_ id: CredentialID) -> Int64 { read(id)?.expiresIn ?? 0 }

@@ -10,7 +10,7 @@ struct SnapshotTests {
         cluster.world.weChat.refusal = Refusal(errcode: 45009, .pause(for: .seconds(3600)))
         cluster.run(for: 100)
 
-        let nextAttempt = try #require(cluster.follower.health.unhealthy.first?.nextAttempt)
+        let nextAttempt = try #require(cluster.follower.unhealthy.first?.nextAttempt)
         #expect((.seconds(3495) ... .seconds(3505)).contains(nextAttempt))
     }
 
@@ -21,7 +21,7 @@ struct SnapshotTests {
         }
         cluster.run(for: 60)
 
-        let failure = cluster.follower.health.unhealthy.first?.lastFailure
+        let failure = cluster.follower.unhealthy.first?.lastFailure
         #expect(failure?.weChatError?.node == cluster.leader.name)
     }
 

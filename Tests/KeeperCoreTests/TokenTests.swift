@@ -159,7 +159,7 @@ struct TokenTests {
         cluster.world.weChat.refusal = Refusal(errcode: 45009, .pause(for: .seconds(3600)))
         #expect(cluster.ask(.forced, .stable) == .refused(errcode: 45009))
 
-        let nextAttempt = try #require(cluster.leader.health.unhealthy.first?.nextAttempt)
+        let nextAttempt = try #require(cluster.leader.unhealthy.first?.nextAttempt)
         #expect(nextAttempt <= .seconds(60))
 
         cluster.world.weChat.refusal = nil
@@ -203,7 +203,7 @@ struct TokenTests {
         cluster.run(for: 1)
         #expect(cluster.running.map { $0.expiresIn(spec.id) } == [1, 1, 1])
         #expect(cluster.alarms.contains(.noToken))
-        #expect(cluster.follower.health.unhealthy.map(\.left) == [.zero])
+        #expect(cluster.follower.unhealthy.map(\.left) == [.zero])
 
         // The verdict outlives its leader, even if the next one cannot check it.
         cluster.world.weChat.refusesProbes = true

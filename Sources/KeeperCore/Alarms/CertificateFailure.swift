@@ -10,7 +10,7 @@ package enum CertificateRole: String, Codable, Sendable, CaseIterable {
 package enum CertificateFailure: Error, Hashable, Codable, Sendable {
     /// One file of a role, by its key in the configuration.
     ///
-    /// Paths could be too long for a heartbeat.
+    /// Paths could be too long for a `Member`.
     package enum File: String, Codable, Sendable {
         case certificate
         case key

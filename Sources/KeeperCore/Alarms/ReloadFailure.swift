@@ -1,6 +1,6 @@
 /// Why a node has kept its previous configuration.
 package enum ReloadFailure: Hashable, Codable, Sendable {
-    /// The place is the file, line and key of the first mistake. The mistakes themselves would not fit in a heartbeat.
+    /// The place is the file, line and key of the first mistake. The mistakes themselves would not fit in a `Member`.
     case mistakes(firstPlace: Excerpt, count: Int)
     /// Reading the files did not end.
     case timedOut(after: Duration)

@@ -7,9 +7,9 @@ package enum FetchCause: String, Codable, Sendable, CaseIterable {
     /// A call whose outcome is unknown may have replaced it.
     case doubt
     /// It ended early, although no node of this cluster replaced it.
-    case dead
-    /// It is dead, or a caller says so and WeChat refuses to check, but nothing points to another program.
-    case reported
+    case diedEarly = "dead"
+    /// It counts as dead, by WeChat's, the leader's or a caller's word, and nothing points to another program.
+    case invalid = "reported"
     /// An operator forced a refresh.
     case forced = "ordered"
     /// The routine check of a stable token, which also shows whether another program sent `force_refresh`.
@@ -18,5 +18,5 @@ package enum FetchCause: String, Codable, Sendable, CaseIterable {
     case reconcile
 
     /// Whether the fetch replaces a token that is dead or in doubt; `RotationLimiter` rations those.
-    var isRepair: Bool { self == .doubt || self == .dead || self == .reported }
+    var isRepair: Bool { self == .doubt || self == .diedEarly || self == .invalid }
 }

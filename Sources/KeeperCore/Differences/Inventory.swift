@@ -28,7 +28,7 @@ package struct Inventory: Equatable, Codable, Sendable {
 
     /// The hash of each aspect of each item.
     package var items: [Item: [Aspect: Fingerprint]]
-    /// A hash of all of them, which every heartbeat carries.
+    /// A hash of all of them, which every tick carries.
     package var digest: Fingerprint
 
     /// Wraps hashes that the shell made under the cluster secret.

@@ -21,7 +21,7 @@ extension CredentialKeeper {
 
         let callsWeChat = duty(context).callsWeChat
         // The node that asks for the ticket may have the token that we lack, so it should try itself.
-        if callsWeChat, lacksParentToken { return .unknownApp }
+        if callsWeChat, lacksParentToken { return .lacksParentToken }
         if mayBeBehind(request, since: since) {
             return callsWeChat ? retry.answerDuringBackoff(at: context.now) : nil
         }
@@ -85,18 +85,14 @@ extension CredentialKeeper {
 
         // We have nothing new, so the other node gets what the record would tell it, once any call has ended.
         guard !activity.isFetching else { return nil }
-        if retry.lastFailure != nil,
-            let failure = retry.answerWithLastCall(isTokenDead: liveness.isDead, at: context.now)
-        {
-            return failure
-        }
-        return grant(since: since, context)
+        let failure = retry.answerWhileFailing(isTokenDead: liveness.isDead, at: context.now)
+        return failure ?? grant(since: since, context)
     }
 
-    /// A lookup never waits; `noLeader` says that this node has nothing that it can vouch for.
+    /// A lookup never waits.
     private func answerLookup(since: Instant, _ context: NodeContext) -> RefreshAnswer {
-        guard !liveness.isInDoubt else { return .noLeader }
-        return grant(since: since, context) ?? .noLeader
+        guard !liveness.isInDoubt else { return .nothingToOffer }
+        return grant(since: since, context) ?? .nothingToOffer
     }
 
     /// The usable credential as an answer; nil if there is none.

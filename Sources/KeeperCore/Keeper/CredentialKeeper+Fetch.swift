@@ -57,7 +57,7 @@ extension CredentialKeeper {
     /// Makes the call if `begin` succeeded in time; `reply` is nil if none came.
     mutating func announcementEnded(_ fetch: Fetch, _ reply: StoreReply?, _ context: inout NodeContext) {
         guard let reply else {
-            retry.lastFailure = FetchFailure(.lateAnnouncement)
+            retry.announcementWasLate()
             return
         }
         // The store turns `begin` down if the record or the lease has changed. The next plan takes that into account.
@@ -68,7 +68,7 @@ extension CredentialKeeper {
         } else if replication.callGuard.allowsCall(announcedAt: fetch.startedAt, context) {
             call(fetch, &context)
         } else {
-            retry.lastFailure = FetchFailure(.lateAnnouncement)
+            retry.announcementWasLate()
             close(with: .finish(StoreCommand.Finish(id, callID: callID)), &context)
         }
     }
@@ -94,8 +94,8 @@ extension CredentialKeeper {
     private mutating func callEnded(_ fetch: Fetch, _ outcome: CallOutcome, _ context: inout NodeContext) {
         activity = .idle
         isAwaited = false
-        retry.lastCallStart = fetch.startedAt
-        if fetch.kind == callKind(for: .forced) {
+        retry.callEnded(startedAt: fetch.startedAt)
+        if satisfiesForcedRefresh(fetch) {
             forcedRefreshEndedAt = context.now
         }
 
@@ -112,6 +112,11 @@ extension CredentialKeeper {
             failedHarmlessly(fetch, failure, reaction: nil, &context)
         }
     }
+
+    /// Whether `fetch` sent the very request that a forced refresh would send now, whatever its cause was.
+    ///
+    /// Classic and WeCom tokens have only one kind of request. A stable token needs `force_refresh`.
+    private func satisfiesForcedRefresh(_ fetch: Fetch) -> Bool { fetch.kind == callKind(for: .forced) }
 
     /// Backs off after a call that certainly rotated nothing, and closes it; `reaction` is nil unless WeChat answered.
     private mutating func failedHarmlessly(
@@ -135,8 +140,8 @@ extension CredentialKeeper {
         _ context: inout NodeContext
     ) {
         // WeChat keeps only one previous token alive, so a second such call may have ended the one that we serve.
-        if liveness.unstoredCallEnd != nil {
-            watch.nextExtraCheck = context.now + Schedule.lateness
+        if liveness.hasUnstoredCall {
+            watch.callMayHaveEndedToken(at: context.now)
         }
         let backoff = retry.backOff(after: failure, reaction: nil, jitter: jitter, context)
         noteFailure(of: fetch, backoff, mayHaveRotated: true, &context)
@@ -172,13 +177,11 @@ extension CredentialKeeper {
 
     private mutating func received(_ new: Credential, from fetch: Fetch, _ context: inout NodeContext) {
         retry.reset()
-        watch.nextRoutineCheck = context.nextWatch
-        watch.nextExtraCheck = .never
+        watch.fetchSucceeded(context)
 
         if let old = current, old.token == new.token {
-            // WeChat does not hand out a dead token, so that verdict was wrong.
             if liveness.isDead {
-                liveness.death = nil
+                liveness.revive()
                 watch.noteVerdict(failure: nil, at: context.now)
             }
             if isWorthStoring(new, sameValueAs: old, from: fetch, at: context.now) {
@@ -186,7 +189,7 @@ extension CredentialKeeper {
             }
         } else {
             // Unless a probe has reported the death already, it is this fetch that found it.
-            if new.cause == .dead, !liveness.isDead {
+            if new.cause == .diedEarly, !liveness.isDead {
                 context.note(.diedEarly(id, errcode: nil))
             }
             context.note(.fetched(id, new, took: context.now - fetch.startedAt))
@@ -270,7 +273,7 @@ extension CredentialKeeper {
             // cluster may have replaced it, another program has.
             let isEarly = old.expiresAt - context.now > context.schedule.overlap + Schedule.clockTolerance
             let isUnexplained = !liveness.isInDoubt && new.outranks(old)
-            new.cause = isEarly && isUnexplained ? .dead : .due
+            new.cause = isEarly && isUnexplained ? .diedEarly : .due
         }
         return new
     }

@@ -37,7 +37,7 @@ extension CredentialKeeper {
     mutating func forwarded(_ forward: Forward, _ answer: RefreshAnswer?, _ context: NodeContext) {
         if case .asking(let awaited) = activity, awaited == forward {
             activity = .idle
-            inquiry.notBefore = context.now + Schedule.retryPause
+            inquiry.requestEnded(at: context.now)
         }
         let isLookup = forward.request.reason == .lookup
         if isLookup {
@@ -81,33 +81,28 @@ extension CredentialKeeper {
             if current?.token == grant.credential.token {
                 takeLeadersVerdict(failure: nil, context)
             }
-        case .token, .unknownApp:
-            inquiry.leaderUnableUntil = context.now + Schedule.answerWait
+        case .token, .unknownApp, .lacksParentToken:
+            inquiry.leaderIsUnable(until: context.now + Schedule.answerWait)
         case .unreachable(_, let retryAfter) where answer.showsInability:
-            inquiry.leaderUnableUntil = context.now + max(retryAfter, Schedule.answerWait)
+            inquiry.leaderIsUnable(until: context.now + max(retryAfter, Schedule.answerWait))
         case .refused(let failure, _), .unreachable(let failure, _):
             // A report may also fail because WeChat refuses to check, so only a renewal tells how the token stands.
             if request.reason == .renewal {
                 takeLeadersVerdict(failure: failure, context)
             } else {
-                inquiry.isUrgent = true
+                inquiry.askLeaderSoon()
             }
-        case .tooSoon, .noLeader, .timedOut, .tooManyWaiting:
+        case .tooSoon, .noLeader, .timedOut, .tooManyWaiting, .nothingToOffer:
             break
         }
     }
 
     /// `failure` is why the leader's last call failed; nil if it did not.
     private mutating func takeLeadersVerdict(failure: FetchFailure?, _ context: NodeContext) {
-        retry.lastFailure = failure
+        retry.takeOverLeadersFailure(failure)
         liveness.takeLeadersVerdict(isDead: failure?.isTokenDead == true)
         isAwaited = false
-        watch.nextRoutineCheck = context.nextWatch
-        inquiry.leaderAnswered(at: context.now)
-
-        // Without a credential to go by, we would ask four times a second for as long as the failure lasts.
-        if trustedCredential(at: context.now) == nil {
-            inquiry.notBefore = context.now + max(Schedule.answerWait, context.checkRound)
-        }
+        watch.leaderAnswered(context)
+        inquiry.leaderAnswered(hasLeftUsWithoutCredential: trustedCredential(at: context.now) == nil, context)
     }
 }

@@ -52,7 +52,7 @@ extension CredentialKeeper {
         }
         guard !isProvisional else { return }
 
-        let hidesOurUnstoredCall = liveness.unstoredCallEnd != nil && !stored.isMarked
+        let hidesOurUnstoredCall = liveness.hasUnstoredCall && !stored.isMarked
         if hidesOurUnstoredCall {
             plan.consider(.put, at: replication.nextWrite)
         } else if context.situation.isLeader {
@@ -132,7 +132,7 @@ extension CredentialKeeper {
             time = max(time, retry.notBefore)
 
             // Every call without an answer may cost quota, whichever node made it.
-            let keepsLosingAnswers = liveness.unstoredCallEnd != nil && retry.failureCount > Schedule.quickRetries
+            let keepsLosingAnswers = liveness.hasUnstoredCall && retry.failureCount > Schedule.quickRetries
             if policy.fetchRotates, keepsLosingAnswers {
                 time = max(time, replication.callGuard.openSince + context.schedule.repairSpacing)
             }
@@ -151,14 +151,19 @@ extension CredentialKeeper {
         guard let current, current.matches(spec) else { return .origin }
         let due = schedule.dueTime(of: current, jitter: jitter)
         // After a failure, the back-off sets the pace.
-        guard retry.lastFailure == nil else { return due }
+        guard !retry.isFailing else { return due }
 
-        // WeChat may keep returning the same value, so we poll. WeCom does so to the last second, so one of the polls
-        // comes just before the end.
+        // WeChat may keep returning the same value, so we poll.
         let lastCall = max(retry.lastCallStart ?? current.fetchedAt, current.fetchedAt)
-        let nextPoll = lastCall + schedule.pollPause(for: current)
-        let lastMoment = current.expiresAt - Schedule.retryPause * 2
-        return max(due, min(nextPoll, lastMoment), lastCall + Schedule.retryPause)
+        let regularPoll = lastCall + schedule.pollPause(for: current)
+
+        // WeCom does so to the last second, so one of the polls comes just before the end.
+        let finalPoll = current.expiresAt - Schedule.finalPollMargin
+        let wantedPoll = min(regularPoll, finalPoll)
+
+        // Once that moment has passed, only the minimum pause keeps the polls apart.
+        let nextPoll = max(wantedPoll, lastCall + Schedule.minPollPause)
+        return max(due, nextPoll)
     }
 
     // MARK: Asking other nodes
@@ -183,7 +188,7 @@ extension CredentialKeeper {
         guard context.situation.isWithoutStore else { return }
         // Perhaps only this node has lost the store, and the others have replaced the classic token.
         let mayMissRotation = policy.fetchRotates && context.situation.isIsolated
-        let cannotReachWeChat = duty(context) == .standIn && retry.lastFailure?.contact == .failed
+        let cannotReachWeChat = duty(context) == .standIn && retry.showsWeChatOutOfReach
         guard mayMissRotation || cannotReachWeChat else { return }
 
         if let peer = inquiry.nextPeer(among: context.peers) {

@@ -9,7 +9,7 @@ extension CredentialKeeper {
     }
 
     /// Whether probes keep failing, and there is no other way to check the token.
-    var cannotBeWatched: Bool { policy.watchMethod == .probe && watch.failedProbes > 1 }
+    var cannotBeWatched: Bool { policy.watchMethod == .probe && watch.failedProbes >= Schedule.failedProbesBeforeAlarm }
 
     /// Whether a probe that WeChat rejects for our address is a reason to let another node try.
     ///
@@ -57,18 +57,18 @@ extension CredentialKeeper {
             // We take the caller's word, unless a rotation would end the previous token while callers still use it.
             let isHarmless = !policy.fetchRotates || context.now - current.fetchedAt >= context.schedule.overlap
             if isReported, isHarmless, duty(context).callsWeChat {
-                liveness.death = .explained
+                liveness.noteExplainedDeath()
             }
         case .inconclusive(let failure):
             // We take the caller's word here too, because a fetch may succeed where no probe can.
             if isReported, policy.anyAddressMayFetch, failure.contact == .addressRejected {
-                liveness.death = .explained
+                liveness.noteExplainedDeath()
             }
         }
 
         // Operators should know that a token goes unchecked.
-        if cannotBeWatched, context.situation.isLeader, retry.lastFailure == nil {
-            retry.lastFailure = outcome.failure
+        if cannotBeWatched, context.situation.isLeader {
+            retry.probesKeepFailing(with: outcome.failure)
         }
     }
 
@@ -77,7 +77,7 @@ extension CredentialKeeper {
         let isRenewalDue = context.now >= renewalTime(context.schedule)
         let isFetchComing = policy.watchMethod == .fetch || liveness.isInDoubt || isRenewalDue
         if !isFetchComing {
-            retry.lastFailure = nil
+            retry.tokenProvedAlive()
         }
     }
 
@@ -87,13 +87,12 @@ extension CredentialKeeper {
         let hasExpired = credential.expiresAt <= context.now
 
         if liveness.isInDoubt {
-            liveness.death = .explained
+            liveness.noteExplainedDeath()
             context.note(.foundDead(id))
         } else if hasExpired || !knowsAllCalls {
-            liveness.death = .explained
+            liveness.noteExplainedDeath()
         } else {
-            liveness.death = .unexplained
-            liveness.countEarlyDeath(at: context.now)
+            liveness.noteEarlyDeath(at: context.now)
             context.note(.diedEarly(id, errcode: errcode))
         }
     }

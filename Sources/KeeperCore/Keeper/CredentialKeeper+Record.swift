@@ -26,7 +26,7 @@ extension CredentialKeeper {
 
     /// Closes our open call with a `store` or a `finish`, which is repeated until the store replies.
     mutating func close(with command: StoreCommand, _ context: inout NodeContext) {
-        replication.pendingClose = command
+        replication.beginClosing(with: command)
         write(command, isResult: true, &context)
     }
 
@@ -57,12 +57,10 @@ extension CredentialKeeper {
     }
 
     private mutating func wrote(_ command: StoreCommand, _ reading: RecordReading, _ context: inout NodeContext) {
-        if command == replication.pendingClose {
-            replication.pendingClose = nil
-        }
+        replication.storeReplied(to: command)
         if case .store(let store) = command {
             if reading.record?.credential?.token == store.credential.token {
-                liveness.unstoredCallEnd = nil
+                liveness.forgetUnstoredCall()
             } else {
                 context.note(.storedLate(id))
             }
@@ -104,7 +102,7 @@ extension CredentialKeeper {
             guard adopts else {
                 // A changed record may be the leader's new result, which we cannot compare. The leader can tell us.
                 if hasRecordChanged {
-                    inquiry.isUrgent = true
+                    inquiry.askLeaderSoon()
                 }
                 return hasRecordChanged
             }
@@ -120,6 +118,7 @@ extension CredentialKeeper {
         observeMarks(of: reading)
         observeLastFailure(in: reading.record, isFirstReading: isFirstReading, context.situation)
 
+        // This must cover all that the steps above can change, or the change is neither published nor planned for.
         return adopts
             || hasRecordChanged
             || replication.behindSince != before.replication.behindSince
@@ -177,9 +176,9 @@ extension CredentialKeeper {
         let isAboutOurCredential = replication.holds(current)
         let followsRecord = isFirstReading || !situation.isLeader
         if let record, followsRecord, isAboutOurCredential, !isOfAnotherAccount {
-            retry.lastFailure = record.lastFailure
+            retry.takeOverLeadersFailure(record.lastFailure)
         }
-        if retry.lastFailure != nil {
+        if retry.isFailing {
             isAwaited = false
         }
 

@@ -27,7 +27,9 @@ struct CredentialKeeper {
 
     /// The newest credential this node knows; it may be dead, expired or of another account.
     ///
-    /// Only `adopt` replaces it, and never with an older one. That is why losing the store loses no token.
+    /// Only `adopt` replaces it, and never with an older one. That is why losing the store loses no token. The one
+    /// exception is a provisional credential that has expired or no longer fits the configuration: it gives way to any
+    /// record that is still valid. `raiseVersion` changes nothing but the version.
     private(set) var current: Credential?
     /// When the value of `current` last changed; callers who have waited since before then get it as "refreshed".
     private(set) var adoptedAt = Instant.origin
@@ -44,6 +46,8 @@ struct CredentialKeeper {
     var parentToken: Token?
 
     var activity = Activity.idle
+
+    // Each part changes only through its own methods, so its file shows all that can happen to it.
     var replication = Replication()
     var liveness = Liveness()
     var watch = Watch()
@@ -126,19 +130,15 @@ struct CredentialKeeper {
         }
 
         // A token fetched after our call ended supersedes it, and storing ours now would only raise doubt.
-        if let callEnd = liveness.unstoredCallEnd, new.fetchedAt >= callEnd {
-            liveness.unstoredCallEnd = nil
-            replication.pendingClose = nil
+        if liveness.isUnstoredCallSuperseded(by: new) {
+            liveness.forgetUnstoredCall()
+            replication.abandonClosing()
         }
         liveness.clearDoubtUnlessOurs()
 
         current = new
         isAwaited = false
-        replication.noteVersion(of: new)
-        if new.isProvisional {
-            // It has no version, so it cannot be restored to the store.
-            replication.behindSince = nil
-        }
+        replication.noteAdoption(of: new)
     }
 
     /// Makes our credential outrank its own record, so that it is written again.
@@ -174,7 +174,7 @@ struct CredentialKeeper {
             return retry.lastFailure?.retryAt.map { $0 - context.storeOffset }
         }
 
-        let hasFailedWhileUsable = retry.lastFailure != nil && usableCredential(at: context.now) != nil
+        let hasFailedWhileUsable = retry.isFailing && usableCredential(at: context.now) != nil
         guard hasFailedWhileUsable, watchesByFetching || cannotBeWatched else { return nextFetch }
         return min(nextFetch, max(watch.nextRoutineCheck, retry.notBefore))
     }

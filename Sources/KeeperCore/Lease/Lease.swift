@@ -6,15 +6,15 @@
 struct Lease {
     /// The node last seen holding the lease; nil if it is free or held by a stranger.
     private(set) var holder: Member?
-    /// The holder counts as leader until then.
-    private(set) var end = Instant.origin
+    /// The holder counts as leader until then, which is `takeableAt` on a follower and earlier on the leader.
+    private(set) var leadsUntil = Instant.origin
     private(set) var epoch: Epoch = 0
     /// When this node learned of its current term.
     private(set) var termStart = Instant.origin
     /// When the heartbeat will have stood still for `ttl`, so that this node may take the lease.
-    private(set) var expiresAt = Instant.never
+    private(set) var takeableAt = Instant.never
     /// Whether the store shows this node as holder although it has resigned.
-    var needsRelease = false
+    private(set) var needsRelease = false
 
     private var isMine = false
     private var heartbeat = Heartbeat.missing
@@ -25,60 +25,98 @@ struct Lease {
     /// The calls in a row that did not reach WeChat, for whichever app.
     private var failedCalls = 0
 
-    func isLeader(at now: Instant) -> Bool { isMine && now < end }
+    func isLeader(at now: Instant) -> Bool { isMine && now < leadsUntil }
 
     func reachesWeChat(at now: Instant) -> Bool { now >= unfitUntil }
 
     /// Tells the store under which conditions this tick takes the lease.
     ///
     /// With `defers`, a released lease is left to the others; one that has expired is taken all the same.
-    func bid(with tick: inout Tick, peers: @autoclosure () -> [Member], defers: Bool, at now: Instant) {
+    func bid(with tick: inout Tick, peers: [Member], defers: Bool, at now: Instant) {
         guard now >= abstainsUntil else { return }
         tick.highestEpoch = epoch
 
-        let isAsFitAsAny = reachesWeChat(at: now) || !peers().contains(where: \.reachesWeChat)
+        let isAsFitAsAny = reachesWeChat(at: now) || !peers.contains(where: \.reachesWeChat)
         tick.takesReleased = isAsFitAsAny && !defers
 
         // A lease that vanishes goes back to its holder, so that a Redis that evicts keys does not change the leader.
         if isMine || !hasSeenTerm {
             tick.expired = .missing
-        } else if now >= expiresAt {
+        } else if now >= takeableAt {
             tick.expired = heartbeat
         }
     }
 
     /// Takes in the lease as a tick left it.
-    mutating func observe(_ reply: StoreReply, sentAt: Instant, _ context: inout NodeContext) {
-        let now = context.now
-        let showsMe = reply.holder?.incarnation == context.incarnation
-        let hasNewHolder = reply.holder?.incarnation != holder?.incarnation
-        let isNewTerm = hasNewHolder || reply.heartbeat.epoch != epoch
-        needsRelease = showsMe && now < abstainsUntil
-        let leads = showsMe && !needsRelease
+    /// - Returns: whether a term of this node has begun.
+    mutating func observe(_ reply: StoreReply, sentAt: Instant, _ context: inout NodeContext) -> Bool {
+        guard reply.holder?.incarnation == context.incarnation else {
+            follow(reply, &context)
+            return false
+        }
+        guard context.now >= abstainsUntil else {
+            disown(reply, context)
+            return false
+        }
+        return lead(reply, sentAt: sentAt, &context)
+    }
 
-        if leads, isNewTerm {
-            termStart = now
+    /// The store shows this node as the holder.
+    private mutating func lead(_ reply: StoreReply, sentAt: Instant, _ context: inout NodeContext) -> Bool {
+        let isNewTerm = holder?.incarnation != context.incarnation || reply.heartbeat.epoch != epoch
+        if isNewTerm {
+            termStart = context.now
             // Taking back a lease that vanished under us is not worth a notice.
-            if !isLeader(at: now) {
+            if !isLeader(at: context.now) {
                 context.note(.tookLease(reply.heartbeat.epoch, from: holder?.name, endOfPreviousTerm(at: sentAt)))
             }
         }
-        if isMine, !leads {
+
+        observeHeartbeat(of: reply, context)
+        needsRelease = false
+        isMine = true
+        holder = reply.holder
+        epoch = heartbeat.epoch
+        // The leader counts from before its tick and the others from after theirs, so the leader stops first.
+        leadsUntil = sentAt + context.schedule.ttl
+        return isNewTerm
+    }
+
+    /// The store shows this node as the holder, but it has resigned since, and has yet to release the lease.
+    private mutating func disown(_ reply: StoreReply, _ context: NodeContext) {
+        observeHeartbeat(of: reply, context)
+        needsRelease = true
+        believe(in: nil)
+    }
+
+    /// The store shows another holder, or none.
+    private mutating func follow(_ reply: StoreReply, _ context: inout NodeContext) {
+        let wasMine = isMine
+        if wasMine {
             context.note(.lostLease(epoch))
         }
-        if hasNewHolder, !showsMe, let other = reply.holder {
+        if let other = reply.holder, other.incarnation != holder?.incarnation {
             context.note(.follows(other, reply.heartbeat.epoch))
         }
 
         observeHeartbeat(of: reply, context)
+        needsRelease = false
 
         // If the lease has vanished, a follower goes on believing in its holder, who is about to take it back.
-        if heartbeat == .missing, !isMine { return }
-        isMine = leads
+        if heartbeat == .missing, !wasMine { return }
+        believe(in: reply.holder)
+    }
+
+    /// Takes another node, or none, for the leader until the lease can be taken.
+    private mutating func believe(in leader: Member?) {
+        isMine = false
+        holder = leader
         epoch = heartbeat.epoch
-        holder = needsRelease ? nil : reply.holder
-        // The leader counts from before its tick and the others from after theirs, so the leader stops first.
-        end = leads ? sentAt + context.schedule.ttl : expiresAt
+        leadsUntil = takeableAt
+    }
+
+    mutating func releaseWasSent() {
+        needsRelease = false
     }
 
     /// Stops leading at once; the release follows the next tick.
@@ -111,7 +149,7 @@ struct Lease {
 
     private func endOfPreviousTerm(at takeover: Instant) -> Notice.TermEnd {
         guard hasSeenTerm else { return .unknown }
-        return takeover >= expiresAt ? .expired : .released
+        return takeover >= takeableAt ? .expired : .released
     }
 
     /// Starts the wait for the lease's expiry afresh if its holder has shown a sign of life.
@@ -121,9 +159,9 @@ struct Lease {
 
         // Anyone who can write to Redis can increment the beat, but only the holder can seal the time.
         let isReplay = reply.holder.map { reply.time - $0.tickedAt > Schedule.stampPeriod * 3 } ?? false
-        let isFirstHeartbeat = expiresAt == .never
+        let isFirstHeartbeat = takeableAt == .never
         if isFirstHeartbeat || !isReplay {
-            expiresAt = context.now + context.schedule.ttl
+            takeableAt = context.now + context.schedule.ttl
         }
     }
 }

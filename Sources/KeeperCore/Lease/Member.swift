@@ -42,5 +42,5 @@ package struct SeenMember: Hashable, Sendable {
     }
 
     /// Whether it has vanished without shutting down.
-    package var isMissing: Bool { silence > Schedule.staleAfter }
+    package var isMissing: Bool { silence > Schedule.missingAfter }
 }

@@ -45,8 +45,8 @@ struct SecretHandover {
     ///
     /// Without this, two nodes with the old secret could pass the lease between them and use up their one handover
     /// each.
-    func defers(to peers: @autoclosure () -> [Member]) -> Bool {
-        attempts.keys.contains { !alternatives(for: $0, among: peers()).isEmpty }
+    func defers(to peers: [Member]) -> Bool {
+        attempts.keys.contains { !alternatives(for: $0, among: peers).isEmpty }
     }
 
     private func alternatives(for app: AppID, among peers: [Member]) -> Set<Fingerprint> {

@@ -15,6 +15,13 @@ package enum RefreshAnswer: Hashable, Codable, Sendable {
     /// This node, or the leader, does not keep the app.
     case unknownApp
 
+    // Only other nodes get these.
+
+    /// The ticket cannot be fetched here, because this node does not have the app's token.
+    case lacksParentToken
+    /// The answer to a lookup if this node has nothing that it can vouch for.
+    case nothingToOffer
+
     /// The credential to use; the node that answers has already published it.
     package struct Grant: Hashable, Codable, Sendable {
         package var credential: Credential
@@ -27,7 +34,7 @@ package enum RefreshAnswer: Hashable, Codable, Sendable {
     }
 
     /// Whether asking again, or asking another leader, would not help.
-    var isFinal: Bool { self != .noLeader && self != .timedOut }
+    var isFinal: Bool { self != .noLeader && self != .timedOut && self != .nothingToOffer }
 
     /// Whether the node that answers is unable to fetch, so that another node may do better.
     ///
@@ -35,8 +42,8 @@ package enum RefreshAnswer: Hashable, Codable, Sendable {
     var showsInability: Bool {
         switch self {
         case .unreachable(let failure, _): failure.contact == .failed
-        case .unknownApp: true
-        case .token, .tooSoon, .refused, .noLeader, .timedOut, .tooManyWaiting: false
+        case .unknownApp, .lacksParentToken: true
+        case .token, .tooSoon, .refused, .noLeader, .timedOut, .tooManyWaiting, .nothingToOffer: false
         }
     }
 }

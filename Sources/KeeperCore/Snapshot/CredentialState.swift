@@ -95,12 +95,18 @@ package struct CredentialState: Equatable, Sendable {
 
     // MARK: What operators see
 
-    func isHealthy(at now: Instant) -> Bool { isValid(at: now) && !showsDoubt(at: now) && lastFailure == nil }
+    /// The one definition of health; every counter, row and metric follows from it.
+    func condition(at now: Instant) -> CredentialStatus.Condition {
+        guard works(at: now) else { return .missing }
+        if lastFailure != nil { return .failing }
+        return showsDoubt(at: now) ? .inDoubt : .healthy
+    }
 
     package func status(at now: Instant) -> CredentialStatus {
         CredentialStatus(
             id: id,
             tokenType: spec.tokenType,
+            condition: condition(at: now),
             version: Record.version(holding: credential),
             epoch: credential?.epoch ?? 0,
             fingerprint: credential?.fingerprint,

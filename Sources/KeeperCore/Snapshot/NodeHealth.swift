@@ -19,8 +19,6 @@ package struct NodeHealth: Equatable, Sendable {
         case outOfStep
     }
 
-    package static let maxUnhealthyListed = 20
-
     package var node: NodeName
     package var role: Role
     package var leader: NodeName?
@@ -40,8 +38,6 @@ package struct NodeHealth: Equatable, Sendable {
     package var isStale: Bool
     /// The number of apps, without their tickets.
     package var appCount: Int
-    /// The first `maxUnhealthyListed` tokens and tickets that are not healthy, by id.
-    package var unhealthy: [CredentialStatus]
     /// The number of apps with a token or ticket that is not healthy.
     package var unhealthyAppCount: Int
 

@@ -46,7 +46,7 @@ package struct NodeState: Sendable {
         return confirmedAt + Schedule.staleAfter
     }
 
-    /// The other nodes that could take over.
+    /// The other nodes that were alive when the store last answered, and so could take over.
     package var peers: [Member] { members.filter { !$0.isMissing && $0.member.name != me.name }.map(\.member) }
 
     /// The node that leads, if its lease was renewed recently enough.
@@ -75,15 +75,14 @@ package struct NodeState: Sendable {
 
     // MARK: Updating
 
-    mutating func update(from lease: Lease) {
+    /// Copies what readers need of the lease and the store; `Node` does so after every event.
+    mutating func update(from lease: Lease, and health: StoreHealth) {
         holder = lease.holder
-        leaseEnd = lease.end
+        leaseEnd = lease.leadsUntil
         epoch = lease.epoch
-    }
 
-    mutating func update(from health: StoreHealth) {
-        isWithoutStore = health.isAway
-        isStoreReachable = health.isReachable
+        isWithoutStore = health.isWithoutStore
+        isStoreReachable = health.isStoreReachable
         storeRefusal = health.refusal
         tickError = health.tickError
     }

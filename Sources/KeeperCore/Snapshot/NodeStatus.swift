@@ -12,8 +12,20 @@ package struct NodeStatus: Equatable, Sendable {
 
 /// A token or ticket without its secret.
 package struct CredentialStatus: Equatable, Sendable {
+    /// The worst that is true of a credential, gravest first.
+    package enum Condition: Sendable {
+        /// There is none that works: none at all, one that has expired, or one that counts as dead.
+        case missing
+        /// It works, but the last call failed.
+        case failing
+        /// It works, but a call may have replaced it.
+        case inDoubt
+        case healthy
+    }
+
     package var id: CredentialID
     package var tokenType: TokenType
+    package var condition: Condition
     /// Zero if there is no credential, or only a provisional one.
     package var version: UInt64
     /// The term in which it was fetched.
@@ -36,11 +48,7 @@ package struct CredentialStatus: Equatable, Sendable {
     /// Nil unless a token died early within the last day.
     package var externalRotations: ExternalRotations?
 
-    /// Whether it is valid, not in doubt, and the last call succeeded.
-    package var isHealthy: Bool {
-        guard let left else { return false }
-        return left > .zero && !isInDoubt && lastFailure == nil
-    }
+    package var isHealthy: Bool { condition == .healthy }
 }
 
 /// Tokens that ended although no node of this cluster replaced them.

@@ -99,7 +99,7 @@ package struct Snapshot: Sendable {
     /// How the node is doing; takes time in proportion to the number of apps.
     package func health(at now: Instant) -> NodeHealth {
         let leader = node.leader(at: now)
-        let unhealthy = credentials.values.lazy.filter { !$0.isHealthy(at: now) }.map(\.id).sorted()
+        let unhealthyApps = Set(credentials.values.lazy.filter { $0.condition(at: now) != .healthy }.map(\.id.app))
         return NodeHealth(
             node: node.me.name,
             role: node.isLeader(at: now) ? .leader : .follower,
@@ -112,8 +112,7 @@ package struct Snapshot: Sendable {
             reasonsNotReady: reasonsNotReady(at: now),
             isStale: now >= node.staleAt,
             appCount: credentials.keys.count { !$0.isTicket },
-            unhealthy: unhealthy.prefix(NodeHealth.maxUnhealthyListed).compactMap { credentials[$0]?.status(at: now) },
-            unhealthyAppCount: Set(unhealthy.map(\.app)).count
+            unhealthyAppCount: unhealthyApps.count
         )
     }
 

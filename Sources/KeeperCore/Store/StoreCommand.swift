@@ -2,7 +2,7 @@
 ///
 /// Each case is a script in `scripts.lua`. `MemoryStore` does the same in Swift and is the easier one to read.
 package indirect enum StoreCommand: Equatable, Sendable {
-    /// Renews or takes the lease, records a heartbeat and reads what has changed.
+    /// Renews or takes the lease, records the sender as a member and reads what has changed.
     case tick(Tick)
     /// Frees the lease if this node holds it.
     case release(NodeName)
@@ -126,6 +126,6 @@ package struct Tick: Equatable, Sendable {
     /// The records to read.
     package var reads: [CredentialID] = []
 
-    /// A tick that only records a heartbeat.
+    /// A tick that only records the sender as a member.
     package init(member: Member) { self.member = member }
 }

@@ -1,9 +1,9 @@
-/// Whether the store answers and, if not, why.
+/// Whether the store answers and, if not, why; `Situation` lists the stages of an outage.
 struct StoreHealth {
     /// Whether the last tick succeeded.
-    private(set) var isReachable = false
+    private(set) var isStoreReachable = false
     /// Whether ticks have been failing for `Schedule.outageAfter`.
-    private(set) var isAway = false
+    private(set) var isWithoutStore = false
     private(set) var tickError: StoreError?
     /// The error with which the store refused the last tick or a recent write.
     private(set) var refusal: StoreRefusal?
@@ -17,8 +17,8 @@ struct StoreHealth {
         if tickError != nil {
             context.note(.storeRecovered)
         }
-        isReachable = true
-        isAway = false
+        isStoreReachable = true
+        isWithoutStore = false
         tickError = nil
         refusal = recentWriteRefusal(at: context.now)
         failingSince = nil
@@ -31,8 +31,8 @@ struct StoreHealth {
         }
 
         let since = failingSince ?? context.now
-        isReachable = false
-        isAway = context.now - since >= Schedule.outageAfter
+        isStoreReachable = false
+        isWithoutStore = context.now - since >= Schedule.outageAfter
         tickError = error
         refusal = error.refusal ?? recentWriteRefusal(at: context.now)
         failingSince = since
@@ -44,7 +44,7 @@ struct StoreHealth {
         }
         refusal = newRefusal
         writeRefusal = newRefusal
-        writeRefusalEnd = context.now + Schedule.staleAfter
+        writeRefusalEnd = context.now + Schedule.writeRefusalMemory
     }
 
     private func recentWriteRefusal(at now: Instant) -> StoreRefusal? { now < writeRefusalEnd ? writeRefusal : nil }

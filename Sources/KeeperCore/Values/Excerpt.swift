@@ -1,6 +1,6 @@
 /// The beginning of a text that somebody else wrote, such as curl's description of an error.
 ///
-/// Records, heartbeats and history entries have size limits in the store, so they carry such text only in this form.
+/// Records, members and history entries have size limits in the store, so they carry such text only in this form.
 package struct Excerpt: Hashable, Codable, Sendable {
     package static let maxBytes = 300
 

@@ -117,10 +117,10 @@ extension FetchCause {
             Localized(en: "renewal was due", zh: "定时刷新")
         case .doubt:
             Localized(en: "the previous one was in doubt", zh: "无法确认原 token 是否有效")
-        case .dead:
+        case .diedEarly:
             Localized(en: "the previous one ended early", zh: "原 token 提前失效")
-        case .reported:
-            Localized(en: "the previous one was reported as invalid", zh: "原 token 被上报为失效")
+        case .invalid:
+            Localized(en: "the previous one counted as invalid", zh: "原 token 被判定为失效")
         case .forced:
             Localized(en: "an operator asked", zh: "手动刷新")
         case .watch:

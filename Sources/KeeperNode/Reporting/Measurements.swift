@@ -131,8 +131,8 @@ extension Measurements.ForwardResult {
         self =
             switch answer {
             case .token: .token
-            case .tooSoon, .refused, .unreachable, .unknownApp: .refused
-            case nil, .noLeader, .timedOut, .tooManyWaiting: .failed
+            case .tooSoon, .refused, .unreachable, .unknownApp, .lacksParentToken: .refused
+            case nil, .noLeader, .timedOut, .tooManyWaiting, .nothingToOffer: .failed
             }
     }
 }

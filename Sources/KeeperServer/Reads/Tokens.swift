@@ -99,10 +99,10 @@ final class Tokens: Sendable {
                 wait: wait,
                 status: .serviceUnavailable
             )
-        case .noLeader: throw Self.busy(.refreshNoLeader)
+        case .noLeader, .nothingToOffer: throw Self.busy(.refreshNoLeader)
         case .timedOut: throw Self.busy(.refreshTimedOut)
         case .tooManyWaiting: throw Self.busy(.refreshQueueFull)
-        case .unknownApp: throw Self.busy(.refreshAppUnknown)
+        case .unknownApp, .lacksParentToken: throw Self.busy(.refreshAppUnknown)
         }
     }
 

@@ -20,8 +20,11 @@ extension CredentialStatus {
     var secondsLeft: Int64 { left?.wholeSeconds ?? 0 }
 
     var state: StatusDocument.State {
-        guard let left, left > .zero else { return .missing }
-        if lastFailure != nil { return .failing }
-        return isInDoubt ? .uncertain : .healthy
+        switch condition {
+        case .missing: .missing
+        case .failing: .failing
+        case .inDoubt: .uncertain
+        case .healthy: .healthy
+        }
     }
 }

@@ -1,14 +1,16 @@
 /// Decides when to ask another node for one credential, while the store cannot deliver it.
 struct Inquiry {
-    /// Neither a request to the last leader nor a lookup goes out before this time.
-    var notBefore = Instant.origin
+    /// The end of the pause after we last asked another node.
+    ///
+    /// There is one pause for requests to the last leader and for lookups, so each kind also holds up the other.
+    private(set) var notBefore = Instant.origin
 
     // MARK: Requests to the last leader
 
     /// Until then the last leader is of no help: it cannot reach WeChat, or does not keep this account.
-    var leaderUnableUntil = Instant.origin
+    private(set) var leaderUnableUntil = Instant.origin
     /// Whether to ask without waiting for the renewal or the routine check, as a node does the first time.
-    var isUrgent = true
+    private var isUrgent = true
     /// When the last leader last sent its credential, or WeChat's refusal.
     private var leaderAnsweredAt = Instant.origin
 
@@ -24,14 +26,36 @@ struct Inquiry {
 
         // The leader may answer with the same credential again and again. Asking more often as its end comes near
         // leaves time to wait in vain and then fetch it ourselves.
-        let pause = min(schedule.pollPause(for: credential), (credential.expiresAt - leaderAnsweredAt) / 4)
-        let renewal = max(schedule.dueTime(of: credential, jitter: jitter), leaderAnsweredAt + pause)
-        return max(earliest, min(renewal, nextRoutineCheck))
+        let timeLeft = credential.expiresAt - leaderAnsweredAt
+        let pause = min(schedule.pollPause(for: credential), timeLeft / Schedule.requestsInTimeLeft)
+        let nextPoll = leaderAnsweredAt + pause
+
+        let renewal = max(schedule.dueTime(of: credential, jitter: jitter), nextPoll)
+        let wanted = min(renewal, nextRoutineCheck)
+        return max(wanted, earliest)
     }
 
-    mutating func leaderAnswered(at now: Instant) {
-        leaderAnsweredAt = now
+    /// Makes the next request due as soon as the pause allows, because the leader may know something that we do not.
+    mutating func askLeaderSoon() {
+        isUrgent = true
+    }
+
+    mutating func requestEnded(at now: Instant) {
+        notBefore = now + Schedule.retryPause
+    }
+
+    mutating func leaderIsUnable(until time: Instant) {
+        leaderUnableUntil = time
+    }
+
+    mutating func leaderAnswered(hasLeftUsWithoutCredential: Bool, _ context: NodeContext) {
+        leaderAnsweredAt = context.now
         isUrgent = false
+
+        // Without a credential to go by, we would ask four times a second for as long as the failure lasts.
+        if hasLeftUsWithoutCredential {
+            notBefore = context.now + max(Schedule.answerWait, context.checkRound)
+        }
     }
 
     // MARK: Lookups, which go to the peers in turn

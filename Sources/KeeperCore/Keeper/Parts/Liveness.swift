@@ -9,13 +9,13 @@ struct Liveness: Equatable {
         /// Nothing points to another program, or we have only a caller's or the leader's word for it.
         case explained
 
-        var fetchCause: FetchCause { self == .unexplained ? .dead : .reported }
+        var fetchCause: FetchCause { self == .unexplained ? .diedEarly : .invalid }
     }
 
     /// Nil unless the token counts as dead.
     ///
     /// That lasts until it is replaced, or WeChat or the leader returns it again.
-    var death: Death?
+    private(set) var death: Death?
 
     /// The earliest moment at which a call may have replaced the token; nil unless it is in doubt.
     ///
@@ -26,7 +26,7 @@ struct Liveness: Equatable {
     ///
     /// The record shows that call as open, but the store may lose the record, and a stranger may erase its marks. While
     /// this is set, we keep our doubt whatever the record says, and we mark the record again.
-    var unstoredCallEnd: Instant?
+    private(set) var unstoredCallEnd: Instant?
 
     /// The unexplained deaths that this node has seen since it started, as leader or follower.
     private(set) var earlyDeaths = 0
@@ -34,12 +34,15 @@ struct Liveness: Equatable {
 
     var isDead: Bool { death != nil }
     var isInDoubt: Bool { doubtSince != nil }
+    var hasUnstoredCall: Bool { unstoredCallEnd != nil }
 
     func trust(_ schedule: Schedule) -> CredentialState.Trust {
         if isDead { return .dead }
         guard let doubtSince else { return .trusted }
         return .inDoubt(promisedUntil: doubtSince + schedule.usableOverlap, shownAt: doubtSince + schedule.callTimeout)
     }
+
+    // MARK: Doubt
 
     /// Puts the token in doubt, unless it already is.
     mutating func doubt(since moment: Instant) {
@@ -51,27 +54,54 @@ struct Liveness: Equatable {
         unstoredCallEnd = end
     }
 
+    /// Whether `credential` was fetched after our unstored call had ended, so that it replaces that call's result.
+    func isUnstoredCallSuperseded(by credential: Credential) -> Bool {
+        guard let unstoredCallEnd else { return false }
+        return credential.fetchedAt >= unstoredCallEnd
+    }
+
+    /// Forgets our call, because its result is in the store or has been superseded.
+    mutating func forgetUnstoredCall() {
+        unstoredCallEnd = nil
+    }
+
     /// Ends the doubt, unless a call of our own is the reason for it.
     mutating func clearDoubtUnlessOurs() {
-        if unstoredCallEnd == nil {
+        if !hasUnstoredCall {
             doubtSince = nil
         }
+    }
+
+    // MARK: Death
+
+    mutating func noteExplainedDeath() {
+        death = .explained
+    }
+
+    mutating func noteEarlyDeath(at moment: Instant) {
+        death = .unexplained
+        countEarlyDeath(at: moment)
     }
 
     mutating func takeLeadersVerdict(isDead: Bool) {
         death = isDead ? .explained : nil
     }
 
-    mutating func countEarlyDeath(at moment: Instant) {
-        earlyDeaths += 1
-        lastEarlyDeath = moment
+    /// Takes back the verdict, because WeChat has returned the token again, and it never hands out a dead one.
+    mutating func revive() {
+        death = nil
     }
 
     mutating func tokenWasReplaced(by new: Credential) {
         // The node that found the death with a probe has counted it already. The others learn of it only now.
-        if new.cause == .dead, death != .unexplained {
+        if new.cause == .diedEarly, death != .unexplained {
             countEarlyDeath(at: new.fetchedAt)
         }
         death = nil
+    }
+
+    private mutating func countEarlyDeath(at moment: Instant) {
+        earlyDeaths += 1
+        lastEarlyDeath = moment
     }
 }

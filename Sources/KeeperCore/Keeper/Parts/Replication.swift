@@ -18,12 +18,12 @@ struct Replication {
     /// When we first saw that the record lacks our credential; nil if it does not.
     ///
     /// The leader writes the credential back at once, and a follower after `Schedule.restoreDelay`.
-    var behindSince: Instant?
+    private(set) var behindSince: Instant?
 
     /// The `store` or `finish` for our open call, until the store has replied to it.
     ///
     /// Meanwhile we announce no other call, and a node that shuts down waits for it.
-    var pendingClose: StoreCommand?
+    private(set) var pendingClose: StoreCommand?
 
     /// When our last write ended, with a reply or without.
     ///
@@ -77,6 +77,28 @@ struct Replication {
 
     mutating func noteVersion(of credential: Credential?) {
         highestVersion = max(highestVersion, Record.version(holding: credential))
+    }
+
+    mutating func noteAdoption(of credential: Credential) {
+        noteVersion(of: credential)
+        if credential.isProvisional {
+            // It has no version, so it cannot be restored to the store.
+            behindSince = nil
+        }
+    }
+
+    mutating func beginClosing(with command: StoreCommand) {
+        pendingClose = command
+    }
+
+    mutating func abandonClosing() {
+        pendingClose = nil
+    }
+
+    mutating func storeReplied(to command: StoreCommand) {
+        if command == pendingClose {
+            pendingClose = nil
+        }
     }
 
     mutating func writeEnded(at now: Instant) {

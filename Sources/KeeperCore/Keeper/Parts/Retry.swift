@@ -1,6 +1,9 @@
 import Basics
 
-/// Why the last call failed, and how long to wait before the next.
+/// What is wrong with a credential, and how long to wait before the next call.
+///
+/// These are two facts. `backoff` is about this node's own last call, and it alone holds up the next one. `lastFailure`
+/// is about the credential, and the whole cluster shows it. A failed call sets both, and `reset` clears both.
 struct Retry {
     struct Backoff {
         var until: Instant
@@ -9,14 +12,19 @@ struct Retry {
         var reaction: Refusal.Reaction?
     }
 
-    /// What operators and callers are shown.
+    /// The problem that has not been resolved yet; operators and callers see it, and the leader puts it in the record.
     ///
-    /// It need not be about a call of ours: a follower copies it from the record, and failed probes set it too.
-    var lastFailure: FetchFailure?
+    /// | it comes from | through |
+    /// |---|---|
+    /// | our own last call | `backOff` |
+    /// | the leader's last call | `takeOverLeadersFailure` |
+    /// | a store that confirmed `begin` too late, or not at all | `announcementWasLate` |
+    /// | probes that keep failing | `probesKeepFailing` |
+    ///
+    /// Decisions do not depend on the source. They ask only `isFailing` and `showsWeChatOutOfReach`.
+    private(set) var lastFailure: FetchFailure?
 
-    /// The pause after our own last call, if that failed.
-    ///
-    /// It stays after `until`, until a call succeeds.
+    /// The pause after our own last call, if that failed; it is kept after its end, until `reset`.
     ///
     /// It is not shared, so a new leader tries at once. Its address or its AppSecret may be the better one.
     private(set) var backoff: Backoff?
@@ -25,12 +33,23 @@ struct Retry {
     private(set) var failureCount = 0
 
     /// When our last call began, whatever came of it.
-    var lastCallStart: Instant?
+    private(set) var lastCallStart: Instant?
 
     var notBefore: Instant { backoff?.until ?? .origin }
 
     /// Whether WeChat rejects this node's settings for the app, above all its AppSecret.
     var isStopped: Bool { backoff?.reaction == .stop }
+
+    var isFailing: Bool { lastFailure != nil }
+
+    /// Whether the problem is the way to WeChat, so that another node may have got what we could not.
+    var showsWeChatOutOfReach: Bool { lastFailure?.contact == .failed }
+
+    // MARK: Our own calls
+
+    mutating func callEnded(startedAt start: Instant) {
+        lastCallStart = start
+    }
 
     /// Counts a failed call and starts the pause after it; `reaction` is nil if WeChat did not answer.
     mutating func backOff(
@@ -55,6 +74,7 @@ struct Retry {
         return backoff
     }
 
+    /// Starts afresh, after a call has succeeded or the token or the account has changed.
     mutating func reset() {
         lastFailure = nil
         backoff = nil
@@ -66,6 +86,29 @@ struct Retry {
             backoff = nil
         }
     }
+
+    // MARK: Problems that cause no pause
+
+    mutating func announcementWasLate() {
+        lastFailure = FetchFailure(.lateAnnouncement)
+    }
+
+    /// Shows that the token goes unchecked, unless there is a problem already; a failed call matters more.
+    mutating func probesKeepFailing(with failure: FetchFailure?) {
+        lastFailure = lastFailure ?? failure
+    }
+
+    /// Shows what the leader shows; nil if it has no problem.
+    mutating func takeOverLeadersFailure(_ failure: FetchFailure?) {
+        lastFailure = failure
+    }
+
+    /// Ends the problem, because a probe has shown that the token works; any pause goes on.
+    mutating func tokenProvedAlive() {
+        lastFailure = nil
+    }
+
+    // MARK: Answers
 
     /// Why our last call failed, as an answer; nil if it did not.
     ///
@@ -82,5 +125,10 @@ struct Retry {
     /// The same, but only until it is time for the next call.
     func answerDuringBackoff(at now: Instant) -> RefreshAnswer? {
         now < notBefore ? answerWithLastCall(at: now) : nil
+    }
+
+    /// The same, but only until the problem is resolved, which a probe can do while the pause goes on.
+    func answerWhileFailing(isTokenDead: Bool, at now: Instant) -> RefreshAnswer? {
+        isFailing ? answerWithLastCall(isTokenDead: isTokenDead, at: now) : nil
     }
 }

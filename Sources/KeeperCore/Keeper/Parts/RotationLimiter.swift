@@ -5,6 +5,8 @@ struct RotationLimiter {
     /// All rotations in the current period of 24 hours.
     private(set) var rotations = 0
     /// Those of them that replaced a token that was dead or in doubt.
+    ///
+    /// Both limits apply to this one count, so repairs of dead tokens also use up the smaller allowance for doubt.
     private var repairs = 0
     private var periodEnd = Instant.origin
     private var spacedUntil = Instant.origin

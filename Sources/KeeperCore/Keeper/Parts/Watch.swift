@@ -9,9 +9,9 @@ struct Watch {
     }
 
     /// Every fetch and every probe moves this on by `Schedule.watch`.
-    var nextRoutineCheck = Instant.never
+    private(set) var nextRoutineCheck = Instant.never
     /// A probe out of turn: after a takeover, after two lost answers in a row, and again and again while isolated.
-    var nextExtraCheck = Instant.never
+    private(set) var nextExtraCheck = Instant.never
 
     private(set) var lastProbeEnd: Instant?
     /// The probes in a row that showed neither that the token works nor that it is dead.
@@ -26,6 +26,22 @@ struct Watch {
         nextExtraCheck = min(nextExtraCheck, max(time, earliest))
         nextRoutineCheck = max(nextRoutineCheck, nextExtraCheck)
         failedProbes = 0
+    }
+
+    /// Asks for a probe as soon as a call that got no answer is certainly over, however recent the last probe was.
+    mutating func callMayHaveEndedToken(at now: Instant) {
+        nextExtraCheck = now + Schedule.lateness
+    }
+
+    /// WeChat has just returned the token, which is as good as any check.
+    mutating func fetchSucceeded(_ context: NodeContext) {
+        nextRoutineCheck = context.nextWatch
+        nextExtraCheck = .never
+    }
+
+    /// Asking the last leader takes the place of the routine check.
+    mutating func leaderAnswered(_ context: NodeContext) {
+        nextRoutineCheck = context.nextWatch
     }
 
     mutating func probeEnded(_ outcome: ProbeOutcome, watchesClosely: Bool, _ context: NodeContext) {
