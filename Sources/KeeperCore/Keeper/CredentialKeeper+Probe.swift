@@ -44,7 +44,9 @@ extension CredentialKeeper {
 
         let watchesClosely = context.situation.isIsolated && policy.fetchRotates
         watch.probeEnded(outcome, watchesClosely: watchesClosely, context)
-        if isReported {
+        if case .dead = outcome {
+            watch.forgetVerdict()
+        } else if isReported {
             watch.noteVerdict(failure: outcome.failure, at: context.now)
         }
 

@@ -65,6 +65,10 @@ struct Watch {
         verdict = Verdict(until: now + Schedule.verdictLife, failure: failure)
     }
 
+    mutating func forgetVerdict() {
+        verdict = nil
+    }
+
     mutating func tokenWasReplaced(_ context: NodeContext) {
         nextRoutineCheck = context.nextWatch
         failedProbes = 0

@@ -1,0 +1,32 @@
+import Testing
+
+@testable import ClusterSimulation
+@testable import KeeperCore
+
+struct VerdictTests {
+    @Test func aProbeThatFoundTheTokenDeadNeverAnswersThatItWorks() throws {
+        let cluster = SimulatedCluster()
+        let credential = try #require(cluster.leader.read(.classic)?.credential)
+        var context = NodeContext(
+            schedule: Schedule(),
+            incarnation: 1,
+            fingerprint: { _ in credential.fingerprint },
+            random: SplitMix64(seed: 1),
+            situation: Situation(term: 1, maxCallWindow: .zero),
+            now: cluster.leader.now
+        )
+        var spec = CredentialSpec.classic
+        spec.account = credential.account
+        var keeper = CredentialKeeper(spec, isAwaited: false, jitter: 0)
+        keeper.adopt(credential, context)
+
+        keeper.demand.hasReport = true
+        keeper.probe(&context)
+        keeper.probed(.dead(errcode: 40001), &context)
+        // The node follows for a moment, and reads a record that knows nothing of the death.
+        keeper.liveness.takeLeadersVerdict(isDead: false)
+
+        let report = RefreshRequest(credentialID: .classic, reason: .report(credential.fingerprint))
+        #expect(keeper.answer(to: report, since: context.now, context) == nil)
+    }
+}
