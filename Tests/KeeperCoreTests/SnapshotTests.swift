@@ -50,4 +50,61 @@ struct SnapshotTests {
         cluster.run(for: 20)
         #expect(node.snapshot.owner(of: old, overlap: node.schedule.overlap, at: node.now) == nil)
     }
+
+    @Test func fetchingTheSameTokenAgainDoesNotBringBackThePreviousOne() throws {
+        let cluster = SimulatedCluster([.stable])
+        let node = cluster.follower
+        let old = cluster.token(.stable)
+        #expect(cluster.ask(.forced, .stable) == .refreshed)
+        cluster.run(for: 400)
+
+        cluster.world.redis.master.records[.stable]?.isInDoubt = true
+        cluster.run(for: 20)
+
+        let credential = try #require(node.read(.stable)?.credential)
+        #expect(credential.cause == .doubt)
+        #expect(node.snapshot.owner(of: old, overlap: node.schedule.overlap, at: node.now) == nil)
+    }
+
+    @Test func aDifferenceInAnotherAppDoesNotExplainAMissingToken() {
+        let cluster = SimulatedCluster([.stable])
+        let reading = readMissingToken(in: cluster, differences: [.onlyHere(.app(AppID("another")))])
+        #expect(reading == .missing(nil, retryAfter: .seconds(1)))
+    }
+
+    @Test func aDifferenceInItsOwnAppExplainsAMissingTokenHoweverManyOthersDiffer() {
+        let cluster = SimulatedCluster([.stable])
+        let own = Difference.Kind.onlyHere(.app(CredentialID.stable.app))
+        let others = (1...8).map { Difference.Kind.onlyHere(.app(AppID("another\($0)"))) }
+
+        let reading = readMissingToken(in: cluster, differences: others + [own])
+        let alarm = Alarm.differs(own, node: cluster.follower.name, peers: [cluster.leader.name])
+        #expect(reading == .missing(.alarm(alarm), retryAfter: .seconds(1)))
+    }
+
+    @Test func rotationsAreForgottenAfterADayWithoutAny() {
+        let cluster = SimulatedCluster()
+        let node = cluster.follower
+        #expect(node.snapshot.status(at: node.now).credentials[0].rotationsToday == 1)
+        #expect(node.snapshot.status(at: node.now + Schedule.day).credentials[0].rotationsToday == 0)
+    }
+
+    @Test func aWeComTokenInItsGracePeriodIsHealthyInTheListAndInTheCount() throws {
+        let cluster = SimulatedCluster([.wecom])
+        let node = cluster.follower
+        let credential = try #require(node.snapshot.credentials[.wecom]?.credential)
+
+        let status = node.snapshot.status(at: credential.expiresAt + .seconds(1))
+        #expect(status.credentials[0].condition == .healthy)
+        #expect(status.health.unhealthyAppCount == 0)
+    }
+
+    /// What a follower would answer if it had no stable token, and differed from the leader in these ways.
+    private func readMissingToken(in cluster: SimulatedCluster, differences: [Difference.Kind]) -> TokenReading {
+        let node = cluster.follower
+        var snapshot = node.snapshot
+        snapshot.upsert(CredentialState(spec: .stable))
+        snapshot.node.comparison = Comparison(differences.map { Difference(cluster.leader.name, $0) }, on: node.name)
+        return snapshot.read(.stable, at: node.now)
+    }
 }

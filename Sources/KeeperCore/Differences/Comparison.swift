@@ -9,6 +9,10 @@ package struct Comparison: Equatable, Sendable {
     package private(set) var alarmsByPeer: [NodeName: [Alarm]] = [:]
     /// For each app, the peers that have another AppSecret for it, with the hash of that.
     private(set) var otherSecrets: [AppID: [NodeName: Fingerprint]] = [:]
+    /// How each app differs from each peer; the alarms name only the first few.
+    private var appDifferences: [NodeName: [AppID: Difference.Kind]] = [:]
+    /// The peers that differ, but could not be asked how.
+    private var unknownPeers: Set<NodeName> = []
 
     package init() {}
 
@@ -17,7 +21,23 @@ package struct Comparison: Equatable, Sendable {
         alarms = Self.alarms(for: differences, on: node)
         alarmsByPeer = Dictionary(grouping: differences, by: \.peer).mapValues { Self.alarms(for: $0, on: node) }
         for difference in differences {
-            guard case .unequal(.app(let app), .secret) = difference.kind else { continue }
+            index(difference)
+        }
+    }
+
+    /// How `peer` differs in `app`, or may; nil if it differs only in something else.
+    func difference(in app: AppID, from peer: NodeName) -> Difference.Kind? {
+        unknownPeers.contains(peer) ? .unknown : appDifferences[peer]?[app]
+    }
+
+    private mutating func index(_ difference: Difference) {
+        if difference.kind == .unknown {
+            unknownPeers.insert(difference.peer)
+        }
+        guard case .app(let app) = difference.kind.item else { return }
+        appDifferences[difference.peer, default: [:]][app] = difference.kind
+
+        if case .unequal(_, .secret) = difference.kind {
             otherSecrets[app, default: [:]][difference.peer] = difference.theirHash
         }
     }

@@ -33,6 +33,8 @@ struct CredentialKeeper {
     private(set) var current: Credential?
     /// When the value of `current` last changed; callers who have waited since before then get it as "refreshed".
     private(set) var adoptedAt = Instant.origin
+    /// When the value of `current` was first fetched, as far as this node has seen; `fetchedAt` moves with each fetch.
+    private var firstFetchedAt = Instant.origin
     /// When the last call began in which WeChat itself returned the value of `current`.
     var confirmedAt: Instant?
     /// When a call last ended that did all that a forced refresh would do, successfully or not.
@@ -127,6 +129,7 @@ struct CredentialKeeper {
             watch.tokenWasReplaced(context)
             retry.reset()
             adoptedAt = context.now
+            firstFetchedAt = new.fetchedAt
         }
 
         // A token fetched after our call ended supersedes it, and storing ours now would only raise doubt.
@@ -156,7 +159,9 @@ struct CredentialKeeper {
             trust: liveness.trust(context.schedule),
             lastFailure: retry.lastFailure,
             nextAttempt: nextAttempt(context),
-            rotationsToday: limiter.rotations,
+            firstFetchedAt: firstFetchedAt,
+            rotations: limiter.rotations,
+            rotationPeriodEnd: limiter.periodEnd,
             earlyDeaths: liveness.earlyDeaths,
             lastEarlyDeath: liveness.lastEarlyDeath,
             isStopped: retry.isStopped,

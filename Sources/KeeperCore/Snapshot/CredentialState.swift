@@ -25,7 +25,11 @@ package struct CredentialState: Equatable, Sendable {
     /// When the next call is due; a follower knows it only after WeChat has refused one.
     package var nextAttempt: Instant?
 
-    var rotationsToday = 0
+    /// When the credential replaced the previous one; `fetchedAt` is later if WeChat has returned it again since.
+    var firstFetchedAt = Instant.origin
+    /// The rotations in the period of 24 hours that ends at `rotationPeriodEnd`.
+    var rotations = 0
+    var rotationPeriodEnd = Instant.origin
     var earlyDeaths = 0
     var lastEarlyDeath: Instant?
     /// Whether WeChat rejects the app's configuration.
@@ -116,7 +120,7 @@ package struct CredentialState: Equatable, Sendable {
             isInDoubt: showsDoubt(at: now),
             lastFailure: lastFailure,
             nextAttempt: nextAttempt.map { ($0 - now).atLeastZero },
-            rotationsToday: rotationsToday,
+            rotationsToday: now < rotationPeriodEnd ? rotations : 0,
             externalRotations: externalRotations(at: now)
         )
     }

@@ -69,16 +69,16 @@ package struct Snapshot: Sendable {
         if let reading = state.reading(staleAt: node.staleAt, at: now) { return .token(reading) }
 
         let blocked = missingParent(of: id, at: now) ?? state
-        let obstacle =
-            blocked.lastFailure.map(Obstacle.fetchFailed) ?? alarmThatPreventsCalls(at: now).map(Obstacle.alarm)
         let nextAttempt = blocked.nextAttempt ?? now
-        return .missing(obstacle, retryAfter: max(nextAttempt - now, .seconds(1)))
+        return .missing(obstacle(to: blocked, at: now), retryAfter: max(nextAttempt - now, .seconds(1)))
     }
 
     /// The app that has this token, or had it until less than `overlap` ago.
     package func owner(of token: Fingerprint, overlap: Duration, at now: Instant) -> AppID? {
-        guard let app = tokenOwners[token], let current = credentials[CredentialID(app)]?.credential else { return nil }
-        let end = token == current.fingerprint ? current.expiresAt : current.fetchedAt + overlap
+        guard let app = tokenOwners[token], let state = credentials[CredentialID(app)] else { return nil }
+        guard let current = state.credential else { return nil }
+
+        let end = token == current.fingerprint ? current.expiresAt : state.firstFetchedAt + overlap
         return now < end ? app : nil
     }
 
@@ -88,10 +88,16 @@ package struct Snapshot: Sendable {
         return parent.reading(staleAt: node.staleAt, at: now) == nil ? parent : nil
     }
 
-    /// A leader with other apps counts too, because it may never fetch ours.
-    private func alarmThatPreventsCalls(at now: Instant) -> Alarm? {
+    private func obstacle(to state: CredentialState, at now: Instant) -> Obstacle? {
+        if let failure = state.lastFailure { return .fetchFailed(failure) }
         guard !node.isDraining else { return nil }
-        return storeOrLeaseAlarm(at: now) ?? differencesFromLeader.first { $0.kind == .appsDiffer }
+        if let alarm = storeOrLeaseAlarm(at: now) { return .alarm(alarm) }
+
+        // A leader that differs in this app may never fetch it. Other apps explain nothing, and the caller may not be
+        // allowed to know of them.
+        guard let leader = node.holder?.name else { return nil }
+        guard let difference = node.comparison.difference(in: state.id.app, from: leader) else { return nil }
+        return .alarm(.differs(difference, node: node.me.name, peers: [leader]))
     }
 
     // MARK: Health

@@ -2,13 +2,14 @@
 ///
 /// It lives in the node's memory, so nobody who can write to Redis can use up WeChat's quota.
 struct RotationLimiter {
-    /// All rotations in the current period of 24 hours.
+    /// All rotations in the period of 24 hours that ends at `periodEnd`.
     private(set) var rotations = 0
     /// Those of them that replaced a token that was dead or in doubt.
     ///
     /// Both limits apply to this one count, so repairs of dead tokens also use up the smaller allowance for doubt.
     private var repairs = 0
-    private var periodEnd = Instant.origin
+    /// A period begins with the first rotation after the previous one has ended, so this may be in the past.
+    private(set) var periodEnd = Instant.origin
     private var spacedUntil = Instant.origin
 
     /// The earliest time for replacing a token that is dead or in doubt.
