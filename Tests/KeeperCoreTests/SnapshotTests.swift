@@ -89,6 +89,16 @@ struct SnapshotTests {
         #expect(node.snapshot.status(at: node.now + Schedule.day).credentials[0].rotationsToday == 0)
     }
 
+    @Test func theTokenThatANodeFindsAtItsStartIsNoRotation() {
+        let cluster = SimulatedCluster()
+        let node = cluster.follower
+        node.restart()
+        cluster.run(for: 5)
+
+        #expect(node.serves(.classic))
+        #expect(node.snapshot.status(at: node.now).credentials[0].rotationsToday == 0)
+    }
+
     @Test func aWeComTokenInItsGracePeriodIsHealthyInTheListAndInTheCount() throws {
         let cluster = SimulatedCluster([.wecom])
         let node = cluster.follower

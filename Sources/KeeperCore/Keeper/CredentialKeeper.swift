@@ -124,7 +124,10 @@ struct CredentialKeeper {
         // Every node counts the rotations that it sees, so that moving the lease does not reset the limits.
         limiter.space(after: new, context.schedule, at: context.now)
         if new.token != current?.token {
-            limiter.count(new.cause, at: context.now)
+            let isFetchedSinceStart = new.fetchedAt >= .origin
+            if isFetchedSinceStart {
+                limiter.count(new.cause, at: context.now)
+            }
             liveness.tokenWasReplaced(by: new)
             watch.tokenWasReplaced(context)
             retry.reset()
