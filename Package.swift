@@ -149,9 +149,9 @@ let package = Package(
         .executableTarget(
             name: "wxkeeper",
             dependencies: [
-                "Basics", "Certificates", "CLinux", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperMessages",
-                "KeeperNode", "KeeperServer", "KeeperStore", "RedisClient", "WeChatAPI", .argumentParser, .logging,
-                .nioCore, .serviceLifecycle, .unixSignals,
+                "Basics", "Certificates", "CLinux", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperHTTP",
+                "KeeperMessages", "KeeperNode", "KeeperServer", "KeeperStore", "RedisClient", "WeChatAPI",
+                .argumentParser, .logging, .nioCore, .serviceLifecycle, .unixSignals,
             ],
             swiftSettings: settings,
             plugins: ["CommitPlugin"]

@@ -61,7 +61,7 @@ package final class Connection: Sendable {
     package func keepOpen(holding slot: Slots.Slot? = nil) throws(Failure) {
         try standing.withLock { standing throws(Failure) in
             if case .evicted = standing {
-                throw Failure(.tooManyRequests, .gatewayBusy, errcode: -1)
+                throw Failure(.tooManyRequests, .connectionClosing, errcode: -1)
             }
             standing = .keptOpen(holding: slot)
         }

@@ -8,18 +8,24 @@ extension Request {
     /// The language in which the caller wants to read errors.
     package var language: Language { Language(tag: headers[.acceptLanguage]) }
 
-    /// Whether a browser may have sent it on behalf of another site's page.
-    package var mayBeCrossSite: Bool {
+    /// Whether it has a header by which a browser says which page has caused it.
+    package var hasBrowserHeader: Bool { HTTPField.Name.browserHeaders.contains(where: headers.contains) }
+
+    package var initiator: Initiator {
+        guard hasBrowserHeader else {
+            let looksLikeForm = headers[.contentType]?.hasPrefix("application/json") == false
+            return looksLikeForm ? .possibleForm : .caller
+        }
+        return isFromOwnSite ? .caller : .otherSite
+    }
+
+    private var isFromOwnSite: Bool {
         if let site = headers[.secFetchSite] {
-            return site != "same-origin" && site != "none"
+            return site == "same-origin" || site == "none"
         }
         // Over plain HTTP, browsers send no Sec-Fetch-Site.
-        if let page = headers[.origin] ?? headers[.referer] {
-            return URLParts(page)?.hosts.lowercased() != head.authority?.lowercased()
-        }
-        // A page can hide where it is, but an HTML form cannot send JSON.
-        let looksLikeForm = headers[.contentType]?.hasPrefix("application/json") == false
-        return looksLikeForm && uri.path.hasPrefix("/operate/")
+        guard let page = headers[.origin] ?? headers[.referer] else { return false }
+        return URLParts(page)?.hosts.lowercased() == head.authority?.lowercased()
     }
 
     /// The whole body; throws 413 if it has more than `maxBytes`, and 415 if it is compressed.
@@ -35,9 +41,9 @@ extension Request {
     }
 
     /// The body of a POST that may have its key there; empty for any other method.
-    package func collectKeylessBody() async throws(Failure) -> [UInt8] {
+    package func collectUnauthenticatedBody() async throws(Failure) -> [UInt8] {
         guard method == .post else { return [] }
-        return try await collectBody(maxBytes: RequestParameters.maxKeylessBodyBytes)
+        return try await collectBody(maxBytes: RequestParameters.maxUnauthenticatedBodyBytes)
     }
 
     /// The members of a JSON body, which may be left out; throws 400 for anything else, or for a member not in `known`.
@@ -57,4 +63,7 @@ extension HTTPField.Name {
     package static let secFetchSite = Self("Sec-Fetch-Site")!
     package static let xForwardedFor = Self("X-Forwarded-For")!
     package static let xRealIP = Self("X-Real-IP")!
+
+    /// A request without any of these never has the initiator `otherSite`.
+    package static let browserHeaders: [Self] = [.secFetchSite, .origin, .referer]
 }

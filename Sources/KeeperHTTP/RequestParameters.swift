@@ -7,8 +7,11 @@ package struct RequestParameters: Sendable {
     /// For the bodies of our own paths.
     package static let maxBodyBytes = 16 << 10
     /// For a body that has the key in it, and so is read before we know who sends it.
-    package static let maxKeylessBodyBytes = 4 << 10
-    private static let maxCount = 32
+    package static let maxUnauthenticatedBodyBytes = 4 << 10
+    /// How many parameters a call to WeChat may have; each costs a few hashes, and strangers get that far.
+    package static let maxCount = 100
+    /// One more is parsed, so that `areTooMany` can tell that the rest has been left out.
+    private static let parsingLimit = maxCount + 1
     private static let byteOrderMark: [UInt8] = [0xEF, 0xBB, 0xBF]
 
     /// In the order in which they were sent, with duplicates.
@@ -18,13 +21,13 @@ package struct RequestParameters: Sendable {
 
     /// A `+` stays as it is: programs paste Base64 keys into URLs, and no parameter of ours has a space.
     package init(query: ArraySlice<UInt8>) {
-        pairs = Form.fields(query, limit: Self.maxCount, plusIsSpace: false)
+        pairs = Form.fields(query, limit: Self.parsingLimit, plusIsSpace: false)
     }
 
     /// Nil unless the body is a JSON object, with or without a byte order mark.
     package init?(json body: [UInt8]) {
         let json = body.trimmingPrefix(Self.byteOrderMark)
-        guard let fields = JSON.fields(json, limit: Self.maxCount) else { return nil }
+        guard let fields = JSON.fields(json, limit: Self.parsingLimit) else { return nil }
         pairs = fields
     }
 
@@ -37,6 +40,9 @@ package struct RequestParameters: Sendable {
         default: throw .weChat(43_001, .wrongMethod(allowed: "GET, POST"))
         }
     }
+
+    /// Whether there are more than `maxCount`, in which case `pairs` may lack some.
+    package var areTooMany: Bool { pairs.count > Self.maxCount }
 
     /// The first value with this name that is not empty.
     package subscript(name: String) -> String? {
@@ -94,6 +100,6 @@ package struct RequestParameters: Sendable {
     private static func pairs(inBodyOfAnyType body: [UInt8]) -> [(name: String, value: String)] {
         if body.starts(with: "--".utf8) { return MultipartForm.fields(in: body) }
         if let json = RequestParameters(json: body) { return json.pairs }
-        return Form.fields(body[...], limit: maxCount).map { name, value in (name, value.trimmed) }
+        return Form.fields(body[...], limit: parsingLimit).map { name, value in (name, value.trimmed) }
     }
 }

@@ -57,6 +57,7 @@ package final class KeeperServer: Sendable {
         tokens = Tokens(provider: provider, logger: logger)
         log = RequestLog(logger)
 
+        // The key for passes is the one that does not depend on the cluster's name.
         let formerPassKey = formerSecret.map { ClusterSecret($0, cluster: "").passKey }
         let passes = PassIssuer(signingKey: provider.secret.passKey, formerSigningKey: formerPassKey)
         let callers = Callers(passes: passes, reservedPrefixes: Routes.reservedPrefixes)

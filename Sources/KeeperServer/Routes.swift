@@ -82,7 +82,7 @@ struct Routes: Sendable {
         router.add(middleware: GatewayMiddleware(gateway: gateway, gatekeeper: gatekeeper, knownPaths: all.map(\.path)))
         for route in all {
             let group = router.group()
-            if route.path == "/token" {
+            if route.path == WechatyMiddleware.path {
                 group.add(middleware: WechatyMiddleware(dropIn: dropIn))
             }
             group.add(middleware: AccessMiddleware(route: route, gatekeeper: gatekeeper))

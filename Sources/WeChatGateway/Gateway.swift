@@ -37,7 +37,7 @@ package final class Gateway: Sendable {
         let maxCalls = clientSlots.total + keylessSlots.total
         upstream = Upstream(route: route, timeout: timeout, maxCalls: maxCalls, tokens: tokens, log: log)
         tokenCalls = TokenCalls(upstream: upstream, tokens: tokens, slots: clientSlots, limiter: limiter, log: log)
-        logins = Logins(upstream: upstream, slots: clientSlots, limiter: limiter)
+        logins = Logins(upstream: upstream, slots: clientSlots, limiter: limiter, log: log)
         keylessCalls = KeylessCalls(upstream: upstream, slots: keylessSlots, log: log)
         self.callers = callers
         self.limiter = limiter
@@ -84,7 +84,7 @@ package final class Gateway: Sendable {
             return try await tokenCalls.passOn(request, to: path, by: caller, from: requester)
         case .appSecret:
             return try await logins.passOn(request, to: path, query: query, from: requester)
-        case .nothing(let right, let server):
+        case .keyless(let right, let server):
             return try await keylessCalls.passOn(request, to: path, at: server, needing: right, from: requester)
         case .refused(let reason):
             // No key would help, so the answer is the same without one.
@@ -98,7 +98,7 @@ package final class Gateway: Sendable {
         guard failure.status == .forbidden, let id = failure.client, let client = directory.client(id: id) else {
             return false
         }
-        return limiter.wait(for: client, .loggedRefusals) == nil
+        return limiter.tryToAdmit(client, .loggedRefusals) == .admitted
     }
 }
 

@@ -27,7 +27,7 @@ struct KeylessCalls: Sendable {
         guard let fields = Call.fields(of: request, to: path) else {
             throw Failure(.forbidden, .malformedCall(client: nil))
         }
-        let query = fields.filter { $0.mayBePassedOn(requester.directory) }
+        let query = fields.safeForWeChat(client: nil, directory: requester.directory, log: log)
         let call = Call(request, to: path, query: query, as: .keyless(server))
 
         let address = requester.address
@@ -58,7 +58,7 @@ struct KeylessCalls: Sendable {
         // The supplied load balancers say so when they overwrite another proxy's X-Forwarded-For.
         let hasLostOrigin = headers[.forwarded] == "for=unknown"
         let isProxied = requester.origin.isUntrustedProxy || hasUnreadOrigin || hasLostOrigin
-        return !isProxied && !request.mayBeCrossSite
+        return !isProxied && request.initiator != .otherSite
     }
 
     private func url(of call: Call, at server: WeChatPath.Server, in configuration: Configuration) -> String {

@@ -14,6 +14,7 @@ struct Logins: Sendable {
     let upstream: Upstream
     let slots: Slots
     let limiter: RateLimiter
+    let log: RequestLog
 
     func passOn(
         _ request: Request,
@@ -23,7 +24,7 @@ struct Logins: Sendable {
     ) async throws(Failure) -> Response {
         // A HEAD would use the code up and never show the answer.
         guard request.method != .head else { throw .weChat(43_001, .wrongMethod(allowed: "GET, POST")) }
-        let body = try await request.collectKeylessBody()
+        let body = try await request.collectUnauthenticatedBody()
         let parameters = try RequestParameters(query: query, method: request.method, body: body)
         let (client, app) = try identify(parameters, from: requester)
         let fields = try fields(forWeChat: parameters, of: client, app: app, in: requester.directory)
@@ -53,7 +54,7 @@ struct Logins: Sendable {
         return (client, app)
     }
 
-    /// The query with the AppSecret in place of the key; throws 403 if a parameter is repeated.
+    /// The query with the AppSecret in place of the key; throws 403 if a parameter is repeated, or for too many.
     ///
     /// The code comes from an end user, and some SDKs paste it into the query unescaped. So it may bring a second
     /// `appid` or code along, and WeChat might read another one than we did.
@@ -63,6 +64,7 @@ struct Logins: Sendable {
         app: App,
         in directory: Directory
     ) throws(Failure) -> [QueryField] {
+        guard !parameters.areTooMany else { throw client.refusal(.malformedCall(client: client.id)) }
         let given = parameters.pairs.map { QueryField(name: $0.name, value: $0.value) }
         guard Set(given.map(\.foldedName)).count == given.count else {
             throw client.refusal(.loginRepeatsParameter(client: client.id))
@@ -73,9 +75,9 @@ struct Logins: Sendable {
         ]
         let others = given.filter { field in
             let isReplaced = account.contains { $0.name == field.foldedName }
-            return !isReplaced && !field.isMeantForUs && field.mayBePassedOn(directory)
+            return !isReplaced && !field.isMeantForUs
         }
-        return account + others
+        return account + others.safeForWeChat(client: client.id, directory: directory, log: log)
     }
 
     /// WeChat's JSON and its type, and nothing else of the response.
@@ -86,6 +88,7 @@ struct Logins: Sendable {
         let body = mask.applied(to: answer.body)
         let members = answer.status == 200 && answer.isComplete ? JSON.fields(body) : nil
         guard let members, !members.contains(where: { mask.findsEscapedQuotation(in: $0.value) }) else {
+            // A thrown failure would become errcode -1, and the SDK would repeat a code that has been used up.
             return Response(Failure(.badGateway, .loginAnswerUnexpected(status: answer.status)), to: request)
         }
 

@@ -98,6 +98,7 @@ struct TokenCalls: Sendable {
         if let passApp = caller.passApp, passApp.id != app.id {
             throw client.refusal(.passForOtherApp(client: client.id, app: passApp.label))
         }
-        return (app, fields.filter { !$0.isMeantForUs && $0.mayBePassedOn(directory) })
+        let otherFields = fields.filter { !$0.isMeantForUs }
+        return (app, otherFields.safeForWeChat(client: client.id, directory: directory, log: log))
     }
 }

@@ -3,6 +3,8 @@ package import KeeperCore
 package import KeeperHTTP
 
 /// All that the gateway knows of the node.
+///
+/// It has one implementation, and is a protocol only so that this module does not depend on `KeeperNode`.
 package protocol TokenSource: Sendable {
     /// The app's token; waits a few seconds for one that is being fetched, and throws if there is none.
     func token(of app: App) async throws(Failure) -> Credential

@@ -85,7 +85,10 @@ package final class Directory: Sendable {
         return try app(among: candidates, for: client)
     }
 
-    /// The one of the candidates that the client may use; every path asks here whether a client may use an app.
+    /// The one of the candidates that the client may use.
+    ///
+    /// Every key and pass that gets a credential or sends a call is checked here. The status and the history filter
+    /// their lists by themselves, and a ticket that is read with the app's real token needs no client.
     package func app(among candidates: [App], for client: Client) throws(AppRefusal) -> App {
         let mayUseAllApps = client.apps == nil
         if candidates.isEmpty, mayUseAllApps { throw .notKept }

@@ -34,15 +34,14 @@ package struct Requester: Sendable {
         guard !forwardedFor.isEmpty else { return Origin(address: address, isUntrustedProxy: true) }
 
         var hops = ArraySlice(forwardedFor.utf8)
-        for _ in 0..<Self.maxProxies {
-            if hops.isEmpty { return Origin(address: address, isUntrustedProxy: false) }
+        var proxyCount = 0
+        while !hops.isEmpty {
+            guard proxyCount < Self.maxProxies else { return Origin(address: .unspecified, isUntrustedProxy: true) }
             guard isTrustedProxy(address) else { return Origin(address: address, isUntrustedProxy: true) }
-            let comma = hops.lastIndex(of: UInt8(ascii: ","))
-            let lastHop = comma.map { hops[($0 + 1)...] } ?? hops
-            address = Self.address(inHop: lastHop)
-            hops = hops[..<(comma ?? hops.startIndex)]
+            address = Self.address(inHop: Self.removeLastHop(from: &hops))
+            proxyCount += 1
         }
-        return Origin(address: .unspecified, isUntrustedProxy: true)
+        return Origin(address: address, isUntrustedProxy: false)
     }
 
     /// Takes the request for this client's, whose key or pass it has shown.
@@ -59,7 +58,18 @@ package struct Requester: Sendable {
         directory.configuration.node.trustedProxies.contains { $0.contains(address) }
     }
 
-    /// Some load balancers add the port.
+    /// The list is not split as a whole, because a stranger can make it thousands of hops long.
+    private static func removeLastHop(from hops: inout ArraySlice<UInt8>) -> ArraySlice<UInt8> {
+        let list = hops
+        guard let comma = list.lastIndex(of: UInt8(ascii: ",")) else {
+            hops = []
+            return list
+        }
+        hops = list[..<comma]
+        return list[(comma + 1)...]
+    }
+
+    /// Some load balancers add the port, which is ignored; so any default will do.
     private static func address(inHop bytes: ArraySlice<UInt8>) -> IPAddress {
         let hop = String(utf8: bytes).trimmed.printable()
         if let address = IPAddress(hop) { return address }

@@ -36,6 +36,11 @@ package final class RateLimiter: Sendable {
         }
     }
 
+    package enum Decision: Equatable, Sendable {
+        case admitted
+        case refused(retryAfter: Duration)
+    }
+
     private struct Account: Hashable {
         let client: String
         let kind: Kind
@@ -47,22 +52,23 @@ package final class RateLimiter: Sendable {
 
     /// Counts a request; throws 429 with the time to wait if it is one too many.
     package func admit(_ client: Client, _ kind: Kind) throws(Failure) {
-        guard let rate = kind.rate(in: client.limits), let wait = wait(for: client, kind) else { return }
+        guard let rate = kind.rate(in: client.limits) else { return }
+        guard case .refused(let wait) = tryToAdmit(client, kind) else { return }
         let message = Message.rateLimited(client: client.id, limit: "limits.\(kind.rawValue): \(rate)/s")
         throw Failure(.tooManyRequests, message, client: client.id, retryAfter: wait)
     }
 
-    /// Counts a request and returns nil, or returns how long the client has to wait and counts nothing.
-    package func wait(for client: Client, _ kind: Kind, at now: ContinuousClock.Instant = .now) -> Duration? {
-        guard let rate = kind.rate(in: client.limits) else { return nil }
+    /// Counts a request, unless it is refused.
+    package func tryToAdmit(_ client: Client, _ kind: Kind, at now: ContinuousClock.Instant = .now) -> Decision {
+        guard let rate = kind.rate(in: client.limits) else { return .admitted }
         let interval = Duration.seconds(1) / rate
         let account = Account(client: client.id, kind: kind)
         return debtFreeAt.withLock { debtFreeAt in
             let end = max(debtFreeAt[account, default: now], now) + interval
             let excess = end - now - kind.burst
-            guard excess <= .zero else { return excess }
+            guard excess <= .zero else { return .refused(retryAfter: excess) }
             debtFreeAt[account] = end
-            return nil
+            return .admitted
         }
     }
 }

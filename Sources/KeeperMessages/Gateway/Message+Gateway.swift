@@ -247,6 +247,31 @@ extension Message {
         advice: Localized(en: "try again shortly, or add nodes", zh: "请稍后重试，或增加节点")
     )
 
+    package static let connectionClosing = Message(
+        code: "http.connection-closing",
+        severity: .warning,
+        summary: Localized(
+            en: "the node has too many connections and is closing this one, so the request was not carried out",
+            zh: "节点连接数已满，正在关闭本连接，请求未执行"
+        ),
+        advice: Localized(en: "try again shortly, or add nodes", zh: "请稍后重试，或增加节点")
+    )
+
+    /// It quotes neither the name nor the value, because either may be the key.
+    package static func parameterDropped(client: String?) -> Message {
+        Message(
+            code: "gateway.parameter-dropped",
+            severity: .info,
+            summary: Localized(
+                en: """
+                    a parameter was removed from a call\(optional: client, prefix: " of client "), \
+                    because it holds a key or a pass, or is named debug
+                    """,
+                zh: "\(optional: client, prefix: "客户端 ", suffix: " 的")请求中有参数含密钥或通行证，或名为 debug，已去掉该参数"
+            )
+        )
+    }
+
     package static func callUnanswered(detail: String) -> Message {
         Message(
             code: "gateway.no-answer",

@@ -1,10 +1,11 @@
 import HTTPTypes
 import Hummingbird
-import KeeperConfiguration
 import KeeperHTTP
 import KeeperMessages
 
-/// Checks what a row of the route table demands, before its handler runs.
+/// Asks the `Gatekeeper` before a route's handler runs, and turns away a wrong spelling or method.
+///
+/// Usual reads such as `GET /token` never come here, so a check of the caller belongs in `Gatekeeper.admit`.
 struct AccessMiddleware: RouterMiddleware {
     let route: Route
     let gatekeeper: Gatekeeper
@@ -18,27 +19,20 @@ struct AccessMiddleware: RouterMiddleware {
         // The router ignores extra slashes.
         guard route.toleratesExtraSlashes || request.uri.path == route.path else { throw HTTPError(.notFound) }
 
-        var context = context
-        switch route.audience {
-        case .anyone, .peer:
-            break
-        case .sdk:
-            do {
-                return try await next(request, context)
-            } catch let failure as Failure {
-                throw failure.inWeChatStyle
-            }
-        case .client(let right):
-            // Looking changes and uses up nothing, so other sites may link to the page.
-            let isCrossSite = right != .observe && request.mayBeCrossSite
-            let header = request.headers[.authorization]
-            let client = try gatekeeper.authenticate(header, from: context.requester, isCrossSite: isCrossSite)
-            try gatekeeper.authorize(client, for: right, query: context.query, knownParameters: route.parameters)
-            context.client = client
+        do {
+            var context = context
+            context.client = try gatekeeper.admit(
+                context.requester,
+                to: route,
+                authorization: request.headers[.authorization],
+                initiator: request.initiator,
+                query: context.query
+            )
+            guard route.passesOn(request.method) else { return wrongMethod(request) }
+            return try await next(request, context)
+        } catch let failure as Failure {
+            throw route.inStyleOfAudience(failure)
         }
-
-        guard route.allowedMethods.contains(request.method) else { return wrongMethod(request) }
-        return try await next(request, context)
     }
 
     private func wrongMethod(_ request: Request) -> Response {

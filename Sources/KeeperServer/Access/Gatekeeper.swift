@@ -4,14 +4,40 @@ import KeeperCore
 import KeeperHTTP
 import KeeperMessages
 
-/// Checks keys and rights on the paths that take a key in `Authorization`.
+/// Decides whether a request may use a route.
 struct Gatekeeper: Sendable {
     let limiter: RateLimiter
 
+    /// Checks all that the route's row demands, and returns the client if the route is for clients.
+    ///
+    /// A request reaches a route through the `AccessMiddleware` or, if it is a usual read, through the `ReadResponder`.
+    /// Both call this and check nothing of the caller by themselves, so a new check belongs here.
+    /// - Parameter authorization: the value of that header.
+    /// - Throws: 401 without a key, 403 without the right, 400 for an unknown parameter, and 429 beyond the `limits`.
+    func admit(
+        _ requester: Requester,
+        to route: Route,
+        authorization: String?,
+        initiator: Initiator,
+        query: RequestParameters
+    ) throws(Failure) -> Client? {
+        guard case .client(let right) = route.audience else { return nil }
+
+        let isCrossSite = Self.couldDoHarm(initiator, with: right)
+        let client = try authenticate(authorization, from: requester, isCrossSite: isCrossSite)
+        try client.require(right)
+        try query.check(against: route.parameters)
+        // A refresh returns the token too, so it counts as a read.
+        if right == .read || right == .refresh {
+            try client.require(.read)
+            try limiter.admit(client, .reads)
+        }
+        return client
+    }
+
     /// The client behind the header; throws 401 without one, and 403 if it may not connect from where it is.
     /// - Parameter isCrossSite: whether another site's page may have sent the request, and so could do harm with it.
-    func authenticate(_ header: String?, from requester: Requester, isCrossSite: Bool = false) throws(Failure) -> Client
-    {
+    func authenticate(_ header: String?, from requester: Requester, isCrossSite: Bool) throws(Failure) -> Client {
         guard let header else { throw .keyMissing }
         guard let authorization = Authorization(header), let client = requester.directory.client(for: authorization)
         else {
@@ -25,19 +51,16 @@ struct Gatekeeper: Sendable {
         return client
     }
 
-    /// Throws 403 without the right, 400 for a parameter that is not known, and 429 beyond the client's `limits`.
-    func authorize(
-        _ client: Client,
-        for right: Client.Right,
-        query: RequestParameters,
-        knownParameters: [String]
-    ) throws(Failure) {
-        try client.require(right)
-        try query.check(against: knownParameters)
-        // A refresh returns the token too, so it counts as a read.
-        if right == .read || right == .refresh {
-            try client.require(.read)
-            try limiter.admit(client, .reads)
+    private static func couldDoHarm(_ initiator: Initiator, with right: Client.Right) -> Bool {
+        switch initiator {
+        case .caller:
+            return false
+        case .otherSite:
+            // Looking changes and uses up nothing, so other sites may link to the page.
+            return right != .observe
+        case .possibleForm:
+            // curl labels JSON as a form too, so only the operators' paths are this strict.
+            return right == .operate
         }
     }
 }

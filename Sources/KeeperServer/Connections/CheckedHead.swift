@@ -13,6 +13,8 @@ struct CheckedHead {
     static let maxHeaderCount = 100
     /// The methods that reach the router; others get 501.
     static let methods: [HTTPRequest.Method] = [.get, .head, .post, .put, .patch, .delete, .options]
+    private static let nonASCIIPlaceholder = "?"
+    private static let browserHeaderNames = HTTPField.Name.browserHeaders.map(\.canonicalName)
 
     /// The target is a path with its query, and all header values are ASCII.
     ///
@@ -24,6 +26,13 @@ struct CheckedHead {
     private(set) var offersUpgrade = false
     /// False if the decoder or Hummingbird will stop after this request; each has its own way to read `Connection`.
     private(set) var isKeepAlive: Bool
+
+    // The `ReadResponder` needs these, and would otherwise look through the headers again.
+    private(set) var authorization: String?
+    /// All `X-Forwarded-For` headers as one list.
+    private(set) var forwardedFor: String?
+    private(set) var hasContentEncoding = false
+    private(set) var hasBrowserHeader = false
 
     /// Throws if the head is too large, asks for what we do not support, or is ambiguous (RFC 9112).
     init(_ head: HTTPRequestHead) throws(Failure) {
@@ -45,13 +54,19 @@ struct CheckedHead {
         var hostCount = 0
         var authorizationCount = 0
         var isASCII = true
-        for (name, value) in head.headers {
-            byteCount += name.utf8.count + value.utf8.count
-            isASCII = isASCII && value.isASCII
+        for (name, sentValue) in head.headers {
+            byteCount += name.utf8.count + sentValue.utf8.count
+            var value = sentValue
+            if !value.isASCII {
+                value = Self.nonASCIIPlaceholder
+                isASCII = false
+            }
+
             if name.equalsIgnoringCase("host") {
                 hostCount += 1
             } else if name.equalsIgnoringCase("authorization") {
                 authorizationCount += 1
+                authorization = value
             } else if name.equalsIgnoringCase("connection"), value.trimmed.equalsIgnoringCase("close") {
                 isKeepAlive = false
             } else if name.equalsIgnoringCase("upgrade") {
@@ -62,6 +77,12 @@ struct CheckedHead {
                 try noteTransferEncoding(value)
             } else if name.equalsIgnoringCase("expect") {
                 try noteExpectation(value)
+            } else if name.equalsIgnoringCase("x-forwarded-for") {
+                forwardedFor = forwardedFor.map { "\($0),\(value)" } ?? value
+            } else if name.equalsIgnoringCase("content-encoding") {
+                hasContentEncoding = true
+            } else if Self.browserHeaderNames.contains(where: { name.equalsIgnoringCase($0) }) {
+                hasBrowserHeader = true
             }
         }
 
@@ -70,7 +91,8 @@ struct CheckedHead {
         let mayLackHost = head.version == .http1_0 && hostCount == 0
         guard hostCount == 1 || mayLackHost else { throw Failure(.badRequest, .notOnce(name: "Host")) }
         if !isASCII {
-            head.headers = HTTPHeaders(head.headers.map { name, value in (name, value.isASCII ? value : "?") })
+            let headers = head.headers.map { name, value in (name, value.isASCII ? value : Self.nonASCIIPlaceholder) }
+            head.headers = HTTPHeaders(headers)
         }
     }
 

@@ -6,12 +6,30 @@ import NIOHTTP1
 ///
 /// It only decides. The `ExchangeHandler` tells it what happens and when, and carries out what it returns.
 ///
-///     handshaking → idle → readingHead → readingBody → responding → sending → lingering → closed
-///                    ↑                                                 │
-///                    └─────────────────────────────────────────────────┘
+/// The usual way of a connection is:
+///
+///     handshaking → new → readingHead → readingBody → responding → sending → idle → readingHead → …
+///
+/// These are all the edges, except that any phase goes to `closed` on a timeout, an error or a shutdown:
+///
+///     from                 to            when
+///     handshaking          new           TLS is set up; without TLS, a connection begins as new
+///     new, idle            readingHead   the first bytes of a request arrive
+///     readingHead          readingBody   the head is complete, even if no body follows
+///     idle                 readingBody   a whole head came in the same read as the request before it
+///     readingBody          responding    the request is complete
+///     new … readingBody    responding    we refuse a request that breaks the rules of HTTP (*)
+///     responding           sending       the end of the response is written
+///     readingBody          sending       the same, if the router has answered before the end of the body (*)
+///     sending              idle          the kernel has taken the response, and the exchange is not the last
+///     sending              lingering     the same, after one of the edges with (*), or after pipelined input
+///     sending              finished      the same, if the exchange is the last and nothing is left to wait for
 struct ConnectionState {
     enum Phase {
         case handshaking
+        /// No request has begun yet.
+        case new
+        /// Between two requests.
         case idle
         case readingHead
         /// The response may begin in this phase already, if it is a refusal.
@@ -23,6 +41,8 @@ struct ConnectionState {
         /// The last response is out, but the caller may still be sending. Closing now would reset the connection, and
         /// the caller would see a broken pipe instead of the response.
         case lingering
+        /// The last response is out, and the handler is about to close the connection.
+        case finished
         case closed
     }
 
@@ -45,29 +65,26 @@ struct ConnectionState {
     private static let quiescingGrace = TimeAmount.seconds(1)
 
     private(set) var phase: Phase
-    var exchange = Exchange()
-
     /// When the phase began or last made progress.
     private var since: NIODeadline
-    /// Whether the caller has sent, or may still send, bytes that we will never look at.
-    private var hasUnwantedInput = false
-    /// Whether we have refused a request in the middle of a body that the router still waits for.
-    private var hasAbandonedBody = false
-    private var hasServedRequest = false
+    /// The current request and its response; a new one takes its place on the way to `idle`.
+    private var exchange = Exchange()
+
+    // These come from the socket and the server, and can change in any phase.
     private var isInputClosed = false
     private var isQuiescing = false
     private var isWritable = true
 
     init(usesTLS: Bool, now: NIODeadline) {
-        phase = usesTLS ? .handshaking : .idle
+        phase = usesTLS ? .handshaking : .new
         since = now
     }
 
     /// Whether a request is wanted, or the rest of one.
     var isReading: Bool {
         switch phase {
-        case .handshaking, .idle, .readingHead, .readingBody: true
-        case .responding, .sending, .lingering, .closed: false
+        case .handshaking, .new, .idle, .readingHead, .readingBody: true
+        case .responding, .sending, .lingering, .finished, .closed: false
         }
     }
 
@@ -79,7 +96,7 @@ struct ConnectionState {
     var allowsReads: Bool { isReading || phase == .sending }
 
     /// Whether input is read only to be dropped: a caller may send its whole upload before it looks for the response.
-    var isDiscardingInput: Bool { hasUnwantedInput && !isReading }
+    var isDiscardingInput: Bool { exchange.ending == .linger && !isReading }
 
     /// False if the router answers a request that has been refused or has timed out meanwhile.
     var acceptsResponse: Bool { phase == .readingBody || phase == .responding }
@@ -87,17 +104,26 @@ struct ConnectionState {
     /// Whether a caller whose connection ended now would take a part of the response for all of it.
     var wouldHideTruncation: Bool { exchange.isDelimitedByClose && (acceptsResponse || phase == .sending) }
 
+    /// True from the head of an accepted request to its end.
+    var isBodyIncomplete: Bool { exchange.isBodyIncomplete }
+
+    /// Whether the head of the response has been written.
+    var hasResponded: Bool { exchange.hasResponded }
+
+    /// False for a response to HEAD, and for a status that has no body.
+    var sendsBody: Bool { exchange.sendsBody }
+
     // MARK: The request
 
     mutating func handshakeCompleted(at now: NIODeadline) {
         guard phase == .handshaking else { return }
-        enter(.idle, at: now)
+        enter(.new, at: now)
     }
 
     /// Notes bytes that have not been decoded yet; throws if they would make a head too large.
     mutating func receive(_ bytes: ByteBuffer, at now: NIODeadline) throws(Failure) -> Input {
         switch phase {
-        case .handshaking, .idle:
+        case .handshaking, .new, .idle:
             // Some programs send a line end after a body. It begins no request.
             let isStrayLineEnd = bytes.readableBytesView.allSatisfy { "\r\n".utf8.contains($0) }
             if isStrayLineEnd { return .head }
@@ -115,17 +141,33 @@ struct ConnectionState {
             return .unwanted
         case .lingering:
             // A refused upload may take as long as it likes, unless the router waits for it and may hold a slot.
-            if !hasAbandonedBody {
+            if !exchange.isBodyAbandoned {
                 since = now
             }
             return .unwanted
-        case .closed:
+        case .finished, .closed:
             return .unwanted
         }
     }
 
-    mutating func headArrived(at now: NIODeadline) {
+    /// Throws if the request must be refused for its head.
+    mutating func headArrived(
+        _ head: HTTPRequestHead,
+        isOwnPath: (String) -> Bool,
+        at now: NIODeadline
+    ) throws(Failure) -> CheckedHead {
         enter(.readingBody, at: now)
+        return try exchange.begin(with: head, isOwnPath: isOwnPath)
+    }
+
+    /// Returns true once, if the caller is waiting for `100 Continue` before it sends the body.
+    mutating func inviteBody() -> Bool {
+        exchange.inviteBody()
+    }
+
+    /// Notes a decoded piece of the body; throws if a small body has too many chunks.
+    mutating func bodyArrived(byteCount: Int) throws(Failure) {
+        try exchange.countChunk(byteCount)
     }
 
     /// Gives an upload to WeChat more time; other bodies have a time for the whole.
@@ -140,15 +182,14 @@ struct ConnectionState {
 
     /// Makes way for our own response to a request that breaks the rules of HTTP.
     mutating func refuseRequest() {
-        hasAbandonedBody = exchange.isBodyIncomplete
+        exchange.abandonBody()
         ignoreRemainingInput()
         phase = .responding
     }
 
-    /// Makes the current response the last one.
+    /// Drops all further input, and makes the current response the last one.
     mutating func ignoreRemainingInput() {
-        hasUnwantedInput = true
-        exchange.keepsAlive = false
+        exchange.ignoreRemainingInput()
     }
 
     // MARK: The response
@@ -158,7 +199,7 @@ struct ConnectionState {
             ignoreRemainingInput()
         }
         if isQuiescing || isDraining {
-            exchange.keepsAlive = false
+            exchange.makeLast()
         }
         exchange.respond(with: &head)
     }
@@ -175,16 +216,20 @@ struct ConnectionState {
     /// The kernel has taken the last byte of the response.
     mutating func responseSent(at now: NIODeadline) -> AfterResponse {
         guard phase == .sending else { return .close }
-        hasServedRequest = true
         let mayStayOpen = !isInputClosed && !isQuiescing
 
-        if mayStayOpen, exchange.keepsAlive {
+        switch exchange.ending {
+        case .keepAlive where mayStayOpen:
             exchange = Exchange()
             enter(.idle, at: now)
             return .readNextRequest
+        case .linger where mayStayOpen:
+            enter(.lingering, at: now)
+            return .linger
+        case .keepAlive, .linger, .close:
+            enter(.finished, at: now)
+            return .close
         }
-        enter(.lingering, at: now)
-        return mayStayOpen && hasUnwantedInput ? .linger : .close
     }
 
     // MARK: Time and closing
@@ -195,14 +240,14 @@ struct ConnectionState {
         switch phase {
         case .handshaking, .readingHead:
             return since + limits.head
-        case .idle:
+        case .new, .idle:
             return since + (isQuiescing ? Self.quiescingGrace : limits.idle)
         case .readingBody:
             return since + (isKeptOpen() ? limits.upload : limits.transfer)
         case .responding where isWritable:
             // We wait for the router. A call has timeouts of its own, and no other response takes this long.
             return isKeptOpen() ? .distantFuture : since + limits.idle
-        case .responding, .sending, .lingering:
+        case .responding, .sending, .lingering, .finished:
             return since + limits.transfer
         case .closed:
             return .distantFuture
@@ -212,8 +257,7 @@ struct ConnectionState {
     /// Notes that the server shuts down, and returns whether to close at once.
     mutating func quiesce() -> Bool {
         isQuiescing = true
-        let isBetweenRequests = phase == .idle && hasServedRequest
-        return isBetweenRequests || phase == .lingering
+        return phase == .idle || phase == .lingering
     }
 
     /// Notes that the caller has closed its side, and returns whether to close at once.

@@ -5,11 +5,21 @@ import NIOHTTP1
 
 /// One request and its response: what the request allows the response to be, and how much framing it has used.
 struct Exchange {
+    /// What becomes of the connection after the response; it only ever moves down this list.
+    enum Ending {
+        case keepAlive
+        case close
+        /// The caller has sent, or may still send, bytes that we will never look at.
+        case linger
+    }
+
     private enum RequestBody {
         /// The request has not been accepted, or it has arrived in full.
         case notExpected
         case awaitingContinue
         case arriving
+        /// We have refused the request in the middle of its body, and the router still waits for the rest.
+        case abandoned
     }
 
     /// For all of a request that is not its body: the largest head, with its separators.
@@ -19,8 +29,7 @@ struct Exchange {
     /// Every chunk costs time, and our own paths take small bodies, some of them without a key.
     private static let maxChunksOfSmallBody = 256
 
-    /// Whether the connection may serve another request afterwards.
-    var keepsAlive = true
+    private(set) var ending = Ending.keepAlive
     /// Whether the head of the response has been written.
     private(set) var hasResponded = false
     /// False for a response to HEAD, and for a status that has no body.
@@ -31,11 +40,12 @@ struct Exchange {
     private var requestBody = RequestBody.notExpected
     private var mayRespondInChunks = true
     private var framingBytes = 0
-    /// Nil for a body that may go to WeChat, which can be of any size.
+    /// Set only for a body in chunks to one of our own paths; one that may go to WeChat can be of any size.
     private var chunksLeft: Int?
 
     /// True from the head of an accepted request to its end.
     var isBodyIncomplete: Bool { requestBody != .notExpected }
+    var isBodyAbandoned: Bool { requestBody == .abandoned }
 
     // MARK: The request
 
@@ -54,7 +64,10 @@ struct Exchange {
         // Even a response to HEAD would get a last chunk, which the caller would take for the next response.
         mayRespondInChunks = isHTTP11 && sendsBody
         // NIO's decoder stops after a request that offers an upgrade, as Java's HttpClient does by default.
-        keepsAlive = isHTTP11 && request.isKeepAlive && !request.offersUpgrade
+        let mayKeepAlive = isHTTP11 && request.isKeepAlive && !request.offersUpgrade
+        if !mayKeepAlive {
+            makeLast()
+        }
         return request
     }
 
@@ -66,6 +79,8 @@ struct Exchange {
     }
 
     /// Counts bytes that are about to be decoded as framing, until `countChunk` finds them to be body.
+    ///
+    /// The newest bytes may be nearly all body, so they count only against the next read.
     mutating func countInput(_ byteCount: Int) throws(Failure) {
         guard framingBytes <= Self.maxFramingBytes else {
             throw Failure(.requestHeaderFieldsTooLarge, .headTooLarge)
@@ -73,6 +88,7 @@ struct Exchange {
         framingBytes += byteCount
     }
 
+    /// Notes that so many of the bytes from `countInput` were body.
     mutating func countChunk(_ byteCount: Int) throws(Failure) {
         guard let left = chunksLeft else {
             // Each piece of an upload earns the framing of the next.
@@ -81,6 +97,7 @@ struct Exchange {
         }
         guard left > 0 else { throw Failure(.badRequest, .unsupportedHTTP(name: "chunk count")) }
         chunksLeft = left - 1
+        // A small body earns nothing: all its chunks share one allowance with the head.
         framingBytes -= byteCount
     }
 
@@ -88,7 +105,24 @@ struct Exchange {
         requestBody = .notExpected
     }
 
+    /// Notes that the rest of the body, if there is any, will never be decoded.
+    mutating func abandonBody() {
+        guard isBodyIncomplete else { return }
+        requestBody = .abandoned
+    }
+
     // MARK: The response
+
+    /// Ends the connection after this response.
+    mutating func makeLast() {
+        guard ending == .keepAlive else { return }
+        ending = .close
+    }
+
+    /// Like `makeLast`, for a caller that may still be sending by then.
+    mutating func ignoreRemainingInput() {
+        ending = .linger
+    }
 
     /// Makes the head say where the response ends, and whether the connection ends with it.
     mutating func respond(with head: inout HTTPResponseHead) {
@@ -100,9 +134,9 @@ struct Exchange {
             // The encoder sends a body of unknown length in chunks, unless the response says HTTP/1.0.
             head.version = .http1_0
             isDelimitedByClose = true
-            keepsAlive = false
+            makeLast()
         }
-        if !keepsAlive {
+        if ending != .keepAlive {
             head.headers.add(name: "Connection", value: "close")
         }
     }

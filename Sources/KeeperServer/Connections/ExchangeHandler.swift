@@ -17,9 +17,16 @@ import NIOTLS
 /// connection closes. NIO's `HTTPServerPipelineHandler` would queue all such requests in memory.
 final class ExchangeHandler: ChannelDuplexHandler {
     typealias InboundIn = HTTPServerRequestPart
-    typealias InboundOut = HTTPServerRequestPart
+    typealias InboundOut = RequestPart
     typealias OutboundIn = HTTPServerResponsePart
     typealias OutboundOut = HTTPServerResponsePart
+
+    /// A part of a request that has passed the checks.
+    enum RequestPart {
+        case head(CheckedHead)
+        case body(ByteBuffer)
+        case end
+    }
 
     /// What is the same for all connections of a server.
     struct Settings: Sendable {
@@ -85,12 +92,12 @@ final class ExchangeHandler: ChannelDuplexHandler {
             case (.idle, .head(let head)), (.readingHead, .head(let head)):
                 try beginRequest(head, context)
             case (.readingBody, .body(var bytes)):
-                try state.exchange.countChunk(bytes.readableBytes)
+                try state.bodyArrived(byteCount: bytes.readableBytes)
                 pendingBody.setOrWriteBuffer(&bytes)
             case (.readingBody, .end):
                 state.requestEnded(at: loop.now)
                 deliverPendingBody(context)
-                context.fireChannelRead(Self.wrapInboundOut(.end(nil)))
+                context.fireChannelRead(Self.wrapInboundOut(.end))
             default:
                 state.ignoreRemainingInput()
             }
@@ -115,17 +122,16 @@ final class ExchangeHandler: ChannelDuplexHandler {
     }
 
     private func beginRequest(_ head: HTTPRequestHead, _ context: ChannelHandlerContext) throws(Failure) {
-        state.headArrived(at: loop.now)
-        let request = try state.exchange.begin(with: head, isOwnPath: settings.isOwnPath)
+        let request = try state.headArrived(head, isOwnPath: settings.isOwnPath, at: loop.now)
         // A large body is invited only when the gateway knows who sends it.
         if request.contentLength <= RequestParameters.maxBodyBytes {
             inviteBody(context)
         }
-        context.fireChannelRead(Self.wrapInboundOut(.head(request.head)))
+        context.fireChannelRead(Self.wrapInboundOut(.head(request)))
     }
 
     private func inviteBody(_ context: ChannelHandlerContext) {
-        guard state.exchange.inviteBody() else { return }
+        guard state.inviteBody() else { return }
         let head = HTTPResponseHead(version: .http1_1, status: .continue)
         context.writeAndFlush(Self.wrapOutboundOut(.head(head)), promise: nil)
     }
@@ -164,7 +170,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
             settings.standardHeaders.add(to: &head.headers)
             state.beginResponse(with: &head, isDraining: settings.isDraining())
             context.write(Self.wrapOutboundOut(.head(head)), promise: promise)
-        case .body where state.exchange.sendsBody:
+        case .body where state.sendsBody:
             context.write(data, promise: promise)
         case .body:
             promise?.succeed()
@@ -196,7 +202,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
     /// Answers a request that breaks the rules of HTTP; nothing that follows it can be trusted.
     private func refuse(_ failure: Failure) {
         guard let context else { return }
-        guard !state.exchange.hasResponded else { return close() }
+        guard !state.hasResponded else { return close() }
         state.refuseRequest()
         JSONResponse(failure, in: .english).write { part in
             write(context: context, data: Self.wrapOutboundOut(part), promise: nil)
@@ -309,7 +315,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
             _ = socket?.setSoLinger(linger(l_onoff: 1, l_linger: 0))
         }
         state.close()
-        if state.exchange.isBodyIncomplete {
+        if state.isBodyIncomplete {
             context.fireErrorCaught(ChannelError.inputClosed)
         }
         context.close(promise: nil)

@@ -8,7 +8,7 @@ import NIOHTTP1
 /// A read needs nothing but memory, so the router's task and its two changes of thread would be most of its cost. The
 /// `ReadResponder` runs the same functions as the routes do, so it does not matter to a caller who answers.
 final class ReadHandler: ChannelInboundHandler {
-    typealias InboundIn = HTTPServerRequestPart
+    typealias InboundIn = ExchangeHandler.RequestPart
     typealias InboundOut = HTTPServerRequestPart
     typealias OutboundOut = HTTPServerResponsePart
 
@@ -23,18 +23,17 @@ final class ReadHandler: ChannelInboundHandler {
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        let part = Self.unwrapInboundIn(data)
-        if case .head(let head) = part {
-            pending = reads.begin(head)
-        }
-        guard let read = pending else { return context.fireChannelRead(data) }
-
-        switch part {
-        case .head:
-            break
+        switch Self.unwrapInboundIn(data) {
+        case .head(let request):
+            pending = reads.begin(request)
+            if pending == nil {
+                passOn(.head(request.head), context)
+            }
         case .body(let bytes):
+            guard let read = pending else { return passOn(.body(bytes), context) }
             read.body += bytes.readableBytesView
         case .end:
+            guard let read = pending else { return passOn(.end(nil), context) }
             pending = nil
             answer(read, context)
         }
@@ -45,10 +44,14 @@ final class ReadHandler: ChannelInboundHandler {
             response.write { context.write(Self.wrapOutboundOut($0), promise: nil) }
             context.flush()
         } else {
-            context.fireChannelRead(Self.wrapInboundOut(.head(read.head)))
-            context.fireChannelRead(Self.wrapInboundOut(.body(ByteBuffer(bytes: read.body))))
-            context.fireChannelRead(Self.wrapInboundOut(.end(nil)))
+            passOn(.head(read.request.head), context)
+            passOn(.body(ByteBuffer(bytes: read.body)), context)
+            passOn(.end(nil), context)
         }
+    }
+
+    private func passOn(_ part: HTTPServerRequestPart, _ context: ChannelHandlerContext) {
+        context.fireChannelRead(Self.wrapInboundOut(part))
     }
 }
 

@@ -113,7 +113,9 @@ struct DropInController: Sendable {
         let client = keyHolder.client
         do {
             try requester.accept(as: client)
-            try client.require(client.can(.call) ? .call : .read)
+            if !client.can(.call) {
+                try client.require(.read)
+            }
         } catch {
             throw client.refusal(error.message, errcode: errcode)
         }

@@ -27,7 +27,7 @@ extension ReadRequest {
             method: request.method,
             path: path,
             query: context.query,
-            body: try await request.collectKeylessBody(),
+            body: try await request.collectUnauthenticatedBody(),
             requester: context.requester,
             client: context.client
         )

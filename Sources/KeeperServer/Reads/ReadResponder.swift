@@ -4,24 +4,22 @@ import KeeperHTTP
 import KeeperMessages
 import NIOHTTP1
 
-/// Does for the `ReadHandler` what the router and its middleware do for a route: checks the key, and reports failures.
+/// Takes a read to its route without the router, past the same `Gatekeeper`.
 ///
 /// It takes only the usual forms of a read. The router answers the others, such as HEAD, extra slashes, a body in
 /// chunks or a request from a browser.
 struct ReadResponder: Sendable {
     /// A read whose head has arrived; a class, so that it is not copied while it waits for its body.
     final class PendingRead {
-        let head: HTTPRequestHead
+        let request: CheckedHead
         var body: [UInt8] = []
         fileprivate let route: Route
         fileprivate let query: ArraySlice<UInt8>
-        fileprivate let headers: RelevantHeaders
 
-        fileprivate init(_ head: HTTPRequestHead, route: Route, query: ArraySlice<UInt8>, headers: RelevantHeaders) {
-            self.head = head
+        fileprivate init(_ request: CheckedHead, route: Route, query: ArraySlice<UInt8>) {
+            self.request = request
             self.route = route
             self.query = query
-            self.headers = headers
         }
     }
 
@@ -38,79 +36,52 @@ struct ReadResponder: Sendable {
     }
 
     /// Nil if the request is for the router.
-    func begin(_ head: HTTPRequestHead) -> PendingRead? {
+    func begin(_ request: CheckedHead) -> PendingRead? {
         // The target is split as Hummingbird splits it.
-        let target = Array(head.uri.utf8)
+        let target = Array(request.head.uri.utf8)
         let path = target.prefix { $0 != UInt8(ascii: "?") }
-        guard let route = routesByPath[String(utf8: path)] else { return nil }
-        let query = target.dropFirst(path.count + 1).prefix { $0 != UInt8(ascii: "#") }
+        guard let route = routesByPath[String(utf8: path)], isUsual(request, for: route.audience) else { return nil }
 
-        let headers = RelevantHeaders(head.headers)
-        guard isUsual(head.method, headers, for: route.audience) else { return nil }
-        return PendingRead(head, route: route, query: query, headers: headers)
+        let query = target.dropFirst(path.count + 1).prefix { $0 != UInt8(ascii: "#") }
+        return PendingRead(request, route: route, query: query)
     }
 
     /// Nil if the request turns out to need more than memory.
     func respond(to read: PendingRead, on connection: Connection) -> JSONResponse? {
-        let route = read.route
-        let requester = Requester(on: connection, forwardedFor: read.headers.forwardedFor, directory: directory.value)
+        let requester = Requester(on: connection, forwardedFor: read.request.forwardedFor, directory: directory.value)
         var request = ReadRequest(
-            method: read.head.method == .POST ? .post : .get,
-            path: route.path,
+            method: read.request.head.method == .POST ? .post : .get,
+            path: read.route.path,
             query: RequestParameters(query: read.query),
             body: read.body,
             requester: requester
         )
         do throws(Failure) {
-            if case .client(let right) = route.audience {
-                let client = try gatekeeper.authenticate(read.headers.authorization, from: requester)
-                try gatekeeper.authorize(client, for: right, query: request.query, knownParameters: route.parameters)
-                request.client = client
-            }
-            return try route.read?(request)
+            // A client's usual read has neither a browser's headers nor a body, so nothing points to a page.
+            request.client = try gatekeeper.admit(
+                requester,
+                to: read.route,
+                authorization: read.request.authorization,
+                initiator: .caller,
+                query: request.query
+            )
+            return try read.route.read?(request)
         } catch {
             log.note(error, from: requester.address)
-            let language = Language(tag: read.head.headers.first(name: "Accept-Language"))
-            return JSONResponse(route.audience == .sdk ? error.inWeChatStyle : error, in: language)
+            let language = Language(tag: read.request.head.headers.first(name: "Accept-Language"))
+            return JSONResponse(read.route.inStyleOfAudience(error), in: language)
         }
     }
 
-    private func isUsual(_ method: HTTPMethod, _ headers: RelevantHeaders, for audience: Route.Audience) -> Bool {
-        guard !headers.hasEncodedBody, !headers.isFromBrowser else { return false }
-        let isBareGet = method == .GET && headers.contentLength == 0
-        let isSmallPost = method == .POST && headers.contentLength <= RequestParameters.maxKeylessBodyBytes
+    private func isUsual(_ request: CheckedHead, for audience: Route.Audience) -> Bool {
+        guard !request.isChunked, !request.hasContentEncoding, !request.hasBrowserHeader else { return false }
+        let method = request.head.method
+        let isBareGet = method == .GET && request.contentLength == 0
+        let isSmallPost = method == .POST && request.contentLength <= RequestParameters.maxUnauthenticatedBodyBytes
         switch audience {
-        case .client: return isBareGet && headers.authorization != nil
+        case .client: return isBareGet && request.authorization != nil
         case .sdk: return isBareGet || isSmallPost
         case .anyone, .peer: return false
-        }
-    }
-}
-
-/// What a read needs from its headers, found in one pass.
-private struct RelevantHeaders {
-    var authorization: String?
-    /// All `X-Forwarded-For` headers as one list.
-    var forwardedFor: String?
-    var contentLength = 0
-    var hasEncodedBody = false
-    var isFromBrowser = false
-
-    init(_ headers: HTTPHeaders) {
-        for (name, value) in headers {
-            if name.equalsIgnoringCase("Authorization") {
-                authorization = value
-            } else if name.equalsIgnoringCase("X-Forwarded-For") {
-                forwardedFor = forwardedFor.map { "\($0),\(value)" } ?? value
-            } else if name.equalsIgnoringCase("Content-Length") {
-                contentLength = Int(value) ?? .max
-            } else if name.equalsIgnoringCase("Transfer-Encoding") || name.equalsIgnoringCase("Content-Encoding") {
-                hasEncodedBody = true
-            } else if name.equalsIgnoringCase("Origin") || name.equalsIgnoringCase("Referer") {
-                isFromBrowser = true
-            } else if name.equalsIgnoringCase("Sec-Fetch-Site") {
-                isFromBrowser = true
-            }
         }
     }
 }

@@ -65,11 +65,22 @@ struct SignatureController: Sendable {
         return ["http", "https"].contains(parts.scheme) && parts.userInfo == nil && hasOneHost
     }
 
-    /// Nothing in the signed text is escaped, so a foreign page could pass off all before `&url=` as its nonce.
+    /// Whether the signature of this URL could also be valid for a page outside `js-domains`.
+    ///
+    /// We sign `…&noncestr=N&timestamp=T&url=URL`, and nothing in that text is escaped. Take the URL
+    /// `https://ours/?a&timestamp=1&url=https://evil/`. The page `https://evil/` can give WeChat the nonce
+    /// `N&timestamp=T&url=https://ours/?a` and the timestamp 1, which make the very same text.
+    ///
+    /// Ordinary pages have a parameter `url` too, with a path or a percent-encoded address, so only two forms count.
     private func smugglesAnotherPage(_ url: String) -> Bool {
         let fields = url.split(separator: "&")
         return zip(fields, fields.dropFirst()).contains { previous, field in
-            field.hasPrefix("url=") && (previous.hasPrefix("timestamp=") || field.contains(":"))
+            guard field.hasPrefix("url=") else { return false }
+            // This is the form above, however the foreign address is encoded.
+            let followsTimestamp = previous.hasPrefix("timestamp=")
+            // With an address in the clear, the foreign page could put all that comes before into its timestamp.
+            let hasScheme = field.contains(":")
+            return followsTimestamp || hasScheme
         }
     }
 }

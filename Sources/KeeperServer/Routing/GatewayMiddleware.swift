@@ -31,7 +31,7 @@ struct GatewayMiddleware: RouterMiddleware {
         }
         // Only a client learns which paths exist.
         let header = request.headers[.authorization]
-        _ = try gatekeeper.authenticate(header, from: context.requester, isCrossSite: request.mayBeCrossSite)
+        _ = try gatekeeper.authenticate(header, from: context.requester, isCrossSite: request.initiator == .otherSite)
         let suggestion = Suggestion.closest(to: request.uri.path, among: knownPaths)
         throw Failure(.notFound, .unknownPath(suggestion: suggestion))
     }

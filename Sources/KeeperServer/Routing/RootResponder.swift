@@ -40,7 +40,9 @@ struct RootResponder: HTTPResponder {
         } catch let failure as Failure {
             log.note(failure, from: requester.address)
             return Response(failure, to: request)
-        } catch  where channel.isActive {
+        } catch {
+            // A caller that has gone away makes handlers fail too. That is not our fault, and nobody needs an answer.
+            guard channel.isActive else { throw error }
             let message = Message.internalError(error)
             log.warn(message)
             return Response(Failure(.internalServerError, message), to: request)

@@ -63,6 +63,15 @@ struct Route: Sendable {
         return audience == .anyone ? [.get, .head, .options] : [.get, .head]
     }
 
+    /// Whether the handler gets a request with this method; on WeChat's paths it answers a wrong one as WeChat does.
+    func passesOn(_ method: HTTPRequest.Method) -> Bool {
+        audience == .sdk || allowedMethods.contains(method)
+    }
+
+    func inStyleOfAudience(_ failure: Failure) -> Failure {
+        audience == .sdk ? failure.inWeChatStyle : failure
+    }
+
     /// Programs join base URLs carelessly, but paths that a proxy may want to block have only one spelling.
     var toleratesExtraSlashes: Bool {
         ![.client(.observe), .client(.operate), .peer].contains(audience)

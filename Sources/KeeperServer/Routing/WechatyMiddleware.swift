@@ -4,6 +4,9 @@ import KeeperHTTP
 
 /// Wechaty's base URL includes `/cgi-bin`, so it asks for WeChat's `/cgi-bin/token` at our `/token`.
 struct WechatyMiddleware: RouterMiddleware {
+    /// The route that it stands in front of.
+    static let path = "/token"
+
     let dropIn: DropInController
 
     @concurrent

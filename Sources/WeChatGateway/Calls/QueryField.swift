@@ -1,13 +1,12 @@
 import Basics
 import KeeperHTTP
+import KeeperMessages
 
 /// One `name=value` of a caller's query, on its way to WeChat.
 struct QueryField {
     /// The parameters that are meant for us, in their only valid spelling.
     static let ownNames = ["access_token", "from_appid"]
     private static let foldedOwnNames = ownNames.map(fold)
-    /// Each field costs a few hashes, and strangers get this far.
-    private static let maxCount = 100
     /// The configuration accepts no shorter key.
     private static let minKeyBytes = 16
     private static let maxPhrases = 8
@@ -35,44 +34,60 @@ struct QueryField {
         encoded = String(utf8: bytes).percentEncoded(keeping: "%=+,/:?@!$'()*[]|")
     }
 
-    /// The fields of a query; nil if there are more than 100.
+    /// The fields of a query; nil if there are too many.
     static func all(in query: String?) -> [QueryField]? {
         let parts = Array((query ?? "").utf8).split(separator: UInt8(ascii: "&"))
-        return parts.count <= maxCount ? parts.map { QueryField(asSent: $0) } : nil
+        guard parts.count <= RequestParameters.maxCount else { return nil }
+        return parts.map { QueryField(asSent: $0) }
     }
 
     /// Whether it is one of `ownNames`, in any spelling.
     var isMeantForUs: Bool { Self.foldedOwnNames.contains(foldedName) }
 
-    /// Whether WeChat may see the field.
+    /// With `debug`, WeCom shows our request, token included, to whoever has the hint in its answer.
     ///
-    /// SDKs send what they take for the secret or the token under many names and to paths that do not need it, so such
-    /// a field is dropped and the call goes on. With `debug`, WeCom shows our request, token included, to whoever has
-    /// the hint in its answer.
-    func mayBePassedOn(_ directory: Directory) -> Bool {
-        let isDebug = foldedName.utf8.prefix { !$0.isDigit }.elementsEqual("debug".utf8)
-        return !isDebug && !Self.holdsCredential(name, directory) && !Self.holdsCredential(value, directory)
+    /// A server may also take `debug[0]` for it, which is folded to `debug0`.
+    fileprivate var isDebugFlag: Bool {
+        let nameWithoutIndex = foldedName.utf8.prefix { !$0.isDigit }
+        return nameWithoutIndex.elementsEqual("debug".utf8)
+    }
+
+    /// Whether the name or the value has a client's key or a pass in it.
+    fileprivate func holdsCredential(knownTo directory: Directory) -> Bool {
+        let candidates = Self.possibleCredentials(in: name) + Self.possibleCredentials(in: value)
+        return candidates.contains { candidate in
+            // A key from `keygen` may already work at another node, before this one has been reloaded.
+            let isKey = directory.knows(key: candidate) || GeneratedKey.resembles(candidate)
+            return isKey || Pass(unverified: candidate) != nil
+        }
     }
 
     private static func fold(_ name: String) -> String {
         String(utf8: name.utf8.filter(\.isAlphanumeric).map(\.asciiLowercased))
     }
 
-    /// Keys are known only by their hashes, so one inside a longer text, such as a URL, is found only as a whole word.
-    private static func holdsCredential(_ text: String, _ directory: Directory) -> Bool {
+    /// Keys are known only by their hashes, so we cannot search for one, and must guess where it begins and ends.
+    private static func possibleCredentials(in text: String) -> [String] {
         // A URL inside the value has been encoded once more.
         let bytes = Array(text.percentDecoded.utf8)
+        // This finds the KEY of `https://host/?k=KEY`.
         let words = bytes.split { !$0.isAlphanumeric && !"_-".utf8.contains($0) }.filter { $0.count >= minKeyBytes }
-        // A key of somebody's own choosing may have punctuation, so try the text between spaces and quotes as well.
+        // A key of somebody's own choosing may have punctuation; this finds it in `Bearer a+key/`.
         let phrases = bytes.split(maxSplits: maxPhrases) { " \"'&;".utf8.contains($0) }
-        let candidates = [text.trimmed] + (words + phrases).map { String(utf8: $0) }
-        return candidates.contains { candidate in
-            directory.knows(key: candidate) || looksGenerated(candidate) || Pass(unverified: candidate) != nil
-        }
+        return [text.trimmed] + (words + phrases).map { String(utf8: $0) }
     }
+}
 
-    /// A key from `keygen` may already work at another node, before this one has been reloaded.
-    private static func looksGenerated(_ word: String) -> Bool {
-        word.utf8.starts(with: "wxk_".utf8) && word.utf8.count == 47
+extension [QueryField] {
+    /// The fields that WeChat may see; the log says if there were others.
+    ///
+    /// SDKs send what they take for the secret or the token under many names and to paths that do not need it, so such
+    /// a field is dropped and the call goes on.
+    func safeForWeChat(client: String?, directory: Directory, log: RequestLog) -> [QueryField] {
+        let safe = filter { !$0.isDebugFlag && !$0.holdsCredential(knownTo: directory) }
+        if safe.count < count {
+            log.warn(.parameterDropped(client: client), client: client)
+        }
+        return safe
     }
 }

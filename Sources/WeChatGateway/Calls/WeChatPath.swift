@@ -17,7 +17,7 @@ struct WeChatPath {
         /// The AppSecret, for a client that can `login`.
         case appSecret
         /// Nothing. The request has no key, so it must come from the address of a client with this right.
-        case nothing(Client.Right, to: Server)
+        case keyless(Client.Right, to: Server)
         case refused(Refusal)
     }
 
@@ -47,10 +47,10 @@ struct WeChatPath {
         Row("/sns/oauth2/access_token", .appSecret),
 
         // The token in these is a user's, and a group robot has a key of its own.
-        Row("/sns/userinfo", .nothing(.login, to: .weChat)),
-        Row("/sns/auth", .nothing(.login, to: .weChat)),
-        Row("/sns/oauth2/refresh_token", .nothing(.login, to: .weChat)),
-        Row("/cgi-bin/webhook/", .nothing(.call, to: .weCom)),
+        Row("/sns/userinfo", .keyless(.login, to: .weChat)),
+        Row("/sns/auth", .keyless(.login, to: .weChat)),
+        Row("/sns/oauth2/refresh_token", .keyless(.login, to: .weChat)),
+        Row("/cgi-bin/webhook/", .keyless(.call, to: .weCom)),
 
         Row("/sns/", .refused(.takesSecret)),
         Row("/donut/code2verifyinfo", .refused(.takesSecret)),
@@ -154,7 +154,7 @@ struct WeChatPath {
         var restricts: Bool {
             switch treatment {
             case .token, .tokenIfNamed, .refused: true
-            case .appSecret, .nothing: false
+            case .appSecret, .keyless: false
             }
         }
 

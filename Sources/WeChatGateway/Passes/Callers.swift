@@ -46,7 +46,7 @@ package struct Callers: Sendable {
         throw Failure(.unauthorized, .realToken, errcode: 40_001)
     }
 
-    /// Nil if the request has no key or pass, or if its path looks like a misspelling of one of ours.
+    /// Who sends a request that has no route; nil if it is no call to WeChat, and gets the server's own 401 or 404.
     func caller(
         of request: Request,
         to path: WeChatPath,
@@ -54,19 +54,39 @@ package struct Callers: Sendable {
         from requester: Requester
     ) throws(Failure) -> Caller? {
         if reservedPrefixes.contains(where: path.hasPrefix) { return nil }
-        if let credential = query["access_token"] { return try caller(showing: credential, from: requester) }
+        if let credential = query["access_token"] {
+            return try caller(showing: credential, from: requester)
+        }
+        if let client = try client(inHeaderOf: request, to: path, from: requester) {
+            return Caller(client: client)
+        }
+        // SDKs append `access_token` last, so it may be among the parameters that have not been parsed.
+        guard !query.areTooMany else { throw Failure(.forbidden, .malformedCall(client: nil)) }
+        return nil
+    }
 
+    /// The client whose key is in `Authorization`; nil without one, or if it has probably misspelled a path of ours.
+    private func client(
+        inHeaderOf request: Request,
+        to path: WeChatPath,
+        from requester: Requester
+    ) throws(Failure) -> Client? {
         guard let authorization = request.headers[.authorization].flatMap(Authorization.init) else { return nil }
         guard let client = requester.directory.client(for: authorization) else { return nil }
-        // All of WeChat's paths have two segments or more; `/tokn` deserves our own 404.
-        guard path.segmentCount >= 2 else { return nil }
+        guard isMeantForWeChat(path, by: client) else { return nil }
+
         try requester.accept(as: client)
-        // A client that cannot call is told so only where it surely meant WeChat.
-        guard client.can(.call) || path.hasPrefix("/cgi-bin/") else { return nil }
         if authorization.isBasic, mayBeBrowser(request, of: client) {
             throw client.refusal(.basicAuthenticationRefused(client: client.id))
         }
-        return Caller(client: client)
+        return client
+    }
+
+    private func isMeantForWeChat(_ path: WeChatPath, by client: Client) -> Bool {
+        // All of WeChat's paths have two segments or more; `/tokn` deserves our own 404.
+        guard path.segmentCount >= 2 else { return false }
+        // A client that cannot call is told so only where it surely meant WeChat.
+        return client.can(.call) || path.hasPrefix("/cgi-bin/")
     }
 
     /// Whether a browser may have added the Basic credentials by itself.
@@ -75,9 +95,8 @@ package struct Callers: Sendable {
     /// nothing says where such a request comes from. A browser also keeps a password that the page has refused.
     private func mayBeBrowser(_ request: Request, of client: Client) -> Bool {
         let mayUseStatusPage = client.can(.observe) || client.can(.operate)
-        let hasBrowserHeader = [.secFetchSite, .origin, .referer].contains(where: request.headers.contains)
         let hasBrowserName = request.headers[.userAgent]?.hasPrefix("Mozilla/") == true
-        return mayUseStatusPage || hasBrowserHeader || hasBrowserName
+        return mayUseStatusPage || request.hasBrowserHeader || hasBrowserName
     }
 }
 

@@ -18,6 +18,8 @@ package struct PassIssuer: Sendable {
     private let signingKey: [UInt8]
     private let formerSigningKey: [UInt8]?
     /// No pass from before this process started expires later; in Unix seconds.
+    ///
+    /// We do not know when the node joined its cluster, so each restart accepts the former key for another lifetime.
     private let lastFormerExpiry = Self.now + lifetimeSeconds
 
     /// - Parameter formerSigningKey: what this node signed with before it joined a cluster.

@@ -1,6 +1,10 @@
 import Basics
 
 /// Hides an AppSecret in WeChat's answer to a login: any part of it, plain or as in a URL, in any case.
+///
+/// An AppSecret is short and never expires, so every part of it counts, and a login's answer is small enough for such
+/// a search. `String.redacting` hides even shorter runs, because it serves the log, where a false match does no harm;
+/// here one would spoil a user's openid or session key. `TokenMask` says why a token needs less.
 struct SecretMask {
     /// Short enough to catch a quotation that was cut, and too long to occur in an openid by chance.
     private static let runLength = 8

@@ -3,6 +3,10 @@ import CurlClient
 import KeeperCore
 
 /// Hides the token where an error page or a redirect quotes our URL, or the start of it.
+///
+/// The rule is narrower than that of `SecretMask`, because it runs over the start of every response, files included,
+/// and must be cheap and leave those intact. It is enough because a token is useless without its start, expires in
+/// two hours, and has no character that a URL would encode.
 struct TokenMask {
     /// A shorter start of the token gives nothing away, and might occur in a file by chance.
     private static let minQuotationBytes = 16

@@ -7,7 +7,7 @@ import Logging
 import Synchronization
 import WeChatAPI
 
-/// Sends calls to WeChat, each exactly once, and notes what came of them.
+/// Sends calls to WeChat, each at most once, and notes what came of them.
 final class Upstream: Sendable {
     /// The beginning of WeChat's response, and the way to the rest.
     struct Answer {

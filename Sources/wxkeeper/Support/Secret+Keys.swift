@@ -1,12 +1,13 @@
 import Basics
 import Glibc
 import KeeperConfiguration
+import KeeperHTTP
 import KeeperMessages
 
 extension Secret {
-    /// 256 random bits, with a prefix by which secret scanners recognize them.
+    /// A new client key or cluster secret.
     static func random() -> Secret {
-        Secret("wxk_" + Crypto.randomBytes(32).base64URL)
+        GeneratedKey.make()
     }
 
     /// Reads one word from a file, or from standard input for `-`.

@@ -22,7 +22,7 @@ import Testing
 
     @Test func `after its burst a client gets its rate, and saves up no more than another burst`() {
         _ = admittedCount(of: .reads, after: .zero)
-        #expect(limiter.wait(for: client, .reads, at: start) == .milliseconds(100))
+        #expect(limiter.tryToAdmit(client, .reads, at: start) == .refused(retryAfter: .milliseconds(100)))
         #expect(admittedCount(of: .reads, after: .milliseconds(300)) == 3)
         #expect(admittedCount(of: .reads, after: .seconds(3600)) == 10)
     }
@@ -57,7 +57,7 @@ import Testing
 
     /// How many of 1000 requests at one moment are admitted.
     private func admittedCount(of kind: RateLimiter.Kind, after time: Duration) -> Int {
-        (0..<1000).count { _ in limiter.wait(for: client, kind, at: start + time) == nil }
+        (0..<1000).count { _ in limiter.tryToAdmit(client, kind, at: start + time) == .admitted }
     }
 }
 
@@ -65,6 +65,6 @@ extension TestServer {
     /// Uses up a client's reads for the next hour, so that a test does not depend on the machine's speed.
     func useUpReads(of id: String) throws {
         let client = try #require(server.directory.value.client(id: id))
-        _ = server.limiter.wait(for: client, .reads, at: .now + .seconds(3600))
+        _ = server.limiter.tryToAdmit(client, .reads, at: .now + .seconds(3600))
     }
 }

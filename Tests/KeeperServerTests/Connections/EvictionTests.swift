@@ -1,3 +1,4 @@
+import KeeperMessages
 import NIOCore
 import NIOEmbedded
 import TestSupport
@@ -119,6 +120,7 @@ import Testing
             #expect(caller.connection.markForEviction())
             let failure = #expect(throws: Failure.self) { try caller.connection.keepOpen() }
             #expect(failure?.errcode == -1)
+            #expect(failure?.message.code == "http.connection-closing")
         }
     }
 

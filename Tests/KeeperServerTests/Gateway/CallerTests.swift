@@ -40,6 +40,8 @@ import Testing
                 #expect(wechat.targets.last?.hasSuffix("a=1&b=2") == true, "\(field)")
             }
             #expect(wechat.targets.count == fields.count)
+            #expect(node.logLineCount(containing: "a parameter was removed") == 1)
+            #expect(node.logLineCount(containing: "bot-key") == 0)
         }
     }
 

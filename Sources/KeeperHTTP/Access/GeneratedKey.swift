@@ -1,0 +1,16 @@
+package import Basics
+
+/// The form of the keys that we generate: a prefix by which secret scanners recognize them, and 256 random bits.
+package enum GeneratedKey {
+    private static let prefix = "wxk_"
+    private static let byteCount = make().reveal().utf8.count
+
+    package static func make() -> Secret {
+        Secret(prefix + Crypto.randomBytes(32).base64URL)
+    }
+
+    /// Whether the text has the prefix and the length of such a key.
+    package static func resembles(_ text: String) -> Bool {
+        text.utf8.starts(with: prefix.utf8) && text.utf8.count == byteCount
+    }
+}
