@@ -15,19 +15,20 @@ package struct JSONResponse: Sendable {
     package let body: ByteBuffer
 
     /// A successful response; `epoch` is the term of the leader that fetched the credential behind it.
-    package init(_ json: String, epoch: Epoch? = nil) {
+    package init(_ json: consuming JSONWriter, epoch: Epoch? = nil) {
         status = .ok
-        body = ByteBuffer(string: json)
+        body = json.finish()
         if let epoch {
             headers = [("X-Wxkeeper-Epoch", String(epoch))]
         }
     }
 
     package init(_ failure: Failure, in language: Language) {
-        let errcode = failure.errcode ?? failure.status.code
-        let errmsg = JSON.quoted(failure.message.sentence(in: language))
+        var json = JSONWriter()
+        json.add("errcode", failure.errcode ?? failure.status.code)
+        json.add("errmsg", failure.message.sentence(in: language))
         status = failure.isWeChatStyle ? .ok : failure.status
-        body = ByteBuffer(string: #"{"errcode":\#(errcode),"errmsg":\#(errmsg)}"#)
+        body = json.finish()
         if let wait = failure.retryAfter {
             let secondsRoundedUp = (wait.milliseconds + 999) / 1000
             headers.append(("Retry-After", String(max(1, secondsRoundedUp))))

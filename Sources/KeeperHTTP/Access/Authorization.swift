@@ -17,13 +17,14 @@ package struct Authorization {
         let bytes = header.utf8
         guard bytes.count <= Self.maxBytes, let space = bytes.firstIndex(of: UInt8(ascii: " ")) else { return nil }
         let scheme = String(utf8: bytes[..<space])
-        let value = String(utf8: bytes[bytes.index(after: space)...]).trimmed
+        let value = String(utf8: bytes[bytes.index(after: space)...])
 
         if scheme.equalsIgnoringCase("bearer") {
             key = value
             basicUser = nil
         } else if scheme.equalsIgnoringCase("basic") {
-            guard let pair = Data(base64Encoded: value), let colon = pair.firstIndex(of: UInt8(ascii: ":")) else {
+            guard let pair = Data(base64Encoded: value.trimmed), let colon = pair.firstIndex(of: UInt8(ascii: ":"))
+            else {
                 return nil
             }
             key = String(utf8: pair[(colon + 1)...])

@@ -22,9 +22,7 @@ struct DropInController: Sendable {
 
     /// WeChat says 7200 however old a ticket is, and SDKs rely on that: silenceper subtracts 1500 and fails on what is
     /// left, and PowerWeChat subtracts 500 and takes a negative time to mean for ever.
-    private static let minTicketSeconds: Int64 = 1800
-    /// Only some of WeChat's answers have these members, and some SDKs take any `errcode` in the others for a failure.
-    private static let successMembers = #""errcode":0,"errmsg":"ok","#
+    private static let minTicketSeconds = 1800
 
     let tokens: Tokens
     let passes: PassIssuer
@@ -44,7 +42,7 @@ struct DropInController: Sendable {
         let apps = request.requester.directory.apps(ofCorporation: try parameters.require("corpid", errcode: 41_002))
         let secret = try parameters.require("corpsecret", errcode: 41_004)
         let login = try logIn(to: apps, secret: secret, wrongSecretErrcode: 40_001, from: request.requester)
-        return try grant(login, startingWith: Self.successMembers)
+        return try grant(login, after: .success)
     }
 
     /// `POST /cgi-bin/stable_token`; nil with `force_refresh`, which has to wait for the leader.
@@ -136,14 +134,17 @@ struct DropInController: Sendable {
         }
     }
 
-    private func grant(_ login: Login, startingWith members: String = "") throws(Failure) -> JSONResponse {
+    private func grant(_ login: Login, after start: consuming JSONWriter = JSONWriter()) throws(Failure) -> JSONResponse
+    {
+        var json = start
         if login.client.can(.call), let keyHolder = login.keyHolder {
-            let pass = passes.issue(for: login.app, to: keyHolder)
-            return JSONResponse(#"{\#(members)"access_token":"\#(pass)","expires_in":\#(PassIssuer.announcedSeconds)}"#)
+            json.add("access_token", passes.issue(for: login.app, to: keyHolder))
+            json.add("expires_in", PassIssuer.announcedSeconds)
+            return JSONResponse(json)
         }
         let reading = try tokens.serve(login.app)
-        let token = JSON.quoted(reading.credential.token.secret)
-        let json = #"{\#(members)"access_token":\#(token),"expires_in":\#(reading.expiresIn)}"#
+        json.add("access_token", reading.credential.token.secret)
+        json.add("expires_in", Int(reading.expiresIn))
         return JSONResponse(json, epoch: reading.credential.epoch)
     }
 
@@ -173,9 +174,9 @@ struct DropInController: Sendable {
             let isCallersMistake = error.status != .serviceUnavailable
             throw isCallersMistake ? .weChat(40_097, error.message) : error
         }
-        let ticket = JSON.quoted(reading.credential.token.secret)
-        let seconds = max(reading.expiresIn, Self.minTicketSeconds)
-        let json = #"{\#(Self.successMembers)"ticket":\#(ticket),"expires_in":\#(seconds)}"#
+        var json = JSONWriter.success
+        json.add("ticket", reading.credential.token.secret)
+        json.add("expires_in", max(Int(reading.expiresIn), Self.minTicketSeconds))
         return JSONResponse(json, epoch: reading.credential.epoch)
     }
 
@@ -197,5 +198,15 @@ struct DropInController: Sendable {
         }
         if let app = caller.passApp { return app }
         return try directory.app(id: request.query["from_appid"], calledBy: client)
+    }
+}
+
+extension JSONWriter {
+    /// Only some of WeChat's answers begin like this, and some SDKs take any `errcode` in the others for a failure.
+    fileprivate static var success: JSONWriter {
+        var json = JSONWriter()
+        json.add("errcode", 0)
+        json.add("errmsg", "ok")
+        return json
     }
 }

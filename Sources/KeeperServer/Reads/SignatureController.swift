@@ -25,9 +25,12 @@ struct SignatureController: Sendable {
         let nonce = Crypto.randomBytes(8).hex
         let timestamp = Int(Date.now.timeIntervalSince1970)
         let signed = "jsapi_ticket=\(ticket.token.secret)&noncestr=\(nonce)&timestamp=\(timestamp)&url=\(page)"
-        let signature = Crypto.sha1(signed.utf8).hex
-        let appid = JSON.quoted(app.corporation ?? app.id.rawValue)
-        let json = #"{"appId":\#(appid),"timestamp":\#(timestamp),"nonceStr":"\#(nonce)","signature":"\#(signature)"}"#
+
+        var json = JSONWriter()
+        json.add("appId", app.corporation ?? app.id.rawValue)
+        json.add("timestamp", timestamp)
+        json.add("nonceStr", nonce)
+        json.add("signature", Crypto.sha1(signed.utf8).hex)
         return Response(JSONResponse(json, epoch: ticket.epoch))
     }
 
@@ -41,8 +44,12 @@ struct SignatureController: Sendable {
         let timestamp = Int(Date.now.timeIntervalSince1970)
         let given = ["card_id", "code", "openid"].compactMap { context.query[$0] }
         let values = (given + [nonce, String(timestamp), ticket.token.secret]).map(\.utf8)
-        let signature = Crypto.sha1(values.sorted { $0.lexicographicallyPrecedes($1) }.joined()).hex
-        let json = #"{"timestamp":\#(timestamp),"nonce_str":"\#(nonce)","signature":"\#(signature)"}"#
+        let signed = values.sorted { $0.lexicographicallyPrecedes($1) }.joined()
+
+        var json = JSONWriter()
+        json.add("timestamp", timestamp)
+        json.add("nonce_str", nonce)
+        json.add("signature", Crypto.sha1(signed).hex)
         return Response(JSONResponse(json, epoch: ticket.epoch))
     }
 

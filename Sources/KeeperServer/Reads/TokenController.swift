@@ -1,4 +1,3 @@
-import Basics
 import HummingbirdCore
 import KeeperCore
 import KeeperHTTP
@@ -34,25 +33,28 @@ struct TokenController: Sendable {
 
         let reason = RefreshRequest.Reason.report(tokens.fingerprint(of: token))
         let result = try await tokens.refresh(app, because: reason, for: client, from: context.requester)
-        var verdict = #","refreshed":\#(result.wasRefreshed)"#
-        if result.isStillValid {
-            verdict += #","still_valid":true"#
-        }
-        return Response(response(with: result.reading, as: "access_token", of: app, adding: verdict))
+        return Response(response(with: result.reading, as: "access_token", of: app, after: result))
     }
 
-    /// Written by hand, because `JSONEncoder` would cost more than all the rest of a read.
-    /// - Parameter members: more of them, each after a comma.
     private func response(
         with reading: Reading,
-        as name: String,
+        as name: StaticString,
         of app: App,
-        adding members: String = ""
+        after refresh: Tokens.RefreshResult? = nil
     ) -> JSONResponse {
-        let appid = JSON.quoted(app.id.rawValue)
-        let secret = JSON.quoted(reading.credential.token.secret)
-        let stale = reading.isStale ? #","stale":true"# : ""
-        let json = #"{"appid":\#(appid),"\#(name)":\#(secret),"expires_in":\#(reading.expiresIn)\#(members)\#(stale)}"#
+        var json = JSONWriter()
+        json.add("appid", app.id.rawValue)
+        json.add(name, reading.credential.token.secret)
+        json.add("expires_in", Int(reading.expiresIn))
+        if let refresh {
+            json.add("refreshed", refresh.wasRefreshed)
+        }
+        if refresh?.isStillValid == true {
+            json.add("still_valid", true)
+        }
+        if reading.isStale {
+            json.add("stale", true)
+        }
         return JSONResponse(json, epoch: reading.credential.epoch)
     }
 }

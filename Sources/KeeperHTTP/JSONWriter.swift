@@ -1,0 +1,59 @@
+import Basics
+import NIOCore
+
+/// Writes a flat JSON object with its members in the order in which they are added.
+///
+/// It is for the answers to reads, where `JSONEncoder` would cost more than all the rest of the request.
+package struct JSONWriter {
+    /// Enough for most answers that hold a token.
+    private static let initialCapacity = 512
+
+    private var buffer = ByteBufferAllocator().buffer(capacity: initialCapacity)
+    private var hasMembers = false
+
+    package init() {
+        buffer.writeStaticString("{")
+    }
+
+    package mutating func add(_ name: StaticString, _ text: String) {
+        writeName(name)
+        guard Self.isPlain(text) else {
+            buffer.writeString(JSON.quoted(text))
+            return
+        }
+        buffer.writeStaticString("\"")
+        buffer.writeString(text)
+        buffer.writeStaticString("\"")
+    }
+
+    package mutating func add(_ name: StaticString, _ number: Int) {
+        writeName(name)
+        buffer.writeString(String(number))
+    }
+
+    package mutating func add(_ name: StaticString, _ flag: Bool) {
+        writeName(name)
+        buffer.writeString(String(flag))
+    }
+
+    consuming func finish() -> ByteBuffer {
+        buffer.writeStaticString("}")
+        return buffer
+    }
+
+    private mutating func writeName(_ name: StaticString) {
+        buffer.writeStaticString(hasMembers ? ",\"" : "\"")
+        buffer.writeStaticString(name)
+        buffer.writeStaticString("\":")
+        hasMembers = true
+    }
+
+    /// Whether the text needs no escapes (RFC 8259, 7).
+    private static func isPlain(_ text: String) -> Bool {
+        let bytes = text.utf8.span
+        return bytes.indices.allSatisfy { index in
+            let byte = bytes[index]
+            return byte >= UInt8(ascii: " ") && byte != UInt8(ascii: "\"") && byte != UInt8(ascii: "\\")
+        }
+    }
+}
