@@ -1,3 +1,4 @@
+import Basics
 import Testing
 
 @testable import ClusterSimulation
@@ -36,6 +37,45 @@ struct SnapshotTests {
             return
         }
         #expect(failure.errcode == 40125)
+    }
+
+    @Test func aChangeOfLeaderDoesNotServeATokenBeforeTheStoreHasIt() {
+        let cluster = SimulatedCluster()
+        let old = cluster.token()
+        var servedDuringWrite: Fingerprint?
+        cluster.world.observer = { node, action in
+            guard case .send(.store) = action else { return }
+            node.after(0) {
+                node.handle(.stepDown)
+                servedDuringWrite = node.token(.classic)
+            }
+        }
+
+        cluster.leader.forceRefresh()
+        cluster.run(for: 2)
+
+        #expect(servedDuringWrite == old)
+        #expect(cluster.token() != old)
+    }
+
+    @Test func aChangeOfAccountWithdrawsTheTokenEvenDuringAWrite() {
+        let cluster = SimulatedCluster()
+        var moved = App(id: CredentialID.classic.app, secret: Secret("secret"), tokenType: .classic)
+        moved.baseURL = "https://elsewhere"
+        var servesDuringWrite: Bool?
+        cluster.world.observer = { node, action in
+            guard case .send(.store) = action else { return }
+            node.after(0) {
+                node.handle(.configured([moved]))
+                servesDuringWrite = node.read(.classic) != nil
+                node.kill()
+            }
+        }
+
+        cluster.leader.forceRefresh()
+        cluster.time { servesDuringWrite != nil }
+
+        #expect(servesDuringWrite == false)
     }
 
     @Test func aReplacedTokenBelongsToItsAppUntilTheOverlapEnds() {

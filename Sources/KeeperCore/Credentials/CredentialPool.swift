@@ -154,10 +154,18 @@ struct CredentialPool {
 
     /// Publishes every credential and has it plan again, because something has changed that concerns them all.
     mutating func settleAll(_ context: inout NodeContext) {
-        context.actions.append(.publishAll(states(context)))
+        let publishable = states(context).filter { !wouldServeUnstoredResult($0) }
+        context.actions.append(.publishAll(publishable))
         for id in ids {
             settle(id, publishes: false, &context)
         }
+    }
+
+    /// Whether the state has to wait for the store's reply, which publishes it.
+    ///
+    /// A state without a credential never waits: after a change of account, the previous token must go at once.
+    private func wouldServeUnstoredResult(_ state: CredentialState) -> Bool {
+        state.credential != nil && self[state.id]?.activity.isStoringResult == true
     }
 
     /// Publishes a credential's state, answers its callers and sets its timers.

@@ -6,7 +6,9 @@ package indirect enum Action: Sendable {
     case call(Call)
     /// Ask WeChat whether a token works.
     case probe(Probe)
-    /// Pass a request on to another node, and give up after `Forward.timeout`.
+    /// Pass a request on to another node, and give each attempt up after `Forward.timeout`.
+    ///
+    /// There is a second attempt only if that node has rejected the time in the first.
     case forward(Forward)
     case answer(WaiterID, RefreshAnswer)
     case note(Notice)
@@ -16,6 +18,8 @@ package indirect enum Action: Sendable {
     /// Add a credential to the snapshot, or replace it there.
     case publish(CredentialState)
     /// Publish every credential, as after a takeover, an outage of the store or a reload.
+    ///
+    /// One that is on its way to the store is left out, and gets a `publish` when the store has replied.
     case publishAll([CredentialState])
     /// Remove a credential from the snapshot.
     case unpublish(CredentialID)
