@@ -50,7 +50,7 @@ struct TokenCalls: Sendable {
     ) async throws(Failure) -> Upstream.Answer {
         let credential: Credential
         do {
-            credential = try await tokens.token(of: app)
+            credential = try await currentCredential(of: app)
         } catch {
             upstream.counter.count(call, as: .notSent)
             // Without the errcode of the failed fetch, the caller gets -1: nothing was sent.
@@ -62,9 +62,24 @@ struct TokenCalls: Sendable {
         guard let token = await tokens.replacement(for: credential, of: app, client: client, from: requester) else {
             return first
         }
+        // The replacement may be another account's, because a reload can come while we wait for it.
+        guard let current = try? await currentCredential(of: app), current.token == token else { return first }
         guard upload.isRepeatable, requester.connection.channel.isActive else { return first }
         upload.rewind()
         return try await upstream.send(call, upload, token: token)
+    }
+
+    /// The app's token; throws if there is none, or if a reload has pointed the appid at another account meanwhile.
+    ///
+    /// `app`, and with it the server, dates from the arrival of the request, while tokens are looked up by appid alone.
+    /// Without this check, the new account's token would go to the old account's server.
+    private func currentCredential(of app: App) async throws(Failure) -> Credential {
+        let credential = try await tokens.token(of: app)
+        let account = app.account { tokens.fingerprint(of: $0) }
+        guard credential.account == account else {
+            throw Failure(.serviceUnavailable, FetchFailure(.appRemoved).message, retryAfter: .seconds(1))
+        }
+        return credential
     }
 
     /// The app that the call is for, and the fields that WeChat may see; throws 403 if the client may not send it.

@@ -12,6 +12,9 @@ package protocol TokenSource: Sendable {
     /// Reports that WeChat has refused a token, and returns another if there is one afterwards.
     func replacement(for refused: Credential, of app: App, client: Client, from requester: Requester) async -> Token?
 
+    /// The cluster's function for fingerprints, which `App.account` needs.
+    func fingerprint(of token: Token) -> Fingerprint
+
     /// Raises the alarm that WeChat refuses this node's address for the app; nil ends it.
     func noteAddressRefusal(_ failure: FetchFailure?, of app: AppID)
 }

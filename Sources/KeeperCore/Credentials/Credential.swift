@@ -1,6 +1,8 @@
 /// A token or ticket with its lifetime.
 ///
 /// The store seals this value as a whole. There and between nodes, its times are on the store's clock.
+///
+/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package struct Credential: Hashable, Codable, Sendable {
     /// The store's time in milliseconds before the call, and always higher than the previous version.
     ///
@@ -20,7 +22,7 @@ package struct Credential: Hashable, Codable, Sendable {
     package var expiresAt: Instant
     package var tokenType: TokenType
     /// See `CredentialSpec.account`.
-    var account: Fingerprint?
+    package var account: Fingerprint?
     package var cause: FetchCause
 
     /// Whether it was fetched without the store; see `Duty`.

@@ -1,5 +1,6 @@
 import Basics
 import CurlClient
+import KeeperCore
 import NIOCore
 import TestSupport
 import Testing
@@ -37,6 +38,31 @@ import WeChatSimulator
 
             node.provider.answerThatTokenIsStillValid(of: "wx1")
             #expect(try await attemptCount(under: .error(40001), at: node, wechat) == 1)
+        }
+    }
+
+    @Test func `a call is not sent with the token of an account that a reload has just brought`() async throws {
+        try await TestServer.withSimulatorAndToken { node, wechat in
+            node.provider.changeCredential("wx1") { $0.credential?.account = Fingerprint("another") }
+
+            let reply = try await node.sendMessage()
+
+            #expect(reply.errcode == -1)
+            #expect(wechat.messages.isEmpty)
+        }
+    }
+
+    @Test func `a call is not repeated with the token of an account that a reload has just brought`() async throws {
+        try await TestServer.withSimulatorAndToken { node, wechat in
+            node.provider.holdRefreshes()
+            async let attempts = attemptCount(under: .error(40001), at: node, wechat)
+            try await node.provider.waitForRefreshRequest()
+
+            node.provider.setToken("token-of-another-account", of: "wx1")
+            node.provider.changeCredential("wx1") { $0.credential?.account = Fingerprint("another") }
+            node.provider.releaseRefreshes()
+
+            #expect(try await attempts == 1)
         }
     }
 

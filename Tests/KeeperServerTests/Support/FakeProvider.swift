@@ -38,7 +38,7 @@ final class FakeProvider: Provider {
         node.confirmedAt = .seconds(100)
         node.lastEventAt = .seconds(100)
 
-        let specs = apps.flatMap { app in app.credentials { Fingerprint($0.secret) } }
+        let specs = apps.flatMap { [secret] app in app.credentials { secret.fingerprint(of: $0) } }
         let snapshot = Snapshot(node: node, credentials: specs.map { CredentialState(spec: $0) })
         current = Mutex(State(snapshot: snapshot))
         for spec in specs {
@@ -78,6 +78,7 @@ final class FakeProvider: Provider {
                 fetchedAt: .origin,
                 expiresAt: .seconds(3700),
                 tokenType: state.spec.tokenType,
+                account: state.spec.account,
                 cause: .due
             )
         }
