@@ -6,7 +6,8 @@ import RedisClient
 extension Configuration {
     /// The names of the sections in which `next` differs by more than a reload can apply.
     ///
-    /// A reload applies apps, clients and renewed certificates.
+    /// A reload applies apps, clients and renewed certificates. Each section is compared as a whole, so a new key needs
+    /// nothing here. The exception is `Schedule`, whose keys come from two sections and are listed one by one.
     package func sectionsNeedingRestart(for next: Configuration) -> [String] {
         var sections: [String] = []
         if !hasSameCluster(as: next) {
@@ -25,10 +26,7 @@ extension Configuration {
     }
 
     private func hasSameCluster(as next: Configuration) -> Bool {
-        cluster?.name == next.cluster?.name
-            && cluster?.secret == next.cluster?.secret
-            && cluster?.redis.description == next.cluster?.redis.description
-            && cluster?.redis.endpointsWithoutCertificates == next.cluster?.redis.endpointsWithoutCertificates
+        cluster?.withoutCertificates == next.cluster?.withoutCertificates
             && schedule.ttl == next.schedule.ttl
     }
 
@@ -49,14 +47,30 @@ extension Configuration {
     }
 }
 
-extension RedisRoute {
-    /// The endpoints, each of which still tells whether it uses TLS.
-    fileprivate var endpointsWithoutCertificates: [RedisEndpoint] {
-        endpoints.map { endpoint in
-            var endpoint = endpoint
-            endpoint.tls?.authorities = nil
-            endpoint.tls?.identity = nil
-            return endpoint
+extension ClusterSettings {
+    fileprivate var withoutCertificates: ClusterSettings {
+        var copy = self
+        copy.redisCA = nil
+        switch redis {
+        case .address(let server):
+            copy.redis = .address(server.withoutCertificates)
+        case .sentinel(let master, let sentinels, let server):
+            copy.redis = .sentinel(
+                master: master,
+                sentinels: sentinels.map(\.withoutCertificates),
+                server: server.withoutCertificates
+            )
         }
+        return copy
+    }
+}
+
+extension RedisEndpoint {
+    /// The result still tells whether the endpoint uses TLS.
+    fileprivate var withoutCertificates: RedisEndpoint {
+        var copy = self
+        copy.tls?.authorities = nil
+        copy.tls?.identity = nil
+        return copy
     }
 }

@@ -117,6 +117,23 @@ import Testing
         }
     }
 
+    @Test(arguments: [
+        (cluster("redis://:password@localhost"), true),
+        ("wechat: { proxy: 'http://user:password@localhost:3128' }", true),
+        (cluster("redis://:${S}@localhost"), false),
+        (cluster("redis://localhost"), false),
+    ])
+    func aPasswordInAURLOfAPublicFileIsReported(yaml: String, isReported: Bool) async throws {
+        try await Sandbox.with { sandbox in
+            let file = try sandbox.write(yaml, to: "a.yaml")
+            try FileManager.default.setAttributes([.posixPermissions: 0o644], ofItemAtPath: file)
+
+            let warnings = try Configuration(file: file, environment: oneApp).warnings
+
+            #expect(warnings.contains { $0.description.contains("every user can read") } == isReported)
+        }
+    }
+
     // MARK: Membership
 
     @Test func membershipReadsNeitherAppsNorSecrets() async throws {
@@ -149,5 +166,13 @@ import Testing
         let after = try read(cluster("redis://:b@h") + "node: { drain: 1s }\nwechat: { watch: 2s }")
 
         #expect(before.sectionsNeedingRestart(for: after) == ["cluster", "node", "wechat"])
+    }
+
+    /// If this fails for a new key, compare it in `Configuration+Reload.swift`, and then count it here.
+    @Test func aReloadForgetsNoSectionAndNoKeyOfTheSchedule() throws {
+        let configuration = try read("")
+
+        #expect(Mirror(reflecting: configuration).children.count == 8)
+        #expect(Mirror(reflecting: configuration.schedule).children.count == 8)
     }
 }

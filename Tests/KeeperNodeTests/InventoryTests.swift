@@ -1,4 +1,5 @@
 import Basics
+import KeeperConfiguration
 import KeeperCore
 import Testing
 
@@ -18,5 +19,14 @@ import Testing
             "publish a token", "publish b quotedToken", "publish c end(lessSeconds: 120)",
         ]
         #expect(inventory.items[.app(shop)]?[.settings] == secret.inventoryHash(of: facts))
+    }
+
+    /// If this fails, add the new property to the facts in `Inventory+Configuration.swift`, and then count it here.
+    @Test func noPropertyOfAnAppOrAClientIsForgotten() {
+        let client = Client(defaultKey: Secret("key"))
+
+        #expect(Mirror(reflecting: makeApp()).children.count == 10)
+        #expect(Mirror(reflecting: client).children.count == 7)
+        #expect(Mirror(reflecting: client.limits).children.count == 3)
     }
 }

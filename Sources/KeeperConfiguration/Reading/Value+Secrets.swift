@@ -4,6 +4,8 @@ import KeeperMessages
 /// A secret is written as `{ file: … }`, `{ env: … }` or `{ value: … }`, and no part of it reaches a message.
 extension Value {
     /// Anything shorter can be guessed offline, for example from one message between two nodes.
+    ///
+    /// The gateway's `QueryField.minKeyBytes` must not be higher, or short keys could be passed on to WeChat.
     static let minSecretLength = 16
     private static let maxSecretLength = 512
     private static let maxSecretFileBytes = 4096
@@ -34,9 +36,23 @@ extension Value {
         return Crypto.sha256(clientKey.reveal().utf8)
     }
 
-    /// Reads text that may be written plainly or like a secret, such as a URL with a password.
+    /// Reads a URL that may hold a password, and so may be written plainly or like a secret.
     func plainOrSecretText(_ allowed: Allowed) -> String? {
-        isMapping ? secretText() : text(allowed)
+        if isMapping { return secretText() }
+
+        if !isFromVariable, let written {
+            warnIfPublic(URLParts(written)?.userInfo)
+        }
+        return text(allowed)
+    }
+
+    /// Warns, once per file, if every user can read a secret that is written out and not taken from `${NAME}`.
+    private func warnIfPublic(_ writtenSecret: String?) {
+        let isInFile = writtenSecret?.contains("${") == false
+        if isInFile && reader.owesPublicFileWarning {
+            warn(.publicConfiguration)
+            reader.owesPublicFileWarning = false
+        }
     }
 
     private static func flaw(inSecret text: String, allowedLength: ClosedRange<Int>) -> Found? {
@@ -61,11 +77,7 @@ extension Value {
             guard let name = value.text(.variableName) else { return nil }
             return lookUpVariable(name)?.trimmed
         default:
-            let isInFile = value.written?.contains("${") == false
-            if isInFile && reader.owesPublicFileWarning {
-                warn(.publicConfiguration)
-                reader.owesPublicFileWarning = false
-            }
+            warnIfPublic(value.written)
             return value.text(.anyText)
         }
     }

@@ -2,7 +2,7 @@ package import Basics
 package import RedisClient
 
 /// The section `cluster`: what all nodes of a cluster share.
-package struct ClusterSettings: Sendable {
+package struct ClusterSettings: Sendable, Equatable {
     static let defaultName = "default"
 
     /// Redis keys begin with `wxkeeper:{name}:`.

@@ -3,7 +3,8 @@ import KeeperConfiguration
 import KeeperCore
 
 // Nodes of different versions compare the hashes of the texts in this file. If you reword one, they will report a
-// difference for as long as an upgrade takes.
+// difference for as long as an upgrade takes. A property of an app or a client that is not among the facts below is
+// never compared, so a test counts the properties.
 
 extension Inventory {
     /// Hashes what apps and clients do, whatever the order of the lists and wherever the secrets are kept.

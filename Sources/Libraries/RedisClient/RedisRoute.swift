@@ -1,7 +1,7 @@
 package import Certificates
 
 /// How to find the Redis that accepts writes.
-package enum RedisRoute: Sendable, CustomStringConvertible {
+package enum RedisRoute: Equatable, Sendable, CustomStringConvertible {
     /// One server, or whatever answers behind one address.
     case address(RedisEndpoint)
     /// The master that the sentinels name. `server` says how to log in there.
