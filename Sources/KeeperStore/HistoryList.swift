@@ -1,4 +1,6 @@
 /// One of the two lists of the history, which are separate so that many rotations cannot push out the few terms.
+///
+/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package enum HistoryList: String, Codable, Sendable, CaseIterable {
     /// The changes of leader.
     case terms

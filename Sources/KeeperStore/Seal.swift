@@ -18,6 +18,8 @@ package struct Seal: Sendable {
     }
 
     /// The value in `text`; nil unless a node of this cluster sealed it for this purpose.
+    ///
+    /// It is also nil if the JSON does not decode, so a format that we do not know looks like a stranger's.
     package func open<Value: Decodable>(_ text: String, for purpose: String) -> Value? {
         guard let sealed = Data(base64Encoded: text) else { return nil }
         guard let json = open(bytes: sealed, for: purpose) else { return nil }

@@ -1,4 +1,6 @@
 /// Something that a person should look at.
+///
+/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package enum Alarm: Hashable, Codable, Sendable {
     // About the node or the cluster.
 

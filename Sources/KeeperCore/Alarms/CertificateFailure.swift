@@ -1,4 +1,6 @@
 /// What a node uses a set of certificate files for; the raw value is the section of the configuration that names them.
+///
+/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package enum CertificateRole: String, Codable, Sendable, CaseIterable {
     /// What the node shows to its callers.
     case server = "node.tls"
@@ -7,6 +9,8 @@ package enum CertificateRole: String, Codable, Sendable, CaseIterable {
 }
 
 /// Why a node has kept its previous certificates instead of those that are in the files now.
+///
+/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package enum CertificateFailure: Error, Hashable, Codable, Sendable {
     /// One file of a role, by its key in the configuration.
     ///

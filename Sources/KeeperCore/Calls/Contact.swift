@@ -1,4 +1,6 @@
 /// What a call says about this node's route to WeChat, and so whether another node might do better.
+///
+/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package enum Contact: String, Codable, Sendable {
     /// The call shows nothing, for example because it was cancelled.
     case untried

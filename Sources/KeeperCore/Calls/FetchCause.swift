@@ -1,4 +1,6 @@
 /// Why a node asks WeChat for a credential; the raw values appear in records and metrics.
+///
+/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package enum FetchCause: String, Codable, Sendable, CaseIterable {
     /// There is none, or it has expired.
     case missing

@@ -1,6 +1,8 @@
 /// Why a credential could not be fetched or checked; it never contains a secret.
 ///
 /// The leader writes it into the credential's record, so that every node can tell its callers the reason.
+///
+/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package struct FetchFailure: Error, Hashable, Codable, Sendable {
     /// It is `indirect` because each credential has room for several failures, and nearly always has none.
     package indirect enum Reason: Hashable, Codable, Sendable {

@@ -1,4 +1,6 @@
 /// An errcode from WeChat or WeCom, with the parts of its `errmsg` that are safe to show.
+///
+/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package struct WeChatError: Hashable, Codable, Sendable {
     /// What an errcode means; `ErrorTable` assigns these.
     package enum Kind: String, Codable, Sendable {

@@ -1,4 +1,6 @@
 /// The WeChat endpoint that a credential comes from; `TokenPolicy` says what follows from it.
+///
+/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package enum TokenType: Hashable, Codable, Sendable {
     /// `GET /cgi-bin/token`: every call issues a new token and retires the previous one five minutes later.
     case classic
@@ -26,6 +28,8 @@ package enum TokenType: Hashable, Codable, Sendable {
 }
 
 /// The kinds of ticket, under WeChat's names.
+///
+/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package enum TicketType: String, Codable, Sendable, CaseIterable {
     case jsapi
     case card = "wx_card"

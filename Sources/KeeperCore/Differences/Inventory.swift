@@ -1,5 +1,7 @@
 /// A node's apps and clients as keyed hashes, so that two nodes can find out where they differ without showing a
 /// secret.
+///
+/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package struct Inventory: Equatable, Codable, Sendable {
     package enum Item: Hashable, Comparable, Codable, Sendable {
         case app(AppID)

@@ -1,6 +1,8 @@
 /// Something that the cluster's history remembers.
 ///
 /// The store keeps the value and not its words, so that each reader gets it in their own language.
+///
+/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package enum HistoryEvent: Hashable, Codable, Sendable {
     case tookLease(from: NodeName?, Notice.TermEnd)
     case resigned(Notice.Resignation)

@@ -24,11 +24,15 @@ package enum Notice: Hashable, Sendable {
     case restored(CredentialID)
 
     /// How the previous term ended.
+    ///
+    /// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
     package enum TermEnd: String, Codable, Sendable, CaseIterable {
         case expired, released, unknown
     }
 
     /// Why a leader gives up the lease.
+    ///
+    /// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
     package enum Resignation: String, Codable, Sendable {
         case leaving
         /// An operator asked it to step down.

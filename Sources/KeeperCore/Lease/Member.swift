@@ -2,6 +2,8 @@
 package typealias Incarnation = UInt64
 
 /// What a node tells the others about itself; sealed in the store.
+///
+/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package struct Member: Hashable, Codable, Sendable {
     package var name: NodeName
     package var incarnation: Incarnation
@@ -9,7 +11,9 @@ package struct Member: Hashable, Codable, Sendable {
     package var address: String
     /// How long its calls can stay open.
     package var callWindow = Duration.zero
-    /// A checksum of its credentials and their token types.
+    /// A checksum of its credentials and their token types, which tells whether it fetches all that we wait for.
+    ///
+    /// `inventoryDigest` cannot tell that, because it also differs over clients, secrets and other settings.
     package var appsDigest: UInt64 = 0
     /// `Inventory.digest`; the shell fills it in.
     package var inventoryDigest: Fingerprint?
@@ -17,7 +21,9 @@ package struct Member: Hashable, Codable, Sendable {
     var hasProvisional = false
     /// False for a while after it could not reach WeChat, or WeChat refused its address.
     package var reachesWeChat = true
-    /// One of each kind of its `Snapshot.shellAlarms`, so that every node's page can show them; the shell fills it in.
+    /// Its `Snapshot.shellAlarms` about the node, and the first refused address, so that every node's page shows them.
+    ///
+    /// The shell fills it in.
     package var shellAlarms: [Alarm] = []
     /// When it ticked, on the store's clock; coarse, so that a seal serves many ticks.
     var tickedAt = Instant.origin
@@ -27,6 +33,33 @@ package struct Member: Hashable, Codable, Sendable {
         self.name = name
         self.incarnation = incarnation
         self.address = address
+    }
+}
+
+extension Member {
+    /// Skips the alarms that only a later version knows.
+    ///
+    /// A member that does not decode counts as a stranger's, so one such alarm would leave this node without a leader.
+    package init(from decoder: any Decoder) throws {
+        let container = try decoder.container(keyedBy: CodingKeys.self)
+        name = try container.decode(NodeName.self, forKey: .name)
+        incarnation = try container.decode(Incarnation.self, forKey: .incarnation)
+        address = try container.decode(String.self, forKey: .address)
+        callWindow = try container.decode(Duration.self, forKey: .callWindow)
+        appsDigest = try container.decode(UInt64.self, forKey: .appsDigest)
+        inventoryDigest = try container.decodeIfPresent(Fingerprint.self, forKey: .inventoryDigest)
+        hasProvisional = try container.decode(Bool.self, forKey: .hasProvisional)
+        reachesWeChat = try container.decode(Bool.self, forKey: .reachesWeChat)
+        shellAlarms = try container.decode([AlarmIfKnown].self, forKey: .shellAlarms).compactMap(\.alarm)
+        tickedAt = try container.decode(Instant.self, forKey: .tickedAt)
+    }
+
+    private struct AlarmIfKnown: Decodable {
+        let alarm: Alarm?
+
+        init(from decoder: any Decoder) {
+            alarm = try? Alarm(from: decoder)
+        }
     }
 }
 

@@ -1,4 +1,6 @@
 /// The answer to a `RefreshRequest`, for a caller or for the node that forwarded it.
+///
+/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package enum RefreshAnswer: Hashable, Codable, Sendable {
     case token(Grant)
     /// The token was replaced too recently, or too often today.

@@ -1,4 +1,6 @@
 /// A request for another token; it contains no token, so it is safe to forward.
+///
+/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package struct RefreshRequest: Hashable, Codable, Sendable {
     package enum Reason: Hashable, Codable, Sendable {
         /// A caller says that WeChat refused this token.

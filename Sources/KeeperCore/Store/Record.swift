@@ -2,6 +2,8 @@
 ///
 /// Only `credential` and `lastFailure` are sealed. Anyone who can write to Redis can forge the rest. An open call and
 /// `isInDoubt` are the record's *marks*: either says that WeChat may have issued a newer token than this one.
+///
+/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package struct Record: Equatable, Codable, Sendable {
     /// What `begin` compares.
     package struct Revision: Equatable, Sendable {
@@ -36,7 +38,23 @@ package struct Record: Equatable, Codable, Sendable {
     var isMarked: Bool { isInDoubt || call?.isPlaceholder == false }
 }
 
+extension Record {
+    /// Drops a failure that only a later version knows, so that a downgrade does not take the state file for damaged.
+    ///
+    /// In Redis, the failure has a seal of its own, with the same effect.
+    package init(from decoder: any Decoder) throws {
+        let container = try decoder.container(keyedBy: CodingKeys.self)
+        version = try container.decode(UInt64.self, forKey: .version)
+        credential = try container.decodeIfPresent(Credential.self, forKey: .credential)
+        lastFailure = try? container.decodeIfPresent(FetchFailure.self, forKey: .lastFailure)
+        call = try container.decodeIfPresent(OpenCall.self, forKey: .call)
+        isInDoubt = try container.decode(Bool.self, forKey: .isInDoubt)
+    }
+}
+
 /// A call to WeChat that may be under way.
+///
+/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package struct OpenCall: Equatable, Codable, Sendable {
     /// Random, not zero, and at most 2^52 in magnitude so that Lua handles it exactly.
     package typealias ID = Int64

@@ -1,6 +1,8 @@
 /// The beginning of a text that somebody else wrote, such as curl's description of an error.
 ///
 /// Records, members and history entries have size limits in the store, so they carry such text only in this form.
+///
+/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package struct Excerpt: Hashable, Codable, Sendable {
     package static let maxBytes = 300
 

@@ -2,6 +2,8 @@
 ///
 /// The core never reads a clock: `now` is an argument of everything that needs it. A node counts from its own start,
 /// the store from 1970.
+///
+/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package struct Instant: Hashable, Comparable, Codable, Sendable {
     private var nanoseconds: Int64
 

@@ -1,6 +1,8 @@
 package import KeeperCore
 
 /// One event of the history, as the store keeps it; the names of the properties are the keys of its JSON.
+///
+/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package struct HistoryEntry: Codable, Equatable, Sendable {
     /// The values of `what` in `GET /history` and in the audit log.
     package enum Kind: String, Codable, Sendable {

@@ -5,6 +5,8 @@ import KeeperCore
 /// Whatever else listens at the other node's address learns nothing and cannot answer, because the request and the
 /// reply are both sealed. Nor does it help to record them: a request is accepted once, by one process, and a reply
 /// opens only for its own request.
+///
+/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 struct PeerRequest: Codable {
     enum Question: Codable {
         case refresh(RefreshRequest)

@@ -15,6 +15,8 @@ final class StateFile: Sendable {
     }
 
     /// One line of the file.
+    ///
+    /// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
     private enum Entry: Codable {
         case record(CredentialID, Record)
         case history([HistoryList: [Data]])
