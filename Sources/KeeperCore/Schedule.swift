@@ -55,8 +55,10 @@ package struct Schedule: Equatable, Sendable {
 
     /// The same for every `ttl`, so that a node with a long lease does not look dead to one with a short lease.
     static let tickPeriod = Duration.milliseconds(350)
-    /// `Member.tickedAt` advances in these steps, and a heartbeat whose holder is three steps behind is a replay.
+    /// `Member.tickedAt` advances in these steps.
     static let stampPeriod = Duration.seconds(5)
+    /// A heartbeat is a replay if its holder's `tickedAt` is older than this.
+    static let maxStampAge = stampPeriod * 3
     /// A leader that resigned takes the lease back if nobody else has after this long.
     static let abstention = Duration.seconds(3)
     /// A leader resigns after this many calls in a row that did not reach WeChat.

@@ -60,9 +60,6 @@ extension Value {
     func endOfDay() -> Int? {
         read(.date) { day in
             guard let start = Date(rfc3339: day + "T00:00:00Z") else { return nil }
-
-            // A day that does not exist, such as 30 February, comes back as another.
-            guard start.rfc3339(utcOffset: 0).hasPrefix(day + "T") else { return nil }
             return Int(start.timeIntervalSince1970) + 86_400
         }
     }

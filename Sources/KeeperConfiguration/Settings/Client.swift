@@ -33,9 +33,15 @@ package struct Client: Sendable, Equatable {
 
     /// The client of `WXKEEPER_CLIENT_KEY`; it cannot `call`, so that the drop-in paths give it real tokens.
     package init(defaultKey key: Secret) {
-        id = Self.defaultID
+        self.init(id: Self.defaultID, key: key, apps: nil, rights: [.read, .refresh, .login, .observe, .operate])
+    }
+
+    /// A client that is not in the file: it has one key that never expires, no `from` and the default limits.
+    package init(id: String, key: Secret, apps: Set<AppID>?, rights: Set<Right>) {
+        self.id = id
         keys = [Key(digest: Crypto.sha256(key.reveal().utf8))]
-        rights = [.read, .refresh, .login, .observe, .operate]
+        self.apps = apps
+        self.rights = rights
     }
 
     package func can(_ right: Right) -> Bool {

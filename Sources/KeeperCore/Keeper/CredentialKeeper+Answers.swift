@@ -11,7 +11,7 @@ extension CredentialKeeper {
     func mayBeBehind(_ request: RefreshRequest, since: Instant) -> Bool {
         guard let held = request.held, !policy.fetchRotates else { return false }
         let isKnown = current?.fingerprint == held || current?.earlier.contains(held) == true
-        let hasAskedWeChat = confirmedAt.map { $0 >= since } ?? false
+        let hasAskedWeChat = returnedByWeChatAt.map { $0 >= since } ?? false
         return !isKnown && !hasAskedWeChat
     }
 

@@ -198,7 +198,7 @@ extension CredentialKeeper {
 
         // A result that we did not adopt shows nothing about the credential that we keep.
         if current?.token == new.token {
-            confirmedAt = fetch.startedAt
+            returnedByWeChatAt = fetch.startedAt
         }
     }
 

@@ -36,7 +36,7 @@ struct CredentialKeeper {
     /// When the value of `current` was first fetched, as far as this node has seen; `fetchedAt` moves with each fetch.
     private var firstFetchedAt = Instant.origin
     /// When the last call began in which WeChat itself returned the value of `current`.
-    var confirmedAt: Instant?
+    var returnedByWeChatAt: Instant?
     /// When a call last ended that did all that a forced refresh would do, successfully or not.
     var forcedRefreshEndedAt = Instant.origin
     /// Whether the node has heard neither of a token nor of a failure since it started, and so is not ready yet.

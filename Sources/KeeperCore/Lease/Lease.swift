@@ -157,11 +157,17 @@ struct Lease {
         guard reply.heartbeat != heartbeat else { return }
         heartbeat = reply.heartbeat
 
-        // Anyone who can write to Redis can increment the beat, but only the holder can seal the time.
-        let isReplay = reply.holder.map { reply.time - $0.tickedAt > Schedule.stampPeriod * 3 } ?? false
         let isFirstHeartbeat = takeableAt == .never
-        if isFirstHeartbeat || !isReplay {
+        if isFirstHeartbeat || !Self.isReplay(reply) {
             takeableAt = context.now + context.schedule.ttl
         }
+    }
+
+    /// Anyone who can write to Redis can increment the beat, but only the holder can seal the time.
+    private static func isReplay(_ reply: StoreReply) -> Bool {
+        // A holder whose seal does not open may be a live node with another `cluster.secret`. Taking its lease would
+        // make two groups of nodes replace each other's tokens, so its beat always counts.
+        guard let holder = reply.holder else { return false }
+        return reply.time - holder.tickedAt > Schedule.maxStampAge
     }
 }

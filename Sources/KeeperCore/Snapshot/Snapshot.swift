@@ -48,7 +48,8 @@ package struct Snapshot: Sendable {
             remove(state.id)
             credentials[state.id] = state
         }
-        // Two apps for the same WeCom application share their token, and the one listed here may have been removed.
+        // Two apps for the same WeCom application share their token. Claim it even if the state is unchanged, in case
+        // the other app owned it and has been removed.
         for token in state.recentTokens where tokenOwners[token] == nil {
             tokenOwners[token] = state.id.app
         }

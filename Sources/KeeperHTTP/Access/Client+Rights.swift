@@ -8,10 +8,7 @@ extension Client {
     /// The one client that stands for all who show the app's AppSecret; nil unless this is it and `drop-in` allows that.
     package init?(appSecret text: String, of app: App) {
         guard app.takesSecretAsKey, Crypto.isEqual(app.secret.reveal().utf8, text.utf8) else { return nil }
-        self.init(defaultKey: app.secret)
-        id = "appsecret:\(app.id)"
-        apps = [app.id]
-        rights = [.read, .refresh, .login]
+        self.init(id: "appsecret:\(app.id)", key: app.secret, apps: [app.id], rights: [.read, .refresh, .login])
     }
 
     /// Throws 403 unless the client has the right.

@@ -87,8 +87,8 @@ package final class Directory: Sendable {
 
     /// The one of the candidates that the client may use.
     ///
-    /// Every key and pass that gets a credential or sends a call is checked here. The status and the history filter
-    /// their lists by themselves, and a ticket that is read with the app's real token needs no client.
+    /// Every key and pass that gets a credential or sends a call is checked here. `observe` sees every app, whatever
+    /// the client's `apps`, and a ticket that is read with the app's real token needs no client.
     package func app(among candidates: [App], for client: Client) throws(AppRefusal) -> App {
         let mayUseAllApps = client.apps == nil
         if candidates.isEmpty, mayUseAllApps { throw .notKept }

@@ -45,6 +45,15 @@ package struct Requester: Sendable {
     }
 
     /// Takes the request for this client's, whose key or pass it has shown.
+    ///
+    /// Every way in calls this, so a check that must hold for all callers belongs here. Each of them then checks the
+    /// right, the rate and the app by itself:
+    /// - `Gatekeeper`, for a key in the `Authorization` header of our own routes.
+    /// - `DropInController`, for a key or an AppSecret on WeChat's token paths, and for Wechaty's `/token`.
+    /// - `Callers`, for a pass or a key in a gateway call or on WeChat's ticket paths.
+    /// - `Logins`, for a key or an AppSecret in a user's login.
+    ///
+    /// Calls that need no key, and tickets that are read with the app's real token, have no client and never come here.
     /// - Throws: 403 unless the client's `from` allows the caller's address.
     package func accept(as client: Client) throws(Failure) {
         // Most clients have no `from`, and finding the address takes time.

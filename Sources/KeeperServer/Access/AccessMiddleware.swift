@@ -5,7 +5,8 @@ import KeeperMessages
 
 /// Asks the `Gatekeeper` before a route's handler runs, and turns away a wrong spelling or method.
 ///
-/// Usual reads such as `GET /token` never come here, so a check of the caller belongs in `Gatekeeper.admit`.
+/// Usual reads such as `GET /token` never come here. A check for our own routes belongs in `Gatekeeper.admit`, and one
+/// for every caller in `Requester.accept(as:)`.
 struct AccessMiddleware: RouterMiddleware {
     let route: Route
     let gatekeeper: Gatekeeper

@@ -11,7 +11,8 @@ struct Gatekeeper: Sendable {
     /// Checks all that the route's row demands, and returns the client if the route is for clients.
     ///
     /// A request reaches a route through the `AccessMiddleware` or, if it is a usual read, through the `ReadResponder`.
-    /// Both call this and check nothing of the caller by themselves, so a new check belongs here.
+    /// Both call this, but it checks only routes for clients: the drop-in paths and the gateway find their keys by
+    /// themselves. A check that must hold for every caller belongs in `Requester.accept(as:)`.
     /// - Parameter authorization: the value of that header.
     /// - Throws: 401 without a key, 403 without the right, 400 for an unknown parameter, and 429 beyond the `limits`.
     func admit(

@@ -185,6 +185,7 @@ final class Transfer: @unchecked Sendable {
             hasLeftInTime = true
         }
 
+        // `adoptHead` may reject the head. Outside a callback libcurl does not notice that, so we end the transfer.
         adoptHead()
         if head.hasEnded, let error {
             end(with: error)

@@ -7,7 +7,7 @@ struct QueryField {
     /// The parameters that are meant for us, in their only valid spelling.
     static let ownNames = ["access_token", "from_appid"]
     private static let foldedOwnNames = ownNames.map(fold)
-    /// The configuration accepts no shorter key.
+    /// The configuration accepts no shorter key; see `Value.minSecretLength` there.
     private static let minKeyBytes = 16
     private static let maxPhrases = 8
 

@@ -151,7 +151,7 @@ final class Upload {
     private func replayChunk(from copy: Copy) async throws -> [UInt8] {
         switch copy {
         case .inMemory(let bytes):
-            return bytes
+            return Array(bytes.dropFirst(position))
         case .onDisk(let file):
             let count = min(CurlStream.chunkSize, receivedBytes - position)
             return try await file.read(count, at: position)

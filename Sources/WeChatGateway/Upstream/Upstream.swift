@@ -29,8 +29,8 @@ final class Upstream: Sendable {
     private let curl: CurlClient
     private let tokens: any TokenSource
     private let log: RequestLog
-    /// The apps whose last call that WeChat refused for our address was a login.
-    private let appsWithRefusedLogin = Mutex<Set<AppID>>([])
+    /// The apps whose latest alarm about our address was raised by a login, so that a login that works may end it.
+    private let alarmsRaisedByLogin = Mutex<Set<AppID>>([])
 
     init(route: WeChatRoute, timeout: Duration, maxCalls: Int, tokens: any TokenSource, log: RequestLog) {
         self.route = route
@@ -102,7 +102,7 @@ final class Upstream: Sendable {
         guard let app = call.app, !call.path.isDownload else { return }
 
         if reply.refusesAddress {
-            appsWithRefusedLogin.withLock { apps in
+            alarmsRaisedByLogin.withLock { apps in
                 if call.isLogin {
                     apps.insert(app.id)
                 } else {
@@ -112,7 +112,7 @@ final class Upstream: Sendable {
             tokens.noteAddressRefusal(reply.refusal(for: app, token: token).failure, of: app.id)
         } else if reply.errcode == 0 {
             // The allow-list may spare logins, so a login that works says nothing about other calls.
-            let endsAlarm = !call.isLogin || appsWithRefusedLogin.withLock { $0.contains(app.id) }
+            let endsAlarm = !call.isLogin || alarmsRaisedByLogin.withLock { $0.contains(app.id) }
             if endsAlarm {
                 tokens.noteAddressRefusal(nil, of: app.id)
             }

@@ -20,8 +20,6 @@ struct Retry {
     /// | the leader's last call | `takeOverLeadersFailure` |
     /// | a store that confirmed `begin` too late, or not at all | `announcementWasLate` |
     /// | probes that keep failing | `probesKeepFailing` |
-    ///
-    /// Decisions do not depend on the source. They ask only `isFailing` and `showsWeChatOutOfReach`.
     private(set) var lastFailure: FetchFailure?
 
     /// The pause after our own last call, if that failed; it is kept after its end, until `reset`.

@@ -72,6 +72,9 @@ struct StoredNode {
 
 /// A record as `recordReply` in `scripts.lua` lists it.
 struct StoredRecord {
+    /// The call id of a record without an open call; an empty field would mean that there is no record at all.
+    static let noCall: OpenCall.ID = 0
+
     let version: UInt64
     let sealedCredential: String
     let sealedFailure: String
@@ -87,7 +90,7 @@ struct StoredRecord {
         let window = try fields.milliseconds()
         isInDoubt = fields.flag()
 
-        call = callID == 0 ? nil : OpenCall(id: callID, window: window)
+        call = callID == Self.noCall ? nil : OpenCall(id: callID, window: window)
     }
 }
 

@@ -73,7 +73,7 @@ final class Scripts: Sendable {
             number(begin.call.id),  // callID
             number(begin.call.window.milliseconds),  // window
             number(begin.expected?.version),  // expectedVersion
-            number(begin.expected?.call ?? 0),  // expectedCall
+            number(begin.expected?.call ?? StoredRecord.noCall),  // expectedCall
             number(begin.holder),  // holder
             number(begin.epoch),  // epoch
             flag(begin.isInDoubt),  // isInDoubt
