@@ -74,7 +74,7 @@ extension StoreTests {
                         try await store.append([1], to: .terms, before: .soon)
                     }
 
-                    store.renewTLS(server.trusted)
+                    try store.renewTLS(server.trusted)
 
                     try await eventually("the store connects") {
                         (try? await store.append([1], to: .terms, before: .soon)) != nil
@@ -109,7 +109,7 @@ extension StoreTests {
                     let cause = StoreError.unreachable(.server(address: sentinel.address, cause: untrusted))
                     await #expect(throws: StoreError.unreachable(.noSentinel(cause: cause))) { try await store.tick() }
 
-                    store.renewTLS(server.trusted)
+                    try store.renewTLS(server.trusted)
 
                     try await eventually("the store reaches the master") { (try? await store.tick()) != nil }
                 }

@@ -58,8 +58,8 @@ package final class RedisStore: Store {
     /// Uses these certificates from the next connection on, to the server and to every sentinel.
     ///
     /// A store that was made without TLS stays without it.
-    package func renewTLS(_ settings: TLSClientSettings) {
-        session.master.renewTLS(settings)
+    package func renewTLS(_ settings: TLSClientSettings) throws {
+        try session.master.renewTLS(settings)
     }
 
     // MARK: Commands

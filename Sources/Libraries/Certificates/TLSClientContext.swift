@@ -19,7 +19,9 @@ package struct TLSClientContext: Sendable {
         if let authorities = settings.authorities {
             configuration.trustRoots = try .certificates(authorities.map { try $0.makeNIOSSLCertificate() })
         } else {
-            configuration.trustRoots = Self.systemAuthorities
+            let paths = Self.authorityPaths(in: ProcessInfo.processInfo.environment)
+            configuration.trustRoots = paths.isEmpty ? .default : .certificates([])
+            configuration.additionalTrustRoots = paths.map { .file($0) }
         }
 
         if let identity = settings.identity {
@@ -56,11 +58,21 @@ package struct TLSClientContext: Sendable {
         }
     }
 
+    /// The files that replace the system's authorities; like OpenSSL, it skips those that do not exist.
+    ///
     /// NIOSSL knows where distributions keep their authorities, but not the variables with which OpenSSL overrides that.
-    private static var systemAuthorities: NIOSSLTrustRoots {
-        let environment = ProcessInfo.processInfo.environment
-        guard let path = environment["SSL_CERT_FILE"] ?? environment["SSL_CERT_DIR"] else { return .default }
-        return .file(path)
+    private static func authorityPaths(in environment: [String: String]) -> [String] {
+        let file = environment["SSL_CERT_FILE", default: ""]
+        let folders = environment["SSL_CERT_DIR", default: ""].split(separator: ":").map(String.init)
+        return ([file] + folders.flatMap(hashedFiles)).filter { FileManager.default.fileExists(atPath: $0) }
+    }
+
+    /// The certificates that `openssl rehash` has linked in a folder, with names such as `82965258.0`.
+    ///
+    /// NIOSSL 2.37 fails if it is given the folder itself.
+    private static func hashedFiles(in folder: String) -> [String] {
+        let names = (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []
+        return names.filter { $0.wholeMatch(of: /[0-9a-f]{8}\.\d+/) != nil }.map { "\(folder)/\($0)" }
     }
 }
 

@@ -39,8 +39,8 @@ package struct RedisMaster: Sendable {
     /// Uses these certificates from the next connection on, to the server and to every sentinel.
     ///
     /// A route without TLS stays without it.
-    package func renewTLS(_ settings: TLSClientSettings) {
-        connector.renewTLS(settings)
+    package func renewTLS(_ settings: TLSClientSettings) throws {
+        try connector.renewTLS(settings)
     }
 
     /// Retires the main connection whenever the master has moved, until the task is cancelled.

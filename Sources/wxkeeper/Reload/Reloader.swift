@@ -99,8 +99,11 @@ final class Reloader: Service {
 
     private func apply(_ loaded: Configuration, in language: Language) async -> ReloadVerdict {
         logger.logWarnings(of: loaded)
-        let next = defaultClient.added(to: loaded, logger: logger)
+        let next = defaultClient.added(to: loaded)
         let certificateAlarms = await activeConfiguration.apply(next)
+        _ = try? await BlockingWork.run(within: Self.readTimeout) { [logger] in
+            DefaultClient.warnIfKeyIsUnused(in: next, logger: logger)
+        }
 
         let summary = Message.reloaded(apps: next.apps.count, clients: next.clients.count)
         logger.log(summary, metadata: ["audit": .stringConvertible(true), "what": "reload"])

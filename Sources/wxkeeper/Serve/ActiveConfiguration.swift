@@ -88,15 +88,13 @@ final class ActiveConfiguration: Sendable {
     }
 
     private func install(_ certificates: LoadedCertificates, in state: inout State) throws(CertificateFailure) {
-        switch certificates {
-        case .server(let identity):
-            do {
-                try server.renewTLS(identity)
-            } catch {
-                throw .unsupported
+        do {
+            switch certificates {
+            case .server(let identity): try server.renewTLS(identity)
+            case .redis(let settings, _): try redisStore?.renewTLS(settings)
             }
-        case .redis(let settings, _):
-            redisStore?.renewTLS(settings)
+        } catch {
+            throw .unsupported
         }
         state.certificates[certificates.role] = certificates
     }

@@ -21,18 +21,21 @@ struct DefaultClient {
         greeting = Self.greeting(for: configuration, key: key)
     }
 
-    /// Adds the default client if the configuration has no other, and warns if a key on the disk no longer works.
-    func added(to configuration: Configuration, logger: Logger) -> Configuration {
+    /// Adds the default client if the configuration has no other.
+    func added(to configuration: Configuration) -> Configuration {
         var configuration = configuration
         if let client, configuration.clients.isEmpty {
             configuration.clients = [client]
         }
+        return configuration
+    }
 
+    /// Warns if a key on the disk no longer works; it reads that disk, and so may block.
+    static func warnIfKeyIsUnused(in configuration: Configuration, logger: Logger) {
         let key = DefaultKey(stateFolder: configuration.node.state)
-        if Self.isUnused(key, by: configuration.clients) {
+        if isUnused(key, by: configuration.clients) {
             logger.log(.defaultKeyUnused(path: key.path))
         }
-        return configuration
     }
 
     /// Tells the user how to get a first token.

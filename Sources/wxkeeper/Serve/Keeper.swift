@@ -36,7 +36,8 @@ struct Keeper {
         logger: Logger
     ) throws {
         logger.logWarnings(of: loaded)
-        let configuration = defaultClient.added(to: loaded, logger: logger)
+        let configuration = defaultClient.added(to: loaded)
+        DefaultClient.warnIfKeyIsUnused(in: configuration, logger: logger)
 
         var redisStore: RedisStore?
         var formerSecret: Secret?

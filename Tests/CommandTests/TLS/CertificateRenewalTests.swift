@@ -124,6 +124,31 @@ import WeChatSimulator
 
     // MARK: Redis
 
+    @Test(arguments: ["SSL_CERT_FILE=tls.pem", "SSL_CERT_FILE=missing SSL_CERT_DIR=missing:authorities"])
+    func withoutACAOpenSSLsVariablesNameTheAuthoritiesForRedis(variables: String) async throws {
+        try await Machine.with { machine in
+            let certificate = try await Certificate.make(in: machine.sandbox)
+            try await machine.run("mkdir authorities && cp tls.pem authorities && openssl rehash authorities").checked()
+            let tlsPort = try machine.sandbox.port()
+            _ = try await RedisServer(
+                settings: [
+                    "tls-port \(tlsPort)",
+                    "tls-cert-file \(certificate.path)",
+                    "tls-key-file \(certificate.keyPath)",
+                    "tls-auth-clients no",
+                ],
+                in: machine.sandbox
+            )
+            try machine.configure(
+                "cluster: { redis: 'rediss://127.0.0.1:\(tlsPort)', secret: { value: the-secret-of-this-cluster } }"
+            )
+
+            let check = "wxkeeper check --live --config a.yaml"
+            #expect(try await machine.run("env -u SSL_CERT_FILE -u SSL_CERT_DIR \(check)").ending != .exited(0))
+            #expect(try await machine.run("\(variables) \(check)").ending == .exited(0))
+        }
+    }
+
     @Test func theFilesForRedisAreRenewedAndEveryNodeShowsTheirAlarm() async throws {
         try await Machine.with { machine in
             // Each certificate is its own authority, for Redis and for the nodes alike.

@@ -14,7 +14,9 @@ package final class RedisConnector: Sendable {
 
     private struct TLS {
         let settings: TLSClientSettings
-        /// Made when a connection first needs it, so that a failure is reported like any other failure to connect.
+        /// Made ahead of time, because that may read the disk, which must not hold up the commands.
+        ///
+        /// Nil if that failed at the start: each connection then tries again, and reports the failure.
         var context: TLSClientContext?
     }
 
@@ -32,14 +34,17 @@ package final class RedisConnector: Sendable {
     /// Makes a connector that uses plain TCP if `tls` is nil.
     package init(tls settings: TLSClientSettings?, lookup: @escaping Lookup = systemLookup) {
         self.lookup = lookup
-        tls = Mutex(settings.map { TLS(settings: $0) })
+        tls = Mutex(settings.map { TLS(settings: $0, context: try? TLSClientContext($0)) })
     }
 
     /// Uses these certificates from the next connection on; a connector that was made without TLS stays without it.
-    package func renewTLS(_ settings: TLSClientSettings) {
+    ///
+    /// - Throws: If they cannot be used; the previous ones then stay.
+    package func renewTLS(_ settings: TLSClientSettings) throws {
+        let context = try TLSClientContext(settings)
         tls.withLock { tls in
             guard tls != nil else { return }
-            tls = TLS(settings: settings)
+            tls = TLS(settings: settings, context: context)
         }
     }
 
