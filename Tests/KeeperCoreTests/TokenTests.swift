@@ -140,6 +140,19 @@ struct TokenTests {
         #expect(cluster.time { cluster.serves(.wecom) } < 61)
     }
 
+    @Test func oneLostProbeCostsAWeComAppOneFetch() {
+        let cluster = SimulatedCluster([.wecom])
+        let leader = cluster.leader
+        leader.obstacle = .timeout
+        cluster.time { cluster.probes == 1 }
+        cluster.run(for: 1)
+        leader.obstacle = nil
+
+        cluster.run(for: 600)
+
+        #expect(cluster.calls.count == 1)
+    }
+
     // MARK: Forced refreshes
 
     @Test func aForcedRefreshAsksWeChatAtOnceButNotTwice() {

@@ -190,7 +190,7 @@ struct CredentialKeeper {
     /// Whether callers should go to other nodes because of this classic token.
     private func isOutOfStep(_ context: NodeContext) -> Bool {
         guard context.situation.isIsolated else { return false }
-        if cannotBeWatched, !watch.wasLastProbeRefused { return true }
+        if cannotBeWatched, watch.lastProbeFailure != .refused { return true }
 
         // A dead token alone is no reason, since without the store every node may have it. But if several peers are all
         // silent, it is most likely this node that is cut off, and they have a new one.

@@ -8,16 +8,24 @@ struct Watch {
         var failure: FetchFailure?
     }
 
+    /// Why a probe showed neither that the token works nor that it is dead.
+    enum ProbeFailure {
+        /// WeChat refused the question, which at least shows that this node reaches it.
+        case refused
+        case addressRejected
+        /// WeChat was busy or out of reach, so the next probe may well succeed.
+        case transient
+    }
+
     /// Every fetch and every probe moves this on by `Schedule.watch`.
     private(set) var nextRoutineCheck = Instant.never
     /// A probe out of turn: after a takeover, after two lost answers in a row, and again and again while isolated.
     private(set) var nextExtraCheck = Instant.never
 
     private(set) var lastProbeEnd: Instant?
-    /// The probes in a row that showed neither that the token works nor that it is dead.
+    /// The probes in a row that have failed.
     private(set) var failedProbes = 0
-    /// Whether the last of those got an errcode, which at least shows that this node reaches WeChat.
-    private(set) var wasLastProbeRefused = false
+    private(set) var lastProbeFailure: ProbeFailure?
     private(set) var verdict: Verdict?
 
     mutating func requestExtraCheck(at time: Instant, _ schedule: Schedule) {
@@ -37,6 +45,9 @@ struct Watch {
     mutating func fetchSucceeded(_ context: NodeContext) {
         nextRoutineCheck = context.nextWatch
         nextExtraCheck = .never
+        if lastProbeFailure == .transient {
+            failedProbes = 0
+        }
     }
 
     /// Asking the last leader takes the place of the routine check.
@@ -54,10 +65,10 @@ struct Watch {
             failedProbes = 0
         case .refused:
             failedProbes += 1
-            wasLastProbeRefused = true
+            lastProbeFailure = .refused
         case .inconclusive:
             failedProbes += 1
-            wasLastProbeRefused = false
+            lastProbeFailure = outcome.contact == .addressRejected ? .addressRejected : .transient
         }
     }
 
