@@ -15,6 +15,9 @@ package struct Node: Sendable {
     private var handover = SecretHandover()
     private var credentials = CredentialPool()
     /// The situation that the credentials' current plans were made for.
+    ///
+    /// `context.situation` can be ahead of it: a reply from a new store must stop the call that it confirms, before
+    /// `updateSituation` has made anything plan again.
     private var plannedFor: Situation
     private var lastReload = Instant.origin
 

@@ -1,9 +1,14 @@
 extension CredentialKeeper {
+    /// Leads or follows as long as the store can deliver the credential, and otherwise asks or stands in.
+    ///
+    /// Nothing remembers the duty. A node goes from asking to standing in when the last leader has been silent for
+    /// `Schedule.answerWait` or has said that it is unable, and back when that leader answers or its pause has passed.
     func duty(_ context: NodeContext) -> Duty {
         let situation = context.situation
         let ordinary: Duty = situation.isLeader ? .lead : .follow
         if policy.fetchRotates { return ordinary }
 
+        // The store may be back, but its record is out of date until the leader has fetched again.
         let awaitsLeadersResult = !situation.isLeader && (isProvisional || situation.leaderHasProvisional)
         guard situation.isWithoutStore || awaitsLeadersResult else { return ordinary }
 
