@@ -67,6 +67,7 @@ import Testing
         #"{"inventory": {"_0": {"digest": "dd", "items": [{"app": {"_0": "wx1"}}, {"secret": "ss"}]}}}"#,
         #"{"inventoryDigest": {"_0": "dd"}}"#,
         #"{"wrongTime": {"now": {"nanoseconds": 1}}}"#,
+        #"{"wrongRecipient": {}}"#,
     ])
     func aReplyOfAPeerKeepsItsFormat(reply: String) throws {
         try expectRoundTrip(of: PeerRequest.Reply.self, reply)

@@ -45,12 +45,12 @@ import Testing
         }
     }
 
-    @Test func requestForAnotherProcessIsIgnored() async throws {
+    @Test func requestForAnotherProcessIsOnlyToldSo() async throws {
         try await TestCluster.run { cluster in
             var sender = Sender(to: try cluster.start())
             sender.request.recipient -= 1
 
-            #expect(await sender.send() == nil)
+            #expect(await sender.sendAndOpen() == .wrongRecipient)
         }
     }
 

@@ -59,8 +59,11 @@ struct PeerClient: Sendable {
                     ? "the reply is not sealed with our cluster.secret" : "HTTP \(response.status)"
                 throw .forwardFailed(to: node, error: error)
             }
-            guard case .wrongTime(let correctTime) = reply else { return reply }
-            theirTime = correctTime
+            switch reply {
+            case .answer, .inventory, .inventoryDigest: return reply
+            case .wrongTime(let correctTime): theirTime = correctTime
+            case .wrongRecipient: throw .forwardFailed(to: node, error: "another process has its address now")
+            }
         }
         throw .forwardFailed(to: node, error: "the node keeps rejecting the time of our request")
     }

@@ -28,6 +28,8 @@ struct PeerRequest: Codable {
         case inventoryDigest(Fingerprint)
         /// The request's time is too far from the recipient's, which the sender should use for another try.
         case wrongTime(now: Instant)
+        /// The request is for another process, usually the one that had this address before a restart.
+        case wrongRecipient
     }
 
     static let sealPurpose = "request"

@@ -25,10 +25,10 @@ package final class PeerResponder: Sendable {
         seal = provider.secret.seal
     }
 
-    /// The sealed reply; nil unless the body is a new request from a node of this cluster to this very process.
+    /// The sealed reply; nil unless the body is a new request from a node of this cluster.
     package func answer(_ body: [UInt8]) async -> [UInt8]? {
         guard let request = open(body) else { return nil }
-        guard request.recipient == provider.state.me.incarnation else { return nil }
+        guard request.recipient == provider.state.me.incarnation else { return sealed(.wrongRecipient, for: request) }
 
         let now = clock.now
         let validTimes = (now - Self.tolerance)...(now + Self.tolerance)
