@@ -58,6 +58,7 @@ final class SimulatedNode {
     /// Whether it has fully recovered: no caller waits, and it is ready and serves WeChat's newest credentials.
     var isHealthy: Bool {
         guard isRunning, callers.isEmpty else { return false }
+        guard credentials.allSatisfy({ snapshot.credentials[$0.id] != nil }) else { return false }
         guard snapshot.credentials.values.allSatisfy(isNewest) else { return false }
         let health = health
         return health.isReady && !health.isStale && health.unhealthyAppCount == 0
