@@ -88,7 +88,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         do throws(Failure) {
-            switch (state.phase, Self.unwrapInboundIn(data)) {
+            switch (state.phase, unwrapInboundIn(data)) {
             case (.idle, .head(let head)), (.readingHead, .head(let head)):
                 try beginRequest(head, context)
             case (.readingBody, .body(var bytes)):
@@ -97,7 +97,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
             case (.readingBody, .end):
                 state.requestEnded(at: loop.now)
                 deliverPendingBody(context)
-                context.fireChannelRead(Self.wrapInboundOut(.end))
+                context.fireChannelRead(wrapInboundOut(.end))
             default:
                 state.ignoreRemainingInput()
             }
@@ -127,19 +127,19 @@ final class ExchangeHandler: ChannelDuplexHandler {
         if request.contentLength <= RequestParameters.maxBodyBytes {
             inviteBody(context)
         }
-        context.fireChannelRead(Self.wrapInboundOut(.head(request)))
+        context.fireChannelRead(wrapInboundOut(.head(request)))
     }
 
     private func inviteBody(_ context: ChannelHandlerContext) {
         guard state.inviteBody() else { return }
         let head = HTTPResponseHead(version: .http1_1, status: .continue)
-        context.writeAndFlush(Self.wrapOutboundOut(.head(head)), promise: nil)
+        context.writeAndFlush(wrapOutboundOut(.head(head)), promise: nil)
     }
 
     private func deliverPendingBody(_ context: ChannelHandlerContext) {
         guard let bytes = pendingBody else { return }
         pendingBody = nil
-        context.fireChannelRead(Self.wrapInboundOut(.body(bytes)))
+        context.fireChannelRead(wrapInboundOut(.body(bytes)))
     }
 
     private func resumeReading(_ context: ChannelHandlerContext) {
@@ -165,11 +165,11 @@ final class ExchangeHandler: ChannelDuplexHandler {
             promise?.fail(ChannelError.outputClosed)
             return
         }
-        switch Self.unwrapOutboundIn(data) {
+        switch unwrapOutboundIn(data) {
         case .head(var head):
             settings.standardHeaders.add(to: &head.headers)
             state.beginResponse(with: &head, isDraining: settings.isDraining())
-            context.write(Self.wrapOutboundOut(.head(head)), promise: promise)
+            context.write(wrapOutboundOut(.head(head)), promise: promise)
         case .body where state.sendsBody:
             context.write(data, promise: promise)
         case .body:
@@ -205,7 +205,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
         guard !state.hasResponded else { return close() }
         state.refuseRequest()
         JSONResponse(failure, in: .english).write { part in
-            write(context: context, data: Self.wrapOutboundOut(part), promise: nil)
+            write(context: context, data: wrapOutboundOut(part), promise: nil)
         }
         flush(context: context)
     }
@@ -214,7 +214,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
         state.responseEnded(at: loop.now)
         resumeReading(context)
         discardUnwantedInput(context)
-        let sent = context.write(Self.wrapOutboundOut(.end(nil)))
+        let sent = context.write(wrapOutboundOut(.end(nil)))
         sent.assumeIsolated().whenComplete { result in
             switch result {
             case .success: self.finishExchange(context)

@@ -16,9 +16,9 @@ final class InputFilter: ChannelInboundHandler {
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        let bytes = Self.unwrapInboundIn(data)
+        let bytes = unwrapInboundIn(data)
         switch exchanges.classifyInput(bytes) {
-        case .head: context.fireChannelRead(Self.wrapInboundOut(Self.escapingFirstLine(of: bytes)))
+        case .head: context.fireChannelRead(wrapInboundOut(Self.escapingFirstLine(of: bytes)))
         case .body: context.fireChannelRead(data)
         case .unwanted: break
         }

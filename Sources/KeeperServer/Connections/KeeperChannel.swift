@@ -12,6 +12,9 @@ import NIOSSL
 ///         → ExchangeHandler → ReadHandler → RouterHandover → router
 ///
 /// Unlike Hummingbird's own `HTTP1Channel`, it answers reads on the event loop, at less than half the cost of a route.
+///
+/// The handlers call `wrapInboundOut` and its relatives on `self`. Called on `Self`, as NIO's examples do, they are not
+/// specialized, and every part of every request goes through several dynamic casts.
 struct KeeperChannel: HTTPChannelHandler {
     struct Value: ServerChildChannelValue {
         let channel: any Channel

@@ -23,7 +23,7 @@ final class ProtocolCheck: ChannelInboundHandler {
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        if !hasChecked, let mistake = mistake(in: Self.unwrapInboundIn(data).readableBytesView, context) {
+        if !hasChecked, let mistake = mistake(in: unwrapInboundIn(data).readableBytesView, context) {
             log.warn(mistake)
             context.close(promise: nil)
             return

@@ -23,7 +23,7 @@ final class ReadHandler: ChannelInboundHandler {
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        switch Self.unwrapInboundIn(data) {
+        switch unwrapInboundIn(data) {
         case .head(let request):
             pending = reads.begin(request)
             if pending == nil {
@@ -41,7 +41,7 @@ final class ReadHandler: ChannelInboundHandler {
 
     private func answer(_ read: ReadResponder.PendingRead, _ context: ChannelHandlerContext) {
         if let response = reads.respond(to: read, on: connection) {
-            response.write { context.write(Self.wrapOutboundOut($0), promise: nil) }
+            response.write { context.write(wrapOutboundOut($0), promise: nil) }
             context.flush()
         } else {
             passOn(.head(read.request.head), context)
@@ -51,7 +51,7 @@ final class ReadHandler: ChannelInboundHandler {
     }
 
     private func passOn(_ part: HTTPServerRequestPart, _ context: ChannelHandlerContext) {
-        context.fireChannelRead(Self.wrapInboundOut(part))
+        context.fireChannelRead(wrapInboundOut(part))
     }
 }
 

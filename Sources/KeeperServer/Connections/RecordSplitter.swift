@@ -12,10 +12,10 @@ final class RecordSplitter: ChannelOutboundHandler {
     private static let maxPieceBytes = 16_000
 
     func write(context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?) {
-        var bytes = Self.unwrapOutboundIn(data)
+        var bytes = unwrapOutboundIn(data)
         while bytes.readableBytes > Self.maxPieceBytes, let piece = bytes.readSlice(length: Self.maxPieceBytes) {
-            context.writeAndFlush(Self.wrapOutboundOut(piece), promise: nil)
+            context.writeAndFlush(wrapOutboundOut(piece), promise: nil)
         }
-        context.write(Self.wrapOutboundOut(bytes), promise: promise)
+        context.write(wrapOutboundOut(bytes), promise: promise)
     }
 }
