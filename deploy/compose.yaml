@@ -5,6 +5,7 @@
 #   WXKEEPER_CLUSTER_SECRET=…    # openssl rand -hex 32
 #   WXKEEPER_CLIENT_KEY=…        # openssl rand -hex 32
 #
+#   docker build --file deploy/docker/Dockerfile --tag wxkeeper:0.1.0 .
 #   docker compose --file deploy/compose.yaml up --detach --wait
 #   curl -H 'Authorization: Bearer CLIENT_KEY' http://127.0.0.1:2130/token
 #
@@ -12,8 +13,9 @@
 name: wxkeeper
 
 x-node: &node
-  image: wxkeeper
-  build: { context: .., dockerfile: deploy/docker/Dockerfile }
+  image: wxkeeper:0.1.0
+  # No registry has this image.
+  pull_policy: never
   depends_on: { redis: { condition: service_healthy } }
   restart: unless-stopped
   # Longer than node.drain and a call to WeChat together.

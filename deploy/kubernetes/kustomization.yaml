@@ -1,10 +1,12 @@
-# Three nodes behind one Service. Bring your own Redis (docs/redis.md), edit wxkeeper.yaml, then:
+# Three nodes behind one Service. Bring your own Redis (docs/redis.md), and edit wxkeeper.yaml. No image is published:
+# build it (docs/install.md), push it to your registry, and set newName below. Put the AppSecret into a file named
+# appsecret, then:
 #
 #   kubectl create secret generic wxkeeper --from-literal=cluster-secret="$(openssl rand -hex 32)" \
-#     --from-file=appsecret --from-literal=metrics-key="$(cat metrics-key)"
+#     --from-file=appsecret --from-literal=metrics-key="$(openssl rand -hex 32)"
 #   kubectl apply --kustomize deploy/kubernetes
 #
-# To change the image, the namespace or the number of replicas, use this folder as the base of an overlay.
+# To change the namespace or the number of replicas, use this folder as the base of an overlay.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 labels:
