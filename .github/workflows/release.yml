@@ -39,27 +39,33 @@ jobs:
       # both see the same files.
       - name: Build the packages and the image
         run: |
+          VERSION=${GITHUB_REF_NAME#v}
+          echo "VERSION=$VERSION" >>"$GITHUB_ENV"
+
           build=(docker build --file deploy/docker/Dockerfile --build-arg "WXKEEPER_COMMIT=${GITHUB_SHA:0:12}")
           "${build[@]}" --target artifacts --output "type=local,dest=$RUNNER_TEMP/artifacts" .
-          "${build[@]}" --tag "wxkeeper:$ARCHITECTURE" .
+          "${build[@]}" --tag "wxkeeper:$VERSION" .
 
       - name: Check that the image runs and has the tag's version
         run: |
-          version=$(docker run --rm "wxkeeper:$ARCHITECTURE" --version)
-          if [[ $GITHUB_REF_NAME != "v$version" ]]; then
-            echo "the tag is $GITHUB_REF_NAME, but the program's version is $version" >&2
+          program_version=$(docker run --rm "wxkeeper:$VERSION" --version)
+          if [[ $program_version != "$VERSION" ]]; then
+            echo "the tag is $GITHUB_REF_NAME, but the program's version is $program_version" >&2
             exit 1
           fi
-          echo "VERSION=$version" >>"$GITHUB_ENV"
 
       - name: Collect the files
         run: |
           mkdir dist
           cp "$RUNNER_TEMP"/artifacts/packages/*.{deb,tar.gz} dist/
-          docker save "wxkeeper:$ARCHITECTURE" | gzip >"dist/wxkeeper-$VERSION-image-$ARCHITECTURE.tar.gz"
+          docker save "wxkeeper:$VERSION" | gzip >"dist/wxkeeper-$VERSION-image-$ARCHITECTURE.tar.gz"
 
       - name: Write the SBOM
         uses: anchore/sbom-action@v0
+        env:
+          # Without these, the SBOM is named after the folder.
+          SYFT_SOURCE_NAME: wxkeeper
+          SYFT_SOURCE_VERSION: ${{ env.VERSION }}
         with:
           path: ${{ runner.temp }}/artifacts/components
           format: spdx-json
@@ -95,13 +101,14 @@ jobs:
 
       - name: Push the image
         run: |
+          version=${GITHUB_REF_NAME#v}
           # Registries accept only lower-case names.
-          image=ghcr.io/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}
+          image=ghcr.io/${GITHUB_REPOSITORY,,}:$version
           echo "$GH_TOKEN" | docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin
 
           for architecture in amd64 arm64; do
-            docker load --input dist/wxkeeper-*-image-"$architecture".tar.gz
-            docker tag "wxkeeper:$architecture" "$image-$architecture"
+            docker load --input "dist/wxkeeper-$version-image-$architecture.tar.gz"
+            docker tag "wxkeeper:$version" "$image-$architecture"
             docker push "$image-$architecture"
           done
           docker buildx imagetools create --tag "$image" "$image-amd64" "$image-arm64"
