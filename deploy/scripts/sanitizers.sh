@@ -29,7 +29,7 @@ find_bad_accesses() {
     ASAN_OPTIONS=detect_leaks=0 run_tests address 'KeeperNode|KeeperServer|KeeperConfiguration'
 }
 
-# These modules wrap libcrypto, hiredis and libcurl.
+# These tests reach libcrypto, hiredis and libcurl.
 find_leaks() {
     ASAN_OPTIONS=detect_leaks=1 run_tests address 'Basics|KeeperStore|WeChatAPI'
 }
