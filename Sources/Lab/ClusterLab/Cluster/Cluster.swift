@@ -17,6 +17,9 @@ package struct Cluster: Sendable {
     package private(set) var fronts: [LabClient] = []
 
     /// Runs `body` once every node serves every token, and then kills everything.
+    ///
+    /// It throws if a node has crashed, which `body` may not notice: the balancer hides it, and ``recover()`` starts
+    /// the node again.
     package static func with<Value>(
         _ plan: ClusterPlan = ClusterPlan(),
         _ body: (Cluster) async throws -> Value
@@ -38,7 +41,12 @@ package struct Cluster: Sendable {
                 for (balancer, front) in zip(plan.balancers, cluster.fronts) {
                     try await balancer.start(at: front, for: cluster)
                 }
-                return try await body(cluster)
+
+                let value = try await body(cluster)
+                for node in cluster.nodes {
+                    try node.checkForCrashes()
+                }
+                return value
             }
         }
     }

@@ -66,7 +66,7 @@ package final class LabNode: Sendable {
 
         let ending = try await process.ended()
         guard ending == .exited(0) else {
-            throw LabError("node \(name) \(ending) after SIGTERM:\n\(log.suffix(2000))")
+            throw LabError("node \(name) \(ending) after SIGTERM:\n\(process.lastOutput)")
         }
     }
 
@@ -91,6 +91,15 @@ package final class LabNode: Sendable {
             throw LabError("\(file) does not contain \(old)")
         }
         try writeConfiguration(yaml.replacing(old, with: new))
+    }
+
+    /// Throws if one of its processes has ended other than cleanly or by SIGKILL.
+    func checkForCrashes() throws {
+        let intendedEndings: [Child.Ending] = [.exited(0), .signaled(Child.Signal.kill.rawValue)]
+        for process in processes.withLock({ $0 }) {
+            guard let ending = process.ending, !intendedEndings.contains(ending) else { continue }
+            throw LabError("node \(name) crashed, \(ending):\n\(process.lastOutput)")
+        }
     }
 
     func writeConfiguration(_ yaml: String) throws {

@@ -38,7 +38,7 @@ package struct Drill: Sendable {
 
     /// Starts a cluster, applies the fault, lets the cluster recover, and has a token rotated.
     ///
-    /// It throws only if the cluster does not start. Whatever goes wrong later is part of the recording.
+    /// It throws if the cluster does not start or a node crashes. Whatever else goes wrong is part of the recording.
     package func run(_ options: Options) async throws -> Recording {
         try await Cluster.with(plan(for: options)) { cluster in
             if let program = options.followerProgram {

@@ -63,7 +63,7 @@ package final class Child: Sendable {
     package var ending: Ending? { knownEnding.withLock { $0 } }
 
     /// The end of the output, for error messages.
-    private var lastOutput: Substring { output.suffix(2000) }
+    var lastOutput: Substring { output.suffix(2000) }
 
     /// Sends a signal, unless the process has ended.
     package func send(_ signal: Signal) {
