@@ -198,7 +198,7 @@ extension Drill {
     ) { cluster, recorder in
         recorder.note("WeChat is down")
         cluster.wechat.arm(SimulatedFault(.error(-1)))
-        try await cluster.leader().http.forceRefresh(victimApp)
+        try await cluster.leader().http.forceRefresh(victimApp) { cluster.wechat.hasStruck }
         try await Task.sleep(for: .seconds(3))
         cluster.wechat.clearFaults()
     }
