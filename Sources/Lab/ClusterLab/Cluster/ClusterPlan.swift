@@ -18,8 +18,6 @@ package struct ClusterPlan: Sendable {
     package var clients: [String] = []
     /// The value of `wechat.watch`.
     package var watch = Duration.seconds(60)
-    /// More top-level YAML, such as `alarms: { … }`.
-    package var settings = ""
 
     /// The key of the client `lab`, which can read, refresh, log in, observe and operate.
     package let key = Crypto.randomBytes(20).hex
@@ -146,7 +144,6 @@ extension ClusterPlan {
                   limits: { reports: 1000/s } }
               - { id: caller, key: { value: "\(callerKey)" }, apps: all, can: [call, login] }
             \(yamlList(clients))
-            \(settings)
 
             """
     }

@@ -13,7 +13,6 @@ package final class Child: Sendable {
     /// The raw values are Linux's.
     package enum Signal: Int32, Sendable {
         case hangUp = 1
-        case interrupt = 2
         case kill = 9
         case terminate = 15
         case resume = 18

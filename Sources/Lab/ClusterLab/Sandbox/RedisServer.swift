@@ -68,6 +68,8 @@ package final class RedisServer: Sendable {
     }
 
     /// Runs `redis-cli` and returns its output without the last newline.
+    ///
+    /// An error reply is returned like any other. It throws only if `redis-cli` cannot reach the server.
     @discardableResult
     package func run(_ command: String...) async throws -> String {
         let output = try await Finished(running: "redis-cli", ["-p", "\(port)"] + command).checked()
