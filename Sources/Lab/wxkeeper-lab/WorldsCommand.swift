@@ -67,7 +67,7 @@ struct WorldsCommand: AsyncParsableCommand {
                 for violation in batch.violations {
                     totals.violations.append(violation)
                     if totals.violations.count <= Self.maxPrintedViolations {
-                        print(violation)
+                        printAndFlush(violation)
                     }
                 }
             }
