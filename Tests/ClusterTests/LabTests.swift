@@ -25,7 +25,9 @@ import WeChatSimulator
                 try await Task.sleep(for: .seconds(1))
             }
 
-            let result = DrillResult(Drill.all[0], runs: [recording])
+            // This drill allows one rotation, so the second is needless.
+            let drill = try #require(Drill.all.first { $0.neededRotations == 1 })
+            let result = DrillResult(drill, runs: [recording])
             let page = DrillReport.html([result], options: Drill.Options())
             #expect(page.contains("0 of 1 drills"))
             #expect(page.contains("reads failed"))

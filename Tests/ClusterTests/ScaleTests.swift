@@ -57,8 +57,7 @@ import WeChatSimulator
             for node in cluster.nodes {
                 let process = try #require(node.process)
                 let atRest = try await process.megabytes()
-                let summary = try await wrk(["-c64", "-d5", "-s", script, node.http.url], key: cluster.plan.key)
-                #expect(!summary.contains("Non-2xx"))
+                try await wrk(["-c64", "-d5", "-s", script, node.http.url], key: cluster.plan.key)
 
                 let busy = try await process.megabytes()
                 let heap = try await process.megabytes("RssAnon")
@@ -109,9 +108,10 @@ import WeChatSimulator
         return cluster.wechat.now - (call.end ?? call.start)
     }
 
-    /// Runs wrk on one thread, and returns its summary.
-    @discardableResult
-    private func wrk(_ arguments: [String], key: String) async throws -> String {
-        try await Finished(running: "wrk", ["-t1", "-H", "Authorization: Bearer \(key)"] + arguments).checked()
+    /// Runs wrk on one thread, and expects that no read is refused.
+    private func wrk(_ arguments: [String], key: String) async throws {
+        let options = ["-t1", "-H", "Authorization: Bearer \(key)"]
+        let summary = try await Finished(running: "wrk", options + arguments).checked()
+        #expect(!summary.contains("Non-2xx"))
     }
 }

@@ -53,7 +53,7 @@ struct SDKCaller {
     var errors: [String] { rounds.filter { $0.hasPrefix("error ") } }
 
     /// The errors other than a 502 or 504, with which a balancer says that the node is gone.
-    var errorsNotFromGateway: [String] {
+    var errorsNotFromBalancer: [String] {
         errors.filter { !$0.contains("HTTP 502") && !$0.contains("HTTP 504") }
     }
 

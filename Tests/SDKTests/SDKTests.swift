@@ -89,7 +89,7 @@ struct SDKTests {
             for caller in callers {
                 // The login in flight fails, and perhaps one that was written to a connection of the dead node.
                 #expect((1...2).contains(caller.errors.count), "\(caller.name): \(caller.errors)")
-                #expect(caller.errorsNotFromGateway == [], "\(caller.name)")
+                #expect(caller.errorsNotFromBalancer == [], "\(caller.name)")
                 #expect(Set(caller.rounds.suffix(30)) == ["ok user"], "\(caller.name)")
             }
             let rounds = callers.flatMap(\.rounds).count
@@ -207,7 +207,7 @@ struct SDKTests {
             for sender in senders {
                 let lost = sender.confirmedMessages.filter { deliveries[$0] == nil }
                 #expect(lost == [])
-                #expect(sender.errorsNotFromGateway == [], "\(sender.name)")
+                #expect(sender.errorsNotFromBalancer == [], "\(sender.name)")
                 check(sender)
             }
             let sent = senders.flatMap(\.rounds).count

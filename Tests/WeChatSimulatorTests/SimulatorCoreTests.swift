@@ -84,6 +84,7 @@ final class SimulatorCoreTests {
         let tokens = [desk, door, desk].map(fetchWeComToken)
 
         let corporationTickets = tokens.compactMap { send("/cgi-bin/get_jsapi_ticket?access_token=\($0)")["ticket"] }
+        #expect(corporationTickets.count == 3)
         #expect(Set(corporationTickets).count == 1)
 
         let agentReplies = tokens.map { send("/cgi-bin/ticket/get?type=agent_config&access_token=\($0)") }
