@@ -21,7 +21,7 @@ struct LeaseTests {
         let cluster = SimulatedCluster()
         let old = cluster.leader
         old.forceRefresh()
-        cluster.time { !cluster.calls.isEmpty }
+        cluster.runUntil { !cluster.calls.isEmpty }
 
         old.deliver(.leave)
         #expect(cluster.time { cluster.takeovers == 1 } < 0.05)
@@ -46,7 +46,7 @@ struct LeaseTests {
         let old = cluster.leader
         world.weChat.isMute = isFrozen
         old.forceRefresh()
-        cluster.time { !world.weChat.callsUnderWay.isEmpty }
+        cluster.runUntil { !world.weChat.callsUnderWay.isEmpty }
 
         if isFrozen {
             old.frozenUntil = world.now + 15

@@ -168,7 +168,7 @@ struct OutageTests {
         let cluster = SimulatedCluster([spec])
         let leader = cluster.startOutage()
         cluster.world.weChat.revoke(spec.id)
-        cluster.time { cluster.serves(spec.id) }
+        cluster.runUntil { cluster.serves(spec.id) }
         let callsBefore = cluster.calls.count
 
         cluster.world.redis.isAway = false
@@ -214,7 +214,7 @@ struct OutageTests {
         let cluster = SimulatedCluster([.stable])
         cluster.world.weChat.isMute = true
         cluster.leader.forceRefresh(.stable)
-        cluster.time { !cluster.rotations.isEmpty }
+        cluster.runUntil { !cluster.rotations.isEmpty }
         cluster.run(for: 0.5)
         cluster.world.weChat.isMute = false
 
@@ -254,7 +254,7 @@ struct OutageTests {
         node.cutOffUntil = .infinity
         #expect(cluster.ask(.forced, at: cluster.leader) == .refreshed)
 
-        cluster.time { !node.serves(.classic) }
+        cluster.runUntil { !node.serves(.classic) }
         #expect(cluster.time { node.health.reasonsNotReady == [.outOfStep] } < 11)
     }
 

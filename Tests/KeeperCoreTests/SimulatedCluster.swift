@@ -80,7 +80,6 @@ final class SimulatedCluster {
     // MARK: Letting time pass
 
     /// The time until the condition holds; infinite if it does not within ten minutes.
-    @discardableResult
     func time(until condition: () -> Bool) -> Double {
         let start = world.now
         while !condition() {
@@ -88,6 +87,12 @@ final class SimulatedCluster {
             world.run(for: 0.005)
         }
         return world.now - start
+    }
+
+    /// Fails the test if the condition does not hold within ten minutes.
+    func runUntil(sourceLocation: SourceLocation = #_sourceLocation, _ condition: () -> Bool) {
+        let waited = time(until: condition)
+        #expect(waited.isFinite, "the condition never held", sourceLocation: sourceLocation)
     }
 
     func run(for duration: Double) { world.run(for: duration) }
@@ -106,7 +111,7 @@ final class SimulatedCluster {
         var gist: Gist?
         let asked = node ?? follower
         asked.ask(RefreshRequest(credentialID: id, reason: reason)) { gist = Gist($0) }
-        time { gist != nil }
+        _ = time { gist != nil }
         // The other nodes need a moment to read the result.
         world.run(for: 0.05)
         return gist

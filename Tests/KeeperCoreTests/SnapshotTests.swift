@@ -73,7 +73,7 @@ struct SnapshotTests {
         }
 
         cluster.leader.forceRefresh()
-        cluster.time { servesDuringWrite != nil }
+        cluster.runUntil { servesDuringWrite != nil }
 
         #expect(servesDuringWrite == false)
     }

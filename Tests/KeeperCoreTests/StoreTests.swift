@@ -104,7 +104,7 @@ struct StoreTests {
         let cluster = SimulatedCluster()
         let oldRecord = cluster.record
         cluster.leader.forceRefresh()
-        cluster.time { !cluster.calls.isEmpty }
+        cluster.runUntil { !cluster.calls.isEmpty }
 
         cluster.run(for: 0.45, every: 0.001) { cluster.record = oldRecord }
         #expect(cluster.time { cluster.isHealthy } < 3)

@@ -41,7 +41,7 @@ struct TokenTests {
     @Test func manyAppsStartSixtyFourAtATimeAndCallersGoFirst() {
         let specs = (1000..<2000).map { CredentialSpec.token(of: "wx\($0)", .stable) }
         let cluster = SimulatedCluster(specs, settles: false)
-        cluster.time { cluster.calls.count >= 64 }
+        cluster.runUntil { cluster.calls.count >= 64 }
         cluster.run(for: 0.015)
         #expect(cluster.calls.count == 64)
 
@@ -273,9 +273,9 @@ struct TokenTests {
     @Test func aReloadDuringARefusedCallEarnsAnotherAttempt() {
         let cluster = SimulatedCluster([.stable], settles: false)
         cluster.world.weChat.refusal = Refusal(errcode: 40125, .stop)
-        cluster.time { !cluster.calls.isEmpty }
+        cluster.runUntil { !cluster.calls.isEmpty }
         cluster.leader.handle(.configured([CredentialSpec.stable].apps))
-        cluster.time { cluster.alarms.contains(.failing) }
+        cluster.runUntil { cluster.alarms.contains(.failing) }
 
         cluster.world.weChat.refusal = nil
         #expect(cluster.time { cluster.serves(.stable) } < 2)
@@ -284,7 +284,7 @@ struct TokenTests {
     @Test func anAppThatIsRemovedDuringItsCallStillStoresTheResult() {
         let cluster = SimulatedCluster([.classic, .stable])
         cluster.leader.forceRefresh()
-        cluster.time { !cluster.calls.isEmpty }
+        cluster.runUntil { !cluster.calls.isEmpty }
 
         cluster.leader.handle(.configured([CredentialSpec.stable].apps))
         cluster.run(for: 1)
