@@ -120,8 +120,7 @@ import Testing
         try await withFiles { files in
             let link = "\(files.folder)/link.pem"
             try FileManager.default.createSymbolicLink(atPath: link, withDestinationPath: files.leaf.path)
-            let yaml =
-                node(serving: "leaf").replacing("leaf.pem,", with: "link.pem,") + secureCluster(certificate: "ca")
+            let yaml = node(serving: "link") + secureCluster(certificate: "ca")
 
             let configuration = try read(yaml, in: files.folder)
 

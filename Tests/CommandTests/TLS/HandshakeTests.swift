@@ -32,7 +32,7 @@ import Testing
 
     @Test func aClientHelloInTwoRecordsIsServed() async throws {
         try await Machine.with { machine in
-            try await configure(machine, key: "rsa:2048")
+            try await machine.configureTLS(key: "rsa:2048")
             try await machine.start().waitFor("code=listening")
             try machine.sandbox.write(Self.splittingClient, to: "client.py")
 
@@ -45,7 +45,7 @@ import Testing
     @Test(arguments: ["rsa:2048", "ec -pkeyopt ec_paramgen_curve:P-256", "ec -pkeyopt ec_paramgen_curve:P-384"])
     func theUsualKeysWorkWithBothVersions(key: String) async throws {
         try await Machine.with { machine in
-            try await configure(machine, key: key)
+            try await machine.configureTLS(key: key)
             try await machine.start().waitFor("code=listening")
 
             for version in ["--tls-max 1.2", "--tlsv1.3"] {
@@ -58,7 +58,7 @@ import Testing
 
     @Test func aShortKeyIsAMistake() async throws {
         try await Machine.with { machine in
-            try await configure(machine, key: "rsa:1024")
+            try await machine.configureTLS(key: "rsa:1024")
 
             let check = try await machine.run("wxkeeper check --config a.yaml 2>&1")
 
@@ -70,24 +70,11 @@ import Testing
         try await Machine.with { machine in
             try await machine.run("openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=ca -keyout ca.key -out ca.pem")
                 .checked()
-            try await configure(machine, key: "rsa:2048", signing: "-sha1 -CA ca.pem -CAkey ca.key")
+            try await machine.configureTLS(key: "rsa:2048", signing: "-sha1 -CA ca.pem -CAkey ca.key")
 
             let check = try await machine.run("wxkeeper check --config a.yaml 2>&1")
 
             #expect(check.output.contains("a weak key or signature"))
         }
-    }
-
-    /// Writes `a.yaml` for a node with a new certificate in `pem`; `key` and `signing` are options of `openssl req`.
-    private func configure(_ machine: Machine, key: String, signing: String = "") async throws {
-        let subject = "-subj /CN=a -addext subjectAltName=IP:127.0.0.1"
-        try await machine.run("openssl req -x509 -newkey \(key) -nodes \(subject) \(signing) -keyout key -out pem")
-            .checked()
-
-        let yaml = """
-            node: { listen: "\(machine.address)", tls: { certificate: pem, key: key } }
-            apps: [{ appid: \(appid), secret: { value: \(appSecret) } }]
-            """
-        try machine.sandbox.write(yaml, to: "a.yaml")
     }
 }

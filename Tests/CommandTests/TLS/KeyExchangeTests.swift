@@ -7,17 +7,11 @@ import Testing
 @Suite(.serialized) struct KeyExchangeTests {
     private static let withoutSettings = "OPENSSL_CONF=/dev/null"
     /// RSA, since TLS 1.2 has no DHE with other keys.
-    private static let makeCertificate =
-        "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=a -addext subjectAltName=IP:127.0.0.1 -keyout key -out pem"
+    private static let key = "rsa:2048"
 
     @Test func aCallerGetsOnlyCheapCurves() async throws {
         try await Machine.with { machine in
-            try await machine.run(Self.makeCertificate).checked()
-            let yaml = """
-                node: { listen: "\(machine.address)", tls: { certificate: pem, key: key } }
-                apps: [{ appid: \(appid), secret: { value: \(appSecret) } }]
-                """
-            try machine.sandbox.write(yaml, to: "a.yaml")
+            try await machine.configureTLS(key: Self.key)
             try await machine.start("\(Self.withoutSettings) wxkeeper serve --config a.yaml").waitFor("code=listening")
 
             for offer in ["ffdhe8192", "ffdhe4096", "ffdhe2048", "P-521", "X448"] {
@@ -51,7 +45,7 @@ import Testing
     /// Lets `check --live` connect to a server with these options, and compares what the server says of the handshake.
     private func expect(_ outcome: String, from scheme: String, demanding demand: String) async throws {
         try await Machine.with { machine in
-            try await machine.run(Self.makeCertificate).checked()
+            try await machine.makeCertificate(key: Self.key)
             let address = "127.0.0.1:\(try machine.sandbox.port())"
             let options = "-rev -accept \(address) -cert pem -key key \(demand)"
             let server = try await machine.start("\(Self.withoutSettings) stdbuf -oL openssl s_server \(options)")

@@ -61,9 +61,8 @@ struct TLSNode {
         try await machine.run("curl -sf --cacert \(name).pem https://\(machine.address)/livez").ending == .exited(0)
     }
 
-    /// Throws unless it happens within a minute.
     func waitUntilShowing(_ name: String) async throws {
-        try await eventually("the node shows \(name).pem", within: .seconds(60), every: .milliseconds(500)) {
+        try await eventually("the node shows \(name).pem", every: .milliseconds(500)) {
             try await isShowing(name)
         }
     }
@@ -74,6 +73,22 @@ struct TLSNode {
 }
 
 extension Machine {
+    /// Writes a certificate to the file `pem` and its key to `key`; the arguments are options of `openssl req`.
+    func makeCertificate(key: String, signing: String = "") async throws {
+        let subject = "-subj /CN=a -addext subjectAltName=IP:127.0.0.1"
+        try await run("openssl req -x509 -newkey \(key) -nodes \(subject) \(signing) -keyout key -out pem").checked()
+    }
+
+    /// Writes `a.yaml` for a node with a new certificate from `makeCertificate`.
+    func configureTLS(key: String, signing: String = "") async throws {
+        try await makeCertificate(key: key, signing: signing)
+        let yaml = """
+            node: { listen: "\(address)", tls: { certificate: pem, key: key } }
+            apps: [{ appid: \(appid), secret: { value: \(appSecret) } }]
+            """
+        try sandbox.write(yaml, to: "a.yaml")
+    }
+
     /// Makes `tls/tls.crt` and `tls/tls.key` lead to a certificate, in the steps in which Kubernetes updates a secret.
     func mountCertificate(_ name: String) async throws {
         let script = """

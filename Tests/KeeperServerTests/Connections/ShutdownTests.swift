@@ -65,8 +65,7 @@ import Testing
         let response = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}"
         try await TestServer.withDeafWeChat(sending: response, limits: .connections(4)) { node in
             let call = try await node.connect()
-            let padding = "X: " + String(repeating: "x", count: 4000)
-            call.write(http("POST \(TestServer.messageTarget)", ["Content-Length: 2", padding]))
+            call.write(http("POST \(TestServer.messageTarget)", ["Content-Length: 2"]))
             try await eventually("the call begins") { node.server.gateway.callsInFlight == 1 }
             let strangers = try await node.connect(times: 10)
             try await eventually("strangers are evicted") { strangers.count(where: \.isOpen) < 4 }

@@ -145,7 +145,7 @@ import Testing
         var entry = HistoryEntry(.forcedRefresh(client: "admin"))
         entry.app = CredentialID(AppID("wx1"))
         try await TestServer.with { node in
-            node.provider.with { $0.history = .success(History(rotations: [entry])) }
+            node.provider.with { $0.history = History(rotations: [entry]) }
             let reply = try await node.get("/history", key: "watcher-key", headers: ["Accept-Language: zh"])
             #expect(reply.body.contains(#""name":"商城""#))
             #expect(reply.body.contains(entry.event.message.text(in: .chinese)))

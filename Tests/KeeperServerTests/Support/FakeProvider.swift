@@ -17,7 +17,7 @@ final class FakeProvider: Provider {
         var isHoldingRefreshes = false
         var refreshRequests: [RefreshRequest] = []
         var stepDownOutcome = StepDownOutcome.noPeer
-        var history: Result<History, StoreError> = .success(History())
+        var history = History()
         /// The clients that have forced a refresh or a step-down.
         var operators: [String] = []
         var addressRefusals: [AppID: FetchFailure] = [:]
@@ -154,8 +154,8 @@ final class FakeProvider: Provider {
         with { $0.stepDownOutcome }
     }
 
-    func history(of app: AppID?, limit: Int) async throws(StoreError) -> History {
-        try with { $0.history }.get()
+    func history(of app: AppID?, limit: Int) async -> History {
+        with { $0.history }
     }
 
     func noteForcedRefresh(of app: AppID, by client: String) {

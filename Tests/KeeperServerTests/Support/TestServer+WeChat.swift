@@ -29,11 +29,8 @@ extension TestServer {
     }
 
     /// Like `withSimulator`, but the node has a token of `wx1` that the simulator accepts; fetching it is one call.
-    static func withSimulatorAndToken(
-        clients: String = TestConfiguration.gatewayClients,
-        _ body: (TestServer, SimulatorServer) async throws -> Void
-    ) async throws {
-        try await withSimulator(clients: clients) { node, wechat in
+    static func withSimulatorAndToken(_ body: (TestServer, SimulatorServer) async throws -> Void) async throws {
+        try await withSimulator(clients: TestConfiguration.gatewayClients) { node, wechat in
             let configuration = node.server.directory.value.configuration
             let api = WeChatAPI(WeChatRoute(configuration))
             _ = await api.fetch(configuration.apps[0], .stable, before: .now + .seconds(60))
