@@ -73,7 +73,8 @@ import WeChatSimulator
             try relay.wechat.answer("get", #"{"a\#(hostileMarks)":1}"#)
             let before = try await relay.processorSeconds()
             for _ in 1...3 {
-                _ = try await relay.call("get")
+                let status = try await relay.call("get").prefix(12)
+                #expect(status == "HTTP/1.1 200")
             }
             #expect(try await relay.processorSeconds() - before < 1.5)
         }

@@ -60,9 +60,10 @@ import Testing
         try await Machine.with { machine in
             try await machine.configureTLS(key: "rsa:1024")
 
-            let check = try await machine.run("wxkeeper check --config a.yaml 2>&1")
+            let check = try await machine.run("wxkeeper check --config a.yaml")
 
-            #expect(check.output.contains("a weak key or signature"))
+            #expect(check.ending == .exited(78))
+            #expect(check.errors.contains("a weak key or signature"))
         }
     }
 
@@ -72,9 +73,10 @@ import Testing
                 .checked()
             try await machine.configureTLS(key: "rsa:2048", signing: "-sha1 -CA ca.pem -CAkey ca.key")
 
-            let check = try await machine.run("wxkeeper check --config a.yaml 2>&1")
+            let check = try await machine.run("wxkeeper check --config a.yaml")
 
-            #expect(check.output.contains("a weak key or signature"))
+            #expect(check.ending == .exited(78))
+            #expect(check.errors.contains("a weak key or signature"))
         }
     }
 }

@@ -88,8 +88,8 @@ import Testing
     @Test func `the comparison covers every path that is read from memory`() async throws {
         try await TestServer.with { node in
             for route in node.server.routes.all where route.read != nil {
-                #expect(Self.successes.contains { $0.contains(" " + route.path) }, "\(route.path)")
-                #expect(Self.failures.contains { $0.contains(" " + route.path) }, "\(route.path)")
+                #expect(Self.successes.map(path).contains(route.path), "\(route.path)")
+                #expect(Self.failures.map(path).contains(route.path), "\(route.path)")
             }
         }
     }
@@ -102,6 +102,11 @@ import Testing
             #expect(node.server.tokens.readCount == 1)
             #expect(node.server.log.refusalCounts[401] == 1)
         }
+    }
+
+    private func path(of request: String) -> String {
+        let target = request.split(separator: " ")[1]
+        return String(target.prefix { $0 != "?" })
     }
 
     /// Nil if the request goes to the router.

@@ -27,7 +27,7 @@ import Testing
     @Test func `a stuck node fails every health check`() async throws {
         try await TestServer.with { node throws in
             node.provider.with { $0.now = $0.now + Schedule.stuckAfter }
-            for path in ["/livez", "/readyz", "/leader"] {
+            for path in ["/livez", "/readyz", "/leader", "/health"] {
                 #expect(try await node.get(path).status == 503)
             }
             #expect(try await node.status().concerns.first?.code == "not-ready.stuck")

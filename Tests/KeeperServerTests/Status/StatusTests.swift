@@ -25,6 +25,7 @@ import Testing
     func `no token is shown, even to a client that can read it`(target: String) async throws {
         try await TestServer.with { node in
             let reply = try await node.get(target, key: "admin-key")
+            #expect(reply.status == 200)
             #expect(!reply.body.contains("token-wx1"))
         }
     }
