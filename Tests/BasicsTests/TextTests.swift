@@ -30,6 +30,7 @@ struct TextTests {
 
     @Test func `text is ASCII only if every byte is`() {
         #expect("wx1".isASCII)
+        // Swift need not have marked a part of other text as ASCII, so here the bytes must decide.
         #expect("中wx1".dropFirst().description.isASCII)
         #expect(!"wx1\u{301}".isASCII)
     }

@@ -76,7 +76,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func aNodeThatWeChatRefusesAtOnceSaysSoAndStillStops() async throws {
+    @Test func aNodeThatCannotConnectToWeChatSaysSoAndStillStops() async throws {
         try await Machine.with { machine in
             try machine.configure()
             let node = try await machine.start(

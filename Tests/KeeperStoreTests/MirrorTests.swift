@@ -10,7 +10,7 @@ extension StoreTests {
     @Suite struct Mirrors {
         @Test(arguments: Backend.servers)
         func mirrorsAreWrittenOnlyWhereTheyAreDamaged(backend: Backend) async throws {
-            // These are enough keys for three comparisons.
+            // The store compares 200 keys at a time, so these make three batches.
             let keys = (0..<450).map { MirrorKey("m\($0)", .token) } + [MirrorKey("end", .end(lessSeconds: 120))]
             let expiry = ContinuousClock.now + .seconds(600)
             let damageToSevenKeys = [

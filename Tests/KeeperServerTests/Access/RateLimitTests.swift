@@ -16,8 +16,8 @@ import Testing
 
     @Test func `a client may begin with a burst`() {
         #expect(admittedCount(of: .reads, after: .zero) == 10)
-        #expect(admittedCount(of: .reports, after: .zero) == 400)
-        #expect(admittedCount(of: .calls, after: .zero) == 1000)
+        #expect(admittedCount(of: .reports, after: .zero) == 400, "20 seconds at the default of 20/s")
+        #expect(admittedCount(of: .calls, after: .zero) == 1000, "by default, calls have no limit")
     }
 
     @Test func `after its burst a client gets its rate, and saves up no more than another burst`() {

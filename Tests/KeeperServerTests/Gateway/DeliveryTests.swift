@@ -152,6 +152,7 @@ import WeChatSimulator
             let request = try node.curlRequest("/cgi-bin/media/get?media_id=150000000")
             var stream: CurlStream? = try await CurlClient.shared.open(request, before: .now + .seconds(60))
             _ = try await stream?.read()
+            // A gateway that did not hold WeChat back would use this time to read the whole file.
             try await Task.sleep(for: .seconds(1))
             stream = nil
 

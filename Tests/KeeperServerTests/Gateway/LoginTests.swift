@@ -94,6 +94,7 @@ import WeChatSimulator
                 #expect(reply.errcode == refusal.errcode, "\(refusal.target)")
                 #expect(reply.errmsg.contains(refusal.advice), "\(refusal.target)")
             }
+            // A HEAD would use the code up; its refusal has no body to check.
             _ = try await node.send(http("HEAD \(login())"))
             #expect(wechat.calls.isEmpty)
         }
@@ -114,7 +115,7 @@ import WeChatSimulator
         try await TestServer.withSimulator(clients: clients) { node, _ in
             for request in requests {
                 var bodies: Set<String> = []
-                // All but the last exist.
+                // All but the last exist. Each is as long as "APP", so that Content-Length stays true.
                 for name in ["wxK", "crm", "ww1", "zzz"] {
                     let reply = try await node.send(request.replacing("APP", with: name))
                     bodies.insert(reply.body)

@@ -15,7 +15,7 @@ import Testing
         "/cgi-bin/openapi/rid/get",
     ]
 
-    @Test func `no mutated request gets further than it may, of 10 000 in a long run`() async throws {
+    @Test func `no mutated request gets further than it may`() async throws {
         try await TestServer.withNginx(keepAlive: "600s") { node, _ in
             let reachedCount = try await withThrowingTaskGroup(of: Int.self) { group in
                 for seed: UInt64 in 0..<10 {

@@ -135,7 +135,7 @@ import Testing
                 #expect(reply.body == question.answer, label)
                 #expect(reply.header("Content-Type")?.hasPrefix("application/json") == true, label)
 
-                // The lengths stay the same.
+                // The wrong secrets are as long as the right ones, so that Content-Length stays true.
                 let withWrongSecret = request.replacing("-key", with: "-kez").replacing("token-", with: "other-")
                 let refusal = try await node.send(withWrongSecret)
                 #expect(refusal.status == 200, label)
