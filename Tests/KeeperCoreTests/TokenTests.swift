@@ -144,7 +144,7 @@ struct TokenTests {
         let cluster = SimulatedCluster([.wecom])
         let leader = cluster.leader
         leader.obstacle = .timeout
-        cluster.time { cluster.probes == 1 }
+        cluster.runUntil { cluster.probes == 1 }
         cluster.run(for: 1)
         leader.obstacle = nil
 
