@@ -141,11 +141,10 @@ http {
     client_max_body_size 0;
     default_type application/json;
 
-    # The same certificate and cipher as wxkeeper's, and no resumed sessions.
+    # The same certificate as wxkeeper's, and no resumed sessions. Both servers take the caller's first cipher.
     ssl_certificate cert.pem;
     ssl_certificate_key key.pem;
     ssl_protocols TLSv1.3;
-    ssl_conf_command Ciphersuites TLS_AES_128_GCM_SHA256;
     ssl_session_tickets off;
 
     proxy_http_version 1.1;
