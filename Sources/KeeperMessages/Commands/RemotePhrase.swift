@@ -7,8 +7,11 @@ package enum RemotePhrase {
 
     package static func unreachable(url: String, reason: String) -> Localized {
         Localized(
-            en: "cannot reach \(url): \(reason); start the node, or correct --url",
-            zh: "无法连接 \(url)：\(reason)；请确认节点已启动、--url 正确"
+            en: """
+                cannot reach \(url): \(reason); start the node, or correct --url. \
+                A node with TLS needs https://, and --ca-file if its certificate is from a private authority
+                """,
+            zh: "无法连接 \(url)：\(reason)；请确认节点已启动、--url 正确。节点启用了 TLS 时要用 https://，自建 CA 还要加 --ca-file"
         )
     }
 
