@@ -1,3 +1,4 @@
+import KeeperConfiguration
 import KeeperCore
 import KeeperMessages
 import KeeperStore
@@ -16,7 +17,7 @@ final class MirrorWriter: Sendable {
     private static let batchSize = 100
 
     private let table: ReadTable
-    private let apps: ConfiguredApps
+    private let directory: CurrentDirectory
     private let store: any Store
     private let clock: NodeClock
     private let logger: ThrottledLogger
@@ -29,9 +30,9 @@ final class MirrorWriter: Sendable {
     private let failed = Mutex<Set<AppID>>([])
     private let wakeUps = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
 
-    init(table: ReadTable, apps: ConfiguredApps, store: any Store, clock: NodeClock, logger: Logger) {
+    init(table: ReadTable, directory: CurrentDirectory, store: any Store, clock: NodeClock, logger: Logger) {
         self.table = table
-        self.apps = apps
+        self.directory = directory
         self.store = store
         self.clock = clock
         self.logger = ThrottledLogger(logger)
@@ -41,7 +42,7 @@ final class MirrorWriter: Sendable {
     ///
     /// The loop calls this after every event, even without apps, so the queue resumes as soon as the node leads.
     func update(_ ids: some Sequence<AppID>) {
-        let mirrored = ids.filter { apps[$0]?.mirrors.isEmpty == false }
+        let mirrored = ids.filter { directory[$0]?.mirrors.isEmpty == false }
         let hasWork = pending.withLock { pending in
             pending.formUnion(mirrored)
             return !pending.isEmpty
@@ -52,7 +53,7 @@ final class MirrorWriter: Sendable {
     }
 
     func updateAll() {
-        update(apps.mirrored)
+        update(directory.mirroredApps)
     }
 
     /// Runs until the task is cancelled.
@@ -117,7 +118,7 @@ final class MirrorWriter: Sendable {
 
     /// What an app's keys should hold; nil leaves them as they are.
     private func mirror(of app: AppID) -> TokenMirror? {
-        guard let keys = apps[app]?.mirrors else { return nil }
+        guard let keys = directory[app]?.mirrors else { return nil }
         if table.hasTokenOfAnotherAccount(app) {
             return TokenMirror(token: nil, timeLeft: .zero, keys: keys)
         }

@@ -18,6 +18,7 @@ package final class NodeService: Sendable {
     private static let historyFlushTimeout = Duration.seconds(1)
 
     package let secret: ClusterSecret
+    package let directory: CurrentDirectory
     /// The loop has a thread of its own, so that a busy cooperative pool cannot make the node lose its lease.
     let thread = TaskThread()
 
@@ -26,7 +27,6 @@ package final class NodeService: Sendable {
     private let store: any Store
     private let clock = NodeClock()
     private let inbox = LoopInbox()
-    private let apps: ConfiguredApps
     private let shellAlarms: ShellAlarms
     private let table: ReadTable
     private let reporter: Reporter
@@ -53,24 +53,30 @@ package final class NodeService: Sendable {
         var snapshot = node.snapshot
         snapshot.isSingleNode = isSingleNode
 
-        apps = ConfiguredApps(configuration.apps)
-        shellAlarms = ShellAlarms(apps: apps, clock: clock)
+        directory = CurrentDirectory(Directory(configuration))
+        shellAlarms = ShellAlarms(directory: directory, clock: clock)
         table = ReadTable(snapshot, shellAlarms: shellAlarms, overlap: schedule.overlap, clock: clock)
 
         let peers = PeerClient(secret: secret, caFile: configuration.node.peersCA)
-        let webhook = Webhook(configuration, apps: apps)
+        let webhook = Webhook(configuration, directory: directory)
         historyWriter = HistoryWriter(store: store, logger: logger)
         historyReader = HistoryReader(store: store)
-        reporter = Reporter(node: name, isSingleNode: isSingleNode, apps: apps, history: historyWriter, logger: logger)
-        mirrors = MirrorWriter(table: table, apps: apps, store: store, clock: clock, logger: logger)
+        reporter = Reporter(
+            node: name,
+            isSingleNode: isSingleNode,
+            directory: directory,
+            history: historyWriter,
+            logger: logger
+        )
+        mirrors = MirrorWriter(table: table, directory: directory, store: store, clock: clock, logger: logger)
         inventories = InventoryMonitor(configuration, secret: secret, peers: peers, table: table)
-        alarms = AlarmMonitor(table: table, apps: apps, clock: clock, webhook: webhook, logger: logger)
+        alarms = AlarmMonitor(table: table, directory: directory, clock: clock, webhook: webhook, logger: logger)
 
         let performer = ActionPerformer(
             store: store,
             weChat: WeChatAPI(WeChatRoute(configuration)),
             peers: peers,
-            apps: apps,
+            directory: directory,
             secret: secret,
             inventories: inventories,
             shellAlarms: shellAlarms,
@@ -82,6 +88,7 @@ package final class NodeService: Sendable {
             node: node,
             inbox: inbox,
             table: table,
+            directory: directory,
             performer: performer,
             reporter: reporter,
             mirrors: mirrors,
@@ -134,21 +141,14 @@ package final class NodeService: Sendable {
 
     // MARK: Reloading
 
-    /// Replaces the apps, and returns once reads show the change.
-    package func configure(_ apps: [App]) async {
-        // The table comes first, so that the core's first calls find their apps. The `ActionPerformer` drops a call that
-        // was planned for the previous account.
-        self.apps.replace(with: apps)
-        await inbox.send(.configured(apps))
-    }
-
-    /// Compares the other nodes with this configuration from now on, and clears the alarm about a failed reload.
-    package func noteReload(_ configuration: Configuration) {
+    /// Replaces the apps and clients, and clears the alarm about a failed reload; returns once reads show the change.
+    package func reload(_ configuration: Configuration) async {
+        await inbox.send(.configured(configuration.apps), with: Directory(configuration))
         inventories.configure(configuration)
         shellAlarms.setReloadAlarm(nil)
     }
 
-    /// Raises an alarm that lasts until the next `noteReload`.
+    /// Raises an alarm that lasts until the next `reload`.
     package func noteFailedReload(_ failure: ReloadFailure) {
         shellAlarms.setReloadAlarm(.reloadFailed(name, failure))
     }

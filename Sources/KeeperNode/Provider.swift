@@ -1,3 +1,4 @@
+package import KeeperConfiguration
 package import KeeperCore
 
 /// What the server needs from the node.
@@ -6,6 +7,9 @@ package import KeeperCore
 /// can delay the lease, and they are still answered when the loop is stuck.
 package protocol Provider: Sendable {
     // MARK: Serving callers
+
+    /// The apps and clients.
+    var directory: CurrentDirectory { get }
 
     /// The token or ticket to serve right now, or the reason why there is none.
     func read(_ id: CredentialID) -> TokenReading

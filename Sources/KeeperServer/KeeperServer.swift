@@ -52,7 +52,7 @@ package final class KeeperServer: Sendable {
         address = configuration.node.listen
         gatewayDrain = configuration.wechat.gatewayDrain
         tls = try configuration.node.tls.map(ServerTLS.init)
-        directory = CurrentDirectory(configuration)
+        directory = provider.directory
         connections = ConnectionTable(limit: limits.count)
         tokens = Tokens(provider: provider, logger: logger)
         log = RequestLog(logger)
@@ -98,11 +98,6 @@ package final class KeeperServer: Sendable {
             isOwnPath: routes.contains,
             isDraining: { provider.isDraining }
         )
-    }
-
-    /// Takes clients and apps from the next request on.
-    package func reload(_ configuration: Configuration) {
-        directory.reload(configuration)
     }
 
     /// Shows this certificate from the next connection on; a server that was made without TLS stays without it.

@@ -41,11 +41,12 @@ struct Logins: Sendable {
         let appid = try parameters.require("appid", errcode: 41_002)
         let secret = try parameters.require("secret", errcode: 41_004)
         let directory = requester.directory
-        let keyHolder = directory.holder(ofKey: secret)?.client
-        guard let client = keyHolder ?? directory.app(id: appid).flatMap({ Client(appSecret: secret, of: $0) }) else {
+        let secretHolder = directory.app(id: appid).flatMap { Directory.KeyHolder(appSecret: secret, of: $0) }
+        guard let holder = directory.holder(ofKey: secret) ?? secretHolder else {
             throw Failure(.unauthorized, .secretUnknown, errcode: 40_125)
         }
-        try requester.accept(as: client)
+        let client = holder.client
+        try requester.accept(as: holder)
         try client.require(.login)
         try limiter.admit(client, .calls)
 

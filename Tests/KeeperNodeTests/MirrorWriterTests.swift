@@ -37,7 +37,7 @@ import Testing
             let node = try cluster.start(apps: [makeApp(mirror: "old")])
             let token = try await node.waitForCredential().token
 
-            await node.service.configure([makeApp(mirror: "new")])
+            await node.reload(apps: [makeApp(mirror: "new")])
 
             try await node.waitForMirror("new", toHold: token)
         }

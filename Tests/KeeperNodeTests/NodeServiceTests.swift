@@ -73,7 +73,7 @@ import WeChatSimulator
             }
 
             for node in nodes {
-                await node.service.configure([makeApp()])
+                await node.reload(apps: [makeApp()])
             }
 
             for node in nodes {
@@ -87,7 +87,7 @@ import WeChatSimulator
             let node = try cluster.start()
             let old = try await node.waitForCredential()
 
-            await node.service.configure([makeApp(blog)])
+            await node.reload(apps: [makeApp(blog)])
 
             #expect(node.service.read(shopToken) == .unknownApp)
             #expect(node.service.owner(of: old.token) == nil)
@@ -104,7 +104,7 @@ import WeChatSimulator
             let node = try cluster.start(apps: [app], callTimeout: .seconds(2), isStoreDown: true)
 
             node.store.update { store in
-                store.onAnnouncement = { [movedApp] in await node.service.configure([movedApp]) }
+                store.onAnnouncement = { [movedApp] in await node.reload(apps: [movedApp]) }
                 store.isDown = false
             }
 

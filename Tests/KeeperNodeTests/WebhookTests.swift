@@ -135,8 +135,8 @@ private func makeWebhook(
 ) throws -> Webhook {
     var configuration = try makeConfiguration("alarms: { webhook: { value: '\(url)' }, \(settings) }")
     configuration.wechat.proxy = proxy
-    let apps = ConfiguredApps(appIDs(count: 50).map { makeApp($0) })
-    return try #require(Webhook(configuration, apps: apps))
+    configuration.apps = appIDs(count: 50).map { makeApp($0) }
+    return try #require(Webhook(configuration, directory: CurrentDirectory(Directory(configuration))))
 }
 
 private func makeReport(_ state: AlarmReport.State = .raised, appCount: Int = 1) -> AlarmReport {

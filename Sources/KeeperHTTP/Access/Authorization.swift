@@ -1,5 +1,6 @@
 import Basics
 import FoundationEssentials
+package import KeeperConfiguration
 
 /// The value of an `Authorization` header: `Bearer KEY`, or `Basic` with a client's id and key.
 package struct Authorization {
@@ -32,5 +33,14 @@ package struct Authorization {
         } else {
             return nil
         }
+    }
+}
+
+extension Directory {
+    /// Whose key is in an `Authorization` header.
+    package func holder(of authorization: Authorization) -> KeyHolder? {
+        guard let holder = holder(ofKey: authorization.key) else { return nil }
+        if let id = authorization.basicUser, !id.hasSameBytes(as: holder.client.id) { return nil }
+        return holder
     }
 }

@@ -55,7 +55,8 @@ package struct Requester: Sendable {
     ///
     /// Calls that need no key, and tickets that are read with the app's real token, have no client and never come here.
     /// - Throws: 403 unless the client's `from` allows the caller's address.
-    package func accept(as client: Client) throws(Failure) {
+    package func accept(as holder: Directory.KeyHolder) throws(Failure) {
+        let client = holder.client
         // Most clients have no `from`, and finding the address takes time.
         guard client.networks.isEmpty || client.mayConnect(from: address) else {
             throw client.refusal(.addressNotAllowed(client: client.id, address: address))

@@ -1,4 +1,5 @@
 import Basics
+import KeeperConfiguration
 import KeeperCore
 import KeeperMessages
 
@@ -41,7 +42,7 @@ struct AlarmFormatter {
     /// Nil for a single node.
     let cluster: String?
     let node: NodeName
-    let apps: ConfiguredApps
+    let directory: CurrentDirectory
 
     /// As many of the first reports as fit into one message, and at least one.
     func batch(from reports: [AlarmReport]) -> Batch {
@@ -106,7 +107,7 @@ struct AlarmFormatter {
     private func headline(of report: AlarmReport) -> Localized {
         let message = report.group.representative.message
         let ids = report.group.credentialIDs
-        let labels = ids.prefix(Self.maxAppsInHeadline).map { apps[$0.app]?.label ?? $0.description }
+        let labels = ids.prefix(Self.maxAppsInHeadline).map { directory[$0.app]?.label ?? $0.description }
         let appList = ids.isEmpty ? nil : Localized.appList(labels, total: ids.count)
 
         return switch report.state {
@@ -129,7 +130,7 @@ struct AlarmFormatter {
             summary: message.text(in: language),
             advice: message.advice(in: language),
             appid: alarm.credentialID?.description,
-            name: alarm.credentialID.flatMap { apps[$0.app]?.name },
+            name: alarm.credentialID.flatMap { directory[$0.app]?.name },
             errcode: message.errcode
         )
     }

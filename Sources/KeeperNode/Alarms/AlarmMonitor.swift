@@ -1,3 +1,4 @@
+import KeeperConfiguration
 import KeeperCore
 import KeeperMessages
 import Logging
@@ -17,7 +18,7 @@ struct AlarmMonitor {
     private static let period = Duration.seconds(2)
 
     private let table: ReadTable
-    private let apps: ConfiguredApps
+    private let directory: CurrentDirectory
     private let clock: NodeClock
     private let webhook: Webhook?
     private let logger: Logger
@@ -26,9 +27,9 @@ struct AlarmMonitor {
     private var loggedSubjects: Set<AlarmSubject> = []
     private var lastWebhookFailure: Message?
 
-    init(table: ReadTable, apps: ConfiguredApps, clock: NodeClock, webhook: Webhook?, logger: Logger) {
+    init(table: ReadTable, directory: CurrentDirectory, clock: NodeClock, webhook: Webhook?, logger: Logger) {
         self.table = table
-        self.apps = apps
+        self.directory = directory
         self.clock = clock
         self.webhook = webhook
         self.logger = logger
@@ -60,7 +61,7 @@ struct AlarmMonitor {
     private mutating func logNewAlarms(among alarms: [Alarm]) {
         let loggable = alarms.filter(\.needsLogLine)
         for alarm in loggable where !loggedSubjects.contains(alarm.subject) {
-            logger.log(alarm.message, metadata: apps.logMetadata(for: alarm.credentialID))
+            logger.log(alarm.message, metadata: directory.logMetadata(for: alarm.credentialID))
         }
         loggedSubjects = Set(loggable.map(\.subject))
     }

@@ -1,3 +1,4 @@
+import KeeperConfiguration
 import KeeperCore
 import Synchronization
 
@@ -20,11 +21,11 @@ final class ShellAlarms: Sendable {
     }
 
     private let state = Mutex(State())
-    private let apps: ConfiguredApps
+    private let directory: CurrentDirectory
     private let clock: NodeClock
 
-    init(apps: ConfiguredApps, clock: NodeClock) {
-        self.apps = apps
+    init(directory: CurrentDirectory, clock: NodeClock) {
+        self.directory = directory
         self.clock = clock
     }
 
@@ -59,7 +60,7 @@ final class ShellAlarms: Sendable {
     private var currentRefusals: [AddressRefusal] {
         let refusals = state.withLock { $0.addressRefusals }
         let now = clock.now
-        return refusals.values.filter { now < $0.until && apps[$0.app] != nil }
+        return refusals.values.filter { now < $0.until && directory[$0.app] != nil }
     }
 
     private var nodeAlarms: [Alarm] {

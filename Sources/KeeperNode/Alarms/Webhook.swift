@@ -15,7 +15,7 @@ struct Webhook {
     private let proxy: Secret?
 
     /// Nil if the configuration has no section `alarms`.
-    init?(_ configuration: Configuration, apps: ConfiguredApps) {
+    init?(_ configuration: Configuration, directory: CurrentDirectory) {
         guard let settings = configuration.alarms else { return nil }
         self.settings = settings
         // The proxy is meant for WeChat's hosts, and only WeCom's robots are on one of those.
@@ -24,7 +24,7 @@ struct Webhook {
             language: settings.language,
             cluster: configuration.cluster?.name,
             node: configuration.node.id,
-            apps: apps
+            directory: directory
         )
     }
 

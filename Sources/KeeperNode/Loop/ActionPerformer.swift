@@ -1,3 +1,4 @@
+import KeeperConfiguration
 import KeeperCore
 import KeeperStore
 import WeChatAPI
@@ -7,7 +8,7 @@ struct ActionPerformer: Sendable {
     let store: any Store
     let weChat: WeChatAPI
     let peers: PeerClient
-    let apps: ConfiguredApps
+    let directory: CurrentDirectory
     let secret: ClusterSecret
     let inventories: InventoryMonitor
     let shellAlarms: ShellAlarms
@@ -69,7 +70,7 @@ struct ActionPerformer: Sendable {
     /// the new account then would store its token under the old one, and nodes that have not reloaded would serve it.
     /// A probe would show the old account's token to the new account's server.
     private func app(_ id: AppID, ifStillOf plannedAccount: Fingerprint?) -> App? {
-        guard let app = apps[id] else { return nil }
+        guard let app = directory[id] else { return nil }
         let account = app.account { secret.fingerprint(of: $0) }
         return account == plannedAccount ? app : nil
     }

@@ -1,3 +1,4 @@
+import KeeperConfiguration
 import KeeperCore
 
 /// The queue in front of the `NodeLoop`, and the only way to reach it.
@@ -18,7 +19,8 @@ struct LoopInbox: Sendable {
     enum Input: Sendable {
         case timerFired
         /// The observer gets an update after this event and after every later one, until its stream is finished.
-        case event(Event, observer: Observer? = nil)
+        /// A directory takes effect together with the event that tells the core of its apps.
+        case event(Event, observer: Observer? = nil, directory: Directory? = nil)
         case refresh(RefreshRequest, isForwarded: Bool, caller: Caller)
         /// An entry for the history. It goes through the loop, because only the core can estimate the store's time.
         case operatorRequest(HistoryEntry)
@@ -43,11 +45,15 @@ struct LoopInbox: Sendable {
     /// Queues an event, and waits until the loop has handled it and `isDone` holds.
     /// - Returns: The node's state at that point; nil if the task is cancelled or the loop ends first.
     @discardableResult
-    func send(_ event: Event, until isDone: @Sendable (Progress) -> Bool = { _ in true }) async -> NodeState? {
+    func send(
+        _ event: Event,
+        with directory: Directory? = nil,
+        until isDone: @Sendable (Progress) -> Bool = { _ in true }
+    ) async -> NodeState? {
         let (updates, observer) = AsyncStream<Progress>.makeStream(bufferingPolicy: .bufferingNewest(1))
         defer { observer.finish() }
 
-        guard post(.event(event, observer: observer)) else { return nil }
+        guard post(.event(event, observer: observer, directory: directory)) else { return nil }
         return await updates.first(where: isDone)?.state
     }
 

@@ -1,3 +1,4 @@
+import KeeperConfiguration
 import KeeperCore
 import NIOCore
 import Synchronization
@@ -14,6 +15,7 @@ struct NodeLoop: Sendable {
 
     private let inbox: LoopInbox
     private let table: ReadTable
+    private let directory: CurrentDirectory
     private let performer: ActionPerformer
     private let reporter: Reporter
     private let mirrors: MirrorWriter
@@ -31,6 +33,7 @@ struct NodeLoop: Sendable {
         node: Node,
         inbox: LoopInbox,
         table: ReadTable,
+        directory: CurrentDirectory,
         performer: ActionPerformer,
         reporter: Reporter,
         mirrors: MirrorWriter,
@@ -40,6 +43,7 @@ struct NodeLoop: Sendable {
         self.node = node
         self.inbox = inbox
         self.table = table
+        self.directory = directory
         self.performer = performer
         self.reporter = reporter
         self.mirrors = mirrors
@@ -71,11 +75,11 @@ struct NodeLoop: Sendable {
         case .timerFired:
             cancelTimer()
             handle(.woke, in: &group)
-        case .event(let event, let observer):
+        case .event(let event, let observer, let nextDirectory):
             if let observer {
                 observers.append(observer)
             }
-            handle(event, in: &group)
+            handle(event, with: nextDirectory, in: &group)
         case .refresh(let request, let isForwarded, let caller):
             lastWaiterID += 1
             callers[lastWaiterID] = caller
@@ -86,12 +90,21 @@ struct NodeLoop: Sendable {
         }
     }
 
-    private mutating func handle(_ event: Event, in group: inout DiscardingTaskGroup) {
+    private mutating func handle(
+        _ event: Event,
+        with nextDirectory: Directory? = nil,
+        in group: inout DiscardingTaskGroup
+    ) {
         let now = clock.now
         let actions = node.handle(event, at: now)
 
         // Publishing comes first, because a caller who gets an answer reads the table next.
         let changedApps = table.publish(actions, node: node.state)
+        // If an app now names another account, the table has dropped its token, and no call has fetched the next yet.
+        // So no caller gets the token of one account by the rights for the other.
+        if let nextDirectory {
+            directory.replace(with: nextDirectory)
+        }
         mirrors.update(changedApps)
 
         for action in actions {

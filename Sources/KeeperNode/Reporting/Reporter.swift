@@ -1,4 +1,5 @@
 import Basics
+import KeeperConfiguration
 import KeeperCore
 import KeeperMessages
 import Logging
@@ -12,16 +13,16 @@ final class Reporter: Sendable {
 
     private let node: NodeName
     private let isSingleNode: Bool
-    private let apps: ConfiguredApps
+    private let directory: CurrentDirectory
     private let history: HistoryWriter
     private let logger: Logger
     /// The errcode of each credential whose last fetch failed; zero if WeChat gave none.
     private let lastErrcodes = Mutex<[CredentialID: Int]>([:])
 
-    init(node: NodeName, isSingleNode: Bool, apps: ConfiguredApps, history: HistoryWriter, logger: Logger) {
+    init(node: NodeName, isSingleNode: Bool, directory: CurrentDirectory, history: HistoryWriter, logger: Logger) {
         self.node = node
         self.isSingleNode = isSingleNode
-        self.apps = apps
+        self.directory = directory
         self.history = history
         self.logger = logger
     }
@@ -40,9 +41,9 @@ final class Reporter: Sendable {
         case .storeReplaced:
             logger.log(.redisReplaced)
         case .foundDead(let id):
-            logger.log(.foundDead, metadata: apps.logMetadata(for: id))
+            logger.log(.foundDead, metadata: directory.logMetadata(for: id))
         case .restored(let id):
-            logger.log(.restored(id), metadata: apps.logMetadata(for: id))
+            logger.log(.restored(id), metadata: directory.logMetadata(for: id))
 
         case .tookLease(let epoch, let previousLeader, let previousEnd):
             auditAndRecord(HistoryEntry(.tookLease(from: previousLeader, previousEnd), epoch: epoch), at: storeTime)
@@ -104,7 +105,7 @@ final class Reporter: Sendable {
     }
 
     private func audit(_ entry: HistoryEntry) {
-        var metadata = apps.logMetadata(for: entry.app)
+        var metadata = directory.logMetadata(for: entry.app)
         metadata["audit"] = .stringConvertible(true)
         metadata["what"] = "\(entry.kind.rawValue)"
         metadata["reason"] = entry.event.reason.map { "\($0.text(in: .english))" }

@@ -40,16 +40,16 @@ struct Gatekeeper: Sendable {
     /// - Parameter isCrossSite: whether another site's page may have sent the request, and so could do harm with it.
     func authenticate(_ header: String?, from requester: Requester, isCrossSite: Bool) throws(Failure) -> Client {
         guard let header else { throw .keyMissing }
-        guard let authorization = Authorization(header), let client = requester.directory.client(for: authorization)
+        guard let authorization = Authorization(header), let holder = requester.directory.holder(of: authorization)
         else {
             throw Failure(.unauthorized, .keyUnknown)
         }
-        try requester.accept(as: client)
+        try requester.accept(as: holder)
         // A browser adds the status page's password to requests from any site.
         if authorization.isBasic, isCrossSite {
             throw Failure(.forbidden, .crossSite)
         }
-        return client
+        return holder.client
     }
 
     private static func couldDoHarm(_ initiator: Initiator, with right: Client.Right) -> Bool {

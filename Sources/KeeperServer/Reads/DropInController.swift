@@ -15,9 +15,9 @@ struct DropInController: Sendable {
     /// Who has asked for the token of which app.
     private struct Login {
         let app: App
-        let client: Client
-        /// Nil if the caller has shown the AppSecret.
-        let keyHolder: Directory.KeyHolder?
+        let keyHolder: Directory.KeyHolder
+
+        var client: Client { keyHolder.client }
     }
 
     /// WeChat says 7200 however old a ticket is, and SDKs rely on that: silenceper subtracts 1500 and fails on what is
@@ -101,16 +101,16 @@ struct DropInController: Sendable {
     ) throws(Failure) -> Login {
         guard let keyHolder = requester.directory.holder(ofKey: secret) else {
             for app in apps {
-                guard let client = Client(appSecret: secret, of: app) else { continue }
-                try requester.accept(as: client)
-                return Login(app: app, client: client, keyHolder: nil)
+                guard let holder = Directory.KeyHolder(appSecret: secret, of: app) else { continue }
+                try requester.accept(as: holder)
+                return Login(app: app, keyHolder: holder)
             }
             throw Failure(.unauthorized, .secretUnknown, errcode: errcode)
         }
 
         let client = keyHolder.client
         do {
-            try requester.accept(as: client)
+            try requester.accept(as: keyHolder)
             if !client.can(.call) {
                 try client.require(.read)
             }
@@ -120,11 +120,7 @@ struct DropInController: Sendable {
         try limiter.admit(client, .reads)
 
         do {
-            return Login(
-                app: try requester.directory.app(among: apps, for: client),
-                client: client,
-                keyHolder: keyHolder
-            )
+            return Login(app: try requester.directory.app(among: apps, for: client), keyHolder: keyHolder)
         } catch {
             switch error {
             case .notKept: throw .weChat(40_013, .appNotKept)
@@ -137,8 +133,8 @@ struct DropInController: Sendable {
     private func grant(_ login: Login, after start: consuming JSONWriter = JSONWriter()) throws(Failure) -> JSONResponse
     {
         var json = start
-        if login.client.can(.call), let keyHolder = login.keyHolder {
-            json.add("access_token", passes.issue(for: login.app, to: keyHolder))
+        if login.client.can(.call) {
+            json.add("access_token", passes.issue(for: login.app, to: login.keyHolder))
             json.add("expires_in", PassIssuer.announcedSeconds)
             return JSONResponse(json)
         }

@@ -1,5 +1,6 @@
 import Basics
 import HTTPTypes
+import KeeperConfiguration
 import KeeperHTTP
 import KeeperMessages
 import NIOHTTP1

@@ -1,4 +1,5 @@
 import HummingbirdCore
+import KeeperConfiguration
 import KeeperCore
 import KeeperHTTP
 import WeChatAPI

@@ -1,5 +1,6 @@
 import HTTPTypes
 import Hummingbird
+import KeeperConfiguration
 import KeeperHTTP
 import KeeperMessages
 import Logging

@@ -1,3 +1,4 @@
+import KeeperConfiguration
 import KeeperCore
 import KeeperHTTP
 

@@ -1,4 +1,5 @@
 import Basics
+import KeeperConfiguration
 import KeeperHTTP
 import KeeperMessages
 

@@ -29,14 +29,14 @@ package struct Callers: Sendable {
     /// The client whose key or pass stands in place of a token.
     package func caller(showing credential: String, from requester: Requester) throws(Failure) -> Caller {
         let directory = requester.directory
-        if let client = directory.holder(ofKey: credential)?.client {
-            try requester.accept(as: client)
-            return Caller(client: client)
+        if let holder = directory.holder(ofKey: credential) {
+            try requester.accept(as: holder)
+            return Caller(client: holder.client)
         }
         if credential.utf8.starts(with: Pass.prefix.utf8) {
-            let (pass, client) = try passes.verify(credential, in: directory)
-            try requester.accept(as: client)
-            return Caller(client: client, passApp: try directory.app(id: pass.app, calledBy: client))
+            let (pass, holder) = try passes.verify(credential, in: directory)
+            try requester.accept(as: holder)
+            return Caller(client: holder.client, passApp: try directory.app(id: pass.app, calledBy: holder.client))
         }
 
         // A program that had a real token in its cache recovers on 40001. One that fetches its tokens from WeChat
@@ -72,10 +72,11 @@ package struct Callers: Sendable {
         from requester: Requester
     ) throws(Failure) -> Client? {
         guard let authorization = request.headers[.authorization].flatMap(Authorization.init) else { return nil }
-        guard let client = requester.directory.client(for: authorization) else { return nil }
+        guard let holder = requester.directory.holder(of: authorization) else { return nil }
+        let client = holder.client
         guard isMeantForWeChat(path, by: client) else { return nil }
 
-        try requester.accept(as: client)
+        try requester.accept(as: holder)
         if authorization.isBasic, mayBeBrowser(request, of: client) {
             throw client.refusal(.basicAuthenticationRefused(client: client.id))
         }

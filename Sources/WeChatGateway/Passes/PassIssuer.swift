@@ -1,9 +1,9 @@
 import Basics
 import FoundationEssentials
 import HTTPTypes
-import KeeperConfiguration
+package import KeeperConfiguration
 package import KeeperCore
-package import KeeperHTTP
+import KeeperHTTP
 import KeeperMessages
 
 /// Signs and verifies passes; every node can verify those of every other, and nothing is stored.
@@ -35,9 +35,9 @@ package struct PassIssuer: Sendable {
         return Self.sign(pass, clientKey: holder.key, app: app, with: signingKey)
     }
 
-    /// The claims of a pass that holds under the current configuration, and its client.
+    /// The claims of a pass that holds under the current configuration, and the key that fetched it.
     /// - Throws: 42001 also if it cannot be verified, because some programs fetch another on no other code.
-    func verify(_ text: String, in directory: Directory) throws(Failure) -> (pass: Pass, client: Client) {
+    func verify(_ text: String, in directory: Directory) throws(Failure) -> (pass: Pass, holder: Directory.KeyHolder) {
         guard let pass = Pass(unverified: text), let client = directory.client(id: pass.client), client.can(.call)
         else {
             throw Failure(.unauthorized, .badPass, errcode: 42_001)
@@ -49,7 +49,7 @@ package struct PassIssuer: Sendable {
         guard Self.now < pass.expiry, !key.hasExpired else {
             throw Failure(.unauthorized, .expiredPass, client: client.id, errcode: 42_001)
         }
-        return (pass, client)
+        return (pass, Directory.KeyHolder(client: client, key: key))
     }
 
     /// The pass as text; `app` is nil if the configuration no longer has it.

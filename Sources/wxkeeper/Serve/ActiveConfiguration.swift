@@ -37,14 +37,10 @@ final class ActiveConfiguration: Sendable {
     ///
     /// - Returns: An alarm for each role whose previous certificates had to stay in use.
     func apply(_ next: Configuration) async -> [Alarm] {
-        // The node comes first. If an app now names another account, callers must not get the previous one's token.
-        await node.configure(next.apps)
-
         var alarms: [Alarm] = []
         let applied = state.withLock { state in
             state.configuration.apps = next.apps
             state.configuration.clients = next.clients
-            server.reload(state.configuration)
 
             for (role, certificates) in next.certificatesByRole where state.certificates[role] != nil {
                 do throws(CertificateFailure) {
@@ -55,7 +51,7 @@ final class ActiveConfiguration: Sendable {
             }
             return state.configuration
         }
-        node.noteReload(applied)
+        await node.reload(applied)
         return alarms
     }
 

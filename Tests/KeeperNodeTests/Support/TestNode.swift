@@ -1,3 +1,4 @@
+import KeeperConfiguration
 import KeeperCore
 import KeeperNode
 import TestSupport
@@ -54,6 +55,12 @@ struct TestNode {
 
     func report(_ token: Fingerprint = Fingerprint("unknown"), of app: AppID = shop) async -> RefreshAnswer {
         await service.refresh(RefreshRequest(app: app, reason: .report(token)), isForwarded: false)
+    }
+
+    func reload(apps: [App]) async {
+        var configuration = service.directory.value.configuration
+        configuration.apps = apps
+        await service.reload(configuration)
     }
 
     /// The number of lines in the log that contain the text.

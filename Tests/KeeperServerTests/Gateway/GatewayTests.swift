@@ -124,12 +124,12 @@ import WeChatSimulator
             var configuration = node.server.directory.value.configuration
             let bot = try #require(configuration.clients.firstIndex { $0.id == "bot" })
             configuration.clients[bot].keys += Client(defaultKey: Secret("new-key")).keys
-            node.server.reload(configuration)
+            node.provider.reload(configuration)
             let passOfOldKey = try await node.pass(of: "bot")
             let passOfNewKey = try await node.pass(of: "new")
 
             configuration.clients[bot].keys.removeFirst()
-            node.server.reload(configuration)
+            node.provider.reload(configuration)
             #expect(try await node.get("/cgi-bin/echo?access_token=\(passOfOldKey)").errcode == 42001)
             #expect(try await node.get("/cgi-bin/echo?access_token=\(passOfNewKey)")["method"] == "GET")
         }

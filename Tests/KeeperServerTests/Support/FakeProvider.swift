@@ -24,11 +24,14 @@ final class FakeProvider: Provider {
     }
 
     let secret = ClusterSecret(Secret("a cluster secret for tests"), cluster: "test")
+    let directory: CurrentDirectory
     let measurements = Measurements()
     let inventory = Inventory(items: [:], digest: Fingerprint("none"))
     private let current: Mutex<State>
 
-    init(_ apps: [App]) {
+    init(_ configuration: Configuration) {
+        directory = CurrentDirectory(Directory(configuration))
+
         let me = Member(name: NodeName("a"), incarnation: 1, address: "http://10.0.0.11:2130")
         var node = NodeState(me: me)
         node.holder = me
@@ -38,7 +41,7 @@ final class FakeProvider: Provider {
         node.confirmedAt = .seconds(100)
         node.lastEventAt = .seconds(100)
 
-        let specs = apps.flatMap { [secret] app in app.credentials { secret.fingerprint(of: $0) } }
+        let specs = configuration.apps.flatMap { [secret] app in app.credentials { secret.fingerprint(of: $0) } }
         let snapshot = Snapshot(node: node, credentials: specs.map { CredentialState(spec: $0) })
         current = Mutex(State(snapshot: snapshot))
         for spec in specs {
@@ -50,6 +53,11 @@ final class FakeProvider: Provider {
 
     var refreshRequests: [RefreshRequest] { with { $0.refreshRequests } }
     var addressRefusals: [AppID: FetchFailure] { with { $0.addressRefusals } }
+
+    /// Replaces the clients and the apps, but not their tokens.
+    func reload(_ configuration: Configuration) {
+        directory.replace(with: Directory(configuration))
+    }
 
     /// Reads or changes the state.
     @discardableResult

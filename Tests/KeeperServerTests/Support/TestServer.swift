@@ -31,7 +31,7 @@ struct TestServer: Sendable {
     ) async throws {
         var configuration = try Configuration(yaml: yaml)
         configuration.node.listen.port = 0
-        let provider = FakeProvider(configuration.apps)
+        let provider = FakeProvider(configuration)
         let log = LogBook()
         let server = try KeeperServer(configuration, provider: provider, limits: limits, logger: log.logger)
 

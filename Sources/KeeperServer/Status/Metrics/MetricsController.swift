@@ -3,6 +3,7 @@ import Certificates
 import FoundationEssentials
 import HTTPTypes
 import HummingbirdCore
+import KeeperConfiguration
 import KeeperCore
 import KeeperHTTP
 import KeeperNode

@@ -1,9 +1,8 @@
 package import Basics
 import FoundationEssentials
-package import KeeperConfiguration
 package import KeeperCore
 
-/// The clients and apps of one configuration, indexed for requests; a reload replaces it as a whole.
+/// The clients and apps of one configuration, indexed for requests; any change replaces it as a whole.
 ///
 /// Callers without a key get this far, so every lookup bounds its input. Names that are not ASCII are turned away
 /// before they are hashed, which takes Swift seconds for a few thousand combining marks.
@@ -12,6 +11,11 @@ package final class Directory: Sendable {
     package struct KeyHolder: Sendable {
         package let client: Client
         package let key: Client.Key
+
+        package init(client: Client, key: Client.Key) {
+            self.client = client
+            self.key = key
+        }
     }
 
     /// Why a client does not get the app that it means.
@@ -115,13 +119,6 @@ package final class Directory: Sendable {
     package func holder(ofKey key: String) -> KeyHolder? {
         guard let holder = holderEvenIfExpired(ofKey: key.trimmed) else { return nil }
         return holder.key.hasExpired ? nil : holder
-    }
-
-    /// The client behind an `Authorization` header.
-    package func client(for authorization: Authorization) -> Client? {
-        guard let client = holder(ofKey: authorization.key)?.client else { return nil }
-        if let id = authorization.basicUser, !id.hasSameBytes(as: client.id) { return nil }
-        return client
     }
 
     /// Whether this is a client's key, even one that has expired.

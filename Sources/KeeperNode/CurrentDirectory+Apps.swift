@@ -1,0 +1,23 @@
+import KeeperConfiguration
+import KeeperCore
+import Logging
+
+extension CurrentDirectory {
+    /// Nil if the app has been removed.
+    subscript(id: AppID) -> App? { value.app(id: id.rawValue) }
+
+    /// The apps whose tokens are copied to Redis for other programs.
+    var mirroredApps: [AppID] {
+        value.configuration.apps.compactMap { $0.mirrors.isEmpty ? nil : $0.id }
+    }
+
+    /// The fields that name a credential's app in the log; none for nil.
+    func logMetadata(for id: CredentialID?) -> Logger.Metadata {
+        guard let id else { return [:] }
+        var metadata: Logger.Metadata = ["app.id": "\(id)"]
+        if let app = self[id.app], app.name != app.id.rawValue {
+            metadata["app.name"] = "\(app.name)"
+        }
+        return metadata
+    }
+}
