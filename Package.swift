@@ -20,6 +20,7 @@ if Context.environment["WXKEEPER_STRICT"] != nil {
 
 extension Target.Dependency {
     static let argumentParser: Self = .product(name: "ArgumentParser", package: "swift-argument-parser")
+    static let grdb: Self = .product(name: "GRDB", package: "GRDB.swift")
     static let httpTypes: Self = .product(name: "HTTPTypes", package: "swift-http-types")
     static let hummingbird: Self = .product(name: "Hummingbird", package: "hummingbird")
     static let hummingbirdCore: Self = .product(name: "HummingbirdCore", package: "hummingbird")
@@ -52,6 +53,7 @@ let package = Package(
         .package(url: "https://github.com/apple/swift-nio-extras", from: "1.35.2"),
         .package(url: "https://github.com/apple/swift-nio-ssl", from: "2.37.6"),
         .package(url: "https://github.com/apple/swift-system", from: "1.8.1"),
+        .package(url: "https://github.com/groue/GRDB.swift", from: "7.10.0"),
         .package(url: "https://github.com/hummingbird-project/hummingbird", from: "2.28.1", traits: []),
         .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.13.0"),
         .package(url: "https://github.com/swiftlang/swift-subprocess", from: "1.0.2", traits: []),
@@ -104,7 +106,8 @@ let package = Package(
         .target(
             name: "KeeperStore",
             dependencies: [
-                "Basics", "Certificates", "KeeperCore", "KeeperMessages", "RedisClient", "Threads", .logging, .nioCore,
+                "Basics", "Certificates", "KeeperCore", "KeeperMessages", "RedisClient", "Threads", .grdb, .logging,
+                .nioCore,
             ],
             resources: [.embedInCode("Redis/scripts.lua")],
             swiftSettings: settings

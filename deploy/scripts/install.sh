@@ -22,7 +22,8 @@ if ! command -v swift >/dev/null; then
 fi
 
 missing=()
-for package in libhiredis-dev libcurl4-openssl-dev libssl-dev libyaml-dev redis-server haproxy curl openssl "$@"; do
+libraries=(libhiredis-dev libcurl4-openssl-dev libsqlite3-dev libssl-dev libyaml-dev)
+for package in "${libraries[@]}" redis-server haproxy curl openssl "$@"; do
     if ! is_installed "$package"; then
         missing+=("$package")
     fi
