@@ -55,7 +55,6 @@ struct DemoCommand: AsyncParsableCommand {
         ]
         plan.balancers = [.haproxy]
         plan.isPatient = false
-        plan.admitsOperators = true
         plan.lifetime = tokenLifetime
         plan.overlap = min(tokenLifetime / 4, plan.overlap)
         plan.firstPort = port == 0 ? nil : UInt16(port)

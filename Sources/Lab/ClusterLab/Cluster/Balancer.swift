@@ -30,9 +30,8 @@ package enum Balancer: String, CaseIterable, Sendable {
         let shippedFile = self == .haproxy ? PackageResources.haproxy_cfg : PackageResources.nginx_conf
         var text = String(decoding: shippedFile, as: UTF8.self)
 
-        if cluster.plan.admitsOperators {
-            text.replace("internal|operate", with: "internal")
-        }
+        // The rest of the loopback plays the internet, so that a test can be a stranger.
+        text.replace("127.0.0.0/8", with: "127.0.0.0/16")
         if let certificate = cluster.certificate {
             addTLS(to: &text, with: certificate)
         }

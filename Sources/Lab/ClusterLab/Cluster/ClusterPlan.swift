@@ -32,8 +32,6 @@ package struct ClusterPlan: Sendable {
     ///
     /// A frozen node then holds reads up.
     package var isPatient = true
-    /// Whether the balancers let `/operate` through.
-    package var admitsOperators = false
 
     // MARK: Redis
 

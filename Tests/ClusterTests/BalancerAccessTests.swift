@@ -1,0 +1,116 @@
+import TestSupport
+import Testing
+
+/// What the configurations in `deploy/haproxy` and `deploy/nginx` do with operators' requests.
+///
+/// The nodes are played by a script, which shows exactly what has arrived.
+@Suite(.serialized) struct BalancerAccessTests {
+    /// Alive but never ready; answers with what it got, and hangs up on a path that ends in `drop`.
+    private static let nodeScript = """
+        import http.server, sys, threading
+
+        class Node(http.server.BaseHTTPRequestHandler):
+            protocol_version = "HTTP/1.1"
+
+            def answer(self):
+                body = self.rfile.read(int(self.headers["Content-Length"] or 0)).decode()
+                if self.path.endswith("drop"):
+                    print("dropped", self.command, self.path, flush=True)
+                    self.close_connection = True
+                    return
+                text = f"got {self.command} {self.headers['Host']} {self.headers['X-Forwarded-Proto']} {body}"
+                self.send_response(503 if self.path == "/readyz" else 200)
+                self.send_header("Content-Length", len(text))
+                self.end_headers()
+                self.wfile.write(text.encode())
+
+            do_GET = do_POST = do_PUT = do_DELETE = answer
+
+            def log_message(self, *arguments):
+                pass
+
+        for port in sys.argv[1:]:
+            threading.Thread(target=http.server.ThreadingHTTPServer(("127.0.0.1", int(port)), Node).serve_forever).start()
+        """
+
+    /// The lab's balancers take this part of the loopback for the internet.
+    private let stranger = ["--interface", "127.1.0.1"]
+
+    @Test func privateAddressReachesALivingNodeWithItsMethodBodyAndHost() async throws {
+        try await withScriptedNodes { front, _ throws in
+            let host = "127.0.0.1:\(front.port)"
+            for path in ["/admin/clients/shop", "/operate/refresh"] {
+                for method in ["GET", "POST", "PUT", "DELETE"] {
+                    let answer = try await curl(["--request", method, "--data", "{}", front.url + path])
+                    #expect(answer == "got \(method) \(host) http {} 200")
+                }
+            }
+
+            let behindTLS = try await curl(["--header", "X-Forwarded-Proto: https", front.url + "/login"])
+            #expect(behindTLS.contains(" https "))
+        }
+    }
+
+    @Test func strangerMayLogInAndLookButNotOperateInAnySpelling() async throws {
+        let spellings = [
+            "/operate/step-down", "/admin/clients", "//admin/clients", "/%61dmin/clients", "/admin%2Fclients",
+            "/ADMIN/clients", "/admin/clients/%zz", "/admin/clients/..%2F..%2Fstatus", "/admin/../status",
+            "http://elsewhere/admin/clients",
+        ]
+        try await withScriptedNodes { front, _ throws in
+            for path in ["/login", "/logout", "/calls", "/usage", "/status"] {
+                #expect(try await curl(stranger + [front.url + path]).hasSuffix("200"), "\(path)")
+            }
+            for target in spellings {
+                let request = ["--request-target", target, "--header", "Host: elsewhere", front.url]
+                #expect(try await curl(stranger + request).contains(/\s(400|403)$/), "\(target)")
+            }
+        }
+    }
+
+    @Test func proxyOnAPrivateAddressCannotPassOperationsOn() async throws {
+        try await withScriptedNodes { front, _ throws in
+            for header in ["X-Forwarded-For: 10.0.0.9", "X-Real-IP: 203.0.113.9", "Forwarded: for=203.0.113.9"] {
+                let answer = try await curl(["--header", header, front.url + "/admin/clients"])
+                #expect(answer.contains("only from private addresses"), "\(header)")
+            }
+        }
+    }
+
+    /// The first request leaves kept connections, on which both curl and the balancers like to try again.
+    @Test func changeIsNotRepeatedWhenItsNodeHangsUp() async throws {
+        try await withScriptedNodes { front, nodes in
+            for method in ["POST", "PUT", "DELETE"] {
+                for folder in ["admin", "operate"] {
+                    let path = "/\(folder)/\(front.port)/drop"
+                    let answers = try await curl(["--request", method, front.url + "/admin/warm-up", front.url + path])
+
+                    #expect(answers.hasSuffix("502"))
+                    try await nodes.waitFor("dropped \(method) \(path)")
+                    #expect(nodes.output.ranges(of: "dropped \(method) \(path)").count == 1)
+                }
+            }
+        }
+    }
+
+    /// Runs `body` for each balancer, once that has found the nodes.
+    private func withScriptedNodes(_ body: (LabClient, Child) async throws -> Void) async throws {
+        try await withCluster {
+            $0.balancers = Balancer.allCases
+            $0.startsNodes = false
+        } do: { cluster in
+            let ports = cluster.nodes.map { "\($0.http.port)" }
+            let nodes = try await cluster.sandbox.start("python3", ["-c", Self.nodeScript] + ports)
+
+            for front in cluster.fronts {
+                try await eventually("the balancer finds a node") { await front.isOK("/livez") }
+                try await body(front, nodes)
+            }
+        }
+    }
+
+    /// Each body, followed by a space and its status.
+    private func curl(_ arguments: [String]) async throws -> String {
+        try await Finished(running: "curl", ["--silent", "--write-out", " %{http_code}"] + arguments).output
+    }
+}
