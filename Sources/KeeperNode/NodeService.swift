@@ -1,6 +1,7 @@
 package import Basics
 package import KeeperConfiguration
 package import KeeperCore
+package import KeeperMessages
 package import KeeperStore
 package import Logging
 import Synchronization
@@ -12,7 +13,7 @@ import WeChatAPI
 /// Questions are answered from the `ReadTable` on the caller's thread. Only requests that change something reach the
 /// loop, through its `LoopInbox`.
 package final class NodeService: Sendable {
-    private static let stepDownTimeout = Duration.seconds(8)
+    static let stepDownTimeout = Duration.seconds(8)
     /// The time to store the results of the last calls and say goodbye, beyond the time for the calls themselves.
     private static let leaveMargin = Duration.seconds(2)
     private static let historyFlushTimeout = Duration.seconds(1)
@@ -28,6 +29,9 @@ package final class NodeService: Sendable {
     private let clock = NodeClock()
     private let inbox = LoopInbox()
     private let shellAlarms: ShellAlarms
+    private let facts: ProcessFacts
+    private let peers: PeerClient
+    private let alarmSender: AlarmSender?
     private let table: ReadTable
     private let reporter: Reporter
     private let historyWriter: HistoryWriter
@@ -41,12 +45,13 @@ package final class NodeService: Sendable {
     private let unstartedLoop: Mutex<NodeLoop?>
 
     /// Prepares a node; nothing happens until `run`.
-    package init(_ configuration: Configuration, store: any Store, secret: Secret, logger: Logger) {
+    package init(_ configuration: Configuration, store: any Store, secret: Secret, version: String, logger: Logger) {
         let secret = ClusterSecret(secret, cluster: configuration.clusterName)
         self.secret = secret
         self.store = store
         name = configuration.node.id
         schedule = configuration.schedule
+        facts = ProcessFacts(version: version)
 
         let node = Self.makeNode(configuration, secret: secret)
         let isSingleNode = configuration.cluster == nil
@@ -57,8 +62,10 @@ package final class NodeService: Sendable {
         shellAlarms = ShellAlarms(directory: directory, clock: clock)
         table = ReadTable(snapshot, shellAlarms: shellAlarms, overlap: schedule.overlap, clock: clock)
 
-        let peers = PeerClient(secret: secret, caFile: configuration.node.peersCA)
-        let webhook = Webhook(configuration, directory: directory)
+        peers = PeerClient(secret: secret, caFile: configuration.node.peersCA)
+        alarmSender = Webhook(configuration, directory: directory).map { [name, shellAlarms] webhook in
+            AlarmSender(webhook: webhook, node: name, shellAlarms: shellAlarms, logger: logger)
+        }
         historyWriter = HistoryWriter(store: store, logger: logger)
         historyReader = HistoryReader(store: store)
         reporter = Reporter(
@@ -70,7 +77,7 @@ package final class NodeService: Sendable {
         )
         mirrors = MirrorWriter(table: table, directory: directory, store: store, clock: clock, logger: logger)
         inventories = InventoryMonitor(configuration, secret: secret, peers: peers, table: table)
-        alarms = AlarmMonitor(table: table, directory: directory, clock: clock, webhook: webhook, logger: logger)
+        alarms = AlarmMonitor(table: table, directory: directory, clock: clock, sender: alarmSender, logger: logger)
 
         let performer = ActionPerformer(
             store: store,
@@ -80,6 +87,7 @@ package final class NodeService: Sendable {
             secret: secret,
             inventories: inventories,
             shellAlarms: shellAlarms,
+            facts: facts,
             schedule: schedule,
             clock: clock,
             forwardLogger: ThrottledLogger(logger)
@@ -146,6 +154,7 @@ package final class NodeService: Sendable {
         await inbox.send(.configured(configuration.apps), with: Directory(configuration))
         inventories.configure(configuration)
         shellAlarms.setReloadAlarm(nil)
+        facts.noteReload()
     }
 
     /// Raises an alarm that lasts until the next `reload`.
@@ -206,6 +215,13 @@ extension NodeService: Provider {
     package var inventoryDigest: Fingerprint { inventories.digest }
     package var measurements: Measurements { reporter.measurements.withLock { $0 } }
 
+    package var me: Member {
+        var me = table.node.me
+        me.inventoryDigest = inventories.digest
+        facts.fillIn(&me)
+        return me
+    }
+
     package func read(_ id: CredentialID) -> TokenReading {
         table.read(id)
     }
@@ -233,23 +249,28 @@ extension NodeService: Provider {
         try await historyReader.read(of: app, limit: limit)
     }
 
-    package func stepDown() async -> StepDownOutcome {
+    package func stepDown(for client: String) async -> StepDownOutcome {
         let start = clock.now
         if let refusal = table.node.refusalToStepDown(at: start) { return refusal }
 
+        let entry = HistoryEntry(.requestedStepDown(client: client), client: client)
+        inbox.post(.operatorRequest(entry))
         let stateAfterHandover = await withTimeout(Self.stepDownTimeout) {
             await self.inbox.send(.stepDown, until: { $0.state.completedStepDown(since: start) != nil })
         }
         return stateAfterHandover?.completedStepDown(since: start) ?? .timedOut
     }
 
-    package func noteForcedRefresh(of app: AppID, by client: String) {
-        let entry = HistoryEntry(.forcedRefresh(client: client), client: client, app: CredentialID(app))
-        inbox.post(.operatorRequest(entry))
+    package func askToStepDown(_ leader: Member, for client: String) async throws(Message) -> StepDownOutcome {
+        try await peers.askToStepDown(leader, for: client)
     }
 
-    package func noteStepDownRequest(by client: String) {
-        let entry = HistoryEntry(.requestedStepDown(client: client), client: client)
+    package func sendTestAlarm() async -> Webhook.Delivery? {
+        await alarmSender?.send(.test)
+    }
+
+    package func noteForcedRefresh(of app: AppID, by client: String) {
+        let entry = HistoryEntry(.forcedRefresh(client: client), client: client, app: CredentialID(app))
         inbox.post(.operatorRequest(entry))
     }
 }

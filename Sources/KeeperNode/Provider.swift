@@ -1,5 +1,6 @@
 package import KeeperConfiguration
 package import KeeperCore
+package import KeeperMessages
 
 /// What the server needs from the node.
 ///
@@ -40,6 +41,9 @@ package protocol Provider: Sendable {
     /// What the node knows about itself and the cluster, without the apps.
     var state: NodeState { get }
 
+    /// This node with its version, configuration and times as they are now; the store's entry may be older.
+    var me: Member { get }
+
     /// Everything that the node knows.
     ///
     /// Release it soon: while it is held, the next change copies all apps.
@@ -61,12 +65,17 @@ package protocol Provider: Sendable {
 
     // MARK: Operating
 
-    /// Gives up the lease, and waits up to eight seconds for another node to take it.
-    func stepDown() async -> StepDownOutcome
+    /// Gives up the lease, and waits up to eight seconds for another node to take it; the history names the client.
+    func stepDown(for client: String) async -> StepDownOutcome
+
+    /// Has another node run `stepDown(for:)`.
+    ///
+    /// - Throws: If no authentic answer came; the leader may have stepped down all the same.
+    func askToStepDown(_ leader: Member, for client: String) async throws(Message) -> StepDownOutcome
+
+    /// Posts a test message to the webhook; nil if there is none. A failure raises an alarm, and a success clears it.
+    func sendTestAlarm() async -> Webhook.Delivery?
 
     /// Adds to the history that a client is about to force a refresh.
     func noteForcedRefresh(of app: AppID, by client: String)
-
-    /// Adds to the history that a client is about to make this node step down.
-    func noteStepDownRequest(by client: String)
 }

@@ -66,6 +66,7 @@ struct Routes: Sendable {
             Route(.get, "/metrics", for: observer, parameters: ["apps"], use: metrics.metrics),
             Route(.post, "/operate/step-down", for: .client(.operate), use: operate.stepDown),
             Route(.post, "/operate/refresh", for: .client(.operate), use: operate.forceRefresh),
+            Route(.post, "/operate/alarm-test", for: .client(.operate), use: operate.testAlarm),
 
             Route(.post, PeerResponder.path, for: .peer, use: peers.answer),
         ]

@@ -310,8 +310,10 @@ paths:
   /operate/step-down:
     post:
       operationId: stepDown
-      summary: Make this node hand over the lead
-      description: "409: no other node could take over. 421: ask `leader` at `address`. 504: no node has taken over yet."
+      summary: Make the leader hand over; any node passes this on to it
+      description: |
+        409: no other node could take over, or another just has. 502: the leader did not answer, and may have stepped
+        down. 503: there is no leader. 504: no node has taken over yet.
       tags: [operation]
       responses:
         "200":
@@ -326,6 +328,24 @@ paths:
                   epoch: { type: integer, format: int64 }
                   gap_ms: { type: integer, description: How long nobody led. }
                   took_ms: { type: integer }
+        default: { $ref: "#/components/responses/Failure" }
+  /operate/alarm-test:
+    post:
+      operationId: testAlarm
+      summary: Post a test message to this node's webhook
+      description: "409: no webhook is set. 502: the message was not delivered, which raises `webhook-failing`."
+      tags: [operation]
+      responses:
+        "200":
+          description: The webhook took the message.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [node, answer]
+                properties:
+                  node: { type: string, description: The node that sent it. }
+                  answer: { type: string, examples: ["HTTP 200, errcode 0"] }
         default: { $ref: "#/components/responses/Failure" }
   /operate/refresh:
     post:
@@ -444,7 +464,7 @@ components:
         stale: { type: boolean }
     Status:
       allOf: [$ref: "#/components/schemas/Readiness"]
-      required: [level, summary, concerns, node, nodes, nodes_missing, apps, listing, counters, can_operate]
+      required: [level, summary, concerns, node, nodes, nodes_missing, apps, listing, counters, has_webhook, can_operate]
       properties:
         level: { $ref: "#/components/schemas/Level" }
         summary: { type: string }
@@ -457,6 +477,7 @@ components:
         nodes: { type: array, items: { $ref: "#/components/schemas/Peer" } }
         nodes_missing: { type: array, items: { $ref: "#/components/schemas/Peer" } }
         apps: { type: array, items: { $ref: "#/components/schemas/Credential" } }
+        has_webhook: { type: boolean }
         listing: { type: object, required: [total, found, page, pages, limit], additionalProperties: { type: integer } }
         counters:
           type: object
@@ -485,6 +506,10 @@ components:
         wechat: { type: string, enum: [fit, unfit] }
         apps_differ: { type: boolean }
         clients_differ: { type: boolean }
+        version: { type: string }
+        configuration: { type: string, description: A fingerprint of the apps and clients in its file. }
+        started_at: { type: string, format: date-time }
+        reloaded_at: { type: string, format: date-time, description: Absent if it has never reloaded. }
     Credential:
       type: object
       required: [appid, line, well, state, version, rotations_today]

@@ -22,6 +22,7 @@ struct Wxkeeper: AsyncParsableCommand {
             TicketCommand.self,
             RefreshCommand.self,
             StepDownCommand.self,
+            AlarmCommand.self,
             ReleaseCommand.self,
             VersionCommand.self,
         ]

@@ -19,7 +19,7 @@ import WeChatSimulator
                     #expect(try await front.get("/token?appid=\(stable)").status == 503)
                     #expect(try await front.get(path).status == 200)
                 }
-                #expect(try await front.forceRefresh(stable).status == 404)
+                #expect(try await front.post("/operate/alarm-test").text.contains("no webhook is set"))
             }
         }
     }

@@ -46,6 +46,67 @@ import WeChatSimulator
         }
     }
 
+    @Test func followerPassesOperatorsRequestsOnAndTheHistoryNamesTheClient() async throws {
+        try await withCluster { cluster in
+            let leader = try await cluster.leader()
+            let follower = try await cluster.follower()
+            let old = try await cluster.token(of: stable)
+
+            try await follower.http.forceRefresh(stable) { cluster.wechat.token(of: stable) != old }
+            try await eventually(leader.http, shows: #""what":"order""#, at: "/history")
+
+            let reply = try await follower.http.post("/operate/step-down")
+            #expect(reply.status == 200)
+            #expect(try await reply["leader"] == cluster.leader(after: leader).name)
+
+            try await eventually(follower.http, shows: "lab ordered a step-down", at: "/history")
+            #expect(try await follower.http.get("/history").text.ranges(of: "ordered a step-down").count == 1)
+        }
+    }
+
+    @Test func everyNodeShowsTheOthersVersionConfigurationAndReload() async throws {
+        struct Status: Decodable {
+            struct Node: Decodable {
+                let version: String
+                let configuration: String
+                let startedAt: String
+                let reloadedAt: String?
+            }
+            let nodes: [Node]
+        }
+
+        try await withCluster { cluster in
+            try cluster.nodes[1].reload(replacing: "can: [call, login]", with: "can: [call]")
+            try await eventually(cluster.nodes[0].http, shows: "reloaded_at")
+
+            let body = try await cluster.nodes[0].http.get("/status").body
+            let nodes = try JSON.decode(Status.self, from: body, snakeCase: true).nodes
+            #expect(nodes.map { $0.reloadedAt != nil } == [false, true, false])
+            #expect(nodes.map { $0.configuration == nodes[0].configuration } == [true, false, true])
+        }
+    }
+
+    @Test func failedTestAlarmShowsEverywhereUntilOneIsDelivered() async throws {
+        try await withCluster {
+            $0.startsNodes = false
+        } do: { cluster in
+            try cluster.collectAlarms()
+            try await cluster.recover()
+            let sender = try await cluster.follower()
+            let environment = ["WXKEEPER_URL": sender.http.url, "WXKEEPER_KEY": cluster.plan.key]
+            cluster.wechat.arm(SimulatedFault(.error(93000), app: "robot", times: 1))
+
+            let failed = try await Finished(running: "wxkeeper", ["alarm", "test"], environment: environment)
+            #expect(failed.ending == .exited(1))
+            #expect(failed.errors.contains("errcode 93000"))
+            try await cluster.waitUntilAllNodesShow(#""code":"webhook-failing""#)
+
+            try await Finished(running: "wxkeeper", ["alarm", "test"], environment: environment).checked()
+            #expect(cluster.alarms.contains("[TEST]"))
+            try await cluster.waitUntilAllNodesShow("everything is working")
+        }
+    }
+
     @Test func chineseHistoryDoesNotCallAStepDownARefresh() async throws {
         try await withCluster { cluster in
             let leader = try await cluster.leader()

@@ -136,7 +136,8 @@ extension Cluster {
         let token = try #require(wechat.token(of: "robot"))
 
         let url = "\(wechat.url)/cgi-bin/message/send?access_token=\(token)"
-        try reload(replacing: "clients:", with: "alarms: { format: wecom, webhook: { value: '\(url)' } }\nclients:")
+        let alarms = "alarms: { format: wecom, language: en, webhook: { value: '\(url)' } }"
+        try reload(replacing: "clients:", with: "\(alarms)\nclients:")
     }
 }
 

@@ -107,13 +107,9 @@ import WeChatSimulator
             try await machine.run("wxkeeper init b --join a --id b --listen 127.0.0.1:\(port)").checked()
             #expect(try await machine.run("ls b").output == "appsecret\ncluster-secret\nwxkeeper.yaml\n")
 
-            // Either node may lead by now, and the leader refuses until it has seen the other.
+            // The leader refuses until it has seen the other node.
             try await machine.serve("wxkeeper serve --config b/wxkeeper.yaml", on: port)
-            let stepDown = "wxkeeper step-down --key-file a/admin.key"
-            try await machine.waitUntil(
-                "\(stepDown) || \(stepDown) --url http://127.0.0.1:\(port)",
-                prints: "took over"
-            )
+            try await machine.waitUntil("wxkeeper step-down --key-file a/admin.key", prints: "took over")
         }
     }
 }

@@ -75,6 +75,39 @@ import WeChatSimulator
         }
     }
 
+    @Test func alarmTestWithAFileNeedsNoNode() async throws {
+        try await Machine.with { machine in
+            let command = "wxkeeper alarm test --config a.yaml"
+            try machine.configure()
+            #expect(try await machine.run(command).ending == .exited(78))
+
+            machine.wechat.rotateExternally(appid)
+            let token = try #require(machine.wechat.token(of: appid))
+            let url = "\(machine.wechat.url)/cgi-bin/message/send?access_token=\(token)"
+            try machine.configure("alarms: { format: wecom, webhook: { value: '\(url)' } }")
+            #expect(try await machine.run(command).checked().contains("HTTP 200, errcode 0"))
+            #expect(machine.wechat.messages.keys.joined().contains("【测试】"))
+
+            machine.wechat.revoke(appid)
+            #expect(try await machine.run(command).ending == .exited(1))
+        }
+    }
+
+    @Test func statusShowsAReloadEvenWhileRedisIsAway() async throws {
+        try await Machine.with { machine in
+            let redis = try await RedisServer(in: machine.sandbox)
+            try machine.configure(clusterSection(redis) + observerSection)
+            try await machine.serve()
+            let status = "TZ=UTC WXKEEPER_KEY=\(clientKey) wxkeeper status"
+            #expect(try await machine.run(status).output.contains(/\d\.\d+\.\d+ +[0-9a-f]{8} +\S+Z +-\n/))
+
+            await redis.stop()
+            try await machine.run("wxkeeper reload --config a.yaml").checked()
+
+            #expect(try await machine.run(status).output.contains(/\S+Z +\S+Z\n/))
+        }
+    }
+
     @Test func statusCallsNoNodeAFollowerWhileRedisIsAway() async throws {
         try await Machine.with { machine in
             let redis = try await RedisServer(in: machine.sandbox)

@@ -33,10 +33,20 @@ import Testing
         #"{"certificateExpiring": {"_0": "a", "_1": "node.tls", "timeLeft": \#(second)}}"#,
         #"{"certificateExpired": {"_0": "a", "_1": "cluster.redis-tls"}}"#,
         #"{"certificateUnusable": {"_0": "a", "_1": "node.tls", "_2": {"malformed": {"_0": "key"}}}}"#,
+        #"{"webhookFailing": {"_0": "a", "error": {"text": "timeout"}}}"#,
         #"{"addressRefused": {"_0": "wx1", "_1": \#(failure)}}"#,
     ])
     func aMemberKeepsItsFormat(alarm: String) throws {
         try expectRoundTrip(of: Member.self, member(alarms: alarm))
+    }
+
+    @Test func aMemberWithFactsAboutItsProcessKeepsItsFormat() throws {
+        let member = """
+            {"address": "http://a", "appsDigest": 4, "callWindow": \(Self.second), "hasProvisional": true,
+             "incarnation": 2, "name": "a", "reachesWeChat": false, "reloadedAt": {"nanoseconds": 8},
+             "shellAlarms": [], "startedAt": {"nanoseconds": 7}, "tickedAt": {"nanoseconds": 6}, "version": "0.1.0"}
+            """
+        try expectRoundTrip(of: Member.self, member)
     }
 
     @Test func aRecordKeepsItsFormat() throws {
@@ -48,6 +58,7 @@ import Testing
         #"{"refresh": {"_0": {"credentialID": "wx1#jsapi", "held": "ff", "reason": {"renewal": {}}}}}"#,
         #"{"refresh": {"_0": {"credentialID": "wx1", "reason": {"forced": {}}}}}"#,
         #"{"refresh": {"_0": {"credentialID": "wx1", "reason": {"lookup": {}}}}}"#,
+        #"{"stepDown": {"client": "ops"}}"#,
         #"{"inventory": {}}"#,
         #"{"inventoryDigest": {}}"#,
     ])
@@ -66,6 +77,10 @@ import Testing
         """,
         #"{"inventory": {"_0": {"digest": "dd", "items": [{"app": {"_0": "wx1"}}, {"secret": "ss"}]}}}"#,
         #"{"inventoryDigest": {"_0": "dd"}}"#,
+        #"{"stepDown": {"_0": {"handedOver": {"_1": 4, "gap": \#(second), "to": "b"}}}}"#,
+        #"{"stepDown": {"_0": {"notLeader": {}}}}"#,
+        #"{"stepDown": {"_0": {"noPeer": {}}}}"#,
+        #"{"stepDown": {"_0": {"timedOut": {}}}}"#,
         #"{"wrongTime": {"now": {"nanoseconds": 1}}}"#,
         #"{"wrongRecipient": {}}"#,
     ])

@@ -24,13 +24,13 @@ import WeChatSimulator
             node.store.update { $0.isDown = true }
             node.store.update { $0.failsNextAppend = true }
 
-            node.service.noteStepDownRequest(by: "first")
-            node.service.noteStepDownRequest(by: "second")
+            node.service.noteForcedRefresh(of: shop, by: "first")
+            node.service.noteForcedRefresh(of: shop, by: "second")
             try await eventually("the warning") { node.logCount("cannot write the history") > 0 }
             node.store.update { $0.isDown = false }
 
-            let history = try await node.waitForHistory { $0.terms.map(\.client).contains("second") }
-            #expect(history.terms.count { $0.client == "first" } == 1)
+            let history = try await node.waitForHistory { $0.rotations.map(\.client).contains("second") }
+            #expect(history.rotations.count { $0.client == "first" } == 1)
         }
     }
 

@@ -174,14 +174,14 @@ import WeChatSimulator
         try await TestCluster.run { cluster in
             let leader = try cluster.start("a")
             try await leader.waitForCredential()
-            #expect(await leader.service.stepDown() == .noPeer)
+            #expect(await leader.service.stepDown(for: "ops") == .noPeer)
 
             let follower = try cluster.start("b")
             try await follower.waitForCredential()
             try await eventually("a peer") { leader.status.members.count == 2 }
 
-            #expect(await follower.service.stepDown().otherLeader == NodeName("a"))
-            #expect(await leader.service.stepDown().successor == NodeName("b"))
+            #expect(await follower.service.stepDown(for: "ops").otherLeader == NodeName("a"))
+            #expect(await leader.service.stepDown(for: "ops").successor == NodeName("b"))
         }
     }
 
@@ -216,7 +216,7 @@ import WeChatSimulator
 
 extension StepDownOutcome {
     fileprivate var otherLeader: NodeName? {
-        guard case .notLeader(let leader, _) = self else { return nil }
+        guard case .notLeader(let leader) = self else { return nil }
         return leader?.name
     }
 

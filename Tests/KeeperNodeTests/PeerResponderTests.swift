@@ -45,6 +45,25 @@ import Testing
         }
     }
 
+    @Test func followerDoesNotPassAStepDownOnAgain() async throws {
+        try await TestCluster.run { cluster in
+            let leader = try cluster.start("a")
+            try await leader.waitForCredential()
+            let follower = try cluster.start("b")
+            try await follower.waitForCredential()
+            var sender = Sender(to: follower)
+            sender.request.question = .stepDown(client: "ops")
+
+            let reply = await sender.sendAndOpen()
+
+            guard case .stepDown(.notLeader(let named)) = reply else {
+                Issue.record("the reply is \(String(describing: reply))")
+                return
+            }
+            #expect(named?.name == NodeName("a"))
+        }
+    }
+
     @Test func requestForAnotherProcessIsOnlyToldSo() async throws {
         try await TestCluster.run { cluster in
             var sender = Sender(to: try cluster.start())

@@ -63,11 +63,11 @@ import Testing
             let closedPort = try sandbox.port()
             let webhook = try makeWebhook("format: json", url: "http://127.0.0.1:\(closedPort)/hook/key1?key=key2")
 
-            let failure = await #expect(throws: Message.self) { try await webhook.post(oneAlarm) }
+            let delivery = await webhook.post(oneAlarm)
 
-            let text = try #require(failure).text()
-            #expect(text.contains("connect to"))
-            #expect(!text.contains("key"))
+            #expect(!delivery.isDelivered)
+            #expect(delivery.answer.contains("connect to"))
+            #expect(!delivery.answer.contains("key"))
         }
     }
 
@@ -85,7 +85,7 @@ import Testing
                     url: "http://127.0.0.1:\(closedPort)/\(format)",
                     proxy: Secret("http://127.0.0.1:\(proxyPort)")
                 )
-                try? await webhook.post(oneAlarm)
+                _ = await webhook.post(oneAlarm)
             }
 
             try await proxy.waitFor("/wecom")
@@ -115,15 +115,58 @@ import Testing
         let webhook = try makeWebhook("format: wecom")
         let reply = #"{"a\#(hostileMarks)":1,"errcode":93000}"#
 
-        #expect(webhook.failure(status: 200, body: Array(reply.utf8)) == "errcode 93000")
+        #expect(webhook.delivery(status: 200, body: Array(reply.utf8)).answer == "HTTP 200, errcode 93000")
     }
 
     @Test(arguments: zip(["feishu", "json", "dingtalk"], ["code", "code", "errcode"]))
     func errorUnderStatus200IsAFailure(format: String, field: String) throws {
         let webhook = try makeWebhook("format: \(format)")
 
-        #expect(webhook.failure(status: 200, body: Array(#"{"\#(field)":19021}"#.utf8)) == "errcode 19021")
-        #expect(webhook.failure(status: 200, body: Array(#"{"\#(field)":0}"#.utf8)) == nil)
+        #expect(!webhook.delivery(status: 200, body: Array(#"{"\#(field)":19021}"#.utf8)).isDelivered)
+        #expect(webhook.delivery(status: 200, body: Array(#"{"\#(field)":0}"#.utf8)).isDelivered)
+    }
+
+    @Test func robotsReasonIsQuotedWithoutKeysOrHint() throws {
+        let url = "https://robot.example/webhook/0a1b2c3d4e?access_token=5f6a7b8c9d"
+        let webhook = try makeWebhook("format: dingtalk, secret: { value: SEC112233 }", url: url)
+        let reply = #"{"errcode":310000,"errmsg":"bad webhook 0a1b2c3d4e 5f6a7b8 SEC112233, hint: [17]"}"#
+
+        let answer = webhook.delivery(status: 200, body: Array(reply.utf8)).answer
+
+        #expect(answer == "HTTP 200, errcode 310000 (bad webhook <redacted> <redacted> <redacted>)")
+    }
+
+    @Test(arguments: zip(["wecom", "dingtalk", "feishu", "json"], ["状态页：", "状态页：", "状态页：", "Status page: "]))
+    func robotsReadChineseAndEveryMessageLinksToTheNode(format: String, label: String) throws {
+        let formatter = try makeWebhook("format: \(format)").formatter
+
+        #expect(formatter.text(of: oneAlarm).hasSuffix(label + "http://127.0.0.1:2130/"))
+    }
+
+    @Test func linkToTheConfiguredPageSurvivesTheCut() throws {
+        let formatter = try makeWebhook("format: json, page: 'https://ops.example/wxkeeper'").formatter
+        let tooLong = AlarmFormatter.Batch(reports: Array(repeating: makeReport(appCount: 50), count: 50))
+
+        let document = formatter.document(of: tooLong)
+
+        #expect((1990...2048).contains(document.text.utf8.count))
+        #expect(document.text.hasSuffix("https://ops.example/wxkeeper/"))
+        #expect(document.page == "https://ops.example/wxkeeper/")
+    }
+
+    @Test func nodeThatDoesNotKnowItsAddressLinksToNothing() throws {
+        let yaml = "node: { listen: '0.0.0.0:2130' }\nalarms: { webhook: { value: 'https://robot.example/' } }"
+        let configuration = try makeConfiguration(yaml)
+        let webhook = try #require(Webhook(configuration, directory: CurrentDirectory(Directory(configuration))))
+
+        #expect(!webhook.formatter.text(of: oneAlarm).contains("http"))
+    }
+
+    @Test func programsCanTellATestFromAnAlarm() throws {
+        let formatter = try makeWebhook("format: json").formatter
+
+        #expect(formatter.document(of: .test).test == true)
+        #expect(formatter.document(of: oneAlarm).test == nil)
     }
 }
 

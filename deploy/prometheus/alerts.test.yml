@@ -52,6 +52,7 @@ tests:
       - { series: 'wxkeeper_alarms{job="apps-differ",kind="apps-differ"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="reload-failed",kind="reload-failed"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="clients-differ",kind="clients-differ"}', values: '0x3 1x60' }
+      - { series: 'wxkeeper_alarms{job="webhook-failing",kind="webhook-failing"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="name-contested",kind="name-contested"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="certificate-expiring",kind="certificate-expiring"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="certificate-expired",kind="certificate-expired"}', values: '0x3 1x60' }
@@ -69,6 +70,7 @@ tests:
           - { labels: '{job="calls-failing"}', value: 1 }
           - { labels: '{job="certificate-expiring"}', value: 1 }
           - { labels: '{job="certificate-unusable"}', value: 1 }
+          - { labels: '{job="webhook-failing"}', value: 1 }
           - { labels: '{job="name-contested"}', value: 1 }
           - { labels: '{job="no-token"}', value: 1 }
           - { labels: '{job="node-missing"}', value: 1 }
@@ -96,6 +98,7 @@ tests:
           - { labels: '{alertname="WxkeeperAppsDiffer",job="apps-differ",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperReloadFailed",job="reload-failed",severity="critical"}', value: 1 }
           - { labels: '{alertname="WxkeeperClientsDiffer",job="clients-differ",severity="warning"}', value: 1 }
+          - { labels: '{alertname="WxkeeperWebhookFailing",job="webhook-failing",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperNameContested",job="name-contested",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperCertificateExpiring",job="certificate-expiring",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperCertificateExpired",job="certificate-expired",severity="critical"}', value: 1 }

@@ -188,6 +188,15 @@ groups:
           description: It keeps the previous one, and may not start again. Its log lists the mistakes; correct them and reload.
           runbook: docs/operating.md#a-reload-failed
 
+      - alert: WxkeeperWebhookFailing
+        expr: wxkeeper_alarms{kind="webhook-failing"} > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The node at {{ $labels.instance }} cannot deliver its alarms'
+          description: Its status page shows what the webhook answers. Correct that, then run wxkeeper alarm test.
+          runbook: docs/operating.md#alarms
+
       - alert: WxkeeperNameContested
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="name-contested"}) > 0
         for: 1m

@@ -15,6 +15,8 @@ package struct AlarmSettings: Sendable, Equatable, CustomReflectable {
     package var language: Language
     /// Signs the messages to a robot of DingTalk or Feishu.
     package var secret: Secret?
+    /// The status page that messages link to, without a trailing slash; nil means the node's own.
+    package var page: HTTPURL?
 
     package var customMirror: Mirror { Mirror(self, children: []) }
 }

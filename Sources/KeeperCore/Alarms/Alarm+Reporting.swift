@@ -8,7 +8,7 @@ extension Alarm {
             .foreignWriting:
             true
         case .notReady, .storeUnreachable, .storeRefuses, .stateFile, .noLeader, .noToken, .classicExpiring,
-            .nameContested, .clientsDiffer, .appsDiffer, .nodeMissing, .failing, .certificateUnusable:
+            .nameContested, .clientsDiffer, .appsDiffer, .nodeMissing, .failing, .certificateUnusable, .webhookFailing:
             false
         }
     }
@@ -26,7 +26,8 @@ extension Alarm {
         case .appsDiffer, .clientsDiffer, .nameContested, .foreignWriting, .nodeMissing, .addressRefused:
             true
         case .notReady, .storeUnreachable, .storeRefuses, .stateFile, .noLeader, .noToken, .classicExpiring, .stopped,
-            .failing, .externalRotation, .reloadFailed, .certificateExpiring, .certificateExpired, .certificateUnusable:
+            .failing, .externalRotation, .reloadFailed, .certificateExpiring, .certificateExpired, .certificateUnusable,
+            .webhookFailing:
             false
         }
     }
@@ -42,7 +43,7 @@ extension Alarm {
             true
         case .notReady, .storeRefuses, .stateFile, .foreignWriting, .noLeader, .certificateExpiring,
             .certificateExpired, .certificateUnusable, .nameContested, .differs, .moreDifferences, .nodeMissing,
-            .classicExpiring, .addressRefused, .externalRotation:
+            .classicExpiring, .addressRefused, .externalRotation, .webhookFailing:
             false
         }
     }
@@ -64,7 +65,7 @@ extension Alarm {
             return false
         case .notReady, .storeUnreachable, .stateFile, .foreignWriting, .noLeader, .reloadFailed, .certificateExpiring,
             .certificateUnusable, .nameContested, .differs, .moreDifferences, .nodeMissing, .classicExpiring,
-            .externalRotation:
+            .externalRotation, .webhookFailing:
             return false
         }
     }

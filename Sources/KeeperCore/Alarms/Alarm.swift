@@ -27,6 +27,8 @@ package enum Alarm: Hashable, Codable, Sendable {
     /// Counts the differences that got no alarm of their own; the kind is `appsDiffer` or `clientsDiffer`.
     case moreDifferences(Kind, count: Int)
     case nodeMissing(NodeName, silence: Duration)
+    /// The node's last message to the webhook, perhaps a test, was not delivered.
+    case webhookFailing(NodeName, error: Excerpt)
 
     // About one token or ticket.
 
@@ -63,6 +65,7 @@ package enum Alarm: Hashable, Codable, Sendable {
         case externalRotation = "external-rotation"
         case nodeMissing = "node-missing"
         case failing
+        case webhookFailing = "webhook-failing"
         case certificateUnusable = "certificate-unusable"
         case certificateExpiring = "certificate-expiring"
     }
@@ -83,6 +86,7 @@ package enum Alarm: Hashable, Codable, Sendable {
         case .differs(let difference, _, _): difference.alarmKind
         case .moreDifferences(let kind, _): kind
         case .nodeMissing: .nodeMissing
+        case .webhookFailing: .webhookFailing
         case .noToken: .noToken
         case .classicExpiring: .classicExpiring
         case .stopped: .stopped
@@ -100,7 +104,7 @@ package enum Alarm: Hashable, Codable, Sendable {
             id
         case .notReady, .storeUnreachable, .storeRefuses, .stateFile, .foreignWriting, .noLeader, .reloadFailed,
             .nameContested, .differs, .moreDifferences, .nodeMissing, .certificateExpiring, .certificateExpired,
-            .certificateUnusable:
+            .certificateUnusable, .webhookFailing:
             nil
         }
     }
@@ -112,7 +116,7 @@ package enum Alarm: Hashable, Codable, Sendable {
         case .stopped(_, let failure), .failing(_, let failure), .addressRefused(_, let failure): failure
         case .notReady, .storeUnreachable, .storeRefuses, .stateFile, .foreignWriting, .noLeader, .reloadFailed,
             .nameContested, .differs, .moreDifferences, .nodeMissing, .certificateExpiring, .certificateExpired,
-            .certificateUnusable, .classicExpiring, .externalRotation:
+            .certificateUnusable, .webhookFailing, .classicExpiring, .externalRotation:
             nil
         }
     }
@@ -126,7 +130,7 @@ package enum Alarm: Hashable, Codable, Sendable {
         case .addressRefused(let id, _): .addressRefused(id, failure)
         case .notReady, .storeUnreachable, .storeRefuses, .stateFile, .foreignWriting, .noLeader, .reloadFailed,
             .nameContested, .differs, .moreDifferences, .nodeMissing, .certificateExpiring, .certificateExpired,
-            .certificateUnusable, .classicExpiring, .externalRotation:
+            .certificateUnusable, .webhookFailing, .classicExpiring, .externalRotation:
             self
         }
     }

@@ -28,7 +28,8 @@ package struct AlarmSubject: Hashable, Sendable {
 extension Alarm {
     package var subject: AlarmSubject {
         switch self {
-        case .notReady, .stateFile, .foreignWriting, .noLeader, .reloadFailed, .nameContested, .moreDifferences:
+        case .notReady, .stateFile, .foreignWriting, .noLeader, .reloadFailed, .nameContested, .moreDifferences,
+            .webhookFailing:
             AlarmSubject(kind: kind)
         case .storeUnreachable, .storeRefuses:
             AlarmSubject(kind: .storeUnreachable)

@@ -28,6 +28,15 @@ package struct Member: Hashable, Codable, Sendable {
     /// When it ticked, on the store's clock; coarse, so that a seal serves many ticks.
     var tickedAt = Instant.origin
 
+    // Only for people to read; the shell fills them in.
+
+    /// The version of wxkeeper that it runs.
+    package var version: String?
+    /// When its process started, counted from 1970 on its machine's clock.
+    package var startedAt: Instant?
+    /// When it last applied its file again, on the same clock; nil if it never has.
+    package var reloadedAt: Instant?
+
     /// `Node` and the shell fill in the rest.
     package init(name: NodeName, incarnation: Incarnation, address: String) {
         self.name = name
@@ -52,6 +61,9 @@ extension Member {
         reachesWeChat = try container.decode(Bool.self, forKey: .reachesWeChat)
         shellAlarms = try container.decode([AlarmIfKnown].self, forKey: .shellAlarms).compactMap(\.alarm)
         tickedAt = try container.decode(Instant.self, forKey: .tickedAt)
+        version = try container.decodeIfPresent(String.self, forKey: .version)
+        startedAt = try container.decodeIfPresent(Instant.self, forKey: .startedAt)
+        reloadedAt = try container.decodeIfPresent(Instant.self, forKey: .reloadedAt)
     }
 
     private struct AlarmIfKnown: Decodable {

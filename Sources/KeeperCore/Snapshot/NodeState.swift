@@ -63,7 +63,7 @@ package struct NodeState: Sendable {
 
     /// The answer to an operator who asks this node to step down, if there is a reason not to.
     package func refusalToStepDown(at now: Instant) -> StepDownOutcome? {
-        guard isLeader(at: now) else { return .notLeader(leader(at: now), epoch) }
+        guard isLeader(at: now) else { return .notLeader(leader(at: now)) }
         return peers.isEmpty ? .noPeer : nil
     }
 
@@ -103,11 +103,13 @@ package struct NodeState: Sendable {
 }
 
 /// What came of asking a node to step down.
-package enum StepDownOutcome: Equatable, Sendable {
+///
+/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
+package enum StepDownOutcome: Equatable, Codable, Sendable {
     /// `gap` is how long nobody led, as the old leader saw it.
     case handedOver(to: NodeName, Epoch, gap: Duration)
     /// Nothing was done, because another node leads or none does.
-    case notLeader(Member?, Epoch)
+    case notLeader(Member?)
     /// Nothing was done, because no other node could take over.
     case noPeer
     /// The lease was released, but no other node has taken it yet.

@@ -10,7 +10,7 @@ package struct Snapshot: Sendable {
     package private(set) var credentials: [CredentialID: CredentialState] = [:]
     /// Whether the store is a file, so that alarms must not mention Redis.
     package var isSingleNode = false
-    /// Alarms about what the core does not see: gateway calls, reloads and certificates.
+    /// Alarms about what the core does not see: gateway calls, reloads, certificates and the webhook.
     package var shellAlarms: [Alarm] = []
 
     /// The app of each current and previous token; keyed by fingerprint, so that previous tokens need not be kept.

@@ -38,6 +38,15 @@ package enum RemotePhrase {
         )
     }
 
+    // MARK: alarm test
+
+    package static func testAlarmSent(node: String, answer: String) -> Localized {
+        Localized(
+            en: "Node \(node) sent a test alarm. The webhook answered: \(answer)",
+            zh: "节点 \(node) 已发送测试告警，webhook 返回：\(answer)"
+        )
+    }
+
     // MARK: status
 
     package static let problemLabel = Localized(en: "PROBLEM: ", zh: "故障：")
@@ -49,6 +58,10 @@ package enum RemotePhrase {
         Localized(en: "NODE", zh: "节点"),
         Localized(en: "ROLE", zh: "角色"),
         Localized(en: "ADDRESS", zh: "地址"),
+        Localized(en: "VERSION", zh: "版本"),
+        Localized(en: "CONFIGURATION", zh: "配置指纹"),
+        Localized(en: "STARTED", zh: "启动时间"),
+        Localized(en: "RELOADED", zh: "上次重新加载"),
     ]
 
     package static let leader = Localized(verbatim: "leader")

@@ -183,6 +183,11 @@ extension Allowed {
 
     package static let webhookURL = Allowed(en: "an https:// or http:// URL", zh: "https:// 或 http:// 开头的 URL")
 
+    package static let pageURL = Allowed(
+        en: "the URL at which people open the status page, without a query, such as https://wxkeeper.example.com",
+        zh: "在浏览器里打开状态页的 URL，不带查询参数，例如 https://wxkeeper.example.com"
+    )
+
     // MARK: The Redis URL
 
     package static let redisURL = Allowed(

@@ -88,6 +88,26 @@ extension Alarm {
                     zh: "如果进程已退出，请重新启动；如果仍在运行，请检查该节点的网络和 cluster.redis 配置"
                 )
             )
+        case .webhookFailing(let node, let error):
+            // The chat gets these words too, once the webhook works again; so they have to be true then.
+            Message(
+                code: "webhook-failing",
+                severity: .warning,
+                summary: Localized(
+                    en: "node \(node) could not deliver its last message to the alarms' webhook: \(error)",
+                    zh: "节点 \(node) 上一条告警没有发出去：\(error)"
+                ),
+                advice: Localized(
+                    en: """
+                        check alarms.webhook, alarms.format, alarms.secret and the robot's security settings; \
+                        then run wxkeeper alarm test
+                        """,
+                    zh: """
+                        请检查 alarms.webhook、alarms.format、alarms.secret 和机器人的安全设置。\
+                        改好后用 wxkeeper alarm test 验证
+                        """
+                )
+            )
         case .noToken(let app, let failure):
             .noToken(app, cause: failure?.message)
         case .classicExpiring(_, let timeLeft):

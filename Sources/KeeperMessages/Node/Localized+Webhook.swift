@@ -30,6 +30,16 @@ extension Localized {
         )
     }
 
+    package static let testAlarm = Localized(
+        en: "[TEST] Alarms will arrive here. This one needs no action.",
+        zh: "【测试】这是一条测试消息，无需处理。收到即表示告警通道正常。"
+    )
+
+    /// The URL ends the line, so that no chat takes punctuation for a part of it.
+    package static func pageLink(url: String) -> Localized {
+        Localized(en: "Status page: \(verbatim: url)", zh: "状态页：\(verbatim: url)")
+    }
+
     package static func moreAlarms(count: Int) -> Localized {
         Localized(en: "\(count) more on the status page", zh: "另有 \(count) 条，详见状态页")
     }

@@ -20,8 +20,8 @@ extension Message {
             code: "forward-failed",
             severity: .warning,
             summary: Localized(
-                en: "cannot ask node \(peer.name) at \(peer.address) for a token: \(error)",
-                zh: "向节点 \(peer.name)（\(peer.address)）请求 token 失败：\(error)"
+                en: "cannot ask node \(peer.name) at \(peer.address): \(error)",
+                zh: "请求节点 \(peer.name)（\(peer.address)）失败：\(error)"
             ),
             advice: Localized(
                 en: "if that node is running, check its node.advertise and the firewall",
@@ -126,6 +126,16 @@ extension Message {
             cause: cause
         )
     }
+
+    package static let noWebhook = Message(
+        code: "no-webhook",
+        severity: .info,
+        summary: Localized(en: "alarms are off, because no webhook is set", zh: "还没有配置 webhook，不会发送告警"),
+        advice: Localized(
+            en: "set alarms.webhook on every node, and restart them",
+            zh: "请在每个节点上配置 alarms.webhook，然后重启"
+        )
+    )
 
     package static func webhookFailed(error: String) -> Message {
         Message(

@@ -62,16 +62,37 @@ extension Message {
 
     // MARK: Stepping down
 
-    package static func stepDownNotLeader(leader: Member?) -> Message {
-        let place = leader.map { Localized(en: "\($0.name) at \($0.address)", zh: "\($0.name)（\($0.address)）") }
-        return Message(
-            code: "step-down.not-leader",
+    package static let stepDownNoLeader = Message(
+        code: "step-down.no-leader",
+        severity: .info,
+        summary: Localized(en: "no node leads at the moment, so none can step down", zh: "当前没有 leader，无法切换"),
+        advice: Localized(
+            en: "check the status page; while Redis is away, there is no leader",
+            zh: "请查看状态页。Redis 故障期间没有 leader"
+        )
+    )
+
+    package static func stepDownLeaderChanged(to leader: NodeName) -> Message {
+        Message(
+            code: "step-down.leader-changed",
             severity: .info,
-            summary: Localized(en: "this node is not the leader", zh: "本节点不是 leader"),
-            advice: Localized(
-                en: "ask the leader\(optional: place, prefix: ", "); while Redis is away, there is none",
-                zh: "请到 leader 上操作\(optional: place, prefix: "：")。Redis 故障期间没有 leader"
-            )
+            summary: Localized(
+                en: "nothing was done, because node \(leader) has just taken over",
+                zh: "leader 刚刚已切换到节点 \(leader)，本次操作未执行"
+            ),
+            advice: Localized(en: "ask again if that node should step down too", zh: "如果还要切换，请再试一次")
+        )
+    }
+
+    package static func stepDownUnanswered(cause: Message) -> Message {
+        Message(
+            code: "step-down.unanswered",
+            severity: .info,
+            summary: Localized(
+                en: "the leader may or may not have stepped down: \(cause)",
+                zh: "无法确认 leader 是否已切换：\(cause)"
+            ),
+            cause: cause
         )
     }
 
@@ -86,8 +107,8 @@ extension Message {
         code: "step-down.timed-out",
         severity: .info,
         summary: Localized(
-            en: "this node stepped down, but no other has taken over yet",
-            zh: "本节点已让出 leader，但还没有节点接管"
+            en: "the leader stepped down, but no other node has taken over yet",
+            zh: "原 leader 已让出，但还没有节点接管"
         ),
         advice: Localized(en: "check the other nodes' logs", zh: "请查看其他节点的日志")
     )

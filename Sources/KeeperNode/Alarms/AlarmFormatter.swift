@@ -7,9 +7,12 @@ import KeeperMessages
 struct AlarmFormatter {
     /// The alarms of one message.
     struct Batch {
+        static var test: Batch { Batch(reports: [], isTest: true) }
+
         let reports: [AlarmReport]
         /// How many more alarms are due, but did not fit.
         var omittedCount = 0
+        var isTest = false
     }
 
     /// The body of the format `json`.
@@ -31,6 +34,9 @@ struct AlarmFormatter {
         let alarms: [Entry]
         /// How many alarms are not listed.
         let more: Int
+        let page: String?
+        /// Left out unless it is true.
+        let test: Bool?
     }
 
     /// WeCom's robots accept 2048.
@@ -42,6 +48,8 @@ struct AlarmFormatter {
     /// Nil for a single node.
     let cluster: String?
     let node: NodeName
+    /// The URL of the status page; nil if it has none that a browser could open.
+    let page: String?
     let directory: CurrentDirectory
 
     /// As many of the first reports as fit into one message, and at least one.
@@ -54,9 +62,9 @@ struct AlarmFormatter {
         return Batch(reports: Array(reports.prefix(count)), omittedCount: omitted.count)
     }
 
-    /// The message for a chat; it is cut off if its only report is too long.
+    /// The message for a chat; if its only report is too long, that is cut off, but not the link after it.
     func text(of batch: Batch) -> String {
-        String(utf8: fullText(of: batch).utf8.prefix(Self.maxTextBytes))
+        String(utf8: fullText(of: batch).utf8.prefix(maxBytesBeforeLink)) + link
     }
 
     func document(of batch: Batch) -> Document {
@@ -69,20 +77,33 @@ struct AlarmFormatter {
             node: node.rawValue,
             text: text(of: batch),
             alarms: entries,
-            more: batch.omittedCount + unlistedCount
+            more: batch.omittedCount + unlistedCount,
+            page: page,
+            test: batch.isTest ? true : nil
         )
     }
+
+    /// The last paragraph of every message.
+    private var link: String {
+        guard let page else { return "" }
+        return "\n\n" + Localized.pageLink(url: page).text(in: language)
+    }
+
+    private var maxBytesBeforeLink: Int { max(Self.maxTextBytes - link.utf8.count, 0) }
 
     /// Leaves room for the last line to count any number of omitted alarms.
     private func fits(_ reports: ArraySlice<AlarmReport>) -> Bool {
         let batch = Batch(reports: Array(reports), omittedCount: .max)
-        return fullText(of: batch).utf8.count <= Self.maxTextBytes
+        return fullText(of: batch).utf8.count <= maxBytesBeforeLink
     }
 
     private func fullText(of batch: Batch) -> String {
         let blankLine = Localized(verbatim: "")
         var lines = [Localized.alarmTitle(cluster: cluster, node: node)]
 
+        if batch.isTest {
+            lines += [blankLine, .testAlarm]
+        }
         for report in withoutRepeatedCauses(batch.reports) {
             lines += [blankLine, headline(of: report)]
             if let advice = advice(for: report), !lines.contains(advice) {

@@ -20,18 +20,17 @@ struct AlarmMonitor {
     private let table: ReadTable
     private let directory: CurrentDirectory
     private let clock: NodeClock
-    private let webhook: Webhook?
+    private let sender: AlarmSender?
     private let logger: Logger
 
     private var book = AlarmBook()
     private var loggedSubjects: Set<AlarmSubject> = []
-    private var lastWebhookFailure: Message?
 
-    init(table: ReadTable, directory: CurrentDirectory, clock: NodeClock, webhook: Webhook?, logger: Logger) {
+    init(table: ReadTable, directory: CurrentDirectory, clock: NodeClock, sender: AlarmSender?, logger: Logger) {
         self.table = table
         self.directory = directory
         self.clock = clock
-        self.webhook = webhook
+        self.sender = sender
         self.logger = logger
     }
 
@@ -44,8 +43,8 @@ struct AlarmMonitor {
             if table.isDraining { return }
 
             logNewAlarms(among: observation.alarms)
-            if let webhook {
-                await postDueAlarms(of: observation, to: webhook)
+            if let sender {
+                await postDueAlarms(of: observation, with: sender)
             }
         }
     }
@@ -66,22 +65,17 @@ struct AlarmMonitor {
         loggedSubjects = Set(loggable.map(\.subject))
     }
 
-    private mutating func postDueAlarms(of observation: Observation, to webhook: Webhook) async {
+    private mutating func postDueAlarms(of observation: Observation, with sender: AlarmSender) async {
         let due = book.due(observation.alarms, unowned: observation.unowned, at: observation.time)
         guard !due.isEmpty else { return }
 
         // What does not fit stays due, and goes out with a later message.
-        let batch = webhook.formatter.batch(from: due)
-        do {
-            try await webhook.post(batch)
+        let batch = sender.webhook.formatter.batch(from: due)
+        let delivery = await sender.send(batch)
+        if delivery.isDelivered {
             book.noteSent(batch.reports, at: clock.now)
-            lastWebhookFailure = nil
-        } catch {
+        } else {
             book.noteFailed(batch.reports, at: clock.now)
-            if error != lastWebhookFailure, !Task.isCancelled {
-                logger.log(error)
-            }
-            lastWebhookFailure = error
         }
     }
 }

@@ -2,7 +2,7 @@ import KeeperConfiguration
 import KeeperCore
 import Synchronization
 
-/// The alarms about what the core does not see: gateway calls, reloads and certificates.
+/// The alarms about what the core does not see: gateway calls, reloads, certificates and the webhook.
 final class ShellAlarms: Sendable {
     /// WeChat refused this node's address in an app's last call through the gateway.
     private struct AddressRefusal {
@@ -17,6 +17,7 @@ final class ShellAlarms: Sendable {
     private struct State {
         var addressRefusals: [AppID: AddressRefusal] = [:]
         var reloadAlarm: Alarm?
+        var webhookAlarm: Alarm?
         var certificateAlarms: [CertificateRole: [Alarm]] = [:]
     }
 
@@ -53,6 +54,16 @@ final class ShellAlarms: Sendable {
         state.withLock { $0.reloadAlarm = alarm }
     }
 
+    /// Raises the alarm about a webhook that fails, or clears it with nil; returns the previous one.
+    @discardableResult
+    func replaceWebhookAlarm(with alarm: Alarm?) -> Alarm? {
+        state.withLock { state in
+            let previous = state.webhookAlarm
+            state.webhookAlarm = alarm
+            return previous
+        }
+    }
+
     func setCertificateAlarms(_ alarms: [Alarm], for role: CertificateRole) {
         state.withLock { $0.certificateAlarms[role] = alarms }
     }
@@ -66,7 +77,6 @@ final class ShellAlarms: Sendable {
     private var nodeAlarms: [Alarm] {
         let state = state.withLock { $0 }
         let certificateAlarms = CertificateRole.allCases.flatMap { state.certificateAlarms[$0, default: []] }
-        guard let reloadAlarm = state.reloadAlarm else { return certificateAlarms }
-        return [reloadAlarm] + certificateAlarms
+        return [state.reloadAlarm, state.webhookAlarm].compactMap(\.self) + certificateAlarms
     }
 }

@@ -1,21 +1,32 @@
 import Basics
 import CurlClient
 import FoundationEssentials
-import KeeperConfiguration
+package import KeeperConfiguration
 import KeeperCore
 import KeeperMessages
 
 /// Posts alarms to a chat robot or a program.
-struct Webhook {
+package struct Webhook: Sendable {
+    /// What came of one message.
+    package struct Delivery: Equatable, Sendable {
+        package let isDelivered: Bool
+        /// The status and the errcode, or why there was no response.
+        ///
+        /// It never shows the path or the query of the URL, because they contain the robot's key.
+        package let answer: String
+    }
+
     private static let timeout = Duration.seconds(5)
     private static let maxResponseBytes = 1 << 20
+    /// Shorter parts of a robot's URL are words such as `send`, and no keys.
+    private static let minKeyBytes = 8
 
     let formatter: AlarmFormatter
     private let settings: AlarmSettings
     private let proxy: Secret?
 
     /// Nil if the configuration has no section `alarms`.
-    init?(_ configuration: Configuration, directory: CurrentDirectory) {
+    package init?(_ configuration: Configuration, directory: CurrentDirectory) {
         guard let settings = configuration.alarms else { return nil }
         self.settings = settings
         // The proxy is meant for WeChat's hosts, and only WeCom's robots are on one of those.
@@ -24,24 +35,24 @@ struct Webhook {
             language: settings.language,
             cluster: configuration.cluster?.name,
             node: configuration.node.id,
+            page: Self.page(of: configuration),
             directory: directory
         )
     }
 
+    /// Posts a message that says that it is only a test; takes at most five seconds.
+    package func postTest() async -> Delivery {
+        await post(.test)
+    }
+
     /// Posts one message, once.
-    ///
-    /// No error shows the path or the query of the URL, because they contain the robot's key.
-    func post(_ batch: AlarmFormatter.Batch) async throws(Message) {
-        let response: CurlResponse
+    func post(_ batch: AlarmFormatter.Batch) async -> Delivery {
         do {
-            response = try await CurlClient.shared.send(request(for: batch, at: .now), timeout: Self.timeout)
+            let response = try await CurlClient.shared.send(request(for: batch, at: .now), timeout: Self.timeout)
+            return delivery(status: response.status, body: response.body)
         } catch {
             // A `CurlError` quotes no more of a URL than its host and port.
-            throw .webhookFailed(error: "\(error)")
-        }
-
-        if let failure = failure(status: response.status, body: response.body) {
-            throw .webhookFailed(error: failure)
+            return Delivery(isDelivered: false, answer: "\(error)")
         }
     }
 
@@ -72,22 +83,58 @@ struct Webhook {
         return request
     }
 
-    /// Why a response means that the message was not delivered; nil if it was.
+    /// What a response says about the message.
     ///
     /// Robots answer 200 even to a message that they drop. WeCom and DingTalk then set `errcode`, and Feishu `code`.
     /// We look for those in the format `json` too, because its URL may be a robot's by mistake.
-    func failure(status: Int, body: [UInt8]) -> String? {
-        guard (200..<300).contains(status) else { return "HTTP \(status)" }
+    func delivery(status: Int, body: [UInt8]) -> Delivery {
+        guard (200..<300).contains(status) else { return Delivery(isDelivered: false, answer: "HTTP \(status)") }
 
         let isProgram = settings.format == .json
         let reply = JSON.Object(body)
-        guard let code = reply?.integer("errcode") ?? reply?.integer("code") else {
-            return isProgram ? nil : "HTTP \(status), errcode missing"
+        guard let reply, let code = reply.integer("errcode") ?? reply.integer("code") else {
+            let answer = isProgram ? "HTTP \(status)" : "HTTP \(status), errcode missing"
+            return Delivery(isDelivered: isProgram, answer: answer)
         }
 
-        // Many programs repeat the HTTP status in `code`.
-        let isSuccess = isProgram ? (0..<300).contains(code) : code == 0
-        return isSuccess ? nil : "errcode \(code)"
+        var answer = "HTTP \(status), errcode \(code)"
+        if isProgram {
+            // Many programs repeat the HTTP status in `code`. Their words are not quoted: any of them may be a key.
+            return Delivery(isDelivered: (0..<300).contains(code), answer: answer)
+        }
+        if code != 0, let reason = reason(in: reply) {
+            answer += " (\(reason))"
+        }
+        return Delivery(isDelivered: code == 0, answer: answer)
+    }
+
+    /// A robot's own words, which tell what its code does not: DingTalk has one code for all its security settings.
+    private func reason(in reply: JSON.Object) -> String? {
+        guard let words = reply.string("errmsg") ?? reply.string("msg") else { return nil }
+
+        // WeCom appends a hint that differs with every request, which would make each failure look like a new one.
+        let bytes = Array(words.utf8.prefix(Excerpt.maxBytes))
+        let end = bytes.firstRange(of: ", hint:".utf8)?.lowerBound ?? bytes.endIndex
+        return String(utf8: bytes[..<end]).redacting(secrets)
+    }
+
+    /// The parts of the URL that may be a robot's key, and the secret that signs.
+    private var secrets: [String] {
+        let url = settings.webhook
+        let queryValues = url.query?.split(separator: "&").map { $0.drop { $0 != "=" }.dropFirst() } ?? []
+        let parts = url.path.split(separator: "/") + queryValues
+
+        var secrets = parts.filter { $0.utf8.count >= Self.minKeyBytes }.map(String.init)
+        if let signingSecret = settings.secret {
+            secrets.append(signingSecret.reveal())
+        }
+        return secrets
+    }
+
+    /// Nil for a single node that listens on an address such as 0.0.0.0, and does not say where it is.
+    private static func page(of configuration: Configuration) -> String? {
+        let url = configuration.alarms?.page ?? configuration.node.advertise
+        return url.address.isConcrete ? url.text + "/" : nil
     }
 
     /// The body that the robots of both WeCom and DingTalk take.

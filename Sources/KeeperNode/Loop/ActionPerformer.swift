@@ -12,6 +12,7 @@ struct ActionPerformer: Sendable {
     let secret: ClusterSecret
     let inventories: InventoryMonitor
     let shellAlarms: ShellAlarms
+    let facts: ProcessFacts
     let schedule: Schedule
     let clock: NodeClock
     /// Throttled, because during an outage of the store a node may ask a dead leader for a whole day.
@@ -47,6 +48,7 @@ struct ActionPerformer: Sendable {
         guard case .tick(var tick) = command else { return command }
         tick.member.inventoryDigest = inventories.digest
         tick.member.shellAlarms = shellAlarms.forHeartbeat
+        facts.fillIn(&tick.member)
         return .tick(tick)
     }
 

@@ -28,6 +28,14 @@ struct PeerClient: Sendable {
         return answer
     }
 
+    /// Asks the leader to step down for a client; a request that may have arrived is not repeated.
+    func askToStepDown(_ leader: Member, for client: String) async throws(Message) -> StepDownOutcome {
+        let timeout = NodeService.stepDownTimeout + Schedule.answerWait
+        let reply = try await ask(.stepDown(client: client), of: leader, timeout: timeout)
+        guard case .stepDown(let outcome) = reply else { throw .forwardFailed(to: leader, error: "wrong reply") }
+        return outcome
+    }
+
     /// Asks a node for the hashes of its apps and clients; nil if it does not answer.
     func inventory(of node: Member) async -> Inventory? {
         let reply = try? await ask(.inventory, of: node, timeout: Self.inventoryTimeout)
@@ -60,7 +68,7 @@ struct PeerClient: Sendable {
                 throw .forwardFailed(to: node, error: error)
             }
             switch reply {
-            case .answer, .inventory, .inventoryDigest: return reply
+            case .answer, .inventory, .inventoryDigest, .stepDown: return reply
             case .wrongTime(let correctTime): theirTime = correctTime
             case .wrongRecipient: throw .forwardFailed(to: node, error: "another process has its address now")
             }

@@ -12,12 +12,14 @@ struct PeerRequest: Codable {
         case refresh(RefreshRequest)
         case inventory
         case inventoryDigest
+        /// An operator wants another leader. The recipient never passes this on, so it cannot go round in a circle.
+        case stepDown(client: String)
 
         /// An inventory takes up to 250 bytes for each of 30 000 apps and clients.
         var maxReplyBytes: Int {
             switch self {
             case .inventory: 16 << 20
-            case .refresh, .inventoryDigest: 1 << 20
+            case .refresh, .inventoryDigest, .stepDown: 1 << 20
             }
         }
     }
@@ -26,6 +28,7 @@ struct PeerRequest: Codable {
         case answer(RefreshAnswer)
         case inventory(Inventory)
         case inventoryDigest(Fingerprint)
+        case stepDown(StepDownOutcome)
         /// The request's time is too far from the recipient's, which the sender should use for another try.
         case wrongTime(now: Instant)
         /// The request is for another process, usually the one that had this address before a restart.

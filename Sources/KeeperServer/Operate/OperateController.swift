@@ -26,12 +26,9 @@ struct OperateController: Sendable {
         let tookMs: Int64
     }
 
-    private struct NotLeader: Encodable {
-        let errcode = HTTPResponse.Status.misdirectedRequest.code
-        let errmsg: String
-        let leader: NodeName?
-        let address: String?
-        let epoch: Epoch
+    private struct TestSent: Encodable {
+        let node: NodeName
+        let answer: String
     }
 
     let provider: any Provider
@@ -65,25 +62,44 @@ struct OperateController: Sendable {
         let client = try context.requireClient()
         try context.requester.connection.keepOpen()
         let start = provider.now
-        let state = provider.state
-        if state.isLeader(at: start), !state.peers.isEmpty {
-            provider.noteStepDownRequest(by: client.id)
-        }
 
-        switch await provider.stepDown() {
+        switch try await unseatLeader(for: client) {
         case .handedOver(let leader, let epoch, let gap):
             let took = provider.now - start
             return Response(
                 json: HandedOver(leader: leader, epoch: epoch, gapMs: gap.milliseconds, tookMs: took.milliseconds)
             )
-        case .notLeader(let leader, let epoch):
-            let errmsg = Message.stepDownNotLeader(leader: leader).sentence(in: request.language)
-            let body = NotLeader(errmsg: errmsg, leader: leader?.name, address: leader?.address, epoch: epoch)
-            return Response(json: body, status: .misdirectedRequest)
+        case .notLeader(let leader?):
+            throw Failure(.conflict, .stepDownLeaderChanged(to: leader.name))
+        case .notLeader(nil):
+            throw Failure(.serviceUnavailable, .stepDownNoLeader)
         case .noPeer:
             throw Failure(.conflict, .stepDownNoPeer)
         case .timedOut:
             throw Failure(.gatewayTimeout, .stepDownTimedOut)
+        }
+    }
+
+    /// `POST /operate/alarm-test`: posts a message to this node's webhook, and tells what that answered.
+    func testAlarm(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+        try limiter.admit(context.requireClient(), .reports)
+        try context.requester.connection.keepOpen()
+
+        guard let delivery = await provider.sendTestAlarm() else { throw Failure(.conflict, .noWebhook) }
+        guard delivery.isDelivered else { throw Failure(.badGateway, .webhookFailed(error: delivery.answer)) }
+        return Response(json: TestSent(node: provider.state.me.name, answer: delivery.answer))
+    }
+
+    /// Asks this node, and then the leader that it names.
+    ///
+    /// If that one names yet another, the lead has just moved. The operator did not mean the new leader, so it stays.
+    private func unseatLeader(for client: Client) async throws(Failure) -> StepDownOutcome {
+        let outcome = await provider.stepDown(for: client.id)
+        guard case .notLeader(let leader?) = outcome else { return outcome }
+        do {
+            return try await provider.askToStepDown(leader, for: client.id)
+        } catch {
+            throw Failure(.badGateway, .stepDownUnanswered(cause: error))
         }
     }
 }

@@ -1,4 +1,5 @@
 import Basics
+import FoundationEssentials
 import KeeperConfiguration
 import KeeperCore
 import KeeperHTTP
@@ -9,15 +10,18 @@ import KeeperNode
 struct StatusBuilder {
     private static let maxConcerns = 20
     private static let maxAppsPerConcern = 5
+    private static let configurationDigits = 8
 
     private let snapshot: Snapshot
+    private let me: Member
     private let status: NodeStatus
     private let now: Instant
     private let language: Language
     private let directory: Directory
 
-    init(snapshot: Snapshot, now: Instant, language: Language, directory: Directory) {
+    init(snapshot: Snapshot, me: Member, now: Instant, language: Language, directory: Directory) {
         self.snapshot = snapshot
+        self.me = me
         self.now = now
         self.language = language
         self.directory = directory
@@ -54,6 +58,7 @@ struct StatusBuilder {
             counters: counters(readCount: readCount, measurements: measurements),
             apps: page.credentials.map(credential),
             listing: page.listing,
+            hasWebhook: directory.configuration.alarms != nil,
             canOperate: canOperate
         )
     }
@@ -83,6 +88,8 @@ struct StatusBuilder {
 
     private func peer(from seen: SeenMember) -> StatusDocument.Peer {
         let member = seen.member
+        // While the store is away, its entry for this node misses every reload.
+        let facts = member.incarnation == me.incarnation ? me : member
         let differences = snapshot.node.comparison.alarmsByPeer[member.name, default: []]
         return StatusDocument.Peer(
             name: member.name.rawValue,
@@ -91,8 +98,16 @@ struct StatusBuilder {
             lastSeenMs: seen.silence.milliseconds,
             wechat: member.reachesWeChat ? "fit" : "unfit",
             appsDiffer: differences.contains { $0.kind == .appsDiffer },
-            clientsDiffer: differences.contains { $0.kind == .clientsDiffer }
+            clientsDiffer: differences.contains { $0.kind == .clientsDiffer },
+            version: facts.version,
+            configuration: facts.inventoryDigest.map { String($0.rawValue.prefix(Self.configurationDigits)) },
+            startedAt: facts.startedAt.map(timeText),
+            reloadedAt: facts.reloadedAt.map(timeText)
         )
+    }
+
+    private func timeText(since1970 time: Instant) -> String {
+        Date(timeIntervalSince1970: time.sinceOrigin / .seconds(1)).rfc3339()
     }
 
     private func counters(readCount: Int, measurements: Measurements) -> StatusDocument.Counters {

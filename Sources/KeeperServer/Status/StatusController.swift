@@ -26,6 +26,7 @@ struct StatusController: Sendable {
         return await renderQueue.render(in: slot) {
             let builder = StatusBuilder(
                 snapshot: provider.snapshot,
+                me: provider.me,
                 now: provider.now,
                 language: request.language,
                 directory: directory

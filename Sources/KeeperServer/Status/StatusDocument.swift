@@ -30,6 +30,8 @@ package struct StatusDocument: Codable, Sendable {
     /// One page of tokens and tickets.
     package var apps: [Credential]
     package var listing: Listing
+    /// Whether the node that answers sends alarms anywhere.
+    package var hasWebhook: Bool
     /// Whether the client that asked may use `/operate`.
     package var canOperate: Bool
 
@@ -81,6 +83,14 @@ package struct StatusDocument: Codable, Sendable {
         package var appsDiffer: Bool
         /// Whether its clients differ from those of the node that answers.
         package var clientsDiffer: Bool
+        /// The version of wxkeeper that it runs.
+        package var version: String?
+        /// A fingerprint of the apps and clients in its file; nodes that agree on them have the same.
+        package var configuration: String?
+        /// In RFC 3339, by its machine's clock.
+        package var startedAt: String?
+        /// The last reload that succeeded; nil if there was none.
+        package var reloadedAt: String?
     }
 
     /// An app's token, or one of its tickets.

@@ -1,3 +1,5 @@
+import Basics
+import FoundationEssentials
 import KeeperMessages
 import KeeperServer
 
@@ -13,12 +15,29 @@ extension StatusDocument {
     private var nodesText: String {
         var table = TextTable(columns: RemotePhrase.nodeColumns)
         for peer in nodes {
-            table.add(peer.name, role(of: peer).translated, peer.address)
+            add(peer, as: role(of: peer), to: &table)
         }
         for peer in nodesMissing {
-            table.add(peer.name, RemotePhrase.nodeMissing.translated, peer.address)
+            add(peer, as: RemotePhrase.nodeMissing, to: &table)
         }
         return table.text
+    }
+
+    private func add(_ peer: Peer, as role: Localized, to table: inout TextTable) {
+        table.add(
+            peer.name,
+            role.translated,
+            peer.address,
+            peer.version ?? "-",
+            peer.configuration ?? "-",
+            localTime(peer.startedAt),
+            localTime(peer.reloadedAt)
+        )
+    }
+
+    private func localTime(_ rfc3339: String?) -> String {
+        guard let rfc3339, let date = Date(rfc3339: rfc3339) else { return "-" }
+        return date.rfc3339(utcOffset: date.localUTCOffset, withMilliseconds: false)
     }
 
     private func role(of peer: Peer) -> Localized {

@@ -1,3 +1,4 @@
+import ArgumentParser
 import Basics
 import KeeperConfiguration
 import KeeperCore
@@ -39,17 +40,18 @@ struct Keeper {
         let configuration = defaultClient.added(to: loaded)
         DefaultClient.warnIfKeyIsUnused(in: configuration, logger: logger)
 
+        let version = Wxkeeper.configuration.version
         var redisStore: RedisStore?
         var formerSecret: Secret?
         if let cluster = configuration.cluster {
             let store = RedisStore(cluster: cluster.name, route: cluster.redis, secret: cluster.secret, logger: logger)
-            node = NodeService(configuration, store: store, secret: cluster.secret, logger: logger)
+            node = NodeService(configuration, store: store, secret: cluster.secret, version: version, logger: logger)
             redisStore = store
             // If this was a single node before, the passes that it signed then go on working.
             formerSecret = FileStore.secret(in: configuration.node.state)
         } else {
             let store = try FileStore(folder: configuration.node.state, logger: logger)
-            node = NodeService(configuration, store: store, secret: store.secret, logger: logger)
+            node = NodeService(configuration, store: store, secret: store.secret, version: version, logger: logger)
         }
 
         server = try KeeperServer(

@@ -56,7 +56,7 @@ final class TestCluster {
         spy.update { $0.isDown = isStoreDown }
 
         let log = LogBook()
-        let service = NodeService(configuration, store: spy, secret: secret, logger: log.logger)
+        let service = NodeService(configuration, store: spy, secret: secret, version: "1.2.3", logger: log.logger)
         let node = TestNode(service: service, store: spy, log: log, task: Task { await service.run() })
         nodes.append(node)
         return node

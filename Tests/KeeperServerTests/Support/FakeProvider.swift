@@ -1,5 +1,6 @@
 import Basics
 import KeeperConfiguration
+import KeeperMessages
 import KeeperNode
 import Synchronization
 import TestSupport
@@ -17,8 +18,10 @@ final class FakeProvider: Provider {
         var isHoldingRefreshes = false
         var refreshRequests: [RefreshRequest] = []
         var stepDownOutcome = StepDownOutcome.noPeer
+        /// What another node answers when it is asked to step down; nil if it does not answer.
+        var leadersOutcome: StepDownOutcome?
         var history = History()
-        /// The clients that have forced a refresh or a step-down.
+        /// The clients that have forced a refresh.
         var operators: [String] = []
         var addressRefusals: [AppID: FetchFailure] = [:]
     }
@@ -128,6 +131,7 @@ final class FakeProvider: Provider {
     var now: Instant { with { $0.now } }
     var snapshot: Snapshot { with { $0.snapshot } }
     var state: NodeState { snapshot.node }
+    var me: Member { state.me }
     var isDraining: Bool { state.isDraining }
     var inventoryDigest: Fingerprint { inventory.digest }
 
@@ -158,19 +162,22 @@ final class FakeProvider: Provider {
         return .token(.init(credential: new.credential, time: now, isRefreshed: isRefreshed, isStillValid: false))
     }
 
-    func stepDown() async -> StepDownOutcome {
+    func stepDown(for client: String) async -> StepDownOutcome {
         with { $0.stepDownOutcome }
     }
+
+    func askToStepDown(_ leader: Member, for client: String) async throws(Message) -> StepDownOutcome {
+        guard let outcome = with({ $0.leadersOutcome }) else { throw .forwardFailed(to: leader, error: "timed out") }
+        return outcome
+    }
+
+    func sendTestAlarm() async -> Webhook.Delivery? { nil }
 
     func history(of app: AppID?, limit: Int) async -> History {
         with { $0.history }
     }
 
     func noteForcedRefresh(of app: AppID, by client: String) {
-        with { $0.operators.append(client) }
-    }
-
-    func noteStepDownRequest(by client: String) {
         with { $0.operators.append(client) }
     }
 

@@ -1,0 +1,24 @@
+import FoundationEssentials
+import KeeperCore
+import Synchronization
+
+/// What a node tells about its process, for the status page: its version, its start and its last reload.
+final class ProcessFacts: Sendable {
+    private let version: String
+    private let startedAt = Instant.seconds(Date.now.timeIntervalSince1970)
+    private let reloadedAt = Mutex<Instant?>(nil)
+
+    init(version: String) {
+        self.version = version
+    }
+
+    func noteReload() {
+        reloadedAt.withLock { $0 = .seconds(Date.now.timeIntervalSince1970) }
+    }
+
+    func fillIn(_ member: inout Member) {
+        member.version = version
+        member.startedAt = startedAt
+        member.reloadedAt = reloadedAt.withLock { $0 }
+    }
+}

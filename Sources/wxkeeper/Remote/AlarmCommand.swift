@@ -1,0 +1,70 @@
+import ArgumentParser
+import KeeperConfiguration
+import KeeperCore
+import KeeperMessages
+import KeeperNode
+
+struct AlarmCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "alarm",
+        abstract: Localized(en: "Check that alarms arrive.", zh: "检查告警能否送达。").translated,
+        subcommands: [Test.self]
+    )
+
+    struct Test: AsyncParsableCommand {
+        private struct Reply: Decodable {
+            let node: String
+            let answer: String
+        }
+
+        static let configuration = CommandConfiguration(
+            commandName: "test",
+            abstract: Localized(
+                en: "Send a test alarm, and show what the webhook answers.",
+                zh: "发送一条测试告警，并显示 webhook 的响应。"
+            ).translated
+        )
+
+        @Option(
+            name: .customLong("config"),
+            help: ArgumentHelp(
+                en: "Send it from here, as this configuration says, instead of asking a running node.",
+                zh: "按该配置文件直接从本机发送，不经过运行中的节点。",
+                valueName: "file"
+            ),
+            completion: .file()
+        )
+        var file: String?
+
+        @OptionGroup var node: RemoteOptions
+
+        func run() async throws {
+            if let file {
+                try await send(as: Configuration(file: file, environment: ProcessEnvironment.variables))
+                return
+            }
+            let response = try await node.post("/operate/alarm-test")
+            try node.print(response) { (reply: Reply) in
+                RemotePhrase.testAlarmSent(node: reply.node, answer: reply.answer).translated
+            }
+        }
+
+        private func send(as configuration: Configuration) async throws(CommandError) {
+            guard let webhook = Webhook(configuration, directory: CurrentDirectory(Directory(configuration))) else {
+                throw CommandError(.configuration, translated: Message.noWebhook.sentence(in: .user))
+            }
+            let delivery = await webhook.postTest()
+            guard delivery.isDelivered else {
+                let failure = Message.webhookFailed(error: delivery.answer)
+                throw CommandError(.failed, translated: failure.sentence(in: .user))
+            }
+
+            let name = configuration.node.id.rawValue
+            if node.output.json {
+                try Console.print(json: ["node": name, "answer": delivery.answer])
+            } else {
+                try Console.print(RemotePhrase.testAlarmSent(node: name, answer: delivery.answer).translated)
+            }
+        }
+    }
+}
