@@ -174,8 +174,8 @@ let package = Package(
         .target(
             name: "ClusterLab",
             dependencies: [
-                "Basics", "CurlClient", "KeeperCore", "WeChatSimulator", .nioCore, .nioPosix, .subprocess,
-                .systemPackage,
+                "Basics", "CurlClient", "KeeperCore", "KeeperMessages", "WeChatSimulator", .nioCore, .nioPosix,
+                .subprocess, .systemPackage,
             ],
             path: "Sources/Lab/ClusterLab",
             resources: [

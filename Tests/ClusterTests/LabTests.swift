@@ -6,7 +6,9 @@ import WeChatSimulator
 /// The laboratory itself.
 @Suite(.serialized) struct LabTests {
     @Test func judgeFindsEveryKindOfViolation() async throws {
+        let other = LabApp("wxother")
         var plan = ClusterPlan()
+        plan.apps.append(other)
         plan.nodes = 1
         plan.watch = .zero
 
@@ -14,8 +16,15 @@ import WeChatSimulator
             var wechatClient = cluster.front
             wechatClient.port = cluster.wechat.port
             let fetch = "/cgi-bin/token?grant_type=client_credential&appid=\(stable)&secret=\(plan.apps[0].secret)"
+            let calls = Recorder.Calls(app: other.id, perSecond: 5)
 
-            let recording = await Recorder.record(cluster, readsPerSecond: 20) { [wechatClient] _ in
+            let recording = await Recorder.record(cluster, readsPerSecond: 20, calls: calls) { [wechatClient] _ in
+                // The first message is delivered again, and WeChat drops a later one but says that it is done.
+                try await eventually("the first call is done") { cluster.wechat.messages["call 1"] != nil }
+                let send = "/cgi-bin/message/send?access_token=\(try await cluster.token(of: other.id))"
+                try await wechatClient.send("POST", send, json: #"{"text":{"content":"call 1"}}"#)
+                cluster.wechat.arm(SimulatedFault(.error(0), endpoint: .message, times: 1))
+
                 // The node goes on serving a dead token, while two slow fetches overlap.
                 cluster.wechat.revoke(stable)
                 cluster.wechat.arm(SimulatedFault(.delay, endpoint: .token, delayAfter: .seconds(10)))
@@ -28,12 +37,16 @@ import WeChatSimulator
             // This drill allows one rotation, so the second is needless.
             let drill = try #require(Drill.all.first { $0.neededRotations == 1 })
             let result = DrillResult(drill, runs: [recording])
-            let page = DrillReport.html([result], options: Drill.Options())
+            let page = DrillReport([result], options: Drill.Options()).html
             #expect(page.contains("0 of 1 drills"))
             #expect(page.contains("reads failed"))
             #expect(page.contains("a dead token was"))
             #expect(page.contains("overlapping calls: 1"))
             #expect(page.contains("needless rotations: 1"))
+            #expect(page.contains("gateway calls carried out twice: 1"))
+            #expect(page.contains("contradicts what WeChat did: 1"))
+            #expect(page.contains("refused before sending"))
+            #expect(page.contains("1 次网关调用被重复执行"))
         }
     }
 
@@ -65,6 +78,7 @@ import WeChatSimulator
             let output = try await Finished(running: "wxkeeper-lab", arguments).checked()
 
             #expect(output.contains(#""failed_reads":0"#))
+            #expect(output.contains(/"calls_done":[1-9]/))
             #expect(try readFile(report).contains("<svg"))
         }
     }

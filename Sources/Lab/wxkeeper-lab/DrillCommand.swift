@@ -2,6 +2,7 @@ import ArgumentParser
 import Basics
 import ClusterLab
 import FoundationEssentials
+import KeeperMessages
 
 struct DrillCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -99,7 +100,7 @@ struct DrillCommand: AsyncParsableCommand {
     private func printList() {
         for drill in chosenDrills {
             let padding = String(repeating: " ", count: max(1, 24 - drill.name.count))
-            printAndFlush(drill.name + padding + drill.summary)
+            printAndFlush(drill.name + padding + drill.summary.text(in: .english))
         }
     }
 
@@ -126,7 +127,7 @@ struct DrillCommand: AsyncParsableCommand {
 
     private func writeReport(_ results: [DrillResult]) throws {
         guard let report else { return }
-        let html = DrillReport.html(results, options: options)
+        let html = DrillReport(results, options: options).html
         do {
             try html.write(toFile: report, atomically: false, encoding: .utf8)
         } catch {

@@ -29,6 +29,17 @@ package struct LabClient: Sendable {
         try await send("POST", target, body: JSON.encode(fields), timeout: .seconds(30))
     }
 
+    /// Sends a JSON text as it is.
+    @discardableResult
+    package func send(
+        _ method: String,
+        _ target: String,
+        json: String,
+        timeout: Duration = .seconds(30)
+    ) async throws -> CurlResponse {
+        try await send(method, target, body: Array(json.utf8), timeout: timeout)
+    }
+
     /// Whether a GET is answered with 200 within two seconds.
     package func isOK(_ target: String) async -> Bool {
         let response = try? await get(target, timeout: .seconds(2))

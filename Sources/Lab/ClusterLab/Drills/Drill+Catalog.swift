@@ -1,4 +1,5 @@
 import CurlClient
+import KeeperMessages
 import WeChatSimulator
 
 extension Drill {
@@ -12,30 +13,33 @@ extension Drill {
 
     private static let stopLeader = Drill(
         name: "stop-leader",
-        summary: "The leader gets SIGTERM.",
+        summary: Localized(en: "The leader gets SIGTERM.", zh: "向 leader 发送 SIGTERM。"),
         maxTakeover: .milliseconds(100)
     ) { _, recorder in
-        try await recorder.unseatLeader("SIGTERM") { leader in
+        try await recorder.unseatLeader(Localized(en: "SIGTERM", zh: "收到 SIGTERM")) { leader in
             try await leader.stop()
         }
     }
 
     private static let stepDown = Drill(
         name: "step-down",
-        summary: "An operator tells the leader to hand over.",
+        summary: Localized(en: "An operator tells the leader to hand over.", zh: "手动切换 leader。"),
         maxTakeover: .milliseconds(100)
     ) { _, recorder in
-        try await recorder.unseatLeader("step-down") { leader in
+        try await recorder.unseatLeader(Localized(en: "step-down", zh: "手动切换")) { leader in
             try await leader.http.post("/operate/step-down")
         }
     }
 
     private static let killLeader = Drill(
         name: "kill-leader",
-        summary: "The leader is killed, and its lease released as under systemd.",
+        summary: Localized(
+            en: "The leader is killed, and its lease released as under systemd.",
+            zh: "杀掉 leader，随后像 systemd 那样释放租约。"
+        ),
         maxTakeover: .milliseconds(200)
     ) { _, recorder in
-        try await recorder.unseatLeader("SIGKILL, then release") { leader in
+        try await recorder.unseatLeader(Localized(en: "SIGKILL, then release", zh: "被 SIGKILL 杀掉，随后释放租约")) { leader in
             await leader.kill()
             try await leader.release()
         }
@@ -43,17 +47,20 @@ extension Drill {
 
     private static let loseLeader = Drill(
         name: "lose-leader",
-        summary: "The leader is killed, and nobody releases its lease.",
+        summary: Localized(en: "The leader is killed, and nobody releases its lease.", zh: "杀掉 leader，不释放租约。"),
         maxTakeover: .milliseconds(3500)
     ) { _, recorder in
-        try await recorder.unseatLeader("SIGKILL") { leader in
+        try await recorder.unseatLeader(Localized(en: "SIGKILL", zh: "被 SIGKILL 杀掉")) { leader in
             await leader.kill()
         }
     }
 
     private static let killLeaderInCall = Drill(
         name: "kill-leader-in-call",
-        summary: "The leader is killed while WeChat works on its call.",
+        summary: Localized(
+            en: "The leader is killed while WeChat works on its call.",
+            zh: "微信还在处理 leader 的请求时，杀掉 leader。"
+        ),
         maxTakeover: .milliseconds(200),
         rotations: 2
     ) { cluster, recorder in
@@ -64,7 +71,9 @@ extension Drill {
         // The leader dies before it answers, so the request runs on the side and its error is dropped.
         async let _ = leader.http.forceRefresh(victimApp) { cluster.wechat.hasStruck }
         try await eventually("the call arrives") { cluster.wechat.hasStruck }
-        try await recorder.unseatLeader("SIGKILL in a call, then release") { leader in
+        try await recorder.unseatLeader(
+            Localized(en: "SIGKILL in a call, then release", zh: "请求微信途中被 SIGKILL 杀掉，随后释放租约")
+        ) { leader in
             await leader.kill()
             try await leader.release()
         }
@@ -73,10 +82,10 @@ extension Drill {
 
     private static let pauseLeader = Drill(
         name: "pause-leader",
-        summary: "The leader freezes, and wakes after it was replaced.",
+        summary: Localized(en: "The leader freezes, and wakes after it was replaced.", zh: "冻结 leader，等其他节点接管后再唤醒。"),
         maxTakeover: .milliseconds(3500)
     ) { _, recorder in
-        try await recorder.unseatLeader("SIGSTOP") { leader in
+        try await recorder.unseatLeader(Localized(en: "SIGSTOP", zh: "被 SIGSTOP 冻结")) { leader in
             leader.send(.suspend)
         }
         try await Task.sleep(for: .seconds(3))
@@ -84,11 +93,14 @@ extension Drill {
 
     private static let cutLeader = Drill(
         name: "cut-leader",
-        summary: "The leader is cut off from Redis and the other nodes.",
+        summary: Localized(
+            en: "The leader is cut off from Redis and the other nodes.",
+            zh: "切断 leader 与 Redis、其他节点之间的网络。"
+        ),
         maxTakeover: .milliseconds(3500),
         hasRelays: true
     ) { _, recorder in
-        try await recorder.unseatLeader("cut off") { leader in
+        try await recorder.unseatLeader(Localized(en: "cut off", zh: "网络被切断")) { leader in
             leader.relays[.redis]?.cut()
             leader.relays[.peers]?.cut()
         }
@@ -97,10 +109,10 @@ extension Drill {
 
     private static let cutLeaderFromWeChat = Drill(
         name: "cut-leader-from-wechat",
-        summary: "Only the leader cannot reach WeChat.",
+        summary: Localized(en: "Only the leader cannot reach WeChat.", zh: "只有 leader 连不上微信。"),
         hasRelays: true
     ) { cluster, recorder in
-        try await recorder.unseatLeader("cut off from WeChat") { leader in
+        try await recorder.unseatLeader(Localized(en: "cut off from WeChat", zh: "到微信的网络被切断")) { leader in
             leader.relays[.wechat]?.cut()
             try await eventually("reports make the leader notice", every: .milliseconds(200)) {
                 try await leader.http.report(cluster.wechat.token(of: victimApp), of: victimApp)
@@ -113,7 +125,7 @@ extension Drill {
 
     private static let redisDown = Drill(
         name: "redis-down",
-        summary: "Redis is killed, and returns with its data.",
+        summary: Localized(en: "Redis is killed, and returns with its data.", zh: "杀掉 Redis，再带着原数据重启。"),
         maxTakeover: .seconds(5)
     ) { cluster, recorder in
         try await cluster.redis.run("SAVE")
@@ -122,32 +134,40 @@ extension Drill {
 
     private static let redisAway = Drill(
         name: "redis-away",
-        summary: "Redis stays away while a stable token dies, and then the last leader too.",
+        summary: Localized(
+            en: "Redis stays away while a stable token dies, and then the last leader too.",
+            zh: "Redis 故障期间稳定版 token 失效，随后原 leader 也宕机。"
+        ),
         maxTakeover: .seconds(5),
         rotations: 2
     ) { cluster, recorder in
         let leader = try await cluster.leader()
-        recorder.note("Redis: SIGKILL")
+        recorder.note(Localized(en: "Redis: SIGKILL", zh: "杀掉 Redis"))
         await cluster.redis.stop()
         try await cluster.waitUntilNoNodeLeads()
 
-        recorder.note("WeChat revokes the stable token")
+        recorder.note(Localized(en: "WeChat revokes the stable token", zh: "微信作废稳定版 token"))
         try await cluster.replaceTokenWithoutRedis(of: stableApp)
 
-        recorder.note("last leader \(leader.name): SIGKILL; WeChat revokes the token again")
+        recorder.note(
+            Localized(
+                en: "last leader \(leader.name): SIGKILL; WeChat revokes the token again",
+                zh: "杀掉原 leader \(leader.name)，微信再次作废 token"
+            )
+        )
         await leader.kill()
         try await cluster.replaceTokenWithoutRedis(of: stableApp)
 
         try await cluster.redis.start()
-        try await recorder.timeTakeover(after: "Redis is back") { try await cluster.leader(after: leader) }
+        try await recorder.timeTakeover(after: redisIsBack) { try await cluster.leader(after: leader) }
     }
 
     private static let redisEmpty = Drill(
         name: "redis-empty",
-        summary: "Redis is emptied.",
+        summary: Localized(en: "Redis is emptied.", zh: "清空 Redis。"),
         maxTakeover: .seconds(5)
     ) { cluster, recorder in
-        try await recorder.timeTakeover(after: "FLUSHALL") {
+        try await recorder.timeTakeover(after: Localized(verbatim: "FLUSHALL")) {
             try await cluster.redis.run("FLUSHALL")
             try await cluster.waitForHeartbeat(in: cluster.redis)
         }
@@ -160,23 +180,29 @@ extension Drill {
 
     private static let redisRestore = Drill(
         name: "redis-restore",
-        summary: "Redis returns from a backup that holds a dead token.",
+        summary: Localized(
+            en: "Redis returns from a backup that holds a dead token.",
+            zh: "用旧备份恢复 Redis，备份里的 token 已经失效。"
+        ),
         maxTakeover: .seconds(5),
         rotations: 1
     ) { cluster, recorder in
         try await cluster.redis.run("SAVE")
-        recorder.note("backup taken; WeChat revokes a token")
+        recorder.note(Localized(en: "backup taken; WeChat revokes a token", zh: "备份完成，随后微信作废一个 token"))
         try await cluster.replaceToken(of: victimApp)
         try await cluster.restartRedis(recorder)
     }
 
     private static let redisFailover = Drill(
         name: "redis-failover",
-        summary: "The Redis master is killed, and Sentinel promotes a replica.",
+        summary: Localized(
+            en: "The Redis master is killed, and Sentinel promotes a replica.",
+            zh: "杀掉 Redis 主节点，由哨兵完成主从切换。"
+        ),
         maxTakeover: .seconds(5),
         hasSentinel: true
     ) { cluster, recorder in
-        recorder.note("Redis master: SIGKILL")
+        recorder.note(Localized(en: "Redis master: SIGKILL", zh: "杀掉 Redis 主节点"))
         await cluster.redis.stop()
 
         var master = cluster.redis
@@ -184,7 +210,7 @@ extension Drill {
             master = try await cluster.sentinel?.master() ?? master
             return master !== cluster.redis
         }
-        try await recorder.timeTakeover(after: "Sentinel names a new master") {
+        try await recorder.timeTakeover(after: Localized(en: "Sentinel names a new master", zh: "哨兵选出了新的主节点")) {
             try await cluster.waitForHeartbeat(in: master)
         }
     }
@@ -193,19 +219,28 @@ extension Drill {
 
     private static let wechatDown = Drill(
         name: "wechat-down",
-        summary: "WeChat answers \"system busy\" while a token is being renewed.",
+        summary: Localized(
+            en: "WeChat answers \"system busy\" while a token is being renewed.",
+            zh: "刷新 token 期间，微信一直返回“系统繁忙”。"
+        ),
         rotations: 1
     ) { cluster, recorder in
-        recorder.note("WeChat is down")
+        recorder.note(Localized(en: "WeChat is down", zh: "微信开始返回“系统繁忙”"))
         cluster.wechat.arm(SimulatedFault(.error(-1)))
-        try await cluster.leader().http.forceRefresh(victimApp) { cluster.wechat.hasStruck }
+        // The fault strikes the gateway calls too, but those are for another app.
+        try await cluster.leader().http.forceRefresh(victimApp) {
+            cluster.wechat.calls.contains { $0.fault != nil && $0.app == victimApp }
+        }
         try await Task.sleep(for: .seconds(3))
         cluster.wechat.clearFaults()
     }
 
     private static let stampede = Drill(
         name: "stampede",
-        summary: "200 callers report a live token, and again once it is dead.",
+        summary: Localized(
+            en: "200 callers report a live token, and again once it is dead.",
+            zh: "200 个调用方同时上报有效的 token，等它失效后再上报一次。"
+        ),
         rotations: 1
     ) { cluster, recorder in
         let token = try await cluster.token(of: victimApp)
@@ -219,23 +254,25 @@ extension Drill {
 
     private static let rollingRestart = Drill(
         name: "rolling-restart",
-        summary: "All nodes are restarted, one after the other."
+        summary: Localized(en: "All nodes are restarted, one after the other.", zh: "滚动重启所有节点。")
     ) { cluster, recorder in
         for node in cluster.nodes {
-            recorder.note("node \(node.name): restart")
+            recorder.note(Localized(en: "node \(node.name): restart", zh: "重启节点 \(node.name)"))
             try await cluster.restart(node)
         }
     }
 }
 
+private let redisIsBack = Localized(en: "Redis is back", zh: "Redis 恢复")
+
 extension Cluster {
     fileprivate func restartRedis(_ recorder: Recorder) async throws {
-        recorder.note("Redis: SIGKILL")
+        recorder.note(Localized(en: "Redis: SIGKILL", zh: "杀掉 Redis"))
         await redis.stop()
         try await waitUntilNoNodeLeads()
 
         try await redis.start()
-        try await recorder.timeTakeover(after: "Redis is back") { try await leader() }
+        try await recorder.timeTakeover(after: redisIsBack) { try await leader() }
     }
 
     /// Asks Redis itself, because the old leader goes on saying that it leads for as long as its lease lasts.
@@ -248,7 +285,7 @@ extension Cluster {
 
     /// Sends 200 reports of a token, and throws unless each is answered with a live one.
     fileprivate func reportAllAtOnce(_ token: String, of app: String, _ recorder: Recorder) async throws {
-        recorder.note("200 reports")
+        recorder.note(Localized(en: "200 reports", zh: "同时发出 200 个上报"))
         let responses = try await (1...200).concurrentMap { _ in try await front.report(token, of: app) }
 
         for response in responses where !wechat.isAlive(response["access_token"] ?? "") {

@@ -1,4 +1,5 @@
 import KeeperCore
+package import KeeperMessages
 import WeChatSimulator
 
 /// One fault, rehearsed on a private cluster under load.
@@ -13,18 +14,22 @@ package struct Drill: Sendable {
         package var followerProgram: String?
 
         package init() {}
+
+        /// One gateway call for every twenty reads, and at least two a second.
+        var callsPerSecond: Int { max(readsPerSecond / 20, 2) }
     }
 
     /// The classic app whose token the faults rotate.
     static let victimApp = "wxvictim"
-    /// The classic app of the final check.
+    /// The classic app of the final check and of the gateway calls.
     ///
-    /// It needs its own, because an app's unplanned rotations are a minute apart.
+    /// They need their own, because an app's unplanned rotations are a minute apart, and because a call with a token
+    /// that a fault has revoked would replace it before the drill means to.
     static let witnessApp = "wxwitness"
     static let stableApp = "wxstable"
 
     package let name: String
-    package let summary: String
+    package let summary: Localized
     /// The promised time to a new leader.
     var maxTakeover: Duration?
     /// How many new tokens the fault calls for.
@@ -47,10 +52,16 @@ package struct Drill: Sendable {
                     try await cluster.restart(follower, as: program)
                 }
             }
-            return await Recorder.record(cluster, readsPerSecond: options.readsPerSecond) { recorder in
+            return await Recorder.record(
+                cluster,
+                readsPerSecond: options.readsPerSecond,
+                calls: Recorder.Calls(app: Self.witnessApp, perSecond: options.callsPerSecond)
+            ) { recorder in
                 try await fault(cluster, recorder)
                 try await cluster.recover()
-                recorder.note("all nodes are ready; each is asked to force a refresh")
+                recorder.note(
+                    Localized(en: "all nodes are ready; each is asked to force a refresh", zh: "所有节点就绪，同时向每个节点下发强制刷新")
+                )
                 try await forceRefreshAtEveryNode(of: cluster)
             }
         }

@@ -1,55 +1,236 @@
 import Basics
 import FoundationEssentials
+import KeeperMessages
 
-/// Drill results as one self-contained HTML page: the table, and a timeline for each run.
-package enum DrillReport {
-    package static func html(_ results: [DrillResult], options: Drill.Options) -> String {
+/// Drill results as one self-contained HTML page in both languages: the verdict, a table, and each run's timeline.
+package struct DrillReport {
+    private struct Column {
+        let title: Localized
+        let cell: (DrillResult) -> String
+    }
+
+    private let results: [DrillResult]
+    private let options: Drill.Options
+
+    package init(_ results: [DrillResult], options: Drill.Options) {
+        self.results = results
+        self.options = options
+    }
+
+    package var html: String {
+        var parts = [banner]
+        if !results.isEmpty {
+            parts += [tiles, table] + results.map(section)
+        }
+        let template = String(decoding: PackageResources.report_html, as: UTF8.self)
+        return template.replacing("<!-- results -->", with: parts.joined(separator: "\n"))
+    }
+
+    // MARK: The verdict
+
+    private var banner: String {
+        guard !results.isEmpty else {
+            let nothingYet = Localized(en: "No drill has finished", zh: "还没有演练完成")
+            return "<article class='attention'><h1>\(nothingYet.html)</h1></article>"
+        }
+
+        let passed = results.count(where: \.hasPassed)
+        let verdict = Localized(
+            en: "\(passed) of \(results.count) drills passed",
+            zh: "共演练 \(results.count) 项，通过 \(passed) 项"
+        )
         let now = Date()
         let time = now.rfc3339(utcOffset: now.localUTCOffset, withMilliseconds: false)
-        let setup = options.balancer.rawValue + (options.hasTLS ? " over TLS" : "")
-        let headings = DrillResult.columns.map { "<th>\($0)" }.joined()
-        let rows = results.map(row).joined(separator: "\n")
-
-        let body = """
-            <h1>\(results.count(where: \.hasPassed)) of \(results.count) drills passed</h1>
-            <p>\(time) · three nodes behind \(setup)</p>
-            <div><table><tr>\(headings)\(rows)</table></div>
-            \(results.map(section).joined(separator: "\n"))
-            """
-        let template = String(decoding: PackageResources.report_html, as: UTF8.self)
-        return template.replacing("<!-- results -->", with: body)
-    }
-
-    private static func row(for result: DrillResult) -> String {
-        let name = result.drill.name
-        let style = result.hasPassed ? "" : "bad"
-        let figures = result.cells.dropFirst().map { "<td>\($0)" }.joined()
-        return "<tr class='\(style)'><th><a href='#\(name)'>\(name)</a>\(figures)"
-    }
-
-    private static func section(for result: DrillResult) -> String {
-        let drill = result.drill
-        var html = "<h2 id='\(drill.name)'>\(drill.name)</h2><p>\(escape(drill.summary))</p>"
-        for (number, run) in zip(1..., result.runs) {
-            html += details(of: run, number: number, of: drill)
+        let violations = results.flatMap { result in
+            result.violations.map { "<p class='violation'>\(link(to: result.drill)) \($0.html)</p>" }
         }
-        return html
+        return """
+            <article class='\(passed == results.count ? "well" : "bad")'>\
+            <h1>\(verdict.html)</h1>\(violations.joined())<p>\(setup.html)<br>\(time)</p></article>
+            """
     }
 
-    private static func details(of run: Recording, number: Int, of drill: Drill) -> String {
+    private var setup: Localized {
+        let balancer = options.balancer.rawValue + (options.hasTLS ? " + TLS" : "")
+        return Localized(
+            en: """
+                Three nodes behind \(balancer), with \(options.readsPerSecond) reads and \(options.callsPerSecond) \
+                gateway calls a second
+                """,
+            zh: """
+                三个节点，负载均衡为 \(balancer)，每秒 \(options.readsPerSecond) 次读取、\
+                \(options.callsPerSecond) 次网关调用
+                """
+        )
+    }
+
+    private var tiles: String {
+        let reads = total(\.reads)
+        let failedReads = total(\.failedReads)
+        let repeatedCalls = total(\.repeatedCalls)
+        let slowestTakeover = results.flatMap(\.takeovers).max()
+
+        let tiles = [
+            tile(
+                Localized(en: "Failed reads", zh: "读取失败"),
+                figure: faultCount(failedReads),
+                detail: Localized(en: "of \(reads)", zh: "共读取 \(reads) 次").html
+            ),
+            tile(
+                Localized(en: "Gateway calls done", zh: "网关调用成功"),
+                figure: callsDone(in: results),
+                detail: otherCalls(in: results)
+            ),
+            tile(
+                Localized(en: "Calls carried out twice", zh: "重复执行的调用"),
+                figure: faultCount(repeatedCalls),
+                detail: Localized(en: "counted at the simulated WeChat", zh: "由模拟微信统计").html
+            ),
+            tile(
+                Localized(en: "Slowest takeover", zh: "最长接管时间"),
+                figure: "<b>\(slowestTakeover?.millisecondsText ?? "–")</b>",
+                detail: Localized(en: "reads need no leader", zh: "读取不依赖 leader").html
+            ),
+        ]
+        return "<div id='tiles'>\(tiles.joined())</div>"
+    }
+
+    private func tile(_ title: Localized, figure: String, detail: String) -> String {
+        "<div class='tile'><small>\(title.html)</small>\(figure)<small>\(detail)</small></div>"
+    }
+
+    private func total(_ figure: (DrillResult) -> Int) -> Int {
+        results.map(figure).reduce(0, +)
+    }
+
+    /// A number that should be zero.
+    private func faultCount(_ count: Int) -> String {
+        "<b class='\(count == 0 ? "well" : "bad")'>\(count)</b>"
+    }
+
+    // MARK: Gateway calls
+
+    private func callsDone(in results: [DrillResult]) -> String {
+        let done = results.map { $0.calls(that: .done) }.reduce(0, +)
+        let all = results.map(\.calls).reduce(0, +)
+        return "<b>\(done) / \(all)</b>"
+    }
+
+    /// A line for each outcome other than success that any call had.
+    private func otherCalls(in results: [DrillResult]) -> String {
+        var lines: [Localized] = []
+        for outcome in GatewayCall.Outcome.allCases {
+            let count = results.map { $0.calls(that: outcome) }.reduce(0, +)
+            guard count > 0 else { continue }
+
+            switch outcome {
+            case .done:
+                break
+            case .notSent:
+                lines.append(Localized(en: "\(count) refused before sending", zh: "\(count) 次发出前被拒绝"))
+            case .refusedByWeChat:
+                lines.append(Localized(en: "\(count) refused by WeChat", zh: "\(count) 次微信返回错误"))
+            case .unanswered:
+                let delivered = results.map(\.unansweredButDone).reduce(0, +)
+                lines.append(
+                    Localized(
+                        en: "\(count) without an answer, \(delivered) of them carried out",
+                        zh: "\(count) 次无响应，其中 \(delivered) 次已执行"
+                    )
+                )
+            }
+        }
+        return lines.map(\.html).joined(separator: "<br>")
+    }
+
+    // MARK: The table
+
+    private var table: String {
+        let columns = [
+            Column(title: Localized(en: "Reads", zh: "读取"), cell: readsCell),
+            Column(title: Localized(en: "Gateway calls done", zh: "网关调用成功"), cell: callsCell),
+            Column(title: Localized(en: "Dead token served", zh: "返回失效 token"), cell: tokensCell),
+            Column(title: Localized(en: "New leader", zh: "接管用时"), cell: takeoverCell),
+        ]
+        let drillTitle = Localized(en: "Drill", zh: "演练")
+        let headings = ([drillTitle] + columns.map(\.title)).map { "<th>\($0.html)" }
+
+        let rows = results.map { result in
+            let cells = columns.map { "<td><small class='label'>\($0.title.html)</small>\($0.cell(result))" }
+            return """
+                <tr><td>\(link(to: result.drill)) \(badge(for: result))\
+                <small>\(result.drill.summary.html)</small>\(cells.joined())
+                """
+        }
+        return "<section><table><thead><tr>\(headings.joined())<tbody>\(rows.joined(separator: "\n"))</table></section>"
+    }
+
+    private func readsCell(_ result: DrillResult) -> String {
+        let failed = Localized(en: "\(result.failedReads) failed", zh: "失败 \(result.failedReads) 次")
+        return "<b>\(result.reads)</b>" + remark(failed, isBad: result.failedReads > 0)
+    }
+
+    private func callsCell(_ result: DrillResult) -> String {
+        let twice = Localized(en: "\(result.repeatedCalls) carried out twice", zh: "重复执行 \(result.repeatedCalls) 次")
+        let others = "<small>\(otherCalls(in: [result]))</small>"
+        return callsDone(in: [result]) + others + remark(twice, isBad: result.repeatedCalls > 0)
+    }
+
+    private func tokensCell(_ result: DrillResult) -> String {
+        let rotations = Localized(
+            en: "rotations: \(result.overlaps) overlapping, \(result.needlessRotations) needless",
+            zh: "刷新重叠 \(result.overlaps) 次，多余 \(result.needlessRotations) 次"
+        )
+        let isBad = result.overlaps > 0 || result.needlessRotations > 0
+        return "<b>\(result.deadTime.millisecondsText)</b>" + remark(rotations, isBad: isBad)
+    }
+
+    private func takeoverCell(_ result: DrillResult) -> String {
+        guard let takeover = result.takeovers.max() else { return "–" }
+        let figure = "<b>\(takeover.millisecondsText)</b>"
+        guard let limit = result.drill.maxTakeover else { return figure }
+
+        let promise = Localized(en: "promised: \(limit.millisecondsText)", zh: "时限 \(limit.millisecondsText)")
+        return figure + remark(promise, isBad: takeover > limit)
+    }
+
+    private func remark(_ text: Localized, isBad: Bool) -> String {
+        "<small class='\(isBad ? "bad" : "")'>\(text.html)</small>"
+    }
+
+    private func link(to drill: Drill) -> String {
+        "<a href='#\(drill.name)'>\(drill.name)</a>"
+    }
+
+    private func badge(for result: DrillResult) -> String {
+        if result.hasPassed {
+            return "<span class='badge well'>\(Localized(en: "passed", zh: "通过").html)</span>"
+        }
+        return "<span class='badge bad'>\(Localized(en: "failed", zh: "未通过").html)</span>"
+    }
+
+    // MARK: The runs
+
+    private func section(for result: DrillResult) -> String {
+        let drill = result.drill
+        let runs = zip(1..., result.runs).map { details(of: $1, number: $0, of: drill) }
+        return """
+            <section id='\(drill.name)'><div class='heading'><h2>\(drill.name)</h2>\(badge(for: result))\
+            <small>\(drill.summary.html)</small></div>\(runs.joined())</section>
+            """
+    }
+
+    private func details(of run: Recording, number: Int, of drill: Drill) -> String {
         let violations = DrillResult(drill, runs: [run]).violations
         let isUnfolded = number == 1 || !violations.isEmpty
-        let warnings = violations.map { "<p class=bad>\(escape($0))</p>" }.joined()
-        let notes = run.notes.map { "<li>\($0.time.milliseconds) ms: \(escape($0.text))" }.joined()
+        let title = Localized(en: "Run \(number)", zh: "第 \(number) 轮")
+        let warnings = violations.map { "<p class='violation bad'>\($0.html)</p>" }
+        let notes = run.notes.map { "<li><time>\($0.time.millisecondsText)</time><p>\($0.text.html)</p>" }
 
         return """
-            <details\(isUnfolded ? " open" : "")><summary>Run \(number)</summary>
-            \(warnings)<div>\(DrillTimeline(run).svg)</div>
-            <ol>\(notes)</ol></details>
+            <details\(isUnfolded ? " open" : "")><summary>\(title.html)</summary>
+            \(warnings.joined())\(DrillTimeline(run).html)
+            <ol>\(notes.joined())</ol></details>
             """
-    }
-
-    private static func escape(_ text: String) -> String {
-        text.replacing("&", with: "&amp;").replacing("<", with: "&lt;")
     }
 }

@@ -1,4 +1,5 @@
 import Basics
+import KeeperMessages
 
 /// All runs of one drill, and their figures: counts are sums, and times are the worst.
 package struct DrillResult: Sendable {
@@ -13,22 +14,35 @@ package struct DrillResult: Sendable {
     package var hasPassed: Bool { violations.isEmpty }
 
     /// The broken promises.
-    var violations: [String] {
+    var violations: [Localized] {
         var violations = runs.flatMap { $0.violations(neededRotations: drill.neededRotations) }
         if let maxTakeover = drill.maxTakeover {
             for takeover in takeovers where takeover > maxTakeover {
-                violations.append("a new leader took \(takeover.milliseconds) ms")
+                let time = takeover.millisecondsText
+                violations.append(Localized(en: "a new leader took \(time)", zh: "接管用了 \(time)，超过时限"))
             }
         }
         return violations
     }
 
-    private var reads: Int { sum(of: \.reads.count) }
-    private var failedReads: Int { sum(of: \.failedReads) }
-    private var overlaps: Int { sum(of: \.overlaps) }
-    private var needlessRotations: Int { sum { max(0, $0.rotations - drill.neededRotations) } }
-    private var deadTime: Duration { runs.map(\.deadTime).max() ?? .zero }
-    private var takeovers: [Duration] { runs.compactMap(\.takeover) }
+    var reads: Int { sum(of: \.reads.count) }
+    var failedReads: Int { sum(of: \.failedReads) }
+    var overlaps: Int { sum(of: \.overlaps) }
+    var needlessRotations: Int { sum { max(0, $0.rotations - drill.neededRotations) } }
+    var deadTime: Duration { runs.map(\.deadTime).max() ?? .zero }
+    var takeovers: [Duration] { runs.compactMap(\.takeover) }
+    var calls: Int { sum(of: \.gatewayCalls.count) }
+    var repeatedCalls: Int { sum(of: \.repeatedCalls) }
+    /// The calls that got no answer although WeChat carried them out, which is why nobody may repeat such a call.
+    var unansweredButDone: Int {
+        sum { run in run.gatewayCalls.count { $0.outcome == .unanswered && $0.deliveries > 0 } }
+    }
+
+    func calls(that outcome: GatewayCall.Outcome) -> Int {
+        sum { run in run.gatewayCalls.count { $0.outcome == outcome } }
+    }
+
+    private var englishViolations: [String] { violations.map { $0.text(in: .english) } }
 
     private var readsPerSecond: Int {
         let length = runs.map(\.length).reduce(.zero, +)
@@ -44,8 +58,9 @@ package struct DrillResult: Sendable {
 // MARK: As a table
 
 extension DrillResult {
-    static let columns = [
-        "drill", "result", "runs", "reads", "per s", "failed", "dead token", "overlaps", "needless", "new leader",
+    private static let columns = [
+        "drill", "result", "runs", "reads", "per s", "failed", "dead token", "calls", "no answer", "twice", "overlaps",
+        "needless", "new leader",
         "promised",
     ]
     private static let nameColumnWidth = 23
@@ -54,10 +69,10 @@ extension DrillResult {
     package static var tableHeading: String { align(columns) }
 
     /// A row of that table, with a further line for each violation.
-    package var tableRow: String { ([Self.align(cells)] + violations).joined(separator: "\n    ") }
+    package var tableRow: String { ([Self.align(cells)] + englishViolations).joined(separator: "\n    ") }
 
     /// One for each of the `columns`.
-    var cells: [String] {
+    private var cells: [String] {
         [
             drill.name,
             hasPassed ? "ok" : "FAILED",
@@ -66,6 +81,9 @@ extension DrillResult {
             String(readsPerSecond),
             String(failedReads),
             Self.cell(for: deadTime),
+            String(calls),
+            String(calls(that: .unanswered)),
+            String(repeatedCalls),
             String(overlaps),
             String(needlessRotations),
             Self.cell(for: takeovers.max()),
@@ -74,8 +92,7 @@ extension DrillResult {
     }
 
     private static func cell(for time: Duration?) -> String {
-        guard let time else { return "-" }
-        return "\(time.milliseconds) ms"
+        time?.millisecondsText ?? "-"
     }
 
     /// Puts the name on the left, and each figure under the right end of its heading.
@@ -101,6 +118,11 @@ extension DrillResult {
         let reads: Int
         let readsPerSecond: Int
         let failedReads: Int
+        let callsDone: Int
+        let callsNotSent: Int
+        let callsRefusedByWechat: Int
+        let callsUnanswered: Int
+        let callsRepeated: Int
         let overlaps: Int
         let needlessRotations: Int
         let deadTokenSeconds: Double
@@ -117,12 +139,17 @@ extension DrillResult {
             reads: reads,
             readsPerSecond: readsPerSecond,
             failedReads: failedReads,
+            callsDone: calls(that: .done),
+            callsNotSent: calls(that: .notSent),
+            callsRefusedByWechat: calls(that: .refusedByWeChat),
+            callsUnanswered: calls(that: .unanswered),
+            callsRepeated: repeatedCalls,
             overlaps: overlaps,
             needlessRotations: needlessRotations,
             deadTokenSeconds: deadTime.inSeconds,
             takeoverSeconds: takeovers.max()?.inSeconds,
             promisedTakeoverSeconds: drill.maxTakeover?.inSeconds,
-            violations: violations
+            violations: englishViolations
         )
         return String(utf8: JSON.encode(document, snakeCase: true))
     }

@@ -1,6 +1,9 @@
 import Basics
+import KeeperMessages
 
-/// One run as an SVG picture: a lane for each kind of event, with the notes above and the seconds below.
+/// One run as a picture: a lane for each kind of event, with the notes' numbers above and the seconds below.
+///
+/// Only the lanes are SVG. They stretch to any width, while the words around them keep their size.
 struct DrillTimeline {
     private struct Period {
         let start: Duration
@@ -10,119 +13,130 @@ struct DrillTimeline {
     private struct Lane {
         /// A CSS class of report.html.
         enum Style: String {
-            case info, good, slow, bad
+            case plain, well, attention, bad
         }
 
-        let title: String
+        let title: Localized
         let style: Style
         let periods: [Period]
     }
 
-    // The measures are in the units of the picture's viewBox.
-    private static let width = 960
-    private static let titleWidth = 130
-    private static let trackWidth = 800
-    private static let notesHeight = 24
-    private static let laneHeight = 20
-    private static let axisHeight = 20
-    /// Every stroke is this much longer than its period, so that a single moment shows too.
-    private static let minStrokeWidth = 2
-    private static let digitWidth = 6
+    /// The width of a lane in the units of its viewBox.
+    private static let width = 1000
+    /// Notes that are closer than this share a label, which keeps labels apart on a phone.
+    private static let minLabelDistance = 90
+    private static let maxAxisLabels = 6
+    private static let slowRead = Duration.milliseconds(500)
 
     private let run: Recording
-    private let lanes: [Lane]
 
     init(_ run: Recording) {
         self.run = run
-        self.lanes = Self.leaderLanes(of: run) + Self.readLanes(of: run) + Self.callLanes(of: run)
     }
 
-    var svg: String {
-        let drawnLanes = lanes.indices.map(drawLane).joined()
+    var html: String {
+        let groups = [leaderLanes, readLanes, gatewayLanes, tokenLanes]
+        let drawnGroups = groups.map { "<div class='lanes'>\($0.map(draw).joined())</div>" }
         return """
-            <svg viewBox='0 0 \(Self.width) \(bottomOfLanes + Self.axisHeight)' role='img' \
-            aria-label='Timeline of the events listed below'>\(drawnLanes)\(drawNotes())\(drawAxis())</svg>
+            <figure><div class='scale marks'>\(noteLabels)</div>\(drawnGroups.joined())\
+            <div class='scale'>\(axisLabels)</div></figure>
             """
     }
 
     // MARK: What the lanes show
 
-    private static func leaderLanes(of run: Recording) -> [Lane] {
+    private var leaderLanes: [Lane] {
         run.rolesByNode.sorted { $0.key < $1.key }.map { node, samples in
             var periods: [Period] = []
             for (sample, next) in zip(samples, samples.dropFirst()) where sample.isLeader && next.isLeader {
                 periods.append(Period(start: sample.time, end: next.time))
             }
-            return Lane(title: "\(node) leads", style: .info, periods: periods)
+            return Lane(title: Localized(en: "\(node) leads", zh: "\(node) 是 leader"), style: .plain, periods: periods)
         }
     }
 
-    private static func readLanes(of run: Recording) -> [Lane] {
-        let good = run.reads.filter { !$0.hasFailed && !$0.isDead }
-        let slow = run.reads.filter { $0.end - $0.start > .milliseconds(500) }
-        let failed = run.reads.filter(\.hasFailed)
-        let dead = run.reads.filter(\.isDead)
+    private var readLanes: [Lane] {
+        let good = run.reads.filter { !$0.hasFailed && !$0.isDead }.map { Period(start: $0.end, end: $0.end) }
+        let slow = run.reads.filter { $0.end - $0.start > Self.slowRead }.map { Period(start: $0.start, end: $0.end) }
+        let failed = run.reads.filter(\.hasFailed).map { Period(start: $0.start, end: $0.end) }
+        let dead = run.reads.filter(\.isDead).map { Period(start: $0.end, end: $0.end) }
         return [
-            Lane(title: "good reads", style: .good, periods: good.map { Period(start: $0.end, end: $0.end) }),
-            Lane(title: "reads over 0.5 s", style: .slow, periods: slow.map { Period(start: $0.start, end: $0.end) }),
-            Lane(title: "failed reads", style: .bad, periods: failed.map { Period(start: $0.start, end: $0.end) }),
-            Lane(title: "dead tokens", style: .bad, periods: dead.map { Period(start: $0.end, end: $0.end) }),
+            Lane(title: Localized(en: "good reads", zh: "读取成功"), style: .well, periods: good),
+            Lane(title: Localized(en: "reads over 0.5 s", zh: "读取超过 0.5 秒"), style: .attention, periods: slow),
+            Lane(title: Localized(en: "failed reads", zh: "读取失败"), style: .bad, periods: failed),
+            Lane(title: Localized(en: "dead tokens", zh: "读到失效 token"), style: .bad, periods: dead),
         ]
     }
 
-    private static func callLanes(of run: Recording) -> [Lane] {
-        let rotations = run.calls.filter(\.didIssueToken).map { Period(start: $0.start, end: $0.end) }
-        let others = run.calls.filter { !$0.didIssueToken }.map { Period(start: $0.start, end: $0.end) }
+    private var gatewayLanes: [Lane] {
+        [
+            callLane(Localized(en: "calls done", zh: "调用成功"), .well) { $0.outcome == .done },
+            callLane(Localized(en: "not sent", zh: "调用未发出"), .attention) { $0.outcome == .notSent },
+            callLane(Localized(en: "WeChat's errors", zh: "微信返回错误"), .attention) { $0.outcome == .refusedByWeChat },
+            callLane(Localized(en: "no answer", zh: "调用无响应"), .attention) { $0.outcome == .unanswered },
+            callLane(Localized(en: "done twice", zh: "重复执行"), .bad, where: \.wasRepeated),
+        ]
+    }
+
+    private func callLane(_ title: Localized, _ style: Lane.Style, where isShown: (GatewayCall) -> Bool) -> Lane {
+        let periods = run.gatewayCalls.filter(isShown).map { Period(start: $0.start, end: $0.end) }
+        return Lane(title: title, style: style, periods: periods)
+    }
+
+    private var tokenLanes: [Lane] {
+        let rotations = run.tokenCalls.filter(\.didIssueToken).map { Period(start: $0.start, end: $0.end) }
+        let others = run.tokenCalls.filter { !$0.didIssueToken }.map { Period(start: $0.start, end: $0.end) }
         return [
-            Lane(title: "rotations", style: .info, periods: rotations),
-            Lane(title: "other WeChat calls", style: .info, periods: others),
+            Lane(title: Localized(en: "new tokens", zh: "获取新 token"), style: .plain, periods: rotations),
+            Lane(title: Localized(en: "other token calls", zh: "其他 token 请求"), style: .plain, periods: others),
         ]
     }
 
     // MARK: Drawing
 
-    private var bottomOfLanes: Int { Self.notesHeight + lanes.count * Self.laneHeight }
-
+    /// What ended after the load did is drawn up to the edge.
     private func x(at time: Duration) -> Int {
-        Self.titleWidth + Int(time / run.length * Double(Self.trackWidth))
+        guard time < run.length else { return Self.width }
+        return Int(time / run.length * Double(Self.width))
     }
 
-    private func drawLane(_ index: Int) -> String {
-        let lane = lanes[index]
-        let top = Self.notesHeight + index * Self.laneHeight
-        let middle = top + 8
-        let baseline = top + 12
-
-        // Thousands of reads fall on a few hundred positions, so equal strokes are drawn once.
-        let strokes = Set(lane.periods.map { "M\(x(at: $0.start)) \(middle)H\(x(at: $0.end) + Self.minStrokeWidth)" })
+    private func draw(_ lane: Lane) -> String {
+        // Thousands of reads fall on a few hundred positions, so equal boxes are drawn once.
+        let boxes = Set(lane.periods.map { "M\(x(at: $0.start)) 0H\(x(at: $0.end))V1H\(x(at: $0.start))Z" })
+        let noteLines = run.notes.map { "M\(x(at: $0.time)) 0V1" }
         return """
-            <text y='\(baseline)'>\(lane.title)</text>\
-            <path class='track' d='M\(Self.titleWidth) \(middle)h\(Self.trackWidth + Self.minStrokeWidth)'/>\
-            <path class='\(lane.style.rawValue)' d='\(strokes.sorted().joined())'/>
+            <small>\(lane.title.html)</small>\
+            <svg viewBox='0 0 \(Self.width) 1' preserveAspectRatio='none' aria-hidden='true'>\
+            <path class='\(lane.style.rawValue)' d='\(boxes.sorted().joined())'/>\
+            <path class='note' d='\(noteLines.joined())'/></svg>
             """
     }
 
-    private func drawNotes() -> String {
-        var svg = ""
-        var labelX = 0
+    private var noteLabels: String {
+        var groups: [(x: Int, numbers: ClosedRange<Int>)] = []
         for (number, note) in zip(1..., run.notes) {
-            let lineX = x(at: note.time)
-            // A label is centred on its line, unless it would cover the previous label there.
-            labelX = max(lineX - Self.digitWidth / 2, labelX + 2 * Self.digitWidth)
-            svg += "<path class='note' d='M\(lineX) 18V\(bottomOfLanes)'/>"
-            svg += "<text x='\(labelX)' y='14'>\(number)</text>"
+            let position = x(at: note.time)
+            if let last = groups.last, position - last.x < Self.minLabelDistance {
+                groups[groups.count - 1].numbers = last.numbers.lowerBound...number
+            } else {
+                groups.append((position, number...number))
+            }
         }
-        return svg
+
+        let labels = groups.map { x, numbers in
+            let text = numbers.count == 1 ? "\(numbers.lowerBound)" : "\(numbers.lowerBound)–\(numbers.upperBound)"
+            return label(text, at: x)
+        }
+        return labels.joined()
     }
 
-    private func drawAxis() -> String {
+    private var axisLabels: String {
         let seconds = Int(run.length.wholeSeconds)
-        let maxLabels = 15
-        var svg = ""
-        for second in stride(from: 0, through: seconds, by: seconds / maxLabels + 1) {
-            let labelX = x(at: .seconds(second)) - Self.digitWidth / 2
-            svg += "<text x='\(labelX)' y='\(bottomOfLanes + 14)'>\(second) s</text>"
-        }
-        return svg
+        let marks = stride(from: 0, through: seconds, by: seconds / Self.maxAxisLabels + 1)
+        return marks.map { label("\($0) s", at: x(at: .seconds($0))) }.joined()
+    }
+
+    private func label(_ text: String, at x: Int) -> String {
+        "<span style='left:\(Double(x * 100) / Double(Self.width))%'>\(text)</span>"
     }
 }

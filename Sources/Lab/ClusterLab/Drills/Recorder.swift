@@ -1,13 +1,26 @@
+import CurlClient
 import KeeperCore
+import KeeperMessages
 import Synchronization
 import WeChatSimulator
 
 /// Puts a cluster under load and makes a ``Recording``.
 package final class Recorder: Sendable {
+    /// Messages to send through the gateway beside the reads.
+    package struct Calls: Sendable {
+        let app: String
+        let perSecond: Int
+
+        package init(app: String, perSecond: Int) {
+            self.app = app
+            self.perSecond = perSecond
+        }
+    }
+
     /// How long the load runs before and after the fault.
     private static let margin = Duration.milliseconds(500)
     /// Without a limit, a busy machine drowns in the TLS handshakes of new connections.
-    private static let maxConcurrentReads = 64
+    private static let maxConcurrentRequests = 64
 
     private let cluster: Cluster
     /// The start of the load, on the simulator's clock.
@@ -17,15 +30,20 @@ package final class Recorder: Sendable {
 
     /// Reads all apps in turn while `body` runs, and for half a second before and after.
     ///
-    /// The reads go through the first balancer, or else to all nodes. An error of `body` becomes part of the recording.
+    /// Reads and calls go through the first balancer, or else to all nodes. An error of `body` becomes part of the
+    /// recording.
     package static func record(
         _ cluster: Cluster,
         readsPerSecond: Int,
+        calls: Calls? = nil,
         during body: (Recorder) async throws -> Void
     ) async -> Recording {
         let recorder = Recorder(cluster)
         await withDiscardingTaskGroup { group in
             group.addTask { await recorder.keepReading(perSecond: readsPerSecond) }
+            if let calls {
+                group.addTask { await recorder.keepCalling(calls) }
+            }
             for node in cluster.nodes {
                 group.addTask { await recorder.keepSamplingRole(of: node) }
             }
@@ -37,6 +55,7 @@ package final class Recorder: Sendable {
             } catch {
                 recorder.recording.withLock { $0.error = "\(error)" }
             }
+            recorder.recording.withLock { $0.length = recorder.now }
             recorder.isFinished.store(true, ordering: .relaxed)
         }
         return recorder.finish()
@@ -48,31 +67,32 @@ package final class Recorder: Sendable {
     }
 
     /// Marks this moment on the timeline.
-    func note(_ text: String) {
+    func note(_ text: Localized) {
         recording.withLock { $0.notes.append(Recording.Note(time: now, text: text)) }
     }
 
     /// Notes `event` and measures `body`, which returns once there is a leader again.
-    func timeTakeover(after event: String, _ body: () async throws -> Void) async throws {
+    func timeTakeover(after event: Localized, _ body: () async throws -> Void) async throws {
         note(event)
         let start = now
         try await body()
         let takeover = now - start
 
         recording.withLock { $0.takeover = max($0.takeover ?? .zero, takeover) }
-        note("a node holds the lease again")
+        note(Localized(en: "a node holds the lease again", zh: "重新有节点持有租约"))
     }
 
     /// Applies a fault to the leader, and measures how long it takes until another node leads.
     ///
     /// The measurement does not wait for `fault`, since a leader that stops hands over long before it has ended.
     func unseatLeader(
-        _ description: String,
+        _ description: Localized,
         by fault: @escaping @Sendable (LabNode) async throws -> Void
     ) async throws {
         let leader = try await cluster.leader()
         async let applied: Void = fault(leader)
-        try await timeTakeover(after: "leader \(leader.name): \(description)") {
+        let event = Localized(en: "leader \(leader.name): \(description)", zh: "leader \(leader.name)：\(description)")
+        try await timeTakeover(after: event) {
             try await cluster.leader(after: leader)
         }
         try await applied
@@ -80,9 +100,18 @@ package final class Recorder: Sendable {
 
     private var now: Duration { cluster.wechat.now - origin }
 
+    private var timeout: Duration { .seconds(cluster.plan.isPatient ? 30 : 10) }
+
     private func keepReading(perSecond rate: Int) async {
-        await repeatUntilFinished(every: .seconds(1) / rate, maxConcurrent: Self.maxConcurrentReads) { number in
+        await repeatUntilFinished(every: .seconds(1) / rate, maxConcurrent: Self.maxConcurrentRequests) { number in
             await self.read(number)
+        }
+    }
+
+    private func keepCalling(_ calls: Calls) async {
+        let period = Duration.seconds(1) / calls.perSecond
+        await repeatUntilFinished(every: period, maxConcurrent: Self.maxConcurrentRequests) { number in
+            await self.sendMessage(number, of: calls.app)
         }
     }
 
@@ -118,29 +147,58 @@ package final class Recorder: Sendable {
     private func read(_ number: Int) async {
         let apps = cluster.plan.apps
         let app = apps[number % apps.count].id
-        let round = number / apps.count
-        let client = cluster.fronts.first ?? cluster.nodes[round % cluster.nodes.count].http
+        let client = client(inRound: number / apps.count)
 
         let start = now
-        let token = await client.token(of: app, timeout: .seconds(cluster.plan.isPatient ? 30 : 10))
+        let token = await client.token(of: app, timeout: timeout)
         let isDead = token.map { !cluster.wechat.isAlive($0) } ?? false
         recording.withLock {
             $0.reads.append(Recording.Read(app: app, start: start, end: now, token: token, isDead: isDead))
         }
     }
 
+    /// Sends a message whose text no other has, once, whatever comes of it.
+    private func sendMessage(_ number: Int, of app: String) async {
+        var client = client(inRound: number)
+        client.key = cluster.plan.callerKey
+        let text = "call \(number)"
+        let message = #"{"touser":"OPENID","msgtype":"text","text":{"content":"\#(text)"}}"#
+
+        let start = now
+        let outcome: GatewayCall.Outcome
+        do {
+            let target = "/cgi-bin/message/custom/send?from_appid=\(app)"
+            outcome = try await GatewayCall.Outcome(client.send("POST", target, json: message, timeout: timeout))
+        } catch let error as CurlError where !error.wasSent {
+            outcome = .notSent
+        } catch {
+            outcome = .unanswered
+        }
+
+        let call = GatewayCall(text: text, start: start, end: now, outcome: outcome)
+        recording.withLock { $0.gatewayCalls.append(call) }
+    }
+
+    private func client(inRound round: Int) -> LabClient {
+        cluster.fronts.first ?? cluster.nodes[round % cluster.nodes.count].http
+    }
+
     /// Adds what WeChat has seen.
     private func finish() -> Recording {
         var result = recording.withLock { $0 }
-        for call in cluster.wechat.calls where call.start >= origin {
+        for call in cluster.wechat.calls where call.start >= origin && call.endpoint != .message {
             let end = call.end ?? cluster.wechat.now
             let didIssueToken = call.result == .issued
-            result.calls.append(
-                Recording.WeChatCall(start: call.start - origin, end: end - origin, didIssueToken: didIssueToken)
+            result.tokenCalls.append(
+                Recording.TokenCall(start: call.start - origin, end: end - origin, didIssueToken: didIssueToken)
             )
         }
+
+        let deliveries = cluster.wechat.messages
+        for (index, call) in result.gatewayCalls.enumerated() {
+            result.gatewayCalls[index].deliveries = deliveries[call.text, default: 0]
+        }
         result.overlaps = cluster.wechat.overlaps.count
-        result.length = now
         return result
     }
 }
