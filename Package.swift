@@ -107,9 +107,9 @@ let package = Package(
             name: "KeeperStore",
             dependencies: [
                 "Basics", "Certificates", "KeeperCore", "KeeperMessages", "RedisClient", "Threads", .grdb, .logging,
-                .nioCore,
+                .nioCore, .nioPosix,
             ],
-            resources: [.embedInCode("Redis/scripts.lua")],
+            resources: [.embedInCode("Redis/scripts.lua"), .embedInCode("Traffic/traffic.lua")],
             swiftSettings: settings
         ),
         .target(
@@ -117,6 +117,13 @@ let package = Package(
             dependencies: [
                 "Basics", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperMessages", "KeeperStore", "Threads",
                 "WeChatAPI", .logging, .nioCore,
+            ],
+            swiftSettings: settings
+        ),
+        .target(
+            name: "KeeperTraffic",
+            dependencies: [
+                "Basics", "KeeperConfiguration", "KeeperCore", "KeeperMessages", "KeeperStore", "Threads", .logging,
             ],
             swiftSettings: settings
         ),
@@ -132,7 +139,7 @@ let package = Package(
             name: "WeChatGateway",
             dependencies: [
                 "Basics", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperHTTP", "KeeperMessages",
-                "WeChatAPI", .httpTypes, .hummingbirdCore, .logging, .nioCore, .nioPosix,
+                "KeeperTraffic", "WeChatAPI", .httpTypes, .hummingbirdCore, .logging, .nioCore, .nioPosix,
             ],
             swiftSettings: settings
         ),
@@ -140,8 +147,8 @@ let package = Package(
             name: "KeeperServer",
             dependencies: [
                 "Basics", "Certificates", "KeeperConfiguration", "KeeperCore", "KeeperHTTP", "KeeperMessages",
-                "KeeperNode", "WeChatAPI", "WeChatGateway", .httpTypes, .hummingbird, .hummingbirdCore, .logging,
-                .nioCore, .nioHTTP1, .nioHTTPTypes, .nioHTTPTypesHTTP1, .nioSSL, .nioTLS,
+                "KeeperNode", "KeeperStore", "KeeperTraffic", "WeChatAPI", "WeChatGateway", .httpTypes, .hummingbird,
+                .hummingbirdCore, .logging, .nioCore, .nioHTTP1, .nioHTTPTypes, .nioHTTPTypesHTTP1, .nioSSL, .nioTLS,
             ],
             resources: [
                 .embedInCode("openapi.yaml"), .embedInCode("Page/page.html"), .embedInCode("Page/page.css"),
@@ -153,8 +160,8 @@ let package = Package(
             name: "wxkeeper",
             dependencies: [
                 "Basics", "Certificates", "CLinux", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperHTTP",
-                "KeeperMessages", "KeeperNode", "KeeperServer", "KeeperStore", "RedisClient", "WeChatAPI",
-                .argumentParser, .logging, .nioCore, .serviceLifecycle, .unixSignals,
+                "KeeperMessages", "KeeperNode", "KeeperServer", "KeeperStore", "KeeperTraffic", "RedisClient",
+                "WeChatAPI", .argumentParser, .logging, .nioCore, .serviceLifecycle, .unixSignals,
             ],
             swiftSettings: settings,
             plugins: ["CommitPlugin"]
@@ -260,9 +267,9 @@ let package = Package(
             name: "KeeperServerTests",
             dependencies: [
                 "Basics", "Certificates", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperHTTP",
-                "KeeperMessages", "KeeperNode", "KeeperServer", "TestSupport", "WeChatAPI", "WeChatGateway",
-                "WeChatSimulator", .httpTypes, .hummingbirdCore, .logging, .nioCore, .nioEmbedded, .nioHTTP1, .nioPosix,
-                .nioSSL, .serviceLifecycle,
+                "KeeperMessages", "KeeperNode", "KeeperServer", "KeeperStore", "KeeperTraffic", "TestSupport",
+                "WeChatAPI", "WeChatGateway", "WeChatSimulator", .httpTypes, .hummingbirdCore, .logging, .nioCore,
+                .nioEmbedded, .nioHTTP1, .nioPosix, .nioSSL, .serviceLifecycle,
             ],
             swiftSettings: settings
         ),

@@ -28,20 +28,15 @@ package final class Connection: Sendable {
     }
 
     package let channel: any Channel
-    /// Kept here, because a channel forgets it when it closes.
-    private let peer: SocketAddress?
+    /// The other end of the socket, which may be a proxy; `Requester.address` is the caller behind it.
+    package let peerAddress: IPAddress
     private let currentUsage: Mutex<Usage>
     private let standing = Mutex(Standing.evictable)
 
     package init(_ channel: any Channel) {
         self.channel = channel
-        peer = channel.remoteAddress
+        peerAddress = channel.remoteAddress?.ipAddress.flatMap { IPAddress($0) } ?? .unspecified
         currentUsage = Mutex(Usage(lastUse: channel.eventLoop.now))
-    }
-
-    /// The other end of the socket, which may be a proxy; `Requester.address` is the caller behind it.
-    package var peerAddress: IPAddress {
-        peer?.ipAddress.flatMap { IPAddress($0) } ?? .unspecified
     }
 
     package var usage: Usage { currentUsage.withLock { $0 } }

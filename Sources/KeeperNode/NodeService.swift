@@ -167,6 +167,11 @@ package final class NodeService: Sendable {
         shellAlarms.setCertificateAlarms(alarms, for: role)
     }
 
+    /// Replaces the alarms about calls: those that every node knows of, and those that this node has to send itself.
+    package func setTrafficAlarms(shared: [Alarm], own: [Alarm]) {
+        shellAlarms.setTrafficAlarms(shared: shared, own: own)
+    }
+
     // MARK: Details
 
     private static func makeNode(_ configuration: Configuration, secret: ClusterSecret) -> Node {

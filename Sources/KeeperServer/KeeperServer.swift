@@ -7,6 +7,7 @@ package import KeeperConfiguration
 import KeeperCore
 import KeeperHTTP
 package import KeeperNode
+package import KeeperTraffic
 package import Logging
 import NIOCore
 import WeChatAPI
@@ -29,6 +30,7 @@ package final class KeeperServer: Sendable {
     let gateway: Gateway
     let routes: Routes
     let log: RequestLog
+    let traffic: Traffic
     let limiter = RateLimiter()
     let renderQueue = RenderQueue()
 
@@ -44,11 +46,13 @@ package final class KeeperServer: Sendable {
     package init(
         _ configuration: Configuration,
         provider: any Provider,
+        traffic: Traffic,
         limits: ConnectionLimits = ConnectionLimits(),
         formerSecret: Secret? = nil,
         logger: Logger
     ) throws {
         self.logger = logger
+        self.traffic = traffic
         address = configuration.node.listen
         gatewayDrain = configuration.wechat.gatewayDrain
         tls = try configuration.node.tls.map(ServerTLS.init)
@@ -68,7 +72,8 @@ package final class KeeperServer: Sendable {
             tokens: tokens,
             callers: callers,
             limiter: limiter,
-            log: log
+            log: log,
+            recorder: traffic.recorder
         )
         routes = Routes(
             tokens: TokenController(tokens: tokens, limiter: limiter),
@@ -76,10 +81,12 @@ package final class KeeperServer: Sendable {
             dropIn: DropInController(tokens: tokens, passes: passes, callers: callers, limiter: limiter),
             health: HealthController(provider: provider),
             status: StatusController(provider: provider, tokens: tokens, renderQueue: renderQueue),
+            traffic: TrafficController(traffic: traffic, renderQueue: renderQueue),
             metrics: MetricsController(
                 provider: provider,
                 tokens: tokens,
                 gateway: gateway,
+                recorder: traffic.recorder,
                 connections: connections,
                 log: log,
                 tls: tls,
@@ -117,10 +124,11 @@ package final class KeeperServer: Sendable {
         let brake = MaximumAvailableConnections(limits.count + Self.connectionSlack, logger: logger)
         let application = Application(
             responder: RootResponder(
-                router: routes.makeRouter(gatekeeper: gatekeeper, gateway: gateway),
+                router: routes.makeRouter(gatekeeper: gatekeeper, gateway: gateway, recorder: traffic.recorder),
                 connections: connections,
                 directory: directory,
-                log: log
+                log: log,
+                recorder: traffic.recorder
             ),
             server: HTTPServerBuilder(makeChannel),
             configuration: ApplicationConfiguration(
@@ -157,7 +165,13 @@ package final class KeeperServer: Sendable {
     func makeChannel(responder: @escaping HTTPChannelHandler.Responder) -> KeeperChannel {
         KeeperChannel(
             responder: responder,
-            reads: ReadResponder(routes: routes.all, gatekeeper: gatekeeper, directory: directory, log: log),
+            reads: ReadResponder(
+                routes: routes.all,
+                gatekeeper: gatekeeper,
+                directory: directory,
+                log: log,
+                recorder: traffic.recorder
+            ),
             connections: connections,
             settings: connectionSettings,
             tls: tls,

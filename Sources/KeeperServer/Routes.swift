@@ -3,13 +3,15 @@ import Hummingbird
 import KeeperConfiguration
 import KeeperHTTP
 import KeeperNode
+import KeeperTraffic
 import WeChatGateway
 
 /// Every path that a node answers itself; any other goes to the gateway.
 struct Routes: Sendable {
     /// WeChat has nothing below these, so a path there that has no route is a misspelling of ours.
     static let reservedPrefixes = [
-        "/token/", "/ticket/", "/jssdk/", "/status/", "/history/", "/metrics/", "/operate/", "/internal/",
+        "/token/", "/ticket/", "/jssdk/", "/status/", "/history/", "/calls/", "/usage/", "/metrics/", "/operate/",
+        "/internal/",
     ]
 
     let all: [Route]
@@ -21,6 +23,7 @@ struct Routes: Sendable {
         dropIn: DropInController,
         health: HealthController,
         status: StatusController,
+        traffic: TrafficController,
         metrics: MetricsController,
         operate: OperateController,
         peers: PeerController
@@ -63,6 +66,14 @@ struct Routes: Sendable {
             Route(.get, "/", for: observer) { _, _ in EmbeddedFiles.statusPage },
             Route(.get, "/status", for: observer, parameters: ["search", "sort", "page", "limit"], use: status.status),
             Route(.get, "/history", for: observer, parameters: ["appid", "limit"], use: status.history),
+            Route(
+                .get,
+                "/calls",
+                for: observer,
+                parameters: ["search", "client", "appid", "errcode", "failed", "limit"],
+                use: traffic.calls
+            ),
+            Route(.get, "/usage", for: observer, parameters: ["day", "client", "appid", "limit"], use: traffic.usage),
             Route(.get, "/metrics", for: observer, parameters: ["apps"], use: metrics.metrics),
             Route(.post, "/operate/step-down", for: .client(.operate), use: operate.stepDown),
             Route(.post, "/operate/refresh", for: .client(.operate), use: operate.forceRefresh),
@@ -78,13 +89,20 @@ struct Routes: Sendable {
         return all.contains { $0.path.split(separator: "/") == segments }
     }
 
-    func makeRouter(gatekeeper: Gatekeeper, gateway: Gateway) -> RouterResponder<RouteContext> {
+    func makeRouter(
+        gatekeeper: Gatekeeper,
+        gateway: Gateway,
+        recorder: TrafficRecorder
+    ) -> RouterResponder<RouteContext> {
         let router = Router(context: RouteContext.self)
         router.add(middleware: GatewayMiddleware(gateway: gateway, gatekeeper: gatekeeper, knownPaths: all.map(\.path)))
         for route in all {
             let group = router.group()
             if route.path == WechatyMiddleware.path {
-                group.add(middleware: WechatyMiddleware(dropIn: dropIn))
+                group.add(middleware: WechatyMiddleware(dropIn: dropIn, recorder: recorder))
+            }
+            if route.countsAsRead {
+                group.add(middleware: ReadCountingMiddleware(path: route.path, recorder: recorder))
             }
             group.add(middleware: AccessMiddleware(route: route, gatekeeper: gatekeeper))
             // With the wrong method, a request must get 405 here rather than go to the gateway.

@@ -297,6 +297,96 @@ paths:
                   terms: { type: array, items: { $ref: "#/components/schemas/Event" } }
                   rotations: { type: array, items: { $ref: "#/components/schemas/Event" } }
         default: { $ref: "#/components/responses/Failure" }
+  /calls:
+    get:
+      operationId: getCalls
+      summary: The cluster's last calls through the gateway, logins included
+      description: The last 10 000 that succeeded and the last 10 000 that failed. 503 while the store is away.
+      tags: [observation]
+      parameters:
+        - name: search
+          in: query
+          description: A whole errcode, or part of a rid, path, client, appid, node or error.
+          schema: { type: string }
+        - { name: client, in: query, schema: { type: string } }
+        - { name: appid, in: query, schema: { type: string } }
+        - { name: errcode, in: query, schema: { type: integer, format: int32 } }
+        - { name: failed, in: query, description: Only calls that failed., schema: { type: boolean, default: false } }
+        - { name: limit, in: query, schema: { type: integer, minimum: 1, maximum: 10000, default: 100 } }
+      responses:
+        "200":
+          description: Newest first. A call has failed if `errcode` is not 0, or `status` is 400 or more.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [calls, explanations]
+                properties:
+                  calls:
+                    type: array
+                    items:
+                      type: object
+                      required: [at, node, client, appid, path, status, errcode, ms]
+                      properties:
+                        at: { type: string, format: date-time }
+                        node: { type: string }
+                        client: { type: string, description: Empty for a call that needs no key. }
+                        appid: { type: string, description: Empty if the call has no app. }
+                        path: { type: string, description: A segment that is not a word is shown as `*`. }
+                        status: { type: integer, description: The HTTP status that the caller got. }
+                        errcode: { type: integer }
+                        rid: { type: string, description: WeChat's rid or WeCom's hint. }
+                        ms: { type: integer, description: The time until the answer began. }
+                        error: { type: string, description: "A code, if wxkeeper refused the call or got no answer." }
+                  explanations:
+                    type: object
+                    description: What the failures mean and what to do, by their `error` or else their `errcode`.
+                    additionalProperties: { type: string }
+        default: { $ref: "#/components/responses/Failure" }
+  /usage:
+    get:
+      operationId: getUsage
+      summary: The cluster's calls and reads of one day, by client, app and path
+      description: Today and the 30 days before it are kept. 503 while the store is away.
+      tags: [observation]
+      parameters:
+        - { name: day, in: query, description: A day in Beijing; today by default., schema: { type: string, format: date } }
+        - { name: client, in: query, schema: { type: string } }
+        - { name: appid, in: query, schema: { type: string } }
+        - { name: limit, in: query, schema: { type: integer, minimum: 1, maximum: 10000, default: 10000 } }
+      responses:
+        "200":
+          description: Most calls first. Only `usage` is filtered and cut; `hours` and `clients` are the whole day's.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [day, usage, hours, clients]
+                properties:
+                  day: { type: string, format: date }
+                  usage:
+                    type: array
+                    items:
+                      allOf: [$ref: "#/components/schemas/Counts"]
+                      required: [client, appid, path]
+                      properties: { client: { type: string }, appid: { type: string }, path: { type: string } }
+                  hours:
+                    type: array
+                    minItems: 24
+                    maxItems: 24
+                    items:
+                      allOf: [$ref: "#/components/schemas/Counts"]
+                      required: [hour, reads]
+                      properties:
+                        hour: { type: integer, minimum: 0, maximum: 23 }
+                        reads: { type: integer, format: int64, description: The part of `calls` that were reads. }
+                  clients:
+                    type: array
+                    items:
+                      allOf: [$ref: "#/components/schemas/Counts"]
+                      required: [client]
+                      properties: { client: { type: string } }
+        default: { $ref: "#/components/responses/Failure" }
   /metrics:
     get:
       operationId: getMetrics
@@ -447,6 +537,10 @@ components:
                 properties: { total: { type: integer }, well: { type: integer }, ill: { type: integer } }
   schemas:
     AppID: { type: string, examples: [wx0123456789abcdef] }
+    Counts:
+      type: object
+      required: [calls, failed]
+      properties: { calls: { type: integer, format: int64 }, failed: { type: integer, format: int64 } }
     Level: { type: string, enum: [well, attention, bad] }
     Readiness:
       type: object

@@ -4,6 +4,7 @@ package import HummingbirdCore
 import KeeperConfiguration
 package import KeeperHTTP
 import KeeperMessages
+package import KeeperTraffic
 import Logging
 package import WeChatAPI
 
@@ -24,6 +25,7 @@ package final class Gateway: Sendable {
     private let callers: Callers
     private let limiter: RateLimiter
     private let log: RequestLog
+    private let recorder: TrafficRecorder
 
     /// - Parameter timeout: how long WeChat may be silent during a call.
     package init(
@@ -32,7 +34,8 @@ package final class Gateway: Sendable {
         tokens: any TokenSource,
         callers: Callers,
         limiter: RateLimiter,
-        log: RequestLog
+        log: RequestLog,
+        recorder: TrafficRecorder
     ) {
         let maxCalls = clientSlots.total + keylessSlots.total
         upstream = Upstream(route: route, timeout: timeout, maxCalls: maxCalls, tokens: tokens, log: log)
@@ -42,6 +45,7 @@ package final class Gateway: Sendable {
         self.callers = callers
         self.limiter = limiter
         self.log = log
+        self.recorder = recorder
     }
 
     /// Calls that have been accepted, and whose response has not left yet.
@@ -55,21 +59,40 @@ package final class Gateway: Sendable {
     /// Refusals come as WeChat's errors do, with HTTP 200. But a call that may have reached WeChat and got no answer
     /// gets HTTP 504, and never errcode -1, which SDKs would repeat.
     package func respond(to request: Request, query: RequestParameters, from requester: Requester) async -> Response? {
+        let start = ContinuousClock.now
+        let path = WeChatPath(request.uri.path)
+        var response: Response?
+        var failure: Failure?
         do {
-            return try await dispatch(request, query: query, from: requester)
+            response = try await dispatch(request, to: path, query: query, from: requester)
         } catch {
             log.note(error, from: requester.address, isThrottled: !deservesOwnLine(error, requester.directory))
             let mayHaveBeenDone = error.status == .gatewayTimeout
-            return Response(mayHaveBeenDone ? error : error.inWeChatStyle, to: request)
+            failure = mayHaveBeenDone ? error : error.inWeChatStyle
+            response = failure.map { Response($0, to: request) }
         }
+        guard let response else { return nil }
+
+        let took = ContinuousClock.now - start
+        if let call = CallRecord(
+            to: path,
+            query: query,
+            from: requester,
+            response: response,
+            failure: failure,
+            took: took
+        ) {
+            recorder.noteCall(call)
+        }
+        return response
     }
 
     private func dispatch(
         _ request: Request,
+        to path: WeChatPath,
         query: RequestParameters,
         from requester: Requester
     ) async throws(Failure) -> Response? {
-        let path = WeChatPath(request.uri.path)
         if let meant = path.likelyMeant {
             let message = Message.wrongBaseURL(path: meant)
             log.warn(message, metadata: ["address": "\(requester.address)"])

@@ -28,7 +28,7 @@ struct KeylessCalls: Sendable {
             throw Failure(.forbidden, .malformedCall(client: nil))
         }
         let query = fields.safeForWeChat(client: nil, directory: requester.directory, log: log)
-        let call = Call(request, to: path, query: query, as: .keyless(server))
+        let call = Call(request, to: path, query: query, as: .keyless(server), from: requester)
 
         let address = requester.address
         guard isOwnRequest(request, of: requester), requester.directory.hasClient(at: address, with: right) else {
@@ -43,6 +43,7 @@ struct KeylessCalls: Sendable {
             throw Failure(.tooManyRequests, .keylessRateLimited(address: address), retryAfter: Self.rateWindow)
         }
 
+        requester.attribution.note { $0.client = "" }
         let slot = try requester.beginCall(in: slots, as: address.description)
         let upload = Upload(of: request, on: requester.connection, copyingTo: nil)
         let answer = try await upstream.send(call, upload, token: nil)

@@ -27,13 +27,14 @@ struct Logins: Sendable {
         let body = try await request.collectUnauthenticatedBody()
         let parameters = try RequestParameters(query: query, method: request.method, body: body)
         let (client, app) = try identify(parameters, from: requester)
+        requester.attribution.note(app: app)
         let fields = try fields(forWeChat: parameters, of: client, app: app, in: requester.directory)
 
         let slot = try requester.beginCall(in: slots, as: client.id)
         defer { extendLifetime(slot) }
-        let call = Call(loginAt: path, query: fields, app: app, client: client)
+        let call = Call(loginAt: path, query: fields, app: app, client: client, from: requester)
         let answer = try await upstream.send(call, Upload(), token: nil)
-        return response(from: answer.start, hiding: app.secret, to: request)
+        return response(from: answer.start, hiding: app.secret, to: request, from: requester)
     }
 
     /// Who may log users in to which app; a key learns nothing about apps that are not its own.
@@ -84,13 +85,23 @@ struct Logins: Sendable {
     /// WeChat's JSON and its type, and nothing else of the response.
     ///
     /// An error page or a redirect may quote our URL anywhere and in any encoding, so none is passed on.
-    private func response(from answer: CurlResponse, hiding secret: Secret, to request: Request) -> Response {
+    private func response(
+        from answer: CurlResponse,
+        hiding secret: Secret,
+        to request: Request,
+        from requester: Requester
+    ) -> Response {
         let mask = SecretMask(secret)
         let body = mask.applied(to: answer.body)
         let members = answer.status == 200 && answer.isComplete ? JSON.fields(body) : nil
         guard let members, !members.contains(where: { mask.findsEscapedQuotation(in: $0.value) }) else {
             // A thrown failure would become errcode -1, and the SDK would repeat a code that has been used up.
-            return Response(Failure(.badGateway, .loginAnswerUnexpected(status: answer.status)), to: request)
+            let failure = Failure(.badGateway, .loginAnswerUnexpected(status: answer.status))
+            requester.attribution.note { facts in
+                facts.errcode = failure.status.code
+                facts.error = failure.message.code
+            }
+            return Response(failure, to: request)
         }
 
         let type = (answer.header("content-type") ?? "application/json").printable()

@@ -25,7 +25,8 @@ struct TokenCalls: Sendable {
     ) async throws(Failure) -> Response {
         try limiter.admit(caller.client, .calls)
         let (app, fields) = try check(request, to: path, by: caller, in: requester.directory)
-        let call = Call(request, to: path, query: fields, as: .token(app, client: caller.client))
+        requester.attribution.note(app: app)
+        let call = Call(request, to: path, query: fields, as: .token(app, client: caller.client), from: requester)
 
         let slot = try requester.beginCall(in: slots, as: caller.client.id)
         let upload = Upload(of: request, on: requester.connection, copyingTo: spool)

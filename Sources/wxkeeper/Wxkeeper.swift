@@ -17,6 +17,8 @@ struct Wxkeeper: AsyncParsableCommand {
             KeygenCommand.self,
             StatusCommand.self,
             HistoryCommand.self,
+            CallsCommand.self,
+            UsageCommand.self,
             HealthCommand.self,
             TokenCommand.self,
             TicketCommand.self,

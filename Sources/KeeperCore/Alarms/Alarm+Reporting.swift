@@ -7,7 +7,13 @@ extension Alarm {
         case .stopped, .addressRefused, .reloadFailed, .certificateExpiring, .certificateExpired, .externalRotation,
             .foreignWriting:
             true
-        case .notReady, .storeUnreachable, .storeRefuses, .stateFile, .noLeader, .noToken, .classicExpiring,
+        case .callsFailing:
+            // It has waited five minutes already.
+            true
+        case .quotaUsedUp:
+            isAboutDailyQuota
+        case .callsUnrecorded, .notReady, .storeUnreachable, .storeRefuses, .stateFile, .noLeader, .noToken,
+            .classicExpiring,
             .nameContested, .clientsDiffer, .appsDiffer, .nodeMissing, .failing, .certificateUnusable, .webhookFailing:
             false
         }
@@ -23,10 +29,12 @@ extension Alarm {
     /// Whether it gets a line in the log when it begins; for the other kinds, the cause is already there.
     package var needsLogLine: Bool {
         switch kind {
-        case .appsDiffer, .clientsDiffer, .nameContested, .foreignWriting, .nodeMissing, .addressRefused:
+        case .appsDiffer, .clientsDiffer, .nameContested, .foreignWriting, .nodeMissing, .addressRefused, .quotaUsedUp,
+            .callsFailing:
             true
         case .notReady, .storeUnreachable, .storeRefuses, .stateFile, .noLeader, .noToken, .classicExpiring, .stopped,
-            .failing, .externalRotation, .reloadFailed, .certificateExpiring, .certificateExpired, .certificateUnusable,
+            .failing, .externalRotation, .callsUnrecorded, .reloadFailed, .certificateExpiring, .certificateExpired,
+            .certificateUnusable,
             .webhookFailing:
             false
         }
@@ -43,7 +51,8 @@ extension Alarm {
             true
         case .notReady, .storeRefuses, .stateFile, .foreignWriting, .noLeader, .certificateExpiring,
             .certificateExpired, .certificateUnusable, .nameContested, .differs, .moreDifferences, .nodeMissing,
-            .classicExpiring, .addressRefused, .externalRotation, .webhookFailing:
+            .classicExpiring, .addressRefused, .externalRotation, .webhookFailing, .quotaUsedUp, .callsFailing,
+            .callsUnrecorded:
             false
         }
     }
@@ -60,6 +69,10 @@ extension Alarm {
             // The errcode -1 only means that WeChat is busy.
             guard let errcode = failure.errcode, errcode > 0 else { return false }
             return errcode != sent.failure?.errcode
+        case .quotaUsedUp:
+            return isAboutDailyQuota && !sent.isAboutDailyQuota
+        case .callsFailing, .callsUnrecorded:
+            return false
         case .noToken:
             // A new cause comes with an alarm of its own.
             return false
@@ -68,5 +81,10 @@ extension Alarm {
             .externalRotation, .webhookFailing:
             return false
         }
+    }
+
+    private var isAboutDailyQuota: Bool {
+        guard case .quotaUsedUp(_, let isDaily) = self else { return false }
+        return isDaily
     }
 }

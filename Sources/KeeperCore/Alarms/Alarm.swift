@@ -45,6 +45,14 @@ package enum Alarm: Hashable, Codable, Sendable {
     /// The token ended although no node of this cluster replaced it.
     case externalRotation(CredentialID, isSingleNode: Bool)
 
+    // About calls through the gateway.
+    /// WeChat refuses a path because it was called too often: today, or else in this minute or hour.
+    case quotaUsedUp(FailedCalls, isDaily: Bool)
+    /// Most calls of an app have failed for five minutes.
+    case callsFailing(FailedCalls, percent: Int)
+    /// The store refuses the call log and the usage.
+    case callsUnrecorded(NodeName, StoreRefusal)
+
     /// The names that monitoring sees, the gravest first.
     package enum Kind: String, Codable, Sendable, CaseIterable {
         case notReady = "not-ready"
@@ -62,12 +70,15 @@ package enum Alarm: Hashable, Codable, Sendable {
         case appsDiffer = "apps-differ"
         case stopped
         case addressRefused = "address-refused"
+        case quotaUsedUp = "quota-used-up"
+        case callsFailing = "calls-failing"
         case externalRotation = "external-rotation"
         case nodeMissing = "node-missing"
         case failing
         case webhookFailing = "webhook-failing"
         case certificateUnusable = "certificate-unusable"
         case certificateExpiring = "certificate-expiring"
+        case callsUnrecorded = "calls-unrecorded"
     }
 
     package var kind: Kind {
@@ -93,6 +104,9 @@ package enum Alarm: Hashable, Codable, Sendable {
         case .failing: .failing
         case .addressRefused: .addressRefused
         case .externalRotation: .externalRotation
+        case .quotaUsedUp: .quotaUsedUp
+        case .callsFailing: .callsFailing
+        case .callsUnrecorded: .callsUnrecorded
         }
     }
 
@@ -102,7 +116,10 @@ package enum Alarm: Hashable, Codable, Sendable {
         case .noToken(let id, _), .classicExpiring(let id, _), .stopped(let id, _), .failing(let id, _),
             .addressRefused(let id, _), .externalRotation(let id, _):
             id
-        case .notReady, .storeUnreachable, .storeRefuses, .stateFile, .foreignWriting, .noLeader, .reloadFailed,
+        case .quotaUsedUp(let calls, _), .callsFailing(let calls, _):
+            CredentialID(calls.app)
+        case .callsUnrecorded, .notReady, .storeUnreachable, .storeRefuses, .stateFile, .foreignWriting, .noLeader,
+            .reloadFailed,
             .nameContested, .differs, .moreDifferences, .nodeMissing, .certificateExpiring, .certificateExpired,
             .certificateUnusable, .webhookFailing:
             nil
@@ -116,7 +133,8 @@ package enum Alarm: Hashable, Codable, Sendable {
         case .stopped(_, let failure), .failing(_, let failure), .addressRefused(_, let failure): failure
         case .notReady, .storeUnreachable, .storeRefuses, .stateFile, .foreignWriting, .noLeader, .reloadFailed,
             .nameContested, .differs, .moreDifferences, .nodeMissing, .certificateExpiring, .certificateExpired,
-            .certificateUnusable, .webhookFailing, .classicExpiring, .externalRotation:
+            .certificateUnusable, .webhookFailing, .classicExpiring, .externalRotation, .quotaUsedUp, .callsFailing,
+            .callsUnrecorded:
             nil
         }
     }
@@ -130,7 +148,8 @@ package enum Alarm: Hashable, Codable, Sendable {
         case .addressRefused(let id, _): .addressRefused(id, failure)
         case .notReady, .storeUnreachable, .storeRefuses, .stateFile, .foreignWriting, .noLeader, .reloadFailed,
             .nameContested, .differs, .moreDifferences, .nodeMissing, .certificateExpiring, .certificateExpired,
-            .certificateUnusable, .webhookFailing, .classicExpiring, .externalRotation:
+            .certificateUnusable, .webhookFailing, .classicExpiring, .externalRotation, .quotaUsedUp, .callsFailing,
+            .callsUnrecorded:
             self
         }
     }

@@ -49,6 +49,8 @@ package struct AlarmGroup {
         /// Nil unless the alarm is about a token or ticket.
         init?(_ alarm: Alarm) {
             guard let credentialID = alarm.credentialID else { return nil }
+            // The sentence about calls names a path and clients, which differ from app to app.
+            guard alarm.kind != .quotaUsedUp, alarm.kind != .callsFailing else { return nil }
             kind = alarm.subject.kind
             noun = credentialID.noun
             failure = alarm.failure?.signature

@@ -3,7 +3,7 @@ package struct AlarmSubject: Hashable, Sendable {
     /// Kinds that turn into each other share one, so that there is no false all-clear between them.
     let kind: Alarm.Kind
     var credentialID: CredentialID?
-    /// The node that is missing, the app or client in which nodes differ, or the role of a certificate.
+    /// The node that is missing, the app or client in which nodes differ, the role of a certificate, or a path.
     var name: String?
 
     /// The subjects that `Snapshot.alarms` leaves out while this one has an alarm, although they may not be over.
@@ -43,7 +43,11 @@ extension Alarm {
             AlarmSubject(kind: kind, name: node.rawValue)
         case .stopped, .failing:
             AlarmSubject(kind: .failing, credentialID: credentialID)
-        case .noToken, .classicExpiring, .addressRefused, .externalRotation:
+        case .quotaUsedUp(let calls, _):
+            AlarmSubject(kind: kind, credentialID: credentialID, name: calls.path)
+        case .callsUnrecorded:
+            AlarmSubject(kind: kind)
+        case .noToken, .classicExpiring, .addressRefused, .externalRotation, .callsFailing:
             AlarmSubject(kind: kind, credentialID: credentialID)
         }
     }

@@ -15,8 +15,9 @@ package struct Requester: Sendable {
 
     package let directory: Directory
     package let connection: Connection
-    /// All `X-Forwarded-For` headers as one list.
-    private let forwardedFor: String?
+    /// All `X-Forwarded-For` headers as one list; only `origin` says how much of it can be believed.
+    package let forwardedFor: String?
+    package let attribution = Attribution()
 
     package init(on connection: Connection, forwardedFor: String?, directory: Directory) {
         self.connection = connection
@@ -59,9 +60,14 @@ package struct Requester: Sendable {
         let client = holder.client
         // Most clients have no `from`, and finding the address takes time.
         guard client.networks.isEmpty || client.mayConnect(from: address) else {
+            attribution.note { $0.client = client.id }
             throw client.refusal(.addressNotAllowed(client: client.id, address: address))
         }
         connection.noteUse(by: client)
+        attribution.note { facts in
+            facts.client = client.id
+            facts.keyDigest = holder.key.digest
+        }
     }
 
     private func isTrustedProxy(_ address: IPAddress) -> Bool {

@@ -136,6 +136,12 @@ extension Alarm {
             failure.message
         case .externalRotation(_, let isSingleNode):
             isSingleNode ? .externalRotationOnSingleNode : .externalRotation
+        case .quotaUsedUp(let calls, let isDaily):
+            isDaily ? .quotaUsedUp(by: calls) : .calledTooOften(by: calls)
+        case .callsFailing(let calls, let percent):
+            .callsFailing(calls, percent: percent)
+        case .callsUnrecorded(let node, let refusal):
+            .callsUnrecorded(on: node, because: .rejected(refusal))
         }
     }
 }

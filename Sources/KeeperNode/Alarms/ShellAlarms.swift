@@ -19,6 +19,8 @@ final class ShellAlarms: Sendable {
         var reloadAlarm: Alarm?
         var webhookAlarm: Alarm?
         var certificateAlarms: [CertificateRole: [Alarm]] = [:]
+        var sharedTraffic: [Alarm] = []
+        var ownTraffic: [Alarm] = []
     }
 
     private let state = Mutex(State())
@@ -32,8 +34,11 @@ final class ShellAlarms: Sendable {
 
     var all: [Alarm] {
         let refusals = currentRefusals.sorted { $0.app < $1.app }
-        return refusals.map(\.alarm) + nodeAlarms
+        return refusals.map(\.alarm) + nodeAlarms + withoutRemovedApps(state.withLock { $0.ownTraffic })
     }
+
+    /// The alarms about calls that every node knows of; they are not among `all`, because only the leader sends them.
+    var sharedTraffic: [Alarm] { withoutRemovedApps(state.withLock { $0.sharedTraffic }) }
 
     /// The alarms that every heartbeat carries: those about the node, and only the first app's refusal.
     ///
@@ -66,6 +71,20 @@ final class ShellAlarms: Sendable {
 
     func setCertificateAlarms(_ alarms: [Alarm], for role: CertificateRole) {
         state.withLock { $0.certificateAlarms[role] = alarms }
+    }
+
+    func setTrafficAlarms(shared: [Alarm], own: [Alarm]) {
+        state.withLock { state in
+            state.sharedTraffic = shared
+            state.ownTraffic = own
+        }
+    }
+
+    private func withoutRemovedApps(_ alarms: [Alarm]) -> [Alarm] {
+        alarms.filter { alarm in
+            guard let app = alarm.credentialID?.app else { return true }
+            return directory[app] != nil
+        }
     }
 
     private var currentRefusals: [AddressRefusal] {

@@ -66,12 +66,14 @@ struct Gatekeeper: Sendable {
     }
 }
 
-extension Directory {
+extension Requester {
     /// The app that a client means on one of our own paths: the one with this name, or else its only one.
     func app(named name: String?, by client: Client?) throws(Failure) -> App {
         guard let client else { throw .keyMissing }
         do {
-            return try app(id: name, for: client)
+            let app = try directory.app(id: name, for: client)
+            attribution.note(app: app)
+            return app
         } catch {
             // The name is not quoted: it may be a secret in the wrong place.
             switch error {

@@ -103,6 +103,7 @@ struct DropInController: Sendable {
             for app in apps {
                 guard let holder = Directory.KeyHolder(appSecret: secret, of: app) else { continue }
                 try requester.accept(as: holder)
+                requester.attribution.note(app: app)
                 return Login(app: app, keyHolder: holder)
             }
             throw Failure(.unauthorized, .secretUnknown, errcode: errcode)
@@ -120,7 +121,9 @@ struct DropInController: Sendable {
         try limiter.admit(client, .reads)
 
         do {
-            return Login(app: try requester.directory.app(among: apps, for: client), keyHolder: keyHolder)
+            let app = try requester.directory.app(among: apps, for: client)
+            requester.attribution.note(app: app)
+            return Login(app: app, keyHolder: keyHolder)
         } catch {
             switch error {
             case .notKept: throw .weChat(40_013, .appNotKept)
@@ -163,6 +166,7 @@ struct DropInController: Sendable {
         parameters: RequestParameters
     ) throws(Failure) -> JSONResponse {
         let app = try app(openedBy: parameters.require("access_token", errcode: 41_001), for: request)
+        request.requester.attribution.note(app: app)
         let reading: Reading
         do {
             reading = try tokens.serve(app, ticket: app.ticketType(named: name))

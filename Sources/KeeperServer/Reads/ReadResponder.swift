@@ -3,6 +3,7 @@ import HTTPTypes
 import KeeperConfiguration
 import KeeperHTTP
 import KeeperMessages
+import KeeperTraffic
 import NIOHTTP1
 
 /// Takes a read to its route without the router, past the same `Gatekeeper`.
@@ -28,12 +29,20 @@ struct ReadResponder: Sendable {
     private let gatekeeper: Gatekeeper
     private let directory: CurrentDirectory
     private let log: RequestLog
+    private let recorder: TrafficRecorder
 
-    init(routes: [Route], gatekeeper: Gatekeeper, directory: CurrentDirectory, log: RequestLog) {
+    init(
+        routes: [Route],
+        gatekeeper: Gatekeeper,
+        directory: CurrentDirectory,
+        log: RequestLog,
+        recorder: TrafficRecorder
+    ) {
         routesByPath = Dictionary(uniqueKeysWithValues: routes.filter { $0.read != nil }.map { ($0.path, $0) })
         self.gatekeeper = gatekeeper
         self.directory = directory
         self.log = log
+        self.recorder = recorder
     }
 
     /// Nil if the request is for the router.
@@ -50,6 +59,7 @@ struct ReadResponder: Sendable {
     /// Nil if the request turns out to need more than memory.
     func respond(to read: PendingRead, on connection: Connection) -> JSONResponse? {
         let requester = Requester(on: connection, forwardedFor: read.request.forwardedFor, directory: directory.value)
+        defer { recorder.noteKey(of: requester) }
         var request = ReadRequest(
             method: read.request.head.method == .POST ? .post : .get,
             path: read.route.path,
@@ -66,8 +76,11 @@ struct ReadResponder: Sendable {
                 initiator: .caller,
                 query: request.query
             )
-            return try read.route.read?(request)
+            guard let response = try read.route.read?(request) else { return nil }
+            recorder.noteRead(at: read.route.path, by: requester, hasFailed: false)
+            return response
         } catch {
+            recorder.noteRead(at: read.route.path, by: requester, hasFailed: true)
             log.note(error, from: requester.address)
             let language = Language(tag: read.request.head.headers.first(name: "Accept-Language"))
             return JSONResponse(read.route.inStyleOfAudience(error), in: language)

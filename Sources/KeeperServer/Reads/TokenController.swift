@@ -13,13 +13,13 @@ struct TokenController: Sendable {
 
     /// `GET /token`.
     func token(_ request: ReadRequest) throws(Failure) -> JSONResponse {
-        let app = try request.requester.directory.app(named: request.query["appid"], by: request.client)
+        let app = try request.requester.app(named: request.query["appid"], by: request.client)
         return response(with: try tokens.serve(app), as: "access_token", of: app)
     }
 
     /// `GET /ticket`.
     func ticket(_ request: ReadRequest) throws(Failure) -> JSONResponse {
-        let app = try request.requester.directory.app(named: request.query["appid"], by: request.client)
+        let app = try request.requester.app(named: request.query["appid"], by: request.client)
         let type = try app.ticketType(named: request.query["type"])
         return response(with: try tokens.serve(app, ticket: type), as: "ticket", of: app)
     }

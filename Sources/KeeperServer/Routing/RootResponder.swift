@@ -3,6 +3,7 @@ import Hummingbird
 import KeeperConfiguration
 import KeeperHTTP
 import KeeperMessages
+import KeeperTraffic
 import Logging
 import NIOCore
 
@@ -23,6 +24,7 @@ struct RootResponder: HTTPResponder {
     let connections: ConnectionTable
     let directory: CurrentDirectory
     let log: RequestLog
+    let recorder: TrafficRecorder
 
     @concurrent
     func respond(to request: Request, context: Context) async throws -> Response {
@@ -33,6 +35,7 @@ struct RootResponder: HTTPResponder {
             forwardedFor: request.headers[.xForwardedFor],
             directory: directory.value
         )
+        defer { recorder.noteKey(of: requester) }
         let query = RequestParameters(query: ArraySlice((request.uri.query ?? "").utf8))
         let source = RouteContext.Source(requester: requester, query: query, logger: context.logger)
 

@@ -57,6 +57,9 @@ struct Route: Sendable {
         }
     }
 
+    /// Whether the usage counts its requests: those for tokens, tickets and signatures, and reports.
+    var countsAsRead: Bool { [.sdk, .client(.read), .client(.refresh)].contains(audience) }
+
     var allowedMethods: [HTTPRequest.Method] {
         guard method == .get else { return [method] }
         // HAProxy's health check uses OPTIONS by default.

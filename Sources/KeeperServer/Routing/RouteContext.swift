@@ -31,6 +31,6 @@ struct RouteContext: RequestContext {
 
     /// The app with this name, or the client's only one; only a client of all apps learns that one does not exist.
     func app(named name: String?) throws(Failure) -> App {
-        try requester.directory.app(named: name, by: client)
+        try requester.app(named: name, by: client)
     }
 }

@@ -1,6 +1,7 @@
 import HTTPTypes
 import Hummingbird
 import KeeperHTTP
+import KeeperTraffic
 
 /// Wechaty's base URL includes `/cgi-bin`, so it asks for WeChat's `/cgi-bin/token` at our `/token`.
 struct WechatyMiddleware: RouterMiddleware {
@@ -8,6 +9,7 @@ struct WechatyMiddleware: RouterMiddleware {
     static let path = "/token"
 
     let dropIn: DropInController
+    let recorder: TrafficRecorder
 
     @concurrent
     func handle(
@@ -19,8 +21,11 @@ struct WechatyMiddleware: RouterMiddleware {
             return try await next(request, context)
         }
         do throws(Failure) {
-            return try await Response(dropIn.token(ReadRequest(request, to: "/cgi-bin/token", context: context)))
+            let response = try await dropIn.token(ReadRequest(request, to: "/cgi-bin/token", context: context))
+            recorder.noteRead(at: Self.path, by: context.requester, hasFailed: false)
+            return Response(response)
         } catch {
+            recorder.noteRead(at: Self.path, by: context.requester, hasFailed: true)
             throw error.inWeChatStyle
         }
     }

@@ -4,6 +4,7 @@ import HTTPTypes
 import HummingbirdCore
 import KeeperConfiguration
 import KeeperCore
+import KeeperHTTP
 import Logging
 import WeChatAPI
 
@@ -23,12 +24,14 @@ struct Call {
 
     let kind: Kind
     let path: WeChatPath
+    let requester: Requester
     private let method: HTTPRequest.Method
     private let query: [QueryField]
     private var headers: [String: String] = [:]
 
     /// A call with the request's method, and with those of its headers that are meant for WeChat.
-    init(_ request: Request, to path: WeChatPath, query: [QueryField], as kind: Kind) {
+    init(_ request: Request, to path: WeChatPath, query: [QueryField], as kind: Kind, from requester: Requester) {
+        self.requester = requester
         self.kind = kind
         self.path = path
         self.query = query
@@ -42,7 +45,8 @@ struct Call {
     }
 
     /// A login is always a bare GET, however the caller has sent its parameters.
-    init(loginAt path: WeChatPath, query: [QueryField], app: App, client: Client) {
+    init(loginAt path: WeChatPath, query: [QueryField], app: App, client: Client, from requester: Requester) {
+        self.requester = requester
         kind = .login(app, client: client)
         self.path = path
         self.query = query
@@ -82,9 +86,12 @@ struct Call {
         }
     }
 
+    /// The path without what might be secret.
+    var recordedPath: String { path.recorded(knownTo: requester.directory) }
+
     /// What the log may say about the call; never its query.
     var metadata: Logger.Metadata {
-        var metadata: Logger.Metadata = ["path": "\(path.text)"]
+        var metadata: Logger.Metadata = ["path": "\(recordedPath)"]
         if let app, let client {
             metadata["client"] = "\(client.id)"
             metadata["app.id"] = "\(app.id)"

@@ -36,7 +36,9 @@ package struct Callers: Sendable {
         if credential.utf8.starts(with: Pass.prefix.utf8) {
             let (pass, holder) = try passes.verify(credential, in: directory)
             try requester.accept(as: holder)
-            return Caller(client: holder.client, passApp: try directory.app(id: pass.app, calledBy: holder.client))
+            let app = try directory.app(id: pass.app, calledBy: holder.client)
+            requester.attribution.note(app: app)
+            return Caller(client: holder.client, passApp: app)
         }
 
         // A program that had a real token in its cache recovers on 40001. One that fetches its tokens from WeChat

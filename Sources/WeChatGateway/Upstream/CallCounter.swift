@@ -4,8 +4,9 @@ import Synchronization
 
 /// Counts calls for the metrics, in a bounded number of series although callers choose the paths.
 package final class CallCounter: Sendable {
-    /// The labels of one counter; `app` is empty for calls without a key.
+    /// The labels of one counter; `client` and `app` are empty for calls without a key.
     package struct Series: Hashable, Sendable {
+        package let client: String
         package let app: String
         package let path: String
         package let errcode: String
@@ -46,7 +47,7 @@ package final class CallCounter: Sendable {
     }
 
     private static let maxPathsPerClient = 100
-    private static let maxSeries = 1000
+    private static let maxSeries = 2000
     /// Beyond `maxSeries`, new series keep only their errcode.
     private static let maxOverflowSeries = 200
 
@@ -56,10 +57,11 @@ package final class CallCounter: Sendable {
 
     func count(_ call: Call, as outcome: Outcome) {
         let app = call.app?.id.rawValue ?? ""
+        let recordedPath = call.recordedPath
         state.withLock { state in
-            let path = state.label(forPath: call.path.text, of: call.client?.id)
-            let series = Series(app: app, path: path, errcode: outcome.label)
-            let overflow = Series(app: "other", path: "other", errcode: series.errcode)
+            let path = state.label(forPath: recordedPath, of: call.client?.id)
+            let series = Series(client: call.client?.id ?? "", app: app, path: path, errcode: outcome.label)
+            let overflow = Series(client: "other", app: "other", path: "other", errcode: series.errcode)
             if state.hasRoom(for: series, within: Self.maxSeries) {
                 state.counts[series, default: 0] += 1
             } else if state.hasRoom(for: overflow, within: Self.maxSeries + Self.maxOverflowSeries) {

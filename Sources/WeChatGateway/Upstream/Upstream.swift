@@ -53,6 +53,10 @@ final class Upstream: Sendable {
     private func answer(to call: Call, from response: CurlResponse, rest: CurlStream, token: Token?) -> Answer {
         let reply = response.body.count <= Self.peekBytes ? WeChatReply(relayed: response) : nil
         counter.count(call, as: response.status < 300 ? .errcode(reply?.errcode ?? 0) : .httpError(response.status))
+        call.requester.attribution.note { facts in
+            facts.errcode = reply?.errcode ?? 0
+            facts.rid = reply?.requestID
+        }
         if let reply {
             updateAddressAlarm(after: call, reply, token: token)
         }
@@ -89,6 +93,9 @@ final class Upstream: Sendable {
 
     private func failure(of call: Call, after error: CurlError) -> Failure {
         counter.count(call, as: error.wasSent ? .noAnswer : .notSent)
+        if !error.wasSent {
+            call.requester.attribution.note { $0.error = "not-sent" }
+        }
         let message = error.wasSent ? .callUnanswered(detail: "\(error)") : error.fetchFailure.message
         if error.cause != .cancelled {
             log.warn(message, metadata: call.metadata)

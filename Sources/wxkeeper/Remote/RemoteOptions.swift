@@ -65,10 +65,15 @@ struct RemoteOptions: ParsableArguments {
     ///
     /// - Throws: The node's error, or one that says that the response is not a node's.
     func print<Body: Decodable>(_ response: CurlResponse, describe: (Body) -> String) throws(CommandError) {
+        let body: Body = try body(of: response)
+        try Console.print(output.json ? response.text.trimmed : describe(body))
+    }
+
+    /// Decodes the body of a response; throws like `print`.
+    func body<Body: Decodable>(of response: CurlResponse) throws(CommandError) -> Body {
         guard response.status == 200, let body = try? JSON.decode(Body.self, from: response.body, snakeCase: true)
         else { throw error(in: response) }
-
-        try Console.print(output.json ? response.text.trimmed : describe(body))
+        return body
     }
 
     private func error(in response: CurlResponse) -> CommandError {

@@ -6,6 +6,7 @@ import KeeperMessages
 import KeeperNode
 import KeeperServer
 import KeeperStore
+import KeeperTraffic
 import Logging
 import ServiceLifecycle
 
@@ -18,6 +19,7 @@ struct Keeper {
 
     private let node: NodeService
     private let server: KeeperServer
+    private let traffic: Traffic
     private let activeConfiguration: ActiveConfiguration
     private let reloader: Reloader
     /// Nil if the system does not allow it.
@@ -34,6 +36,7 @@ struct Keeper {
         source: ConfigOption,
         defaultClient: DefaultClient,
         descriptorLimit: Int,
+        logsCalls: Bool,
         logger: Logger
     ) throws {
         logger.logWarnings(of: loaded)
@@ -43,20 +46,28 @@ struct Keeper {
         let version = Wxkeeper.configuration.version
         var redisStore: RedisStore?
         var formerSecret: Secret?
+        let trafficStore: any TrafficStore
+        let secret: Secret
         if let cluster = configuration.cluster {
             let store = RedisStore(cluster: cluster.name, route: cluster.redis, secret: cluster.secret, logger: logger)
             node = NodeService(configuration, store: store, secret: cluster.secret, version: version, logger: logger)
             redisStore = store
+            trafficStore = RedisTrafficStore(beside: store)
+            secret = cluster.secret
             // If this was a single node before, the passes that it signed then go on working.
             formerSecret = FileStore.secret(in: configuration.node.state)
         } else {
             let store = try FileStore(folder: configuration.node.state, logger: logger)
             node = NodeService(configuration, store: store, secret: store.secret, version: version, logger: logger)
+            trafficStore = SQLiteTrafficStore(folder: configuration.node.state)
+            secret = store.secret
         }
+        traffic = Traffic(configuration, store: trafficStore, secret: secret, logsCalls: logsCalls, logger: logger)
 
         server = try KeeperServer(
             configuration,
             provider: node,
+            traffic: traffic,
             limits: ConnectionLimits(usesTLS: configuration.node.tls != nil, descriptors: descriptorLimit),
             formerSecret: formerSecret,
             logger: logger
@@ -95,8 +106,8 @@ struct Keeper {
         }
 
         // The group stops its services one by one, from the last to the first. So the node hands over while it still
-        // serves, and its loop runs until the last request has been answered.
-        var members = [essential(NodeRunner(node: node))]
+        // serves, and its loop runs until the last request has been answered and recorded.
+        var members = [essential(NodeRunner(node: node)), background(TrafficRunner(traffic: traffic, node: node))]
         members += backgroundServices.map(background)
         members += [essential(listener), essential(handover)]
 

@@ -34,6 +34,9 @@ struct ServeCommand: AsyncParsableCommand {
     @Option(help: ArgumentHelp(en: "The lowest level that is logged.", zh: "最低日志级别。"))
     var logLevel = Logger.Level.notice
 
+    @Flag(help: ArgumentHelp(en: "Log a line for each call to WeChat.", zh: "每次微信接口调用都写一行日志。"))
+    var logCalls = false
+
     @Flag(
         help: ArgumentHelp(
             en: "Allow debuggers and core dumps, which expose secrets.",
@@ -96,6 +99,7 @@ struct ServeCommand: AsyncParsableCommand {
             source: config,
             defaultClient: defaultClient,
             descriptorLimit: descriptorLimit,
+            logsCalls: logCalls,
             logger: logger
         )
         let address = configuration.node.listen.description

@@ -37,7 +37,11 @@ import WeChatSimulator
             #expect(wechat.connections == connectionCount)
 
             let metrics = try await node.get("/metrics", key: "admin-key").body
-            #expect(metrics.contains(#"gateway_calls_total{app="wx1",path="/cgi-bin/echo",errcode="0"} 2"#))
+            for client in ["bot", "wide"] {
+                #expect(
+                    metrics.contains(#"calls_total{app="wx1",client="\#(client)",path="/cgi-bin/echo",errcode="0"} 1"#)
+                )
+            }
             #expect(metrics.contains(#"app_info{app="wx1",name="商城"} 1"#))
         }
     }

@@ -1,5 +1,6 @@
 import KeeperConfiguration
 import KeeperHTTP
+import KeeperTraffic
 import NIOCore
 import NIOEmbedded
 import NIOHTTP1
@@ -23,7 +24,9 @@ final class EmbeddedConnection {
     static func withServer(_ yaml: String = TestConfiguration.standard, _ body: (KeeperServer) throws -> Void) throws {
         let configuration = try Configuration(yaml: yaml)
         let provider = FakeProvider(configuration)
-        try body(KeeperServer(configuration, provider: provider, logger: LogBook().logger))
+        try body(
+            KeeperServer(configuration, provider: provider, traffic: Traffic(configuration), logger: LogBook().logger)
+        )
     }
 
     static func with<Value>(_ server: KeeperServer, _ body: (EmbeddedConnection) throws -> Value) throws -> Value {

@@ -1,5 +1,6 @@
 import Basics
 import KeeperConfiguration
+import KeeperTraffic
 import Logging
 import ServiceLifecycle
 import TestSupport
@@ -27,13 +28,20 @@ struct TestServer: Sendable {
     static func with(
         _ yaml: String = TestConfiguration.standard,
         limits: ConnectionLimits = ConnectionLimits(),
+        stateFolder: String = "/nonexistent",
         _ body: (TestServer) async throws -> Void
     ) async throws {
         var configuration = try Configuration(yaml: yaml)
         configuration.node.listen.port = 0
         let provider = FakeProvider(configuration)
         let log = LogBook()
-        let server = try KeeperServer(configuration, provider: provider, limits: limits, logger: log.logger)
+        let server = try KeeperServer(
+            configuration,
+            provider: provider,
+            traffic: Traffic(configuration, folder: stateFolder, log: log),
+            limits: limits,
+            logger: log.logger
+        )
 
         let ports = AsyncStream<Int>.makeStream()
         let listener = Listener(server: server, ports: ports.continuation)

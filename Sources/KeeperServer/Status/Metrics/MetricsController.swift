@@ -7,6 +7,7 @@ import KeeperConfiguration
 import KeeperCore
 import KeeperHTTP
 import KeeperNode
+import KeeperTraffic
 import WeChatGateway
 
 /// Answers Prometheus.
@@ -24,6 +25,7 @@ struct MetricsController: Sendable {
     let provider: any Provider
     let tokens: Tokens
     let gateway: Gateway
+    let recorder: TrafficRecorder
     let connections: ConnectionTable
     let log: RequestLog
     let tls: ServerTLS?
@@ -55,6 +57,13 @@ struct MetricsController: Sendable {
         metrics.add("reads_total", "Tokens and tickets served.", tokens.readCount)
         metrics.add("refused_total", "Requests refused, by HTTP status.", by: "status", log.refusalCounts)
         addGatewayMetrics(to: &metrics, alsoNaming: scope == .all ? status.credentials : [], directory: directory)
+        let losses = recorder.losses
+        metrics.add(
+            "traffic_dropped_total",
+            "Requests that the call log or the usage may lack, because the store was away or full.",
+            by: "from",
+            ["calls": losses.calls, "usage": losses.usage]
+        )
         metrics.add("connections", "Open connections.", connections.count)
         metrics.add("certificate_left_seconds", "Time until node.tls expires.", certificateSecondsLeft)
         return metrics.text
@@ -74,7 +83,10 @@ struct MetricsController: Sendable {
     ) {
         let callCounts = gateway.callCounts
         let calls = callCounts.map { series, count in
-            MetricsText.Sample(["app": series.app, "path": series.path, "errcode": series.errcode], count)
+            let labels: KeyValuePairs = [
+                "app": series.app, "client": series.client, "path": series.path, "errcode": series.errcode,
+            ]
+            return MetricsText.Sample(labels, count)
         }
         metrics.add("gateway_calls_total", "Calls passed on to WeChat, repeats included.", samples: calls)
 

@@ -56,6 +56,7 @@ package struct RedisInspection: Sendable {
         } catch {
             failure = failure ?? Failure(error, on: route)
         }
+        await trial.traffic.close()
         await trial.session.close()
 
         if let failure { throw failure }
@@ -74,6 +75,10 @@ package struct RedisInspection: Sendable {
 
         if let warning = info.warning(hasMirrors: hasMirrors) {
             warnings.append(warning)
+        }
+        // A node works without its call log, so this is only a warning.
+        if let error = await trial.tryTraffic() {
+            warnings.append(.callsUnrecorded(on: nil, because: error))
         }
         if await trial.isSubscriptionDenied() {
             warnings.append(.redisWithoutSubscribe)

@@ -16,6 +16,7 @@ struct RedisTrial {
 
     /// A session on scratch keys.
     let session: RedisSession
+    let traffic: RedisTrafficStore
 
     /// The scripts on the cluster's real keys, for reading only.
     private let clusterScripts: Scripts
@@ -30,6 +31,7 @@ struct RedisTrial {
             master: RedisMaster(route: route),
             logger: TopicLogger(silentLogger)
         )
+        traffic = RedisTrafficStore(beside: session)
         clusterScripts = Scripts(cluster: cluster, secret: secret)
         self.timeout = timeout
     }
@@ -84,6 +86,21 @@ struct RedisTrial {
         _ = try await session.history(.terms, limit: 1, before: deadline)
     }
 
+    /// Writes and reads a batch, a row and a sighting; returns why that has failed, if it has.
+    func tryTraffic() async -> StoreError? {
+        let row = UsageRow(id: "check", label: "check", counts: UsageCounts(calls: 1))
+        do {
+            try await traffic.append("check", count: 1, to: .failed)
+            _ = try await traffic.batches(of: .failed, from: 0)
+            _ = try await traffic.add([UsageRow.Increment(row, owner: "check", limit: 1)], day: 0)
+            _ = try await traffic.usage(day: 0, cursor: nil)
+            _ = try await traffic.replace([SightingsReplacement(id: "check", old: "", new: "check")])
+            return nil
+        } catch {
+            return error
+        }
+    }
+
     func runMirror() async throws(RedisError) {
         let mirror = TokenMirror(token: Token("check"), timeLeft: .seconds(60), keys: [MirrorKey(mirrorKey, .token)])
         try await session.mirror([mirror], before: deadline)
@@ -120,7 +137,8 @@ struct RedisTrial {
     ///
     /// If that is denied, it tries `DEL` so as to leave nothing behind, and throws all the same.
     func removeKeys() async throws(RedisError) {
-        let scratchKeys = keys.shared + [keys.record(Self.recordID), keys.history(.terms), mirrorKey]
+        let trafficKeys = traffic.usageKeys(day: 0) + [traffic.key(of: .failed), traffic.sightingsKey(id: "check")]
+        let scratchKeys = keys.shared + [keys.record(Self.recordID), keys.history(.terms), mirrorKey] + trafficKeys
 
         // This also runs after a failure, so it has the client's short time limit instead of a second long one.
         let link = session.master.mainLink

@@ -29,7 +29,7 @@ struct ServerInfo {
     func warning(hasMirrors: Bool) -> Message? {
         let policy = fields["maxmemory_policy"] ?? ""
         let evictsAnyKey = policy.hasPrefix("allkeys-")
-        // The volatile policies evict only keys with a TTL, which only mirrors have.
+        // The volatile policies evict only keys with a TTL, which mirrors have and tokens do not.
         let evictsMirrors = hasMirrors && policy.hasPrefix("volatile-")
         if evictsAnyKey || evictsMirrors { return .redisEvicts(policy: policy) }
 

@@ -1,0 +1,199 @@
+package import KeeperCore
+
+/// What is said about the call log, the usage and the alarms that follow from calls.
+extension Message {
+    static func quotaUsedUp(by calls: FailedCalls) -> Message {
+        let clients = calls.clientList
+        return Message(
+            code: "quota-used-up",
+            severity: .critical,
+            summary: Localized(
+                en: """
+                    today's quota for \(calls.path) is used up (\(calls.cause))\
+                    \(optional: clients, prefix: "; most calls came from ")
+                    """,
+                zh: "\(calls.path) 今日额度已用完（\(calls.cause)）\(optional: clients, prefix: "，调用最多的客户端：")"
+            ),
+            advice: Localized(
+                en: """
+                    stop the client that calls too much, or give it limits.calls; \
+                    the quota comes back at midnight in Beijing, or when you reset it in WeChat's console, \
+                    which works ten times a month
+                    """,
+                zh: """
+                    请先停掉调用过多的客户端，或者给它设置 limits.calls。\
+                    额度在北京时间零点恢复；也可以到微信后台清零，每月限 10 次
+                    """
+            )
+        ).about(calls)
+    }
+
+    static func calledTooOften(by calls: FailedCalls) -> Message {
+        let clients = calls.clientList
+        return Message(
+            code: "quota-used-up",
+            severity: .warning,
+            summary: Localized(
+                en: """
+                    \(calls.path) is called faster than WeChat allows (\(calls.cause))\
+                    \(optional: clients, prefix: "; most of today's calls came from ")
+                    """,
+                zh: "\(calls.path) 调用频率超限（\(calls.cause)）\(optional: clients, prefix: "，今日调用最多的客户端：")"
+            ),
+            advice: Localized(
+                en:
+                    "slow that client down, or give it limits.calls; WeChat lifts such a block after a minute or an hour",
+                zh: "请降低该客户端的调用频率，或者给它设置 limits.calls。限制一般在一分钟或一小时后自动解除"
+            )
+        ).about(calls)
+    }
+
+    static func callsFailing(_ calls: FailedCalls, percent: Int) -> Message {
+        let clients = calls.clientList
+        let explanation = calls.cause.explanation
+        return Message(
+            code: "calls-failing",
+            severity: .critical,
+            summary: Localized(
+                en: """
+                    \(percent) % of the calls in the last five minutes have failed, \
+                    most of them to \(calls.path) (\(calls.cause))\(optional: clients, prefix: "; they came from ")
+                    """,
+                zh: """
+                    最近 5 分钟有 \(percent)% 的调用失败，主要是 \(calls.path)（\(calls.cause)）\
+                    \(optional: clients, prefix: "，来自客户端：")
+                    """
+            ),
+            advice: Localized(
+                en: """
+                    look at the failed calls, on the page or with wxkeeper calls --failed --appid \(calls.app)\
+                    \(optional: explanation, prefix: "; what the error means: ")
+                    """,
+                zh: """
+                    请在状态页的调用记录里查看失败的调用，或者执行 wxkeeper calls --failed --appid \(calls.app)\
+                    \(optional: explanation, prefix: "。错误含义：")
+                    """
+            )
+        ).about(calls)
+    }
+
+    /// - Parameter node: nil in that node's own log.
+    package static func callsUnrecorded(on node: NodeName?, because error: StoreError) -> Message {
+        let cause = trafficCause(error)
+        return Message(
+            code: "calls-unrecorded",
+            severity: .warning,
+            summary: Localized(
+                en: "calls\(optional: node, prefix: " at node ") are served, but not recorded: \(cause)",
+                zh: "\(optional: node, prefix: "节点 ", suffix: " 的")调用不受影响，但无法写入调用记录：\(cause)"
+            ),
+            cause: cause
+        )
+    }
+
+    package static let recordingAgain = Message(
+        code: "calls-recorded",
+        severity: .info,
+        summary: Localized(en: "calls are being recorded again", zh: "调用记录已恢复写入")
+    )
+
+    package static func trafficUnreadable(because error: StoreError) -> Message {
+        let cause = trafficCause(error)
+        return Message(
+            code: "calls-unreadable",
+            severity: .warning,
+            summary: Localized(en: "cannot read calls and usage: \(cause)", zh: "无法读取调用记录和用量：\(cause)"),
+            cause: cause
+        )
+    }
+
+    /// - Parameter example: a value that would do.
+    package static func badValue(name: String, example: String) -> Message {
+        Message(
+            code: "bad-value",
+            severity: .info,
+            summary: Localized(en: "the parameter \(name) is malformed", zh: "参数 \(name) 的格式不对"),
+            advice: Localized(en: "write it like \(name)=\(example)", zh: "请按 \(name)=\(example) 的格式填写")
+        )
+    }
+
+    /// The usual words for a store's errors are about tokens, and its limits for traffic are lower.
+    private static func trafficCause(_ error: StoreError) -> Message {
+        let summary: Localized
+        let advice: Localized
+        switch error {
+        case .rejected(.redis(.outOfMemory, _)):
+            summary = Localized(
+                en: "Redis uses over three quarters of its maxmemory",
+                zh: "Redis 内存用量已超过 maxmemory 的四分之三"
+            )
+            advice = Localized(en: "raise maxmemory, or free some", zh: "请调大 maxmemory，或者清理数据")
+        case .rejected(.redis(.noPermission, _)), .rejected(.redis(.commandUnavailable, _)):
+            summary = Localized(en: "Redis forbids a command that the call log needs", zh: "Redis 禁用了调用记录需要的命令")
+            advice = Localized(
+                en: "allow all commands of the ACL line in docs/redis.md, EXPIRE and HSCAN among them",
+                zh: "请按 docs/zh/redis.md 里的 ACL 开放命令，包括 EXPIRE 和 HSCAN"
+            )
+        case .rejected(.file(.diskFull, let path)):
+            summary = Localized(en: "the disk of \(path) has less than 128 MB free", zh: "\(path) 所在磁盘的剩余空间不足 128 MB")
+            advice = Localized(en: "free some space", zh: "请清理磁盘")
+        case .rejected(.file(_, let path)):
+            summary = Localized(en: "cannot use \(path)", zh: "无法读写 \(path)")
+            advice = Localized(en: "check its owner, its mode and the disk", zh: "请检查属主、权限和磁盘")
+        case .rejected(.systemError(let detail)):
+            return Message(
+                code: "traffic-store",
+                severity: .warning,
+                summary: Localized(en: "\(detail)", zh: "\(detail)")
+            )
+        case .timedOut:
+            summary = Localized(en: "the store does not answer in time", zh: "存储响应超时")
+            advice = Localized(en: "check Redis or, on a single node, the disk", zh: "请检查 Redis；单节点请检查磁盘")
+        case .rejected, .unreachable:
+            return error.message
+        }
+        return Message(code: "traffic-store", severity: .warning, summary: summary, advice: advice)
+    }
+
+    private func about(_ calls: FailedCalls) -> Message {
+        guard case .errcode(let errcode) = calls.cause else { return self }
+        var message = self
+        message.errcode = errcode
+        return message
+    }
+}
+
+extension FailedCalls {
+    /// Nil if none is known.
+    fileprivate var clientList: Localized? {
+        let shares = clients.map { share in
+            guard share.failed > 0 else {
+                return Localized(en: "\(share.client) (\(share.calls))", zh: "\(share.client)（\(share.calls) 次）")
+            }
+            return Localized(
+                en: "\(share.client) (\(share.calls), of which \(share.failed) failed)",
+                zh: "\(share.client)（\(share.calls) 次，失败 \(share.failed) 次）"
+            )
+        }
+        guard let first = shares.first else { return nil }
+        return shares.dropFirst().reduce(first) { Localized(en: "\($0), \($1)", zh: "\($0)、\($1)") }
+    }
+}
+
+extension FailedCalls.Cause: Localizable {
+    package func text(in language: Language) -> String {
+        switch self {
+        case .errcode(let errcode): "errcode \(errcode)"
+        case .status(let status): "HTTP \(status)"
+        case .own(let code): code.text(in: language)
+        }
+    }
+
+    fileprivate var explanation: Localized? {
+        switch self {
+        case .errcode(let errcode): Explanation.of(errcode: errcode)
+        case .own(let code): Explanation.of(ownError: code)
+        case .status: nil
+        }
+    }
+}

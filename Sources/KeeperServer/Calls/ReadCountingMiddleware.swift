@@ -1,0 +1,26 @@
+import HTTPTypes
+import Hummingbird
+import KeeperHTTP
+import KeeperTraffic
+
+/// Counts the reads that the router answers; the `ReadResponder` counts the usual ones.
+struct ReadCountingMiddleware: RouterMiddleware {
+    let path: String
+    let recorder: TrafficRecorder
+
+    @concurrent
+    func handle(
+        _ request: Request,
+        context: RouteContext,
+        next: @concurrent (Request, RouteContext) async throws -> Response
+    ) async throws -> Response {
+        do {
+            let response = try await next(request, context)
+            recorder.noteRead(at: path, by: context.requester, hasFailed: response.status != .ok)
+            return response
+        } catch {
+            recorder.noteRead(at: path, by: context.requester, hasFailed: true)
+            throw error
+        }
+    }
+}

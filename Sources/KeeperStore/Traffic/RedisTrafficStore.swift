@@ -1,0 +1,106 @@
+import Basics
+package import KeeperCore
+import RedisClient
+
+/// The traffic of a cluster: `traffic.lua` in the cluster's Redis, on a connection of its own.
+package struct RedisTrafficStore: TrafficStore {
+    private static let source = String(utf8: PackageResources.traffic_lua)
+    private static let digest = Crypto.sha1(source.utf8).hex
+    /// `HSCAN` begins and ends with this cursor.
+    private static let endCursor = "0"
+
+    private let link: RedisLink
+    private let prefix: String
+
+    /// Follows the same server as `store`, and works for as long as that is open.
+    package init(beside store: RedisStore) {
+        self.init(beside: store.session)
+    }
+
+    init(beside session: RedisSession) {
+        link = session.master.makeSideLink()
+        prefix = session.scripts.keys.prefix
+    }
+
+    package func close() async {
+        await link.close()
+    }
+
+    // MARK: Logs
+
+    package func append(_ batch: String, count: Int, to log: TrafficLog) async throws(StoreError) {
+        try await run("append", keys: [key(of: log)], arguments: [batch, "\(count)"])
+    }
+
+    package func batches(of log: TrafficLog, from position: Int) async throws(StoreError) -> TrafficLog.Page {
+        let reply = try await run("batches", keys: [key(of: log)], arguments: ["\(position)"])
+        let batches = reply[1].elements.map { TrafficLog.Batch(position: Self.number($0[0]), text: $0[1].text) }
+        return TrafficLog.Page(batches: batches, hasMore: reply[0] == .integer(1))
+    }
+
+    // MARK: Usage
+
+    package func add(_ increments: [UsageRow.Increment], day: Int) async throws(StoreError) -> Set<String> {
+        let arguments = increments.flatMap(Self.arguments)
+        let refused = try await run("add", keys: usageKeys(day: day), arguments: arguments)
+        return Set(refused.elements.map(\.text))
+    }
+
+    package func usage(day: Int, cursor: String?) async throws(StoreError) -> UsageRow.Page {
+        let reply = try await run("usage", keys: usageKeys(day: day), arguments: [cursor ?? Self.endCursor])
+        let rows = reply[1].elements.map(Self.row).filter(\.counts.isPlausible)
+        let next = reply[0].text
+        return UsageRow.Page(rows: rows, next: next == Self.endCursor ? nil : next)
+    }
+
+    private static func arguments(of increment: UsageRow.Increment) -> [String] {
+        let row = increment.row
+        let counts = [row.counts.calls, row.counts.failed, row.counts.reads].map(\.description)
+        return [row.id, row.label] + counts + [increment.owner ?? "", increment.limit.description]
+    }
+
+    private static func row(in fields: RedisReply) -> UsageRow {
+        let counts = UsageCounts(calls: number(fields[2]), failed: number(fields[3]), reads: number(fields[4]))
+        return UsageRow(id: fields[0].text, label: fields[1].text, counts: counts)
+    }
+
+    // MARK: Sightings
+
+    package func sightings(of ids: [String]) async throws(StoreError) -> [String] {
+        let reply = try await run("sightings", keys: ids.map(sightingsKey), arguments: [])
+        return ids.indices.map { reply[$0].text }
+    }
+
+    package func replace(_ replacements: [SightingsReplacement]) async throws(StoreError) -> Set<String> {
+        let keys = replacements.map { sightingsKey(id: $0.id) }
+        let refused = try await run("replace", keys: keys, arguments: replacements.flatMap { [$0.id, $0.old, $0.new] })
+        return Set(refused.elements.map(\.text))
+    }
+
+    // MARK: Keys and scripts
+
+    func key(of log: TrafficLog) -> String { "\(prefix)calls:\(log.rawValue)" }
+
+    func usageKeys(day: Int) -> [String] { ["\(prefix)usage:\(day)", "\(prefix)usage:\(day):owners"] }
+
+    func sightingsKey(id: String) -> String { "\(prefix)seen:\(id)" }
+
+    private static func number(_ reply: RedisReply) -> Int { Int(reply.integer ?? 0) }
+
+    @discardableResult
+    private func run(_ script: String, keys: [String], arguments: [String]) async throws(StoreError) -> RedisReply {
+        let deadline = ContinuousClock.now + TrafficLimits.timeout
+        let tail = ["\(keys.count)"] + keys + [script] + arguments
+        do {
+            let connection = try await link.connection(before: deadline)
+            let reply = try await connection.pipeline([["EVALSHA", Self.digest] + tail], before: deadline)[0]
+            // If Redis does not know the digest, nothing has run, so it is safe to try again with the source.
+            guard case .error(let text) = reply, text.hasPrefix("NOSCRIPT") else { return try reply.get() }
+            return try await connection.send(["EVAL", Self.source] + tail, before: deadline)
+        } catch {
+            // Redis names the line that has failed, which `StoreError` would look up in the other script.
+            guard let reason = error.refusalReason else { throw StoreError(error) }
+            throw .rejected(.redis(reason))
+        }
+    }
+}

@@ -1,0 +1,81 @@
+import KeeperConfiguration
+package import KeeperCore
+import KeeperStore
+
+/// The alarms about calls, by who has to send them to the chat.
+package struct TrafficAlarms: Sendable {
+    /// Those that every node knows of, and the leader sends.
+    package var shared: [Alarm] = []
+    /// Those that only this node may know of.
+    package var own: [Alarm] = []
+}
+
+/// Feeds the `TrafficWatch` with the calls of this node and, as far as the store has them, with those of the others.
+struct TrafficMonitor {
+    /// How long writes must have failed before the node takes it that the leader does not hear of its calls.
+    private static let patience = Duration.seconds(30)
+    /// How often the clients of a quota are looked up again.
+    private static let clientsPeriod = Duration.seconds(5)
+
+    private let node: NodeName
+    private let usageReader: UsageReader
+    private var tail: LogTail
+    private var watch = TrafficWatch()
+    /// Who has used up each quota that has an alarm.
+    private var clients: [TrafficWatch.Quota: [FailedCalls.Share]] = [:]
+    private var clientsFoundAt = ContinuousClock.now
+
+    init(node: NodeName, store: any TrafficStore, seal: TrafficSeal, usageReader: UsageReader) {
+        self.node = node
+        self.usageReader = usageReader
+        tail = LogTail(.summaries, store: store, seal: seal)
+    }
+
+    /// The current alarms, after the summaries that `writer` has just tried to write.
+    mutating func alarms(
+        adding own: [CallRecord],
+        from writer: TrafficWriter,
+        directory: Directory
+    ) async -> TrafficAlarms {
+        let isWeCom = { (app: AppID) in directory.app(id: app.rawValue)?.tokenType == .wecom }
+        let isReadable = await readSummaries(isWeCom: isWeCom)
+        watch.observe(own, at: .now, isWeCom: isWeCom)
+        await findClientsIfDue(isStoreReadable: isReadable, own: writer.ledger.own)
+
+        let alarms = watch.alarms(at: .now) { [clients] in clients[$0, default: []] }
+        guard let outage = writer.outage, .now - outage.start >= Self.patience else {
+            return TrafficAlarms(shared: alarms)
+        }
+        // A store that does not answer at all has an alarm already.
+        guard let refusal = outage.error.refusal else { return TrafficAlarms(shared: alarms) }
+        return TrafficAlarms(own: alarms + [.callsUnrecorded(node, refusal)])
+    }
+
+    /// Returns false if the store does not answer.
+    private mutating func readSummaries(isWeCom: (AppID) -> Bool) async -> Bool {
+        for _ in 1...LogTail.maxSteps {
+            guard let step = try? await tail.next() else { return false }
+            watch.observe(step.calls, at: .now, isWeCom: isWeCom)
+            guard step.hasMore else { break }
+        }
+        return true
+    }
+
+    /// Without the cluster's usage, the last that was known of it is better than this node's own.
+    private mutating func findClientsIfDue(isStoreReadable: Bool, own: DayUsage) async {
+        let quotas = watch.quotas
+        clients = clients.filter { quotas.contains($0.key) }
+        let hasNewQuota = clients.count < quotas.count
+        guard hasNewQuota || .now - clientsFoundAt >= Self.clientsPeriod, !quotas.isEmpty else { return }
+        clientsFoundAt = .now
+
+        var ofCluster: [TrafficWatch.Quota: [FailedCalls.Share]] = [:]
+        if isStoreReadable, let usage = try? await usageReader.read(BeijingDay(of: .now), isUrgent: hasNewQuota) {
+            ofCluster = usage.heaviestClients(of: quotas)
+        }
+        let ofThisNode = own.heaviestClients(of: quotas)
+        for quota in quotas {
+            clients[quota] = ofCluster[quota] ?? clients[quota] ?? ofThisNode[quota, default: []]
+        }
+    }
+}

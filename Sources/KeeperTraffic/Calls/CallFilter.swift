@@ -1,0 +1,43 @@
+import Basics
+
+/// Which calls somebody wants to see; a call must match all that is set.
+package struct CallFilter: Sendable {
+    private static let maxSearchBytes = 200
+
+    package var client: String?
+    package var app: String?
+    package var errcode: Int?
+    package var onlyFailed = false
+    /// In lower case.
+    private let search: [UInt8]
+    private let searchedErrcode: Int?
+
+    /// - Parameter search: a whole errcode, or a part of a rid, path, client, app, node or error, in any case. It may
+    ///   also be WeChat's whole `errmsg`, of which only the rid counts.
+    package init(search text: String = "") {
+        let bytes = text.trimmed.utf8.map(\.asciiLowercased)
+        search = Array((Self.rid(inMessage: bytes) ?? bytes[...]).prefix(Self.maxSearchBytes))
+        searchedErrcode = Int(String(utf8: search))
+    }
+
+    func matches(_ call: CallRecord) -> Bool {
+        if let client, !client.hasSameBytes(as: call.client) { return false }
+        if let app, !app.hasSameBytes(as: call.app) { return false }
+        if let errcode, errcode != call.errcode { return false }
+        if search.isEmpty || searchedErrcode == call.errcode { return true }
+        return [call.rid ?? "", call.path, call.client, call.app, call.node, call.error ?? ""].contains(where: isFound)
+    }
+
+    private func isFound(in field: String) -> Bool {
+        let bytes = field.utf8.span
+        guard bytes.count >= search.count else { return false }
+        return (0...bytes.count - search.count).contains { start in
+            search.indices.allSatisfy { bytes[start + $0].asciiLowercased == search[$0] }
+        }
+    }
+
+    private static func rid(inMessage bytes: [UInt8]) -> ArraySlice<UInt8>? {
+        guard let label = bytes.firstRange(of: "rid: ".utf8) ?? bytes.firstRange(of: "hint: [".utf8) else { return nil }
+        return bytes[label.upperBound...].prefix(while: \.isUnreserved)
+    }
+}

@@ -1,0 +1,28 @@
+package import Basics
+
+/// The last time that a key was used from an address.
+package struct Sighting: Hashable, Sendable {
+    /// How many addresses are kept for each key.
+    static let maxPerKey = 10
+
+    package let address: IPAddress
+    package let at: UnixTime
+
+    /// The latest sighting of each of the last `maxPerKey` addresses, newest first.
+    static func latest(of sightings: [Sighting]) -> [Sighting] {
+        var addresses: Set<IPAddress> = []
+        let distinct = sightings.sorted { $0.at > $1.at }.filter { addresses.insert($0.address).inserted }
+        return Array(distinct.prefix(maxPerKey))
+    }
+}
+
+extension Sighting {
+    var fields: [String] { [address.description, String(at.milliseconds)] }
+
+    init?(fields: [String]) {
+        guard fields.count >= 2, let address = IPAddress(fields[0]), let at = UnixTime(field: fields[1]) else {
+            return nil
+        }
+        self.init(address: address, at: at)
+    }
+}

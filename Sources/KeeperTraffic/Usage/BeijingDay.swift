@@ -1,0 +1,43 @@
+import Basics
+import FoundationEssentials
+
+/// A day in Beijing, at whose end WeChat's daily quotas begin again; China has no summer time.
+package struct BeijingDay: Hashable, Sendable, CustomStringConvertible {
+    package static let hourCount = 24
+    private static let millisecondsPerHour = 3_600_000
+    private static let utcOffsetHours = 8
+
+    /// One of the day's hours.
+    struct Hour: Hashable {
+        let day: BeijingDay
+        /// From 0 to 23.
+        let number: Int
+
+        init(of time: UnixTime) {
+            let hours = time.milliseconds / millisecondsPerHour + utcOffsetHours
+            day = BeijingDay(number: hours / hourCount)
+            number = hours % hourCount
+        }
+    }
+
+    /// Days since 1 January 1970.
+    let number: Int
+
+    /// The day as `2027-01-31`.
+    package var description: String {
+        let midnight = Date(timeIntervalSince1970: Double(number) * 86_400)
+        return String(midnight.rfc3339().prefix { $0 != "T" })
+    }
+}
+
+extension BeijingDay {
+    package init(of time: UnixTime) {
+        self = Hour(of: time).day
+    }
+
+    /// Reads `2027-01-31`; nil for anything else.
+    package init?(_ text: String) {
+        guard let midnight = Date(rfc3339: text.printable(limit: 10) + "T00:00:00Z") else { return nil }
+        self.init(number: Int(midnight.timeIntervalSince1970 / 86_400))
+    }
+}

@@ -1,0 +1,26 @@
+/// The sealed part of a row in the store: every request is counted once under its key, and once under its hour.
+enum UsageLabel: Hashable {
+    case key(UsageKey)
+    case hour(Int)
+
+    var fields: [String] {
+        switch self {
+        case .key(let key): ["key", key.client, key.app, key.path]
+        case .hour(let hour): ["hour", String(hour)]
+        }
+    }
+
+    /// Nil for a kind of row that only a later version knows.
+    init?(fields: [String]) {
+        if fields.count >= 4, fields[0] == "key" {
+            self = .key(UsageKey(client: fields[1], app: fields[2], path: fields[3]))
+        } else if fields.count >= 2, fields[0] == "hour", let hour = Int(fields[1]) {
+            self = .hour(hour)
+        } else {
+            return nil
+        }
+    }
+
+    /// What a label is sealed for, so that it cannot be moved to another row or day.
+    static func purpose(id: String, day: BeijingDay) -> String { "usage \(day.number) \(id)" }
+}

@@ -1,0 +1,52 @@
+import ArgumentParser
+import KeeperMessages
+import KeeperServer
+
+struct UsageCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "usage",
+        abstract: Localized(
+            en: "Show a day's calls and reads by client, app and path.",
+            zh: "按客户端、应用和路径查看一天的用量。"
+        ).translated
+    )
+
+    @Option(
+        help: ArgumentHelp(
+            en: "A day in Beijing, such as 2027-01-31; default: today.",
+            zh: "日期（北京时间），如 2027-01-31，默认今天。"
+        )
+    )
+    var day: String?
+
+    @Option(help: ArgumentHelp(en: "Show only this client's rows.", zh: "只显示该客户端。"))
+    var client: String?
+
+    @Option(help: ArgumentHelp(en: "Show only this app's rows.", zh: "只显示该应用。"))
+    var appid: String?
+
+    @Option(help: ArgumentHelp(en: "How many rows, 1 to 10000.", zh: "显示行数，1 到 10000。"))
+    var limit = 50
+
+    @OptionGroup var node: RemoteOptions
+
+    func run() async throws {
+        let query: KeyValuePairs<String, String?> = ["day": day, "client": client, "appid": appid, "limit": "\(limit)"]
+        try node.print(await node.get("/usage", query: query), describe: describe)
+    }
+
+    private func describe(_ document: UsageDocument) -> String {
+        let total = TrafficPhrase.dayTotal(
+            day: document.day,
+            calls: document.hours.map(\.calls).reduce(0, +),
+            failed: document.hours.map(\.failed).reduce(0, +)
+        )
+        guard !document.usage.isEmpty else { return total.translated }
+
+        var table = TextTable(columns: TrafficPhrase.usageColumns)
+        for row in document.usage {
+            table.add(row.client.orDash, row.appid.orDash, row.path, "\(row.calls)", "\(row.failed)")
+        }
+        return table.text + "\n\n" + total.translated
+    }
+}

@@ -1,0 +1,15 @@
+import KeeperNode
+import KeeperTraffic
+import ServiceLifecycle
+
+/// Records the traffic and hands its alarms to the node; when it is cancelled, it writes the last calls.
+struct TrafficRunner: Service {
+    let traffic: Traffic
+    let node: NodeService
+
+    func run() async {
+        await traffic.run(directory: node.directory) { alarms in
+            node.setTrafficAlarms(shared: alarms.shared, own: alarms.own)
+        }
+    }
+}
