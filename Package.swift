@@ -113,10 +113,15 @@ let package = Package(
             swiftSettings: settings
         ),
         .target(
+            name: "KeeperRegistry",
+            dependencies: ["Basics", "KeeperConfiguration", "KeeperCore", "KeeperStore", "Threads"],
+            swiftSettings: settings
+        ),
+        .target(
             name: "KeeperNode",
             dependencies: [
-                "Basics", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperMessages", "KeeperStore", "Threads",
-                "WeChatAPI", .logging, .nioCore,
+                "Basics", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperMessages", "KeeperRegistry",
+                "KeeperStore", "Threads", "WeChatAPI", .logging, .nioCore,
             ],
             swiftSettings: settings
         ),
@@ -147,7 +152,8 @@ let package = Package(
             name: "KeeperServer",
             dependencies: [
                 "Basics", "Certificates", "KeeperConfiguration", "KeeperCore", "KeeperHTTP", "KeeperMessages",
-                "KeeperNode", "KeeperStore", "KeeperTraffic", "WeChatAPI", "WeChatGateway", .httpTypes, .hummingbird,
+                "KeeperNode", "KeeperRegistry", "KeeperStore", "KeeperTraffic", "WeChatAPI", "WeChatGateway",
+                .httpTypes, .hummingbird,
                 .hummingbirdCore, .logging, .nioCore, .nioHTTP1, .nioHTTPTypes, .nioHTTPTypesHTTP1, .nioSSL, .nioTLS,
             ],
             resources: [
@@ -159,8 +165,9 @@ let package = Package(
         .executableTarget(
             name: "wxkeeper",
             dependencies: [
-                "Basics", "Certificates", "CLinux", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperHTTP",
-                "KeeperMessages", "KeeperNode", "KeeperServer", "KeeperStore", "KeeperTraffic", "RedisClient",
+                "Basics", "Certificates", "CLinux", "CurlClient", "KeeperConfiguration", "KeeperCore",
+                "KeeperMessages", "KeeperNode", "KeeperRegistry", "KeeperServer", "KeeperStore", "KeeperTraffic",
+                "RedisClient",
                 "WeChatAPI", .argumentParser, .logging, .nioCore, .serviceLifecycle, .unixSignals,
             ],
             swiftSettings: settings,
@@ -256,10 +263,18 @@ let package = Package(
             swiftSettings: settings
         ),
         .testTarget(
+            name: "KeeperRegistryTests",
+            dependencies: [
+                "Basics", "KeeperConfiguration", "KeeperCore", "KeeperRegistry", "KeeperStore",
+                "RedisClient", "TestSupport",
+            ],
+            swiftSettings: settings
+        ),
+        .testTarget(
             name: "KeeperNodeTests",
             dependencies: [
                 "Basics", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperMessages", "KeeperNode",
-                "KeeperStore", "TestSupport", "Threads", "WeChatSimulator",
+                "KeeperRegistry", "KeeperStore", "TestSupport", "Threads", "WeChatSimulator",
             ],
             swiftSettings: settings
         ),
@@ -267,7 +282,8 @@ let package = Package(
             name: "KeeperServerTests",
             dependencies: [
                 "Basics", "Certificates", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperHTTP",
-                "KeeperMessages", "KeeperNode", "KeeperServer", "KeeperStore", "KeeperTraffic", "TestSupport",
+                "KeeperMessages", "KeeperNode", "KeeperRegistry", "KeeperServer", "KeeperStore", "KeeperTraffic",
+                "TestSupport",
                 "WeChatAPI", "WeChatGateway", "WeChatSimulator", .httpTypes, .hummingbirdCore, .logging, .nioCore,
                 .nioEmbedded, .nioHTTP1, .nioPosix, .nioSSL, .serviceLifecycle,
             ],

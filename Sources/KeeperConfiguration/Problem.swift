@@ -2,13 +2,13 @@ package import KeeperMessages
 
 /// A mistake or a warning; it never contains a secret, or the value that replaced a `${NAME}`.
 package struct Problem: Error, Sendable, Hashable, CustomStringConvertible {
-    /// The path of the file, or the name of the variable.
+    /// The path of the file, or the name of the variable; empty for what was sent to the API.
     package let source: String
     /// Counts from 1; nil for a variable, and for a file that cannot be read.
     package let line: Int?
     /// Such as `apps[1].secret`; empty for the file as a whole.
     package let keyPath: String
-    private let explanation: ProblemText
+    package let explanation: ProblemText
 
     init(_ explanation: ProblemText, source: String, line: Int? = nil, keyPath: String = "") {
         self.explanation = explanation

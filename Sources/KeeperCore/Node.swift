@@ -61,7 +61,9 @@ package struct Node: Sendable {
     }
 
     /// A whole snapshot, which `state` and `Snapshot.apply` then keep up to date.
-    package var snapshot: Snapshot { Snapshot(node: state, credentials: credentials.states(context)) }
+    package var snapshot: Snapshot {
+        Snapshot(node: state, credentials: credentials.states(of: credentials.ids, context))
+    }
 
     /// When to send `woke` if nothing else happens; `.never` while only replies are awaited.
     package var nextWakeUp: Instant {
@@ -111,10 +113,8 @@ package struct Node: Sendable {
             forwarded(forward, answer)
         case .asked(let waiter, let request, let isForwarded):
             credentials.ask(waiter, request, isForwarded: isForwarded, &context)
-        case .configured(let apps):
-            lastReload = context.now
-            configure(apps)
-            credentials.settleAll(&context)
+        case .configured(let apps, let changed):
+            reconfigure(apps, changed: changed)
         case .compared(let comparison):
             state.comparison = comparison
             handover.otherSecrets = comparison.otherSecrets
@@ -145,9 +145,9 @@ package struct Node: Sendable {
         let hasTakenOver = new.isLeader && (!old.isLeader || new.storeChangedAt != old.storeChangedAt)
         let hasBecomeIsolated = new.isIsolated && !old.isIsolated
         if hasTakenOver || hasBecomeIsolated {
-            credentials.checkAll(context)
+            credentials.check(credentials.ids, context)
         }
-        credentials.settleAll(&context)
+        credentials.settle(credentials.ids, &context)
     }
 
     private func currentSituation() -> Situation {
@@ -169,13 +169,25 @@ package struct Node: Sendable {
 
     // MARK: The configuration
 
-    private mutating func configure(_ apps: [App]) {
+    private mutating func reconfigure(_ apps: [App], changed: Set<AppID>?) {
+        lastReload = context.now
+        configure(apps, changed: changed)
+
+        let ids = credentials.ids(of: changed)
+        if changed != nil {
+            // A new secret usually means that the old one was reset, and that may have ended the token.
+            credentials.check(ids, context)
+        }
+        credentials.settle(ids, &context)
+    }
+
+    private mutating func configure(_ apps: [App], changed: Set<AppID>? = nil) {
         let specs = apps.flatMap { $0.credentials(fingerprint: context.fingerprint) }.sorted { $0.id < $1.id }
-        let removed = credentials.configure(specs, isStarting: server == nil, &context)
+        let removed = credentials.configure(specs, changed: changed, isStarting: server == nil, &context)
         for id in removed {
             reads.remove(id)
         }
-        rereadAll()
+        reread(credentials.ids(of: changed))
 
         handover.configure(apps)
         context.checkRound = Schedule.checkSpacing * apps.count
@@ -476,11 +488,11 @@ package struct Node: Sendable {
 
     private mutating func recoverFromDataLoss() {
         context.note(.storeReplaced)
-        rereadAll()
+        reread(credentials.ids)
     }
 
-    private mutating func rereadAll() {
-        reads.addAll(credentials.ids, at: context.now)
+    private mutating func reread(_ ids: [CredentialID]) {
+        reads.addAll(ids, at: context.now)
         nextTick = context.now
     }
 

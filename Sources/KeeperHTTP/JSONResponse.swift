@@ -8,6 +8,8 @@ package import NIOCore
 /// A small response that either the router or the handler on the event loop can send.
 package struct JSONResponse: Sendable {
     package static let contentType = "application/json; charset=utf-8"
+    /// Unlike `Basic`, this makes no browser ask for a password.
+    package static let bearerChallenge = #"Bearer realm="wxkeeper""#
 
     package let status: HTTPResponse.Status
     /// Besides the type and the length.
@@ -55,6 +57,10 @@ extension Response {
     /// The response to a request that failed, in the language that the request asks for.
     package init(_ failure: Failure, to request: Request) {
         self.init(JSONResponse(failure, in: request.language))
+        // The page has a form of its own.
+        if status == .unauthorized, request.hasBrowserHeader {
+            headers[.wwwAuthenticate] = JSONResponse.bearerChallenge
+        }
     }
 
     package init(_ bytes: [UInt8], type: String, status: HTTPResponse.Status = .ok) {

@@ -12,6 +12,8 @@ package struct ClusterSecret: Sendable, CustomReflectable {
     ///
     /// It ignores the cluster's name, so that passes stay valid when a single node becomes a cluster.
     package let passKey: [UInt8]
+    /// Signs the cookies of the page.
+    package let sessionKey: [UInt8]
     /// Protects the messages between nodes.
     let seal: Seal
     private let fingerprintKey: [UInt8]
@@ -22,6 +24,7 @@ package struct ClusterSecret: Sendable, CustomReflectable {
         let rootKey = Crypto.deriveKey(from: secret.reveal().utf8, purpose: "wxkeeper cluster \(cluster)")
         fingerprintKey = Crypto.deriveKey(from: rootKey, purpose: "fingerprint")
         inventoryKey = Crypto.deriveKey(from: rootKey, purpose: "inventory")
+        sessionKey = Crypto.deriveKey(from: rootKey, purpose: "session")
         passKey = Crypto.deriveKey(from: secret.reveal().utf8, purpose: "wxkeeper pass")
         seal = Seal(secret: secret, cluster: cluster)
     }

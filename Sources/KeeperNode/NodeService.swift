@@ -2,6 +2,7 @@ package import Basics
 package import KeeperConfiguration
 package import KeeperCore
 package import KeeperMessages
+package import KeeperRegistry
 package import KeeperStore
 package import Logging
 import Synchronization
@@ -26,6 +27,8 @@ package final class NodeService: Sendable {
     private let name: NodeName
     private let schedule: Schedule
     private let store: any Store
+    private let registrar: Registrar
+    private let changes: ChangeMaker
     private let clock = NodeClock()
     private let inbox = LoopInbox()
     private let shellAlarms: ShellAlarms
@@ -44,11 +47,14 @@ package final class NodeService: Sendable {
     /// A second reference would keep a copy of every app's first state alive.
     private let unstartedLoop: Mutex<NodeLoop?>
 
-    /// Prepares a node; nothing happens until `run`.
-    package init(_ configuration: Configuration, store: any Store, secret: Secret, version: String, logger: Logger) {
+    /// Prepares a node with the registrar's configuration; nothing happens until `run`.
+    package init(registrar: Registrar, store: any Store, secret: Secret, version: String, logger: Logger) {
+        let initial = registrar.state
+        let configuration = initial.directory.configuration
         let secret = ClusterSecret(secret, cluster: configuration.clusterName)
         self.secret = secret
         self.store = store
+        self.registrar = registrar
         name = configuration.node.id
         schedule = configuration.schedule
         facts = ProcessFacts(version: version)
@@ -58,7 +64,7 @@ package final class NodeService: Sendable {
         var snapshot = node.snapshot
         snapshot.isSingleNode = isSingleNode
 
-        directory = CurrentDirectory(Directory(configuration))
+        directory = CurrentDirectory(initial.directory)
         shellAlarms = ShellAlarms(directory: directory, clock: clock)
         table = ReadTable(snapshot, shellAlarms: shellAlarms, overlap: schedule.overlap, clock: clock)
 
@@ -76,12 +82,14 @@ package final class NodeService: Sendable {
             logger: logger
         )
         mirrors = MirrorWriter(table: table, directory: directory, store: store, clock: clock, logger: logger)
-        inventories = InventoryMonitor(configuration, secret: secret, peers: peers, table: table)
+        inventories = InventoryMonitor(initial.registry.file.configuration, secret: secret, peers: peers, table: table)
         alarms = AlarmMonitor(table: table, directory: directory, clock: clock, sender: alarmSender, logger: logger)
 
+        let weChat = WeChatAPI(WeChatRoute(configuration))
+        changes = ChangeMaker(registrar: registrar, weChat: weChat, peers: peers, table: table, inbox: inbox)
         let performer = ActionPerformer(
             store: store,
-            weChat: WeChatAPI(WeChatRoute(configuration)),
+            weChat: weChat,
             peers: peers,
             directory: directory,
             secret: secret,
@@ -112,6 +120,8 @@ package final class NodeService: Sendable {
     package func run() async {
         await withDiscardingTaskGroup { group in
             group.addTask { await self.store.run() }
+            group.addTask { await self.registrar.run(apply: self.apply) }
+            group.addTask { await self.watchRegistry() }
             group.addTask { await self.historyWriter.run() }
             group.addTask { await self.historyReader.run() }
             group.addTask { await self.mirrors.run() }
@@ -149,9 +159,9 @@ package final class NodeService: Sendable {
 
     // MARK: Reloading
 
-    /// Replaces the apps and clients, and clears the alarm about a failed reload; returns once reads show the change.
+    /// Replaces the file's apps and clients, and clears the alarm about a failed reload; returns once reads show it.
     package func reload(_ configuration: Configuration) async {
-        await inbox.send(.configured(configuration.apps), with: Directory(configuration))
+        await registrar.reload(configuration)
         inventories.configure(configuration)
         shellAlarms.setReloadAlarm(nil)
         facts.noteReload()
@@ -199,6 +209,17 @@ package final class NodeService: Sendable {
         }
     }
 
+    private func apply(_ update: Registrar.Update) async {
+        let concernsOnlyClients = update.changedApps?.isEmpty == true
+        let apps = update.directory.configuration.apps
+        let event: Event = concernsOnlyClients ? .woke : .configured(apps, changed: update.changedApps)
+        await inbox.send(event, with: update.directory)
+    }
+
+    private func watchRegistry() async {
+        await RegistryMonitor(registrar: registrar, table: table, shellAlarms: shellAlarms).run()
+    }
+
     private func watchAlarms() async {
         var monitor = alarms
         await monitor.run()
@@ -219,6 +240,8 @@ extension NodeService: Provider {
     package var inventory: Inventory { inventories.inventory }
     package var inventoryDigest: Fingerprint { inventories.digest }
     package var measurements: Measurements { reporter.measurements.withLock { $0 } }
+
+    package var registryState: Registrar.State { registrar.state }
 
     package var me: Member {
         var me = table.node.me
@@ -268,6 +291,14 @@ extension NodeService: Provider {
 
     package func askToStepDown(_ leader: Member, for client: String) async throws(Message) -> StepDownOutcome {
         try await peers.askToStepDown(leader, for: client)
+    }
+
+    package func make(_ request: ChangeRequest) async throws(ChangeRefusal) -> ChangeReceipt {
+        try await changes.make(request)
+    }
+
+    package func catchUp(with header: RegistryEntry.Header) async -> Bool {
+        await registrar.catchUp(with: header)
     }
 
     package func sendTestAlarm() async -> Webhook.Delivery? {

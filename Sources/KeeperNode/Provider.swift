@@ -1,6 +1,7 @@
 package import KeeperConfiguration
 package import KeeperCore
 package import KeeperMessages
+package import KeeperRegistry
 
 /// What the server needs from the node.
 ///
@@ -78,4 +79,15 @@ package protocol Provider: Sendable {
 
     /// Adds to the history that a client is about to force a refresh.
     func noteForcedRefresh(of app: AppID, by client: String)
+
+    // MARK: Changing apps and clients
+
+    /// What has been changed at run time, and whether this node can take another change.
+    var registryState: Registrar.State { get }
+
+    /// Makes a change, records it in the history, and waits up to two seconds for the other nodes to apply it.
+    func make(_ request: ChangeRequest) async throws(ChangeRefusal) -> ChangeReceipt
+
+    /// Returns whether this node has applied another node's change, after looking for it for up to two seconds.
+    func catchUp(with header: RegistryEntry.Header) async -> Bool
 }

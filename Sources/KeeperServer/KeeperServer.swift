@@ -65,7 +65,8 @@ package final class KeeperServer: Sendable {
         let formerPassKey = formerSecret.map { ClusterSecret($0, cluster: "").passKey }
         let passes = PassIssuer(signingKey: provider.secret.passKey, formerSigningKey: formerPassKey)
         let callers = Callers(passes: passes, reservedPrefixes: Routes.reservedPrefixes)
-        gatekeeper = Gatekeeper(limiter: limiter)
+        let sessions = Sessions(signingKey: provider.secret.sessionKey)
+        gatekeeper = Gatekeeper(limiter: limiter, sessions: sessions)
         gateway = Gateway(
             route: WeChatRoute(configuration),
             timeout: configuration.wechat.gatewayTimeout,
@@ -93,6 +94,8 @@ package final class KeeperServer: Sendable {
                 renderQueue: renderQueue
             ),
             operate: OperateController(provider: provider, tokens: tokens, limiter: limiter),
+            admin: AdminController(provider: provider, traffic: traffic, renderQueue: renderQueue),
+            login: LoginController(sessions: sessions),
             peers: PeerController(provider: provider, logger: logger)
         )
 

@@ -11,7 +11,7 @@ struct Routes: Sendable {
     /// WeChat has nothing below these, so a path there that has no route is a misspelling of ours.
     static let reservedPrefixes = [
         "/token/", "/ticket/", "/jssdk/", "/status/", "/history/", "/calls/", "/usage/", "/metrics/", "/operate/",
-        "/internal/",
+        "/admin/", "/internal/",
     ]
 
     let all: [Route]
@@ -26,11 +26,14 @@ struct Routes: Sendable {
         traffic: TrafficController,
         metrics: MetricsController,
         operate: OperateController,
+        admin: AdminController,
+        login: LoginController,
         peers: PeerController
     ) {
         self.dropIn = dropIn
         let reader = Route.Audience.client(.read)
         let observer = Route.Audience.client(.observe)
+        let administrator = Route.Audience.client(.admin)
         all = [
             Route(.get, "/token", for: reader, parameters: ["appid"], read: tokens.token),
             Route(.post, "/token/refresh", for: .client(.refresh), use: tokens.report),
@@ -79,14 +82,27 @@ struct Routes: Sendable {
             Route(.post, "/operate/refresh", for: .client(.operate), use: operate.forceRefresh),
             Route(.post, "/operate/alarm-test", for: .client(.operate), use: operate.testAlarm),
 
+            Route(.post, "/login", for: .anyone, use: login.logIn),
+            Route(.post, "/logout", for: .anyone, use: login.logOut),
+
+            Route(.get, "/admin/clients", for: observer, use: admin.listClients),
+            Route(.get, "/admin/clients/{name}", for: observer, use: admin.showClient),
+            Route(.put, "/admin/clients/{name}", for: administrator, parameters: ["force"], use: admin.putClient),
+            Route(.delete, "/admin/clients/{name}", for: administrator, parameters: ["force"], use: admin.revokeClient),
+            Route(.post, "/admin/clients/{name}/rotate", for: administrator, use: admin.rotateKey),
+            Route(.get, "/admin/apps", for: observer, use: admin.listApps),
+            Route(.get, "/admin/apps/{name}", for: observer, use: admin.showApp),
+            Route(.put, "/admin/apps/{name}", for: administrator, parameters: ["force"], use: admin.putApp),
+            Route(.delete, "/admin/apps/{name}", for: administrator, use: admin.removeApp),
+
             Route(.post, PeerResponder.path, for: .peer, use: peers.answer),
         ]
     }
 
-    /// Whether a request's target has a route, with its slashes ignored.
+    /// Whether a request's target has a route or lies below `/admin`, with its slashes ignored.
     func contains(target: String) -> Bool {
         let segments = target.prefix { $0 != "?" && $0 != "#" }.split(separator: "/")
-        return all.contains { $0.path.split(separator: "/") == segments }
+        return segments.first == "admin" || all.contains { $0.path.split(separator: "/") == segments }
     }
 
     func makeRouter(
@@ -94,20 +110,34 @@ struct Routes: Sendable {
         gateway: Gateway,
         recorder: TrafficRecorder
     ) -> RouterResponder<RouteContext> {
+        let routesByPath = Dictionary(grouping: all, by: \.path)
         let router = Router(context: RouteContext.self)
-        router.add(middleware: GatewayMiddleware(gateway: gateway, gatekeeper: gatekeeper, knownPaths: all.map(\.path)))
-        for route in all {
-            let group = router.group()
-            if route.path == WechatyMiddleware.path {
-                group.add(middleware: WechatyMiddleware(dropIn: dropIn, recorder: recorder))
-            }
-            if route.countsAsRead {
-                group.add(middleware: ReadCountingMiddleware(path: route.path, recorder: recorder))
-            }
-            group.add(middleware: AccessMiddleware(route: route, gatekeeper: gatekeeper))
+        router.add(
+            middleware: GatewayMiddleware(
+                gateway: gateway,
+                gatekeeper: gatekeeper,
+                knownPaths: Array(routesByPath.keys)
+            )
+        )
+        for (path, routes) in routesByPath {
+            let allowedMethods = routes.flatMap(\.allowedMethods)
             // With the wrong method, a request must get 405 here rather than go to the gateway.
             for method in CheckedHead.methods {
-                group.on(RouterPath(route.path), method: method) { try await route.handler($0, $1) }
+                let route = routes.first { $0.allowedMethods.contains(method) } ?? routes[0]
+                let group = router.group()
+                if path == WechatyMiddleware.path {
+                    group.add(middleware: WechatyMiddleware(dropIn: dropIn, recorder: recorder))
+                }
+                if route.countsAsRead {
+                    group.add(middleware: ReadCountingMiddleware(path: path, recorder: recorder))
+                }
+                if path == LoginPageMiddleware.path {
+                    group.add(middleware: LoginPageMiddleware())
+                }
+                group.add(
+                    middleware: AccessMiddleware(route: route, allowedMethods: allowedMethods, gatekeeper: gatekeeper)
+                )
+                group.on(RouterPath(path), method: method) { try await route.handler($0, $1) }
             }
         }
         return router.buildResponder()

@@ -26,6 +26,12 @@ tags:
   - { name: health, description: For load balancers and supervisors; needs no key and names no app. }
   - { name: observation, description: Needs the right `observe`. }
   - { name: operation, description: Needs the right `operate`. }
+  - { name: session, description: The login of the page. }
+  - name: administration
+    description: |
+      Needs the right `admin`. Any node takes a change, and answers once it is stored and every living node has applied
+      it; after two seconds, those that have not are listed in `pending`. A `PUT` is a JSON merge patch: `null` resets a
+      setting. `If-Match` takes a version or `*`, and `If-None-Match: *` only adds.
 
 paths:
   /token:
@@ -280,10 +286,10 @@ paths:
   /history:
     get:
       operationId: getHistory
-      summary: Who led and what became of tokens
+      summary: Who led, what became of tokens, and who changed what
       tags: [observation]
       parameters:
-        - { name: appid, in: query, description: Only this app's rotations., schema: { type: string } }
+        - { name: appid, in: query, description: Only this app's rotations and changes., schema: { type: string } }
         - { name: limit, in: query, schema: { type: integer, minimum: 1, maximum: 2000, default: 50 } }
       responses:
         "200":
@@ -292,10 +298,11 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [terms, rotations]
+                required: [terms, rotations, changes]
                 properties:
                   terms: { type: array, items: { $ref: "#/components/schemas/Event" } }
                   rotations: { type: array, items: { $ref: "#/components/schemas/Event" } }
+                  changes: { type: array, items: { $ref: "#/components/schemas/Event" } }
         default: { $ref: "#/components/responses/Failure" }
   /calls:
     get:
@@ -469,6 +476,149 @@ paths:
                     description: False if WeChat returned the same token, as WeCom does until it expires.
         default: { $ref: "#/components/responses/Failure" }
 
+  /login:
+    post:
+      operationId: logIn
+      summary: Exchange a key that can `observe` for the page's cookie
+      description: The cookie works at every node for 12 hours, ends with its key, and never gets a token or makes a call.
+      tags: [session]
+      security: []
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { type: object, required: [key], additionalProperties: false, properties: { key: { type: string } } }
+      responses:
+        "200":
+          description: The cookie is in `Set-Cookie`.
+          content: { application/json: { schema: { type: object, properties: { client: { type: string } } } } }
+        default: { $ref: "#/components/responses/Failure" }
+  /logout:
+    post:
+      operationId: logOut
+      summary: Have the browser forget the cookie
+      tags: [session]
+      security: []
+      responses:
+        "200": { description: Done., content: { application/json: { schema: { type: object } } } }
+        default: { $ref: "#/components/responses/Failure" }
+
+  /admin/clients:
+    get:
+      operationId: listClients
+      summary: The clients, and when and from where each key was last used
+      tags: [observation]
+      responses:
+        "200":
+          description: All of them, by name.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [clients]
+                properties: { clients: { type: array, items: { $ref: "#/components/schemas/Client" } } }
+        default: { $ref: "#/components/responses/Failure" }
+  /admin/clients/{name}:
+    parameters: [{ name: name, in: path, required: true, schema: { type: string, pattern: "^[A-Za-z0-9._-]{1,64}$" } }]
+    get:
+      operationId: getClient
+      summary: One client, with its version in `ETag`
+      tags: [observation]
+      responses:
+        "200":
+          description: The client.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Client" } } }
+        default: { $ref: "#/components/responses/Failure" }
+    put:
+      operationId: putClient
+      summary: Add a client, or change the settings that the body names
+      tags: [administration]
+      parameters: [$ref: "#/components/parameters/force"]
+      requestBody:
+        content: { application/json: { schema: { $ref: "#/components/schemas/ClientSettings" } } }
+      responses:
+        "200":
+          description: A new client comes with its `key`, this once.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Client" } } }
+        default: { $ref: "#/components/responses/Refusal" }
+    delete:
+      operationId: revokeClient
+      summary: End a client's keys and passes for good, even if it is in the file
+      tags: [administration]
+      parameters: [$ref: "#/components/parameters/force"]
+      responses:
+        "200":
+          description: The keys have ended.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Removal" } } }
+        default: { $ref: "#/components/responses/Refusal" }
+  /admin/clients/{name}/rotate:
+    parameters: [{ name: name, in: path, required: true, schema: { type: string, pattern: "^[A-Za-z0-9._-]{1,64}$" } }]
+    post:
+      operationId: rotateKey
+      summary: Give a client a new key
+      tags: [administration]
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                grace: { type: string, default: 24h, description: "How long the old keys and their passes work: 0s to 720h." }
+      responses:
+        "200":
+          description: The client with its new `key`, this once.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Client" } } }
+        default: { $ref: "#/components/responses/Refusal" }
+  /admin/apps:
+    get:
+      operationId: listApps
+      summary: The apps and their settings, without secrets
+      tags: [observation]
+      responses:
+        "200":
+          description: All of them, by name.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [apps]
+                properties: { apps: { type: array, items: { $ref: "#/components/schemas/App" } } }
+        default: { $ref: "#/components/responses/Failure" }
+  /admin/apps/{name}:
+    parameters: [{ name: name, in: path, required: true, schema: { type: string, pattern: "^[A-Za-z0-9_-]{1,64}$" } }]
+    get:
+      operationId: getApp
+      summary: One app, with its version in `ETag`
+      tags: [observation]
+      responses:
+        "200":
+          description: The app.
+          content: { application/json: { schema: { $ref: "#/components/schemas/App" } } }
+        default: { $ref: "#/components/responses/Failure" }
+    put:
+      operationId: putApp
+      summary: Add an app, or change the settings that the body names
+      description: A new secret is tried at WeChat first, by a call that replaces no token.
+      tags: [administration]
+      parameters: [$ref: "#/components/parameters/force"]
+      requestBody:
+        content: { application/json: { schema: { $ref: "#/components/schemas/AppSettings" } } }
+      responses:
+        "200":
+          description: The app; its first token may take a few seconds more.
+          content: { application/json: { schema: { $ref: "#/components/schemas/App" } } }
+        default: { $ref: "#/components/responses/Refusal" }
+    delete:
+      operationId: removeApp
+      summary: Stop keeping an app's token
+      tags: [administration]
+      responses:
+        "200":
+          description: The app is gone.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Removal" } } }
+        default: { $ref: "#/components/responses/Refusal" }
+
 components:
   securitySchemes:
     bearer: { type: http, scheme: bearer, description: A client key. }
@@ -478,7 +628,29 @@ components:
       { name: appid, in: query, description: Optional if the key has one app., schema: { $ref: "#/components/schemas/AppID" } }
     type: { name: type, in: query, required: true, schema: { type: string, enum: [jsapi, wx_card, agent_config] } }
     access_token: { name: access_token, in: query, required: true, description: A token or pass., schema: { type: string } }
+    force:
+      name: force
+      in: query
+      description: Go ahead although no admin would be left, or WeChat cannot be asked about the secret.
+      schema: { type: boolean, default: false }
   responses:
+    Refusal:
+      description: |
+        400: mistakes, all at once. 404: no such name. 409: it comes from the file, or is the last admin. 412: the
+        precondition fails. 502: WeChat could not check the secret. 503: no Redis or no disk; only here can the
+        change have been made all the same, and `errmsg` then says so.
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [errcode, errmsg]
+            properties:
+              errcode: { type: integer }
+              errmsg: { type: string }
+              can_force: { type: boolean, description: "`force=true` would override the refusal." }
+              problems:
+                type: array
+                items: { type: object, properties: { key: { type: string }, message: { type: string } } }
     Token:
       description: The token to use.
       content:
@@ -575,9 +747,12 @@ components:
         listing: { type: object, required: [total, found, page, pages, limit], additionalProperties: { type: integer } }
         counters:
           type: object
-          required: [apps, apps_ill, seconds_left, reads, refreshes_done, refreshes_failed]
+          required: [apps, apps_ill, reads, refreshes_done, refreshes_failed]
           additionalProperties: { type: integer, format: int64 }
+        client: { type: string, description: The id of the client that asks. }
         can_operate: { type: boolean }
+        can_admin: { type: boolean }
+        accepts_changes: { type: boolean, description: False without Redis or without a writable `node.state`. }
     Concern:
       type: object
       required: [code, level, summary, apps, app_count]
@@ -610,6 +785,8 @@ components:
       properties:
         appid: { type: string, description: "`APPID#TYPE` for a ticket." }
         name: { type: string }
+        kind: { type: string, enum: [official-account, mini-program, wecom] }
+        source: { $ref: "#/components/schemas/Source" }
         line: { type: string, enum: [stable, classic, wecom, ticket] }
         well: { type: boolean }
         state: { type: string, enum: [missing, failing, uncertain, well] }
@@ -621,13 +798,76 @@ components:
         trouble: { type: object, properties: { errcode: { type: integer }, summary: { type: string } } }
         next_attempt_seconds: { type: integer }
         rotations_today: { type: integer }
+    Names: { type: [array, "null"], items: { type: string } }
+    Source: { type: string, enum: [file, api] }
+    Pending: { type: array, items: { type: string }, description: The living nodes that have not confirmed the change. }
+    Origin:
+      type: object
+      required: [source]
+      properties:
+        source: { $ref: "#/components/schemas/Source" }
+        version: { type: string, description: This and the next two are absent if the source is the file. }
+        changed_by: { type: string }
+        changed_at: { type: string, format: date-time }
+        pending: { $ref: "#/components/schemas/Pending" }
+    Removal:
+      type: object
+      required: [pending]
+      properties: { id: { type: string }, appid: { type: string }, pending: { $ref: "#/components/schemas/Pending" } }
+    ClientSettings:
+      type: object
+      description: The keys of a client in the configuration file, without `key`.
+      properties:
+        apps: { oneOf: [{ const: all }, $ref: "#/components/schemas/Names"] }
+        can: { type: [array, "null"], items: { enum: [read, refresh, login, call, observe, operate, admin] } }
+        calls: { $ref: "#/components/schemas/Names" }
+        from: { $ref: "#/components/schemas/Names" }
+        limits: { type: [object, "null"], additionalProperties: { type: [string, "null"], examples: [100/s] } }
+    Client:
+      allOf: [$ref: "#/components/schemas/Origin", $ref: "#/components/schemas/ClientSettings"]
+      required: [id, apps, can, limits, keys]
+      properties:
+        id: { type: string }
+        key: { type: string, description: Only in the answer to the change that has made it. }
+        keys: { type: array, items: { $ref: "#/components/schemas/Key" } }
+    Key:
+      type: object
+      required: [id, state]
+      properties:
+        id: { type: string, description: Tells keys apart; it is no part of the key or of its hash. }
+        state: { type: string, enum: [current, ending, ended] }
+        created_at: { type: string, format: date-time }
+        until: { type: string, format: date-time }
+        last_seen: { type: string, format: date-time }
+        last_address: { type: string }
+        seen:
+          type: array
+          description: The last use from each of a few addresses, newest first; absent while Redis is away, and after a change.
+          items: { type: object, properties: { address: { type: string }, at: { type: string, format: date-time } } }
+    AppSettings:
+      type: object
+      description: The keys of an app in the configuration file, without `base-url`; `publish` takes only presets.
+      properties:
+        secret: { type: string, writeOnly: true }
+        name: { type: [string, "null"] }
+        kind: { enum: [official-account, mini-program, wecom, null] }
+        api: { enum: [stable, classic, null] }
+        corpid: { type: [string, "null"] }
+        tickets: { $ref: "#/components/schemas/Names" }
+        js-domains: { $ref: "#/components/schemas/Names" }
+        drop-in: { enum: [appsecret, null] }
+        publish: { $ref: "#/components/schemas/Names" }
+    App:
+      allOf: [$ref: "#/components/schemas/Origin", $ref: "#/components/schemas/AppSettings"]
+      required: [appid, kind, tickets]
+      properties: { appid: { type: string } }
     Event:
       type: object
       required: [at_ms, node, what, outcome, summary]
       properties:
         at_ms: { type: integer, format: int64 }
         node: { type: string }
-        what: { type: string, enum: [takeover, step-down, rotation, repair, order] }
+        what: { type: string, enum: [takeover, step-down, rotation, repair, order, change] }
         outcome: { type: string, enum: [begun, done, failed] }
         summary: { type: string }
         reason: { type: string }

@@ -1,10 +1,12 @@
-/// One of the two lists of the history, which are separate so that many rotations cannot push out the few terms.
+/// One of the lists of the history, which are separate so that many rotations cannot push out the few terms.
 ///
 /// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package enum HistoryList: String, Codable, Sendable, CaseIterable {
     /// The changes of leader.
     case terms
     case rotations
+    /// What administrators have done to apps and clients.
+    case changes
 
     package static let maxEntryBytes = 4096
 
@@ -12,7 +14,7 @@ package enum HistoryList: String, Codable, Sendable, CaseIterable {
     package var capacity: Int {
         switch self {
         case .terms: 200
-        case .rotations: 2000
+        case .rotations, .changes: 2000
         }
     }
 }

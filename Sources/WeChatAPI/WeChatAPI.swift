@@ -37,6 +37,13 @@ package struct WeChatAPI: Sendable {
         }
     }
 
+    /// Asks for a token in a way that replaces none, to find out whether the app's secret is right.
+    ///
+    /// Even a classic app is tried with a stable token, because `/cgi-bin/token` would retire the one in use.
+    package func tryOutSecret(of app: App, before deadline: ContinuousClock.Instant) async -> CallOutcome {
+        await fetch(app, app.tokenType == .wecom ? .wecom : .stable, before: deadline)
+    }
+
     /// Tests a token by asking for WeChat's own IP addresses, which changes nothing.
     package func probe(_ app: App, _ token: Token, before deadline: ContinuousClock.Instant) async -> ProbeOutcome {
         let response: CurlResponse

@@ -15,6 +15,8 @@ struct Wxkeeper: AsyncParsableCommand {
             CheckCommand.self,
             ReloadCommand.self,
             KeygenCommand.self,
+            ClientCommand.self,
+            AppCommand.self,
             StatusCommand.self,
             HistoryCommand.self,
             CallsCommand.self,

@@ -8,7 +8,7 @@ import WeChatSimulator
     @Test func repeatedFailureEntersTheHistoryOnce() async throws {
         try await TestCluster.run { cluster in
             cluster.weChat.arm(.init(.error(-1), times: 2))
-            let node = try cluster.start()
+            let node = try await cluster.start()
 
             let history = try await node.waitForHistory { $0.rotations.first?.outcome == .done }
 
@@ -19,7 +19,7 @@ import WeChatSimulator
 
     @Test func historyWaitsForTheStoreAndShowsNothingTwice() async throws {
         try await TestCluster.run { cluster in
-            let node = try cluster.start()
+            let node = try await cluster.start()
             try await node.waitForHistory { $0.terms.count == 1 && $0.rotations.count == 1 }
             node.store.update { $0.isDown = true }
             node.store.update { $0.failsNextAppend = true }
@@ -36,7 +36,7 @@ import WeChatSimulator
 
     @Test func historyOfOneAppIncludesItsTicketsAndIsCached() async throws {
         try await TestCluster.run { cluster in
-            let node = try cluster.start(apps: [makeApp(tickets: [.jsapi]), makeApp(blog)])
+            let node = try await cluster.start(apps: [makeApp(tickets: [.jsapi]), makeApp(blog)])
             try await node.waitForHistory { $0.rotations.count == 3 }
 
             for limit in 3...200 {
@@ -50,7 +50,7 @@ import WeChatSimulator
 
     @Test func callerWhoHangsUpIsReleasedAndSpoilsTheReadForNobody() async throws {
         try await TestCluster.run { cluster in
-            let node = try cluster.start()
+            let node = try await cluster.start()
             node.store.update { $0.holdsHistoryReads = true }
             let impatient = Task { try await node.service.history(of: nil, limit: 50) }
             try await eventually("the read") { node.store.state.historyReads == 1 }
@@ -66,7 +66,7 @@ import WeChatSimulator
 
     @Test func nodeThatHasStoppedDoesNotReadTheStore() async throws {
         try await TestCluster.run { cluster in
-            let node = try cluster.start()
+            let node = try await cluster.start()
             await node.stop()
 
             await #expect(throws: StoreError.unreachable(.closed)) {

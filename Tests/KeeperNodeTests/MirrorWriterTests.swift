@@ -6,7 +6,7 @@ import Testing
 @Suite(.timeLimit(.minutes(3))) struct MirrorWriterTests {
     @Test func leaderRepeatsAWriteThatFailed() async throws {
         try await TestCluster.run { cluster in
-            let node = try cluster.start(apps: [makeApp(mirror: "key")])
+            let node = try await cluster.start(apps: [makeApp(mirror: "key")])
             try await node.waitForMirror("key", toHold: node.waitForCredential().token)
             node.store.update { $0.failsNextMirror = true }
 
@@ -18,9 +18,9 @@ import Testing
 
     @Test func followerWritesNoMirrorUntilItLeads() async throws {
         try await TestCluster.run { cluster in
-            let leader = try cluster.start("a", apps: [makeApp(mirror: "key")])
+            let leader = try await cluster.start("a", apps: [makeApp(mirror: "key")])
             try await leader.waitForCredential()
-            let follower = try cluster.start("b", apps: [makeApp(mirror: "key")])
+            let follower = try await cluster.start("b", apps: [makeApp(mirror: "key")])
 
             let token = try await leader.replaceToken(at: cluster.weChat).new.token
             try await leader.waitForMirror("key", toHold: token)
@@ -34,7 +34,7 @@ import Testing
 
     @Test func keyThatAReloadAddsIsWritten() async throws {
         try await TestCluster.run { cluster in
-            let node = try cluster.start(apps: [makeApp(mirror: "old")])
+            let node = try await cluster.start(apps: [makeApp(mirror: "old")])
             let token = try await node.waitForCredential().token
 
             await node.reload(apps: [makeApp(mirror: "new")])
@@ -45,7 +45,7 @@ import Testing
 
     @Test func mirrorLostInAnOutageIsWrittenAgain() async throws {
         try await TestCluster.run { cluster in
-            let node = try cluster.start(apps: [makeApp(mirror: "key")])
+            let node = try await cluster.start(apps: [makeApp(mirror: "key")])
             let token = try await node.waitForCredential().token
             try await node.waitForMirror("key", toHold: token)
 

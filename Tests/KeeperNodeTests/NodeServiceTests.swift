@@ -11,7 +11,7 @@ import WeChatSimulator
 
     @Test func servesTokensAndTickets() async throws {
         try await TestCluster.run { cluster in
-            let node = try cluster.start(apps: [makeApp(tickets: [.jsapi])])
+            let node = try await cluster.start(apps: [makeApp(tickets: [.jsapi])])
 
             let token = try await node.waitForCredential(shopToken).token
             let ticket = try await node.waitForCredential(shopTicket).token
@@ -26,7 +26,7 @@ import WeChatSimulator
 
     @Test func newTokenIsReadableWhenTheAnswerArrives() async throws {
         try await TestCluster.run { cluster in
-            let node = try cluster.start()
+            let node = try await cluster.start()
 
             let replacement = try await node.replaceToken(at: cluster.weChat)
 
@@ -37,7 +37,7 @@ import WeChatSimulator
 
     @Test func previousTokenHasNoOwnerAfterTheOverlap() async throws {
         try await TestCluster.run { cluster in
-            let node = try cluster.start(overlap: .seconds(1))
+            let node = try await cluster.start(overlap: .seconds(1))
 
             let replacement = try await node.replaceToken(at: cluster.weChat)
 
@@ -48,7 +48,7 @@ import WeChatSimulator
 
     @Test func questionsNeedNoTurnOfTheLoop() async throws {
         try await TestCluster.run { cluster in
-            let node = try cluster.start()
+            let node = try await cluster.start()
             try await node.waitForCredential()
 
             await node.stop()
@@ -63,7 +63,7 @@ import WeChatSimulator
     @Test func everyNodeExplainsAWrongSecretUntilAReloadMendsIt() async throws {
         try await TestCluster.run { cluster in
             let wrongApp = makeApp(secret: "wrong", tickets: [.jsapi])
-            let nodes = try ["a", "b"].map { try cluster.start($0, apps: [wrongApp]) }
+            let nodes = try await [cluster.start("a", apps: [wrongApp]), cluster.start("b", apps: [wrongApp])]
             for node in nodes {
                 for id in [shopToken, shopTicket] {
                     try await eventually("the reason and the next attempt") {
@@ -84,7 +84,7 @@ import WeChatSimulator
 
     @Test func configureTakesEffectBeforeItReturns() async throws {
         try await TestCluster.run { cluster in
-            let node = try cluster.start()
+            let node = try await cluster.start()
             let old = try await node.waitForCredential()
 
             await node.reload(apps: [makeApp(blog)])
@@ -101,7 +101,7 @@ import WeChatSimulator
             var movedApp = app
             movedApp.baseURL = cluster.weChat.url
             // A new store allows no classic fetch for the length of a call.
-            let node = try cluster.start(apps: [app], callTimeout: .seconds(2), isStoreDown: true)
+            let node = try await cluster.start(apps: [app], callTimeout: .seconds(2), isStoreDown: true)
 
             node.store.update { store in
                 store.onAnnouncement = { [movedApp] in await node.reload(apps: [movedApp]) }
@@ -120,7 +120,7 @@ import WeChatSimulator
     @Test func waitsForTheFirstReadButNotForever() async throws {
         try await TestCluster.run { cluster in
             let token = try await cluster.start("a").waitForCredential().token
-            let node = try cluster.start("b", isStoreDown: true)
+            let node = try await cluster.start("b", isStoreDown: true)
 
             await node.service.waitForFirstRead(within: .milliseconds(50))
             #expect(node.service.read(shopToken) == .missing(.alarm(.stateFile(nil)), retryAfter: .seconds(1)))
@@ -135,7 +135,7 @@ import WeChatSimulator
     func callerIsReleasedByHangingUpOrByShutdown(hangsUp: Bool) async throws {
         try await TestCluster.run { cluster in
             cluster.weChat.arm(.init(.hang))
-            let node = try cluster.start()
+            let node = try await cluster.start()
             try await eventually("the call") { !cluster.weChat.calls.isEmpty }
             let caller = Task { await node.report() }
             // A request that is answered at once gives the first one time to reach the loop.
@@ -157,7 +157,7 @@ import WeChatSimulator
     @Test func leaveWaitsForTheOpenCallAndKeepsServing() async throws {
         try await TestCluster.run { cluster in
             cluster.weChat.arm(.init(.delay, delayAfter: .milliseconds(500)))
-            let node = try cluster.start()
+            let node = try await cluster.start()
             try await eventually("the call") { !cluster.weChat.calls.isEmpty }
 
             await node.service.leave()
@@ -172,11 +172,11 @@ import WeChatSimulator
 
     @Test func stepDownNeedsTheLeaseAndAPeer() async throws {
         try await TestCluster.run { cluster in
-            let leader = try cluster.start("a")
+            let leader = try await cluster.start("a")
             try await leader.waitForCredential()
             #expect(await leader.service.stepDown(for: "ops") == .noPeer)
 
-            let follower = try cluster.start("b")
+            let follower = try await cluster.start("b")
             try await follower.waitForCredential()
             try await eventually("a peer") { leader.status.members.count == 2 }
 
@@ -188,7 +188,7 @@ import WeChatSimulator
     @Test func floodOfHintsIsTakenOneAtATime() async throws {
         try await TestCluster.run { cluster in
             let (hints, publisher) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1000))
-            let node = try cluster.start(hints: hints)
+            let node = try await cluster.start(hints: hints)
             try await node.waitForCredential()
 
             // On the loop's own thread, the flood and the requests take turns with it whatever the machine's load.

@@ -38,7 +38,7 @@ import Testing
 
     @Test func requestIsAcceptedOnce() async throws {
         try await TestCluster.run { cluster in
-            let sender = Sender(to: try cluster.start())
+            let sender = Sender(to: try await cluster.start())
 
             #expect(await sender.sendAndOpen() == .answer(.unknownApp))
             #expect(await sender.send() == nil)
@@ -47,9 +47,9 @@ import Testing
 
     @Test func followerDoesNotPassAStepDownOnAgain() async throws {
         try await TestCluster.run { cluster in
-            let leader = try cluster.start("a")
+            let leader = try await cluster.start("a")
             try await leader.waitForCredential()
-            let follower = try cluster.start("b")
+            let follower = try await cluster.start("b")
             try await follower.waitForCredential()
             var sender = Sender(to: follower)
             sender.request.question = .stepDown(client: "ops")
@@ -66,7 +66,7 @@ import Testing
 
     @Test func requestForAnotherProcessIsOnlyToldSo() async throws {
         try await TestCluster.run { cluster in
-            var sender = Sender(to: try cluster.start())
+            var sender = Sender(to: try await cluster.start())
             sender.request.recipient -= 1
 
             #expect(await sender.sendAndOpen() == .wrongRecipient)
@@ -75,7 +75,7 @@ import Testing
 
     @Test func requestFromAnotherClusterWithTheSameSecretIsIgnored() async throws {
         try await TestCluster.run { cluster in
-            var sender = Sender(to: try cluster.start())
+            var sender = Sender(to: try await cluster.start())
             sender.seal = Seal(secret: cluster.secret, cluster: "another")
 
             #expect(await sender.send() == nil)
@@ -84,7 +84,7 @@ import Testing
 
     @Test func oldRequestIsOnlyToldTheTime() async throws {
         try await TestCluster.run { cluster in
-            var sender = Sender(to: try cluster.start())
+            var sender = Sender(to: try await cluster.start())
             sender.request.time = sender.request.time - .seconds(61)
 
             let reply = await sender.sendAndOpen()

@@ -9,7 +9,7 @@ import WeChatSimulator
 @Suite(.timeLimit(.minutes(3))) struct ReportingTests {
     @Test func earlyDeathIsReportedEverywhereWithoutSecretsOrRedis() async throws {
         try await TestCluster.run { cluster in
-            let node = try cluster.start()
+            let node = try await cluster.start()
 
             let replacement = try await node.replaceToken(at: cluster.weChat)
 
@@ -38,7 +38,7 @@ import WeChatSimulator
             let token = try #require(cluster.weChat.token(of: blog.rawValue))
             let url = "\(cluster.weChat.url)/cgi-bin/message/custom/send?access_token=\(token)"
             let alarms = "alarms: { webhook: { value: '\(url)' }, format: wecom, language: zh }"
-            let node = try cluster.start("n7", yaml: alarms)
+            let node = try await cluster.start("n7", yaml: alarms)
             var error = WeChatError(.addressRejected, errcode: 40164, app: shop)
             error.address = Excerpt("203.0.113.9")
 
@@ -58,10 +58,10 @@ import WeChatSimulator
 
     @Test func alarmWithoutANoticeIsLoggedOnce() async throws {
         try await TestCluster.run { cluster in
-            let leader = try cluster.start("a")
+            let leader = try await cluster.start("a")
             try await leader.waitForCredential()
-            let differing = try cluster.start("b", apps: [makeApp(blog)])
-            let vanishing = try cluster.start("c")
+            let differing = try await cluster.start("b", apps: [makeApp(blog)])
+            let vanishing = try await cluster.start("c")
             try await vanishing.waitForCredential()
 
             await vanishing.stop()

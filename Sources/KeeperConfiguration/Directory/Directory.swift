@@ -46,6 +46,8 @@ package final class Directory: Sendable {
             for key in client.keys {
                 holdersByDigest[key.digest] = KeyHolder(client: client, key: key)
             }
+            // A revoked client's addresses are nobody's.
+            if client.keys.allSatisfy(\.hasExpired) { continue }
             let networks = client.networks.isEmpty ? Network.allPrivate : client.networks
             for right in client.rights {
                 networksByRight[right, default: []].formUnion(networks)
@@ -138,9 +140,9 @@ package final class Directory: Sendable {
 }
 
 extension Client.Key {
-    /// Whether its `until` has passed.
+    /// Whether its `until` has passed, or it has been revoked.
     package var hasExpired: Bool {
-        guard let expiry else { return false }
-        return Double(expiry) <= Date.now.timeIntervalSince1970
+        // Most keys have no end, and every read would pay for the clock.
+        expiry != nil && !works(at: Int(Date.now.timeIntervalSince1970))
     }
 }

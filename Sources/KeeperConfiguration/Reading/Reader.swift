@@ -23,6 +23,9 @@ final class Reader {
     /// Where relative paths start.
     private let folder: String
 
+    /// Whether the values were sent to the API, and so must not be able to name a file or a variable.
+    var isFromAPI = false
+
     var mistakes: [Problem] = []
     var warnings: [Problem] = []
     /// Whether every user may read the file, and no warning has said so yet.

@@ -32,6 +32,17 @@ extension Value {
         reject(found: .keyWithoutEffect, allowed: .only(with: setting))
     }
 
+    /// Rejects this key if it was sent to the API; returns the value, or one that is left out in that case.
+    var onlyInFile: Value {
+        guard reader.isFromAPI else { return self }
+        if isGiven {
+            reject(found: .keyOfFile, allowed: .onlyInFile)
+        }
+        var leftOut = self
+        leftOut.yaml = nil
+        return leftOut
+    }
+
     /// Rejects this value if `text` has appeared in its group before.
     func requireUnique(_ text: String, among group: Reader.UniqueValue.Group) {
         // Empty text is the placeholder for a value that has been rejected already.

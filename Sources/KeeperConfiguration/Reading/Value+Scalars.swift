@@ -4,17 +4,29 @@ import KeeperMessages
 
 extension Value {
     private static let maxRate = 1_000_000
+    private static let maxTextBytesFromAPI = 1024
 
     /// Replaces each `${NAME}` and converts the text; `convert` returns nil for text that is not `allowed`.
     func read<Result>(_ allowed: @autoclosure () -> Allowed, _ convert: (String) -> Result?) -> Result? {
         guard isGiven || isRequired else { return nil }
 
         if let written {
-            guard let text = isFromVariable ? written : substitutingVariables(in: written) else { return nil }
+            guard let text = text(of: written) else { return nil }
             if let result = convert(text) { return result }
         }
         reject(allowed: allowed())
         return nil
+    }
+
+    private func text(of written: String) -> String? {
+        if isFromVariable { return written }
+        guard reader.isFromAPI else { return substitutingVariables(in: written) }
+
+        guard written.utf8.count <= Self.maxTextBytesFromAPI else {
+            reject(allowed: .text(maxBytes: Self.maxTextBytesFromAPI))
+            return nil
+        }
+        return written
     }
 
     /// Reads text that needs no conversion.

@@ -67,6 +67,7 @@ extension Value {
 
     private func secretText() -> String? {
         if isFromVariable { return written }
+        if reader.isFromAPI { return text(.secretAsText) }
         guard let source = onlyKey(of: Self.secretSources) else { return nil }
 
         let value = key(source)

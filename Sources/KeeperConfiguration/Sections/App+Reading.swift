@@ -1,18 +1,11 @@
 import Basics
-import KeeperCore
+package import KeeperCore
 import KeeperMessages
 
 extension App {
-    static let maxCount = 20_000
+    package static let maxCount = 20_000
     private static let maxNameLength = 64
     private static let appidPunctuation = "_-"
-
-    /// The words of `kind`; official accounts and mini programs get their tokens in the same way.
-    private enum Kind: String, CaseIterable {
-        case officialAccount = "official-account"
-        case miniProgram = "mini-program"
-        case wecom
-    }
 
     /// The words of `api`.
     private enum API: String, CaseIterable {
@@ -35,9 +28,6 @@ extension App {
             sections.append(list.item(at: sections.count, nil))
         }
 
-        if sections.isEmpty && !list.isGiven {
-            list.reject(allowed: .listOfApps)
-        }
         return sections.enumerated().map { index, section in
             App(section, takesVariables: index == overriddenIndex, hasRedis: hasRedis)
         }
@@ -50,7 +40,7 @@ extension App {
         return sections.firstIndex { $0.key("appid").name(punctuation: appidPunctuation) == appid.written }
     }
 
-    private init(_ section: Value, takesVariables: Bool, hasRedis: Bool) {
+    init(_ section: Value, takesVariables: Bool, hasRedis: Bool) {
         let appid = section.key("appid", or: takesVariables ? "WXKEEPER_APPID" : nil).required
         let secret = section.key("secret", or: takesVariables ? "WXKEEPER_APPSECRET" : nil).required
         let api = section.key("api", or: takesVariables ? "WXKEEPER_API" : nil)
@@ -62,7 +52,8 @@ extension App {
         appid.requireUnique(id.rawValue, among: .apps)
         name = Self.displayName(section.key("name")) ?? name
 
-        let isWeCom = section.key("kind").choice(of: Kind.allCases) == .wecom
+        kind = section.key("kind").choice(of: Kind.allCases) ?? .officialAccount
+        let isWeCom = kind == .wecom
         if isWeCom {
             tokenType = .wecom
             corporation = section.key("corpid").required.name(punctuation: Self.appidPunctuation)
@@ -75,7 +66,8 @@ extension App {
             }
         }
 
-        baseURL = section.key("base-url").wechatURL()?.text
+        // A server of the caller's choice could be sent the secret of an app that somebody else has added.
+        baseURL = section.key("base-url").onlyInFile.wechatURL()?.text
         tickets = Self.tickets(in: section.key("tickets"), isWeCom: isWeCom)
         jsDomains = section.key("js-domains").list(mayBeEmpty: false).compactMap(Self.jsDomain)
         takesSecretAsKey = section.key("drop-in").word(of: ["appsecret"]) != nil

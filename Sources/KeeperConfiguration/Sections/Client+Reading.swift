@@ -3,32 +3,49 @@ import KeeperCore
 import KeeperMessages
 
 extension Client {
-    private static let maxCount = 10_000
+    package static let maxCount = 10_000
     private static let defaultRights: Set<Right> = [.read, .refresh]
 
-    /// Reads `clients`; `WXKEEPER_CLIENT_KEY` replaces the keys of the client `default`, or else adds that client.
+    /// Reads `clients`.
+    ///
+    /// `WXKEEPER_CLIENT_KEY` replaces the keys of the client `default`, or else adds that client. `WXKEEPER_ADMIN_KEY`
+    /// does the same for the client `admin`.
     static func all(in list: Value, knownApps: Set<AppID>) -> [Client] {
         let defaultKey = list.variable("WXKEEPER_CLIENT_KEY")
-        var clients = list.list(maxCount: maxCount).map { Client($0, knownApps: knownApps, defaultKey: defaultKey) }
+        let adminKey = list.variable("WXKEEPER_ADMIN_KEY")
+        let variables = [defaultID: defaultKey, adminID: adminKey].filter(\.value.isGiven)
+        var clients = list.list(maxCount: maxCount).map {
+            Client($0, keyVariables: variables, isKnown: knownApps.contains)
+        }
 
-        let hasDefaultClient = clients.contains { $0.id == defaultID }
-        if !hasDefaultClient, let key = defaultKey.secret() {
-            let client = Client(defaultKey: key)
-            defaultKey.requireUnique(client.keys[0].digest.hex, among: .clientKeys)
+        func addClient(_ id: String, keyIn variable: Value, make: (Secret) -> Client) {
+            guard !clients.contains(where: { $0.id == id }), let key = variable.secret() else { return }
+            let client = make(key)
+            variable.requireUnique(client.keys[0].digest.hex, among: .clientKeys)
             clients.append(client)
         }
+        addClient(defaultID, keyIn: defaultKey, make: Client.init(defaultKey:))
+        addClient(adminID, keyIn: adminKey, make: Client.init(adminKey:))
         return clients
     }
 
-    private init(_ section: Value, knownApps: Set<AppID>, defaultKey: Value) {
+    /// Reads one client; one from the API has no keys here, because the node makes them.
+    ///
+    /// - Parameters:
+    ///   - section: Its settings.
+    ///   - keyVariables: The variables that replace keys, by the id of their client.
+    ///   - isKnown: Whether an app may be listed.
+    init(_ section: Value, keyVariables: [String: Value] = [:], isKnown: (AppID) -> Bool) {
         id = section.key("id").required.name() ?? ""
         section.key("id").requireUnique(id, among: .clients)
+        keys = Self.keyValues(in: section, replacedBy: keyVariables[id]).compactMap(Self.key)
 
-        let takesDefaultKey = id == Self.defaultID && defaultKey.isGiven
-        keys = Self.keyValues(in: section, replacedBy: takesDefaultKey ? defaultKey : nil).compactMap(Self.key)
-        apps = Self.apps(section.key("apps"), known: knownApps)
         rights = Self.rights(section.key("can"))
-
+        let isAdmin = rights.contains(.admin)
+        if isAdmin, id == Self.defaultID {
+            section.key("can").reject(found: .adminForDefault, allowed: .adminOfItsOwn)
+        }
+        apps = Self.apps(section.key("apps").required(if: !isAdmin), isKnown: isKnown)
         calls = section.key("calls").list(mayBeEmpty: false).compactMap(Self.pathPrefix)
         if !rights.contains(.call) {
             section.key("calls").forbid(without: "can: [call]")
@@ -43,8 +60,9 @@ extension Client {
 
     /// Where the client's keys are written: in the variable, in `keys` or in `key`.
     private static func keyValues(in section: Value, replacedBy variable: Value?) -> [Value] {
-        let single = section.key("key")
-        let list = section.key("keys")
+        let single = section.key("key").onlyInFile
+        let list = section.key("keys").onlyInFile
+        if section.reader.isFromAPI { return [] }
         if single.isGiven && list.isGiven {
             list.reject(found: .bothKeyAndKeys, allowed: .keyOrKeys)
         }
@@ -62,14 +80,15 @@ extension Client {
     }
 
     /// Reads a list of appids, or the word `all`, for which it returns nil.
-    private static func apps(_ value: Value, known: Set<AppID>) -> Set<AppID>? {
+    private static func apps(_ value: Value, isKnown: (AppID) -> Bool) -> Set<AppID>? {
         guard value.isList else {
-            _ = value.required.text(.appidsOrAll) { $0 == "all" }
+            _ = value.notBlank.text(.appidsOrAll) { $0 == "all" }
             return nil
         }
+        let allowed: Allowed = value.reader.isFromAPI ? .keptAppid : .listedAppid
         let appids = value.list(maxCount: App.maxCount).compactMap { item in
             // Swift takes some non-ASCII characters as equal to ASCII ones, such as the Kelvin sign and K.
-            item.text(.listedAppid) { $0.isName() && known.contains(AppID($0)) }
+            item.text(allowed) { $0.isName() && isKnown(AppID($0)) }
         }
         return Set(appids.map { AppID($0) })
     }

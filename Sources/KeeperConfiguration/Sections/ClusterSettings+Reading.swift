@@ -20,6 +20,9 @@ extension ClusterSettings {
 
         let clusterSecret = needsSecret ? secret.required.secret() : nil
         self.secret = clusterSecret ?? Secret("")
+
+        let previous = section.key("previous-secret", or: "WXKEEPER_CLUSTER_PREVIOUS_SECRET")
+        previousSecret = needsSecret ? previous.secret() : nil
     }
 
     /// Reads `cluster.redis` with the two sections that belong to it.

@@ -1,4 +1,5 @@
 import KeeperCore
+import KeeperMessages
 
 /// Each section reads itself from a `Value`, and asking for a key is what makes it a known key.
 ///
@@ -29,6 +30,10 @@ extension Configuration {
         schedule = Schedule(lease: root.key("cluster").key("lease"), wechat: root.key("wechat"))
         apps = App.all(in: root.key("apps"), hasRedis: cluster != nil)
         clients = Client.all(in: root.key("clients"), knownApps: Set(apps.map(\.id)))
+        let canGetApps = clients.contains { $0.can(.admin) }
+        if apps.isEmpty, !root.key("apps").isGiven, !canGetApps {
+            root.key("apps").reject(allowed: .listOfApps)
+        }
         alarms = AlarmSettings(root.key("alarms"))
 
         // Only now has every known key and variable been asked for.

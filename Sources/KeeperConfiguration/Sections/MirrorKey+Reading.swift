@@ -1,5 +1,5 @@
 import Basics
-import KeeperCore
+package import KeeperCore
 import KeeperMessages
 
 extension MirrorKey {
@@ -34,6 +34,13 @@ extension MirrorKey {
         }
     }
 
+    /// The presets that an app publishes, followed by the names of its other keys.
+    package static func names(of app: App) -> [String] {
+        let presets = Preset.allCases.filter { $0.keys(of: app.id).allSatisfy(app.mirrors.contains) }
+        let keysOfPresets = presets.flatMap { $0.keys(of: app.id) }
+        return presets.map(\.rawValue) + app.mirrors.filter { !keysOfPresets.contains($0) }.map(\.name)
+    }
+
     /// Reads an app's `publish`.
     static func all(in list: Value, of app: AppID, isWeCom: Bool, hasRedis: Bool) -> [MirrorKey] {
         var allKeys: [MirrorKey] = []
@@ -53,6 +60,8 @@ extension MirrorKey {
     /// Reads one mirror: the name of a preset, or `{ key: …, expires-key: … }`.
     private static func keys(in mirror: Value, of app: AppID, isWeCom: Bool) -> [MirrorKey] {
         if mirror.isMapping {
+            // Otherwise an admin could overwrite any key in a Redis that other programs share.
+            guard mirror.onlyInFile.isGiven else { return [] }
             let token = key(mirror.key("key").required, holding: .token)
             let expiry = key(mirror.key("expires-key"), holding: .end(lessSeconds: 0))
             return [token, expiry].compactMap(\.self)

@@ -21,7 +21,7 @@ extension NodeSettings {
         tls = section.key("tls").serverTLS(privateAuthorities: authorities?.certificates ?? [])
         peersCA = authorities?.path
         trustedProxies = section.key("trusted-proxies").networks()
-        state = Self.state(section.key("state", or: "WXKEEPER_STATE"), isUsed: cluster == nil)
+        state = Self.state(section.key("state", or: "WXKEEPER_STATE"), isEssential: cluster == nil)
 
         let acceptsPlaintext = section.key("plaintext", or: "WXKEEPER_PLAINTEXT").flag() ?? false
         let exposesPlaintext = tls == nil && !listen.isLoopback
@@ -59,12 +59,12 @@ extension NodeSettings {
         return url
     }
 
-    /// Reads `node.state`; the folder is checked only if it `isUsed`, which it is not in a cluster.
-    private static func state(_ value: Value, isUsed: Bool) -> String {
+    /// Reads `node.state`; the folder is checked only if it `isEssential`, for a node of a cluster serves without it.
+    private static func state(_ value: Value, isEssential: Bool) -> String {
         guard let folder = value.read(.writableFolder, value.reader.resolve) else {
             return defaultState(value.reader.environment)
         }
-        guard isUsed else { return folder }
+        guard isEssential else { return folder }
 
         if !Folder.isWritable(folder) {
             value.reject(allowed: .writableFolder)

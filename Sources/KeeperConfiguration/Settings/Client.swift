@@ -6,6 +6,8 @@ package struct Client: Sendable, Equatable {
     /// The words of `can`, which `docs/keys.md` explains.
     package enum Right: String, Sendable, CaseIterable {
         case read, refresh, login, call, observe, operate
+        /// It includes all others, since an admin can give itself any.
+        case admin
     }
 
     /// A key, of which only the digest is kept.
@@ -14,13 +16,29 @@ package struct Client: Sendable, Equatable {
         package var digest: [UInt8]
         /// The Unix second from which the key is refused.
         package var expiry: Int?
+        /// The Unix second at which the API made it; nil for a key from the file.
+        package var createdAt: Int?
+
+        package init(digest: [UInt8], expiry: Int? = nil, createdAt: Int? = nil) {
+            self.digest = digest
+            self.expiry = expiry
+            self.createdAt = createdAt
+        }
+
+        /// Whether it is accepted at this Unix second.
+        package func works(at time: Int) -> Bool {
+            guard let expiry else { return true }
+            return time < expiry
+        }
     }
 
     /// The id of the client that `WXKEEPER_CLIENT_KEY` is for.
     static let defaultID = "default"
+    /// The id of the client that `WXKEEPER_ADMIN_KEY` is for.
+    static let adminID = "admin"
 
     package var id: String
-    /// One, or two while a key is being changed.
+    /// One, or more while a key is being changed; some may have ended.
     package var keys: [Key]
     /// Nil means every app.
     package var apps: Set<AppID>?
@@ -36,6 +54,11 @@ package struct Client: Sendable, Equatable {
         self.init(id: Self.defaultID, key: key, apps: nil, rights: [.read, .refresh, .login, .observe, .operate])
     }
 
+    /// The client of `WXKEEPER_ADMIN_KEY`.
+    package init(adminKey key: Secret) {
+        self.init(id: Self.adminID, key: key, apps: nil, rights: [.admin])
+    }
+
     /// A client that is not in the file: it has one key that never expires, no `from` and the default limits.
     package init(id: String, key: Secret, apps: Set<AppID>?, rights: Set<Right>) {
         self.id = id
@@ -45,7 +68,7 @@ package struct Client: Sendable, Equatable {
     }
 
     package func can(_ right: Right) -> Bool {
-        rights.contains(right)
+        rights.contains(right) || rights.contains(.admin)
     }
 
     package func mayUse(_ app: AppID) -> Bool {

@@ -12,4 +12,6 @@ package struct ClusterSettings: Sendable, Equatable {
     package var redisCA: String?
     /// Authenticates nodes to each other and seals the tokens in Redis.
     package var secret: Secret
+    /// Opens the apps and clients that were sealed before `secret` was changed.
+    package var previousSecret: Secret?
 }

@@ -20,7 +20,7 @@ package struct NodeSettings: Sendable, Equatable {
     package var peersCA: String?
     /// The load balancers whose `X-Forwarded-For` is trusted.
     package var trustedProxies: [Network]
-    /// The folder in which a single node keeps its tokens; it may not exist yet.
+    /// The folder for the node's copy of the registry, and for a single node's tokens; it may not exist yet.
     package var state: String
 
     /// The folder for `state` if none is configured: systemd's `StateDirectory=`, or else one in the XDG state home.

@@ -13,8 +13,8 @@ extension Alarm {
         case .quotaUsedUp:
             isAboutDailyQuota
         case .callsUnrecorded, .notReady, .storeUnreachable, .storeRefuses, .stateFile, .noLeader, .noToken,
-            .classicExpiring,
-            .nameContested, .clientsDiffer, .appsDiffer, .nodeMissing, .failing, .certificateUnusable, .webhookFailing:
+            .classicExpiring, .nameContested, .clientsDiffer, .appsDiffer, .nodeMissing, .failing, .certificateUnusable,
+            .webhookFailing, .registry:
             false
         }
     }
@@ -30,12 +30,11 @@ extension Alarm {
     package var needsLogLine: Bool {
         switch kind {
         case .appsDiffer, .clientsDiffer, .nameContested, .foreignWriting, .nodeMissing, .addressRefused, .quotaUsedUp,
-            .callsFailing:
+            .callsFailing, .registry:
             true
         case .notReady, .storeUnreachable, .storeRefuses, .stateFile, .noLeader, .noToken, .classicExpiring, .stopped,
             .failing, .externalRotation, .callsUnrecorded, .reloadFailed, .certificateExpiring, .certificateExpired,
-            .certificateUnusable,
-            .webhookFailing:
+            .certificateUnusable, .webhookFailing:
             false
         }
     }
@@ -52,7 +51,7 @@ extension Alarm {
         case .notReady, .storeRefuses, .stateFile, .foreignWriting, .noLeader, .certificateExpiring,
             .certificateExpired, .certificateUnusable, .nameContested, .differs, .moreDifferences, .nodeMissing,
             .classicExpiring, .addressRefused, .externalRotation, .webhookFailing, .quotaUsedUp, .callsFailing,
-            .callsUnrecorded:
+            .callsUnrecorded, .registry:
             false
         }
     }
@@ -77,7 +76,7 @@ extension Alarm {
             // A new cause comes with an alarm of its own.
             return false
         case .notReady, .storeUnreachable, .stateFile, .foreignWriting, .noLeader, .reloadFailed, .certificateExpiring,
-            .certificateUnusable, .nameContested, .differs, .moreDifferences, .nodeMissing, .classicExpiring,
+            .certificateUnusable, .registry, .nameContested, .differs, .moreDifferences, .nodeMissing, .classicExpiring,
             .externalRotation, .webhookFailing:
             return false
         }

@@ -20,6 +20,7 @@ package enum Alarm: Hashable, Codable, Sendable {
     case certificateExpired(NodeName, CertificateRole)
     /// The node runs on with its previous certificates, and would not start again.
     case certificateUnusable(NodeName, CertificateRole, CertificateFailure)
+    case registry(NodeName, RegistryFailure)
     /// The node at this address has our name.
     case nameContested(address: String)
     /// The configuration of `node` differs from those of all `peers` in the same way.
@@ -64,6 +65,7 @@ package enum Alarm: Hashable, Codable, Sendable {
         case noToken = "no-token"
         case certificateExpired = "certificate-expired"
         case reloadFailed = "reload-failed"
+        case registry
         case classicExpiring = "classic-expiring"
         case nameContested = "name-contested"
         case clientsDiffer = "clients-differ"
@@ -90,6 +92,7 @@ package enum Alarm: Hashable, Codable, Sendable {
         case .foreignWriting: .foreignWriting
         case .noLeader: .noLeader
         case .reloadFailed: .reloadFailed
+        case .registry: .registry
         case .certificateExpiring: .certificateExpiring
         case .certificateExpired: .certificateExpired
         case .certificateUnusable: .certificateUnusable
@@ -119,9 +122,8 @@ package enum Alarm: Hashable, Codable, Sendable {
         case .quotaUsedUp(let calls, _), .callsFailing(let calls, _):
             CredentialID(calls.app)
         case .callsUnrecorded, .notReady, .storeUnreachable, .storeRefuses, .stateFile, .foreignWriting, .noLeader,
-            .reloadFailed,
-            .nameContested, .differs, .moreDifferences, .nodeMissing, .certificateExpiring, .certificateExpired,
-            .certificateUnusable, .webhookFailing:
+            .reloadFailed, .registry, .nameContested, .differs, .moreDifferences, .nodeMissing, .certificateExpiring,
+            .certificateExpired, .certificateUnusable, .webhookFailing:
             nil
         }
     }
@@ -132,9 +134,9 @@ package enum Alarm: Hashable, Codable, Sendable {
         case .noToken(_, let failure): failure
         case .stopped(_, let failure), .failing(_, let failure), .addressRefused(_, let failure): failure
         case .notReady, .storeUnreachable, .storeRefuses, .stateFile, .foreignWriting, .noLeader, .reloadFailed,
-            .nameContested, .differs, .moreDifferences, .nodeMissing, .certificateExpiring, .certificateExpired,
-            .certificateUnusable, .webhookFailing, .classicExpiring, .externalRotation, .quotaUsedUp, .callsFailing,
-            .callsUnrecorded:
+            .registry, .nameContested, .differs, .moreDifferences, .nodeMissing, .certificateExpiring,
+            .certificateExpired, .certificateUnusable, .webhookFailing, .classicExpiring, .externalRotation,
+            .quotaUsedUp, .callsFailing, .callsUnrecorded:
             nil
         }
     }
@@ -147,9 +149,9 @@ package enum Alarm: Hashable, Codable, Sendable {
         case .failing(let id, _): .failing(id, failure)
         case .addressRefused(let id, _): .addressRefused(id, failure)
         case .notReady, .storeUnreachable, .storeRefuses, .stateFile, .foreignWriting, .noLeader, .reloadFailed,
-            .nameContested, .differs, .moreDifferences, .nodeMissing, .certificateExpiring, .certificateExpired,
-            .certificateUnusable, .webhookFailing, .classicExpiring, .externalRotation, .quotaUsedUp, .callsFailing,
-            .callsUnrecorded:
+            .registry, .nameContested, .differs, .moreDifferences, .nodeMissing, .certificateExpiring,
+            .certificateExpired, .certificateUnusable, .webhookFailing, .classicExpiring, .externalRotation,
+            .quotaUsedUp, .callsFailing, .callsUnrecorded:
             self
         }
     }

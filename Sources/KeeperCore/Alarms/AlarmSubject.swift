@@ -39,6 +39,8 @@ extension Alarm {
             AlarmSubject(kind: kind, name: role.rawValue)
         case .differs(let difference, _, _):
             AlarmSubject(kind: kind, name: difference.item?.name)
+        case .registry(_, let failure):
+            AlarmSubject(kind: kind, name: failure.topic)
         case .nodeMissing(let node, _):
             AlarmSubject(kind: kind, name: node.rawValue)
         case .stopped, .failing:

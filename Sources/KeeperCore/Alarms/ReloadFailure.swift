@@ -8,4 +8,6 @@ package enum ReloadFailure: Hashable, Codable, Sendable {
     case timedOut(after: Duration)
     /// The new configuration would lock every caller out.
     case noClients
+    /// The new configuration has the name of this item, which was added at run time, or one of its mirrors.
+    case conflict(Inventory.Item)
 }

@@ -26,8 +26,14 @@ struct CredentialPool {
 
     var hasProvisional: Bool { entries.values.contains { $0.isConfigured && $0.keeper.isProvisional } }
 
-    func states(_ context: NodeContext) -> [CredentialState] {
+    func states(of ids: [CredentialID], _ context: NodeContext) -> [CredentialState] {
         ids.compactMap { entries[$0]?.keeper.state(context) }
+    }
+
+    /// The configured credentials of these apps, or of all for nil.
+    func ids(of apps: Set<AppID>?) -> [CredentialID] {
+        guard let apps else { return ids }
+        return ids.filter { apps.contains($0.app) }
     }
 
     func first(withDuty duty: Duty, _ context: NodeContext) -> CredentialKeeper? {
@@ -43,14 +49,19 @@ struct CredentialPool {
     /// Keeps exactly these credentials from now on; those that were there before keep their state.
     /// - Parameters:
     ///   - specs: sorted by id.
+    ///   - changed: the apps whose specs may differ from before; nil for all.
     ///   - isStarting: whether the node is not ready until it has tried to get their tokens.
     ///   - context: receives the actions.
     /// - Returns: the credentials that were removed.
-    mutating func configure(_ specs: [CredentialSpec], isStarting: Bool, _ context: inout NodeContext) -> [CredentialID]
-    {
+    mutating func configure(
+        _ specs: [CredentialSpec],
+        changed: Set<AppID>?,
+        isStarting: Bool,
+        _ context: inout NodeContext
+    ) -> [CredentialID] {
         ids = specs.map(\.id)
         entries.reserveCapacity(specs.count)
-        for spec in specs {
+        for spec in specs where changed?.contains(spec.id.app) != false {
             upsert(spec, isStarting: isStarting, &context)
         }
 
@@ -143,8 +154,8 @@ struct CredentialPool {
         settle(id, &context)
     }
 
-    /// Asks for a check of every token, spread out so that WeChat does not get them all at once.
-    mutating func checkAll(_ context: NodeContext) {
+    /// Asks for a check of these tokens, spread out so that WeChat does not get them all at once.
+    mutating func check(_ ids: [CredentialID], _ context: NodeContext) {
         for (position, id) in ids.enumerated() {
             entries[id]?.keeper.check(at: context.now + Schedule.checkSpacing * position, context.schedule)
         }
@@ -152,9 +163,9 @@ struct CredentialPool {
 
     // MARK: Settling
 
-    /// Publishes every credential and has it plan again, because something has changed that concerns them all.
-    mutating func settleAll(_ context: inout NodeContext) {
-        let publishable = states(context).filter { !wouldServeUnstoredResult($0) }
+    /// Publishes these credentials and has them plan again, because something has changed that concerns them all.
+    mutating func settle(_ ids: [CredentialID], _ context: inout NodeContext) {
+        let publishable = states(of: ids, context).filter { !wouldServeUnstoredResult($0) }
         context.actions.append(.publishAll(publishable))
         for id in ids {
             settle(id, publishes: false, &context)

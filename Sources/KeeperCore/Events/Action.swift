@@ -17,7 +17,7 @@ package indirect enum Action: Sendable {
 
     /// Add a credential to the snapshot, or replace it there.
     case publish(CredentialState)
-    /// Publish every credential, as after a takeover, an outage of the store or a reload.
+    /// Publish many credentials at once, as after a takeover, an outage of the store or a change of apps.
     ///
     /// One that is on its way to the store is left out, and gets a `publish` when the store has replied.
     case publishAll([CredentialState])

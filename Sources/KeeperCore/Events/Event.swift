@@ -14,8 +14,10 @@ package indirect enum Event: Sendable {
     case forwarded(Forward, RefreshAnswer?)
     /// A caller wants another token, and gets exactly one `answer` within `Schedule.maxRefreshWait`.
     case asked(WaiterID, RefreshRequest, isForwarded: Bool)
-    /// The configuration was read again.
-    case configured([App])
+    /// These are the apps from now on.
+    ///
+    /// If `changed` says which were added, edited or removed, the others are left alone, as there may be thousands.
+    case configured([App], changed: Set<AppID>? = nil)
     /// The shell has compared this node's `Inventory` with those of its peers.
     case compared(Comparison)
     /// An operator wants another node to lead.

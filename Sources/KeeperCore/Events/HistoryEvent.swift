@@ -17,4 +17,5 @@ package enum HistoryEvent: Hashable, Codable, Sendable {
 
     case forcedRefresh(client: String)
     case requestedStepDown(client: String)
+    case changed(DirectoryChange, by: String)
 }

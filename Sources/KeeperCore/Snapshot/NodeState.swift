@@ -40,6 +40,9 @@ package struct NodeState: Sendable {
     /// When the alarm ends about data that was written without this cluster's secret.
     var foreignDataUntil = Instant.origin
 
+    /// Whether the store answers, and refuses nothing that the tokens need.
+    package var isStoreWorking: Bool { isStoreReachable && storeRefusal == nil }
+
     /// From this moment on, answers say `stale`.
     package var staleAt: Instant {
         guard let confirmedAt else { return .origin }

@@ -142,12 +142,18 @@ package struct Snapshot: Sendable {
             switch reason {
             case .draining: node.isDraining
             case .stuck: now - node.lastEventAt >= Schedule.stuckAfter
-            case .starting: node.confirmedAt == nil && awaitsAnyToken(at: now)
+            case .starting: node.confirmedAt == nil && (credentials.isEmpty || awaitsAnyToken(at: now))
             case .appsNotAskedYet: node.awaitsLeader && awaitsAnyToken(at: now)
-            case .noValidToken: !credentials.values.contains { !$0.id.isTicket && $0.isValid(at: now) }
+            case .noValidToken: lacksEveryToken(at: now)
             case .outOfStep: credentials.values.contains(where: \.isOutOfStep)
             }
         }
+    }
+
+    /// A node without apps lacks nothing, and a load balancer must let through the request that adds the first.
+    private func lacksEveryToken(at now: Instant) -> Bool {
+        let hasToken = credentials.values.contains { !$0.id.isTicket && $0.isValid(at: now) }
+        return !hasToken && !credentials.isEmpty
     }
 
     /// Whether the node has yet to hear of a token, or of a failure to get it.

@@ -2,10 +2,19 @@ package import Basics
 
 /// An Official Account, a Mini Program or a WeCom application, as the configuration describes it.
 package struct App: Equatable, Sendable {
+    /// The words of `kind`; official accounts and mini programs get their tokens in the same way.
+    package enum Kind: String, Sendable, CaseIterable {
+        case officialAccount = "official-account"
+        case miniProgram = "mini-program"
+        case wecom
+    }
+
     /// The appid; for WeCom, any name that the operator chose.
     package var id: AppID
     /// What people call it; the appid if it has no other name.
     package var name: String
+    /// Only for people to see; `tokenType` decides what is done.
+    package var kind: Kind
     package var secret: Secret
     /// The endpoint that its token comes from; never `ticket`.
     package var tokenType: TokenType
@@ -32,6 +41,7 @@ package struct App: Equatable, Sendable {
     ) {
         self.id = id
         self.name = name ?? id.rawValue
+        kind = tokenType == .wecom ? .wecom : .officialAccount
         self.secret = secret
         self.tokenType = tokenType
         self.corporation = corporation

@@ -106,7 +106,7 @@ package enum CommandPhrase {
     )
 
     /// What a node with the default key prints once it listens.
-    package static func greeting(tokenCommand: String, url: String) -> Localized {
+    package static func greeting(tokenCommand: String, url: String, pageKeyPath: String) -> Localized {
         Localized(
             en: """
 
@@ -114,7 +114,7 @@ package enum CommandPhrase {
 
                   \(verbatim: tokenCommand)
 
-                Status page (user: default, password: that key): \(url)/
+                Console: \(url)/ (log in with the key in \(verbatim: pageKeyPath))
 
                 """,
             zh: """
@@ -123,7 +123,7 @@ package enum CommandPhrase {
 
                   \(verbatim: tokenCommand)
 
-                状态页（用户名 default，密码是上面文件里的密钥）： \(url)/
+                控制台： \(url)/ （用 \(verbatim: pageKeyPath) 里的密钥登录）
 
                 """
         )

@@ -59,6 +59,10 @@ extension Allowed {
         Allowed(en: "only with \(setting)", zh: "与 \(setting) 一起使用")
     }
 
+    package static let onlyInFile = Allowed(en: "only in the configuration file", zh: "写在配置文件里")
+
+    package static let nameInPath = Allowed(en: "the same, or leave it out", zh: "相同的名称，或者不填")
+
     // MARK: Plain values
 
     package static let anyText = Allowed(en: "text", zh: "文本")
@@ -126,6 +130,8 @@ extension Allowed {
         let forms = keys.map { "{ \($0): … }" }.joined(separator: ", ")
         return Allowed(en: "exactly one of \(forms)", zh: "\(forms) 中的一种")
     }
+
+    package static let secretAsText = Allowed(en: "the secret itself, as a string", zh: "字符串形式的 AppSecret")
 
     package static let keyDigest = Allowed(
         en: "the 64 hex digits that wxkeeper keygen prints",
@@ -211,7 +217,10 @@ extension Allowed {
 
     // MARK: Apps
 
-    package static let listOfApps = Allowed(en: "a list of apps", zh: "应用列表")
+    package static let listOfApps = Allowed(
+        en: "a list of apps, or a client that can admin",
+        zh: "应用列表；有 admin 权限的客户端时可以不填"
+    )
 
     package static func displayName(maxLength: Int) -> Allowed {
         Allowed(en: "up to \(maxLength) printable characters", zh: "最多 \(maxLength) 个可见字符")
@@ -238,9 +247,13 @@ extension Allowed {
 
     package static let keyOrKeys = Allowed(en: "key or keys", zh: "key 或 keys")
 
+    package static let adminOfItsOwn = Allowed(en: "a separate client for that right", zh: "另建一个客户端来授予该权限")
+
     package static let appidsOrAll = Allowed(en: "a list of appids, or all", zh: "appid 列表或 all")
 
     package static let listedAppid = Allowed(en: "an appid that is listed under apps", zh: "apps 里已有的 appid")
+
+    package static let keptAppid = Allowed(en: "an appid that wxkeeper app list shows", zh: "已添加的 appid")
 
     package static let pathPrefix = Allowed(
         en: "a path prefix without *, such as /cgi-bin/message/",

@@ -66,6 +66,12 @@ extension Found {
 
     package static let bothKeyAndKeys = Found(en: "both", zh: "两个都写了")
 
+    package static let keyOfFile = Found(en: "a setting that cannot be changed at run time", zh: "该项不能在线设置")
+
+    package static let otherName = Found(en: "another name than in the path", zh: "与路径中的名称不一致")
+
+    package static let adminForDefault = Found(en: "admin for the client default", zh: "客户端 default 不能有 admin 权限")
+
     // MARK: Variables
 
     package static func unsetVariable(_ name: String) -> Found {

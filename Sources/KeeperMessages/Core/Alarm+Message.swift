@@ -48,6 +48,8 @@ extension Alarm {
             .certificateExpired(on: node, role: role)
         case .certificateUnusable(let node, let role, let failure):
             .certificateUnusable(on: node, role: role, failure: failure)
+        case .registry(let node, let failure):
+            failure.message(on: node)
         case .nameContested(let address):
             Message(
                 code: "name-contested",

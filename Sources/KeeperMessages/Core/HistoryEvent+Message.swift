@@ -58,6 +58,8 @@ extension HistoryEvent {
                 severity: .info,
                 summary: Localized(en: "\(client) ordered a refresh", zh: "\(client) 发起了手动刷新")
             )
+        case .changed(let change, let author):
+            Message(code: "changed", severity: .info, summary: change.summary(by: author))
         case .requestedStepDown(let client):
             Message(
                 code: "ordered-step-down",
@@ -84,7 +86,7 @@ extension HistoryEvent {
             resignation.reason
         case .fetched(_, let cause, _), .fetchFailed(_, let cause, _, _):
             cause.reason
-        case .tookLease(_, .unknown), .lostLease, .diedEarly, .storedLate, .forcedRefresh, .requestedStepDown:
+        case .tookLease(_, .unknown), .lostLease, .diedEarly, .storedLate, .forcedRefresh, .requestedStepDown, .changed:
             nil
         }
     }

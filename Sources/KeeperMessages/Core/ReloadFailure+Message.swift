@@ -37,6 +37,20 @@ extension ReloadFailure {
                     zh: "请检查配置和密钥文件是不是管道、所在磁盘是否卡住，然后重新加载"
                 )
             )
+        case .conflict(let item):
+            return Message(
+                code: "reload-conflict",
+                severity: .info,
+                summary: Localized(
+                    en: "\(item) was added at run time, and the file now has the same name or publish key",
+                    zh: "\(item) 是在线添加的，而配置文件里出现了同名的项或相同的 publish 键"
+                ),
+                advice: Localized(
+                    en:
+                        "take it out of the file, or remove it first with wxkeeper app remove or wxkeeper client revoke",
+                    zh: "请从配置文件中删除；或者先用 wxkeeper app remove 或 wxkeeper client revoke 删除在线添加的那一项"
+                )
+            )
         case .noClients:
             return Message(
                 code: "no-clients",

@@ -17,10 +17,20 @@ extension Message {
     package static let keyUnknown = Message(
         code: "key-unknown",
         severity: .warning,
-        summary: Localized(en: "unknown or expired client key", zh: "客户端密钥不存在或已过期"),
+        summary: Localized(en: "unknown, revoked or expired client key", zh: "客户端密钥不存在、已吊销或已过期"),
         advice: Localized(
-            en: "use a key listed under clients; with Basic, the user name is the client's id",
-            zh: "请使用 clients 中配置的密钥；用 Basic 认证时，用户名填客户端的 id"
+            en: "use a current key of a client; with Basic, the user name is the client's id",
+            zh: "请使用客户端当前有效的密钥；用 Basic 认证时，用户名填客户端的 id"
+        )
+    )
+
+    package static let loginKeyUnknown = Message(
+        code: "login-key-unknown",
+        severity: .warning,
+        summary: Localized(en: "this key is unknown, revoked or expired", zh: "密钥不存在、已吊销或已过期"),
+        advice: Localized(
+            en: "use the key of a client that can observe, such as the one in admin.key",
+            zh: "请使用有 observe 权限的客户端密钥，例如 admin.key 中的密钥"
         )
     )
 

@@ -18,6 +18,7 @@ final class ShellAlarms: Sendable {
         var addressRefusals: [AppID: AddressRefusal] = [:]
         var reloadAlarm: Alarm?
         var webhookAlarm: Alarm?
+        var registryAlarms: [Alarm] = []
         var certificateAlarms: [CertificateRole: [Alarm]] = [:]
         var sharedTraffic: [Alarm] = []
         var ownTraffic: [Alarm] = []
@@ -69,6 +70,10 @@ final class ShellAlarms: Sendable {
         }
     }
 
+    func setRegistryAlarms(_ alarms: [Alarm]) {
+        state.withLock { $0.registryAlarms = alarms }
+    }
+
     func setCertificateAlarms(_ alarms: [Alarm], for role: CertificateRole) {
         state.withLock { $0.certificateAlarms[role] = alarms }
     }
@@ -96,6 +101,6 @@ final class ShellAlarms: Sendable {
     private var nodeAlarms: [Alarm] {
         let state = state.withLock { $0 }
         let certificateAlarms = CertificateRole.allCases.flatMap { state.certificateAlarms[$0, default: []] }
-        return [state.reloadAlarm, state.webhookAlarm].compactMap(\.self) + certificateAlarms
+        return [state.reloadAlarm, state.webhookAlarm].compactMap(\.self) + state.registryAlarms + certificateAlarms
     }
 }

@@ -4,9 +4,12 @@ package struct History: Sendable {
     package var terms: [HistoryEntry]
     /// What became of tokens and tickets.
     package var rotations: [HistoryEntry]
+    /// Who changed which app or client.
+    package var changes: [HistoryEntry]
 
-    package init(terms: [HistoryEntry] = [], rotations: [HistoryEntry] = []) {
+    package init(terms: [HistoryEntry] = [], rotations: [HistoryEntry] = [], changes: [HistoryEntry] = []) {
         self.terms = terms
         self.rotations = rotations
+        self.changes = changes
     }
 }

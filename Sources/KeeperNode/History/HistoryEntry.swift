@@ -12,6 +12,8 @@ package struct HistoryEntry: Codable, Equatable, Sendable {
         case repair
         /// A forced refresh, or a request to step down.
         case operatorRequest = "order"
+        /// An administrator has changed an app or a client.
+        case change
     }
 
     package enum Outcome: String, Codable, Sendable {
@@ -27,7 +29,7 @@ package struct HistoryEntry: Codable, Equatable, Sendable {
     package var client: String?
     /// The term that began or ended.
     package var epoch: Epoch?
-    /// Nil if the event is about the lease.
+    /// Nil if the event is about the lease or a client.
     package var app: CredentialID?
     /// Identifies the credential that was fetched.
     package var fingerprint: Fingerprint?
@@ -62,13 +64,14 @@ package struct HistoryEntry: Codable, Equatable, Sendable {
         case .fetched, .fetchFailed, .storedLate: .rotation
         case .diedEarly: .repair
         case .forcedRefresh, .requestedStepDown: .operatorRequest
+        case .changed: .change
         }
     }
 
     package var outcome: Outcome {
         switch event {
         case .diedEarly, .forcedRefresh, .requestedStepDown: .begun
-        case .tookLease, .resigned, .lostLease, .fetched: .done
+        case .tookLease, .resigned, .lostLease, .fetched, .changed: .done
         case .fetchFailed, .storedLate: .failed
         }
     }

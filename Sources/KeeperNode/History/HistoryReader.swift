@@ -42,8 +42,13 @@ struct HistoryReader: Sendable {
 
         if let app {
             history.rotations.removeAll { $0.app?.app != app }
+            history.changes.removeAll { $0.app?.app != app }
         }
-        return History(terms: Array(history.terms.prefix(limit)), rotations: Array(history.rotations.prefix(limit)))
+        return History(
+            terms: Array(history.terms.prefix(limit)),
+            rotations: Array(history.rotations.prefix(limit)),
+            changes: Array(history.changes.prefix(limit))
+        )
     }
 
     /// Answers callers until the task is cancelled.
@@ -81,7 +86,8 @@ struct HistoryReader: Sendable {
         do {
             let terms = try await load(.terms, length: length)
             let rotations = try await load(.rotations, length: length)
-            return .success(History(terms: terms, rotations: rotations))
+            let changes = try await load(.changes, length: length)
+            return .success(History(terms: terms, rotations: rotations, changes: changes))
         } catch {
             return .failure(error)
         }

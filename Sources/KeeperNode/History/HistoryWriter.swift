@@ -16,6 +16,7 @@ struct HistoryWriter: Sendable {
     private let logger: Logger
     private let terms = AsyncStream<HistoryEntry>.makeStream(bufferingPolicy: .bufferingNewest(200))
     private let rotations = AsyncStream<HistoryEntry>.makeStream(bufferingPolicy: .bufferingNewest(1000))
+    private let changes = AsyncStream<HistoryEntry>.makeStream(bufferingPolicy: .bufferingNewest(1000))
     /// Ends when `run` returns.
     private let completion = AsyncStream<Void>.makeStream()
 
@@ -26,9 +27,13 @@ struct HistoryWriter: Sendable {
 
     /// Queues an entry and returns at once.
     func append(_ entry: HistoryEntry) {
-        let isAboutLease = entry.app == nil
-        let queue = isAboutLease ? terms : rotations
-        queue.continuation.yield(entry)
+        if entry.kind == .change {
+            changes.continuation.yield(entry)
+        } else if entry.app == nil {
+            terms.continuation.yield(entry)
+        } else {
+            rotations.continuation.yield(entry)
+        }
     }
 
     /// Writes entries until `flush` has closed the queues and they are empty, or until the task is cancelled.
@@ -36,6 +41,7 @@ struct HistoryWriter: Sendable {
         await withDiscardingTaskGroup { group in
             group.addTask { await drain(terms.stream, into: .terms) }
             group.addTask { await drain(rotations.stream, into: .rotations) }
+            group.addTask { await drain(changes.stream, into: .changes) }
         }
         completion.continuation.finish()
     }
@@ -44,6 +50,7 @@ struct HistoryWriter: Sendable {
     func flush() async {
         terms.continuation.finish()
         rotations.continuation.finish()
+        changes.continuation.finish()
         for await _ in completion.stream {}
     }
 

@@ -86,7 +86,7 @@ struct NodeLoop: Sendable {
             handle(.asked(lastWaiterID, request, isForwarded: isForwarded), in: &group)
         case .operatorRequest(let entry):
             // It is dated a millisecond early, so that it sorts before its effect.
-            reporter.record(entry, at: node.storeTime(at: clock.now - .milliseconds(1)))
+            reporter.auditAndRecord(entry, at: node.storeTime(at: clock.now - .milliseconds(1)))
         }
     }
 

@@ -9,7 +9,7 @@ import KeeperCore
 extension Inventory {
     /// Hashes what apps and clients do, whatever the order of the lists and wherever the secrets are kept.
     ///
-    /// An app's `name` is left out, since it is only a label.
+    /// An app's `name` and `kind` are left out, since they are only labels.
     init(apps: [App], clients: [Client], secret: ClusterSecret) {
         var items: [Item: [Aspect: Fingerprint]] = [:]
         for app in apps {

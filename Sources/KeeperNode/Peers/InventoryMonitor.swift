@@ -3,7 +3,7 @@ import KeeperCore
 import Synchronization
 import Threads
 
-/// Finds out where the other nodes' apps and clients differ from this node's.
+/// Finds out where the apps and clients in the other nodes' files differ from those in this node's.
 ///
 /// Every heartbeat carries a digest. We ask a peer for its whole `Inventory` only if its digest is not ours, because
 /// an inventory may list thirty thousand items. While the store is away, we have to ask for the digests too.

@@ -2,6 +2,7 @@ import Basics
 import CurlClient
 import KeeperCore
 import KeeperMessages
+import KeeperRegistry
 import KeeperStore
 
 /// Asks the cluster's other nodes; `PeerRequest` describes how the messages are protected.
@@ -50,6 +51,12 @@ struct PeerClient: Sendable {
         return digest
     }
 
+    /// Asks a node to apply an entry that is in the store; false if it has not, or does not answer.
+    func hasApplied(_ header: RegistryEntry.Header, at node: Member, timeout: Duration) async -> Bool {
+        let reply = try? await ask(.catchUp(header), of: node, timeout: timeout)
+        return reply == .caughtUp(true)
+    }
+
     private func ask(
         _ question: PeerRequest.Question,
         of node: Member,
@@ -68,7 +75,7 @@ struct PeerClient: Sendable {
                 throw .forwardFailed(to: node, error: error)
             }
             switch reply {
-            case .answer, .inventory, .inventoryDigest, .stepDown: return reply
+            case .answer, .inventory, .inventoryDigest, .stepDown, .caughtUp: return reply
             case .wrongTime(let correctTime): theirTime = correctTime
             case .wrongRecipient: throw .forwardFailed(to: node, error: "another process has its address now")
             }

@@ -1,4 +1,5 @@
 import KeeperCore
+import KeeperRegistry
 
 /// What one node asks another with `POST /internal/refresh`.
 ///
@@ -14,12 +15,14 @@ struct PeerRequest: Codable {
         case inventoryDigest
         /// An operator wants another leader. The recipient never passes this on, so it cannot go round in a circle.
         case stepDown(client: String)
+        /// The sender has put this entry into the store, and waits for the recipient to apply it.
+        case catchUp(RegistryEntry.Header)
 
         /// An inventory takes up to 250 bytes for each of 30 000 apps and clients.
         var maxReplyBytes: Int {
             switch self {
             case .inventory: 16 << 20
-            case .refresh, .inventoryDigest, .stepDown: 1 << 20
+            case .refresh, .inventoryDigest, .stepDown, .catchUp: 1 << 20
             }
         }
     }
@@ -29,6 +32,7 @@ struct PeerRequest: Codable {
         case inventory(Inventory)
         case inventoryDigest(Fingerprint)
         case stepDown(StepDownOutcome)
+        case caughtUp(Bool)
         /// The request's time is too far from the recipient's, which the sender should use for another try.
         case wrongTime(now: Instant)
         /// The request is for another process, usually the one that had this address before a restart.

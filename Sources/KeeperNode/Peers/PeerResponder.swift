@@ -57,6 +57,8 @@ package final class PeerResponder: Sendable {
             return .inventory(provider.inventory)
         case .inventoryDigest:
             return .inventoryDigest(provider.inventoryDigest)
+        case .catchUp(let header):
+            return .caughtUp(await provider.catchUp(with: header))
         case .stepDown(let client):
             return .stepDown(await provider.stepDown(for: client))
         }

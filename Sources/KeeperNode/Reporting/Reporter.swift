@@ -64,7 +64,7 @@ final class Reporter: Sendable {
     }
 
     /// Adds an entry to the history, unless the store has never answered and its time is therefore unknown.
-    func record(_ entry: HistoryEntry, at storeTime: Instant?) {
+    private func record(_ entry: HistoryEntry, at storeTime: Instant?) {
         guard let storeTime else { return }
 
         var entry = entry
@@ -99,7 +99,8 @@ final class Reporter: Sendable {
         }
     }
 
-    private func auditAndRecord(_ entry: HistoryEntry, at storeTime: Instant?) {
+    /// Writes the audit line for an entry, and adds it to the history.
+    func auditAndRecord(_ entry: HistoryEntry, at storeTime: Instant?) {
         audit(entry)
         record(entry, at: storeTime)
     }
@@ -108,6 +109,7 @@ final class Reporter: Sendable {
         var metadata = directory.logMetadata(for: entry.app)
         metadata["audit"] = .stringConvertible(true)
         metadata["what"] = "\(entry.kind.rawValue)"
+        metadata["client"] = entry.client.map { "\($0)" }
         metadata["reason"] = entry.event.reason.map { "\($0.text(in: .english))" }
         metadata["lease.epoch"] = entry.epoch.map { "\($0)" }
         metadata["wechat.errcode"] = entry.errcode.map { "\($0)" }

@@ -9,6 +9,8 @@ import KeeperMessages
 /// for every caller in `Requester.accept(as:)`.
 struct AccessMiddleware: RouterMiddleware {
     let route: Route
+    /// Those of all routes with the same path.
+    let allowedMethods: [HTTPRequest.Method]
     let gatekeeper: Gatekeeper
 
     @concurrent
@@ -18,7 +20,7 @@ struct AccessMiddleware: RouterMiddleware {
         next: @concurrent (Request, RouteContext) async throws -> Response
     ) async throws -> Response {
         // The router ignores extra slashes.
-        guard route.toleratesExtraSlashes || request.uri.path == route.path else { throw HTTPError(.notFound) }
+        guard route.toleratesExtraSlashes || !Self.hasExtraSlashes(request.uri.path) else { throw HTTPError(.notFound) }
 
         do {
             var context = context
@@ -26,6 +28,7 @@ struct AccessMiddleware: RouterMiddleware {
                 context.requester,
                 to: route,
                 authorization: request.headers[.authorization],
+                session: request.cookies[Sessions.cookieName]?.value,
                 initiator: request.initiator,
                 query: context.query
             )
@@ -36,8 +39,12 @@ struct AccessMiddleware: RouterMiddleware {
         }
     }
 
+    private static func hasExtraSlashes(_ path: String) -> Bool {
+        path != "/" + path.split(separator: "/").joined(separator: "/")
+    }
+
     private func wrongMethod(_ request: Request) -> Response {
-        let allowed = route.allowedMethods.map(\.rawValue).joined(separator: ", ")
+        let allowed = allowedMethods.map(\.rawValue).joined(separator: ", ")
         var response = Response(Failure(.methodNotAllowed, .wrongMethod(allowed: allowed)), to: request)
         response.headers[.allow] = allowed
         return response

@@ -1,3 +1,4 @@
+import FoundationEssentials
 import HTTPTypes
 import KeeperConfiguration
 import KeeperCore
@@ -7,25 +8,34 @@ import KeeperMessages
 /// Decides whether a request may use a route.
 struct Gatekeeper: Sendable {
     let limiter: RateLimiter
+    let sessions: Sessions
 
     /// Checks all that the route's row demands, and returns the client if the route is for clients.
     ///
     /// A request reaches a route through the `AccessMiddleware` or, if it is a usual read, through the `ReadResponder`.
     /// Both call this, but it checks only routes for clients: the drop-in paths and the gateway find their keys by
     /// themselves. A check that must hold for every caller belongs in `Requester.accept(as:)`.
-    /// - Parameter authorization: the value of that header.
+    ///
+    /// `authorization` is the value of that header, and `session` that of the page's cookie. The header counts if there
+    /// are both.
     /// - Throws: 401 without a key, 403 without the right, 400 for an unknown parameter, and 429 beyond the `limits`.
     func admit(
         _ requester: Requester,
         to route: Route,
         authorization: String?,
+        session: String? = nil,
         initiator: Initiator,
         query: RequestParameters
     ) throws(Failure) -> Client? {
         guard case .client(let right) = route.audience else { return nil }
 
         let isCrossSite = Self.couldDoHarm(initiator, with: right)
-        let client = try authenticate(authorization, from: requester, isCrossSite: isCrossSite)
+        let client: Client
+        if authorization == nil, let session, Sessions.rights.contains(right) {
+            client = try authenticate(session: session, from: requester, isCrossSite: isCrossSite)
+        } else {
+            client = try authenticate(authorization, from: requester, isCrossSite: isCrossSite)
+        }
         try client.require(right)
         try query.check(against: route.parameters)
         // A refresh returns the token too, so it counts as a read.
@@ -52,6 +62,15 @@ struct Gatekeeper: Sendable {
         return holder.client
     }
 
+    private func authenticate(session: String, from requester: Requester, isCrossSite: Bool) throws(Failure) -> Client {
+        let now = Int(Date.now.timeIntervalSince1970)
+        guard let holder = sessions.holder(of: session, in: requester.directory, at: now) else { throw .keyMissing }
+        // `SameSite` does not keep out a page on another port or a sibling host.
+        guard !isCrossSite else { throw Failure(.forbidden, .crossSite) }
+        try requester.accept(as: holder)
+        return holder.client
+    }
+
     private static func couldDoHarm(_ initiator: Initiator, with right: Client.Right) -> Bool {
         switch initiator {
         case .caller:
@@ -61,7 +80,7 @@ struct Gatekeeper: Sendable {
             return right != .observe
         case .possibleForm:
             // curl labels JSON as a form too, so only the operators' paths are this strict.
-            return right == .operate
+            return right == .operate || right == .admin
         }
     }
 }

@@ -12,7 +12,7 @@ struct OperateController: Sendable {
     private struct Refreshed: Encodable {
         let appid: AppID
         let name: String?
-        /// Only for a client that can `read`.
+        /// Only for a client that can `read`, and never for the page's cookie.
         let accessToken: String?
         let fingerprint: Fingerprint
         let expiresIn: Int64
@@ -46,10 +46,11 @@ struct OperateController: Sendable {
         provider.noteForcedRefresh(of: app.id, by: client.id)
         let result = try await tokens.refresh(app, because: .forced, for: client, from: context.requester)
         let credential = result.reading.credential
+        let mayReadToken = client.can(.read) && request.headers.contains(.authorization)
         let refreshed = Refreshed(
             appid: app.id,
             name: app.nameBesidesID,
-            accessToken: client.can(.read) ? credential.token.secret : nil,
+            accessToken: mayReadToken ? credential.token.secret : nil,
             fingerprint: credential.fingerprint,
             expiresIn: result.reading.expiresIn,
             refreshed: result.wasRefreshed

@@ -21,6 +21,7 @@ struct Route: Sendable {
     }
 
     let method: HTTPRequest.Method
+    /// A segment `{name}` stands for any.
     let path: String
     let audience: Audience
     /// The names that a client's query may have.
@@ -77,6 +78,6 @@ struct Route: Sendable {
 
     /// Programs join base URLs carelessly, but paths that a proxy may want to block have only one spelling.
     var toleratesExtraSlashes: Bool {
-        ![.client(.observe), .client(.operate), .peer].contains(audience)
+        ![.client(.observe), .client(.operate), .client(.admin), .peer].contains(audience)
     }
 }

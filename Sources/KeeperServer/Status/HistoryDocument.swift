@@ -2,10 +2,11 @@ import KeeperCore
 import KeeperMessages
 package import KeeperNode
 
-/// The body of `GET /history`: who led and what became of tokens, newest first.
+/// The body of `GET /history`: who led, what became of tokens and who changed what, newest first.
 package struct HistoryDocument: Codable, Sendable {
     package var terms: [Entry]
     package var rotations: [Entry]
+    package var changes: [Entry]
 
     /// A `HistoryEntry` in the reader's language, with the name of its app.
     package struct Entry: Codable, Sendable {
@@ -43,5 +44,6 @@ package struct HistoryDocument: Codable, Sendable {
     init(_ history: History, in language: Language, appName: (CredentialID) -> String?) {
         terms = history.terms.map { Entry($0, in: language, appName: appName) }
         rotations = history.rotations.map { Entry($0, in: language, appName: appName) }
+        changes = history.changes.map { Entry($0, in: language, appName: appName) }
     }
 }

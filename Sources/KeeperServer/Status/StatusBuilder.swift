@@ -5,6 +5,7 @@ import KeeperCore
 import KeeperHTTP
 import KeeperMessages
 import KeeperNode
+import KeeperRegistry
 
 /// Turns a snapshot into the status document, in time proportional to the number of apps.
 struct StatusBuilder {
@@ -17,14 +18,16 @@ struct StatusBuilder {
     private let status: NodeStatus
     private let now: Instant
     private let language: Language
+    private let registryState: Registrar.State
     private let directory: Directory
 
-    init(snapshot: Snapshot, me: Member, now: Instant, language: Language, directory: Directory) {
+    init(snapshot: Snapshot, me: Member, now: Instant, language: Language, registryState: Registrar.State) {
         self.snapshot = snapshot
         self.me = me
         self.now = now
         self.language = language
-        self.directory = directory
+        self.registryState = registryState
+        directory = registryState.directory
         status = snapshot.status(at: now)
     }
 
@@ -32,7 +35,7 @@ struct StatusBuilder {
         listing selection: CredentialSelection,
         readCount: Int,
         measurements: Measurements,
-        canOperate: Bool
+        for client: Client
     ) -> StatusDocument {
         let health = status.health
         let findings = Diagnosis(snapshot: snapshot, status: status, now: now).findings()
@@ -59,7 +62,10 @@ struct StatusBuilder {
             apps: page.credentials.map(credential),
             listing: page.listing,
             hasWebhook: directory.configuration.alarms != nil,
-            canOperate: canOperate
+            client: client.id,
+            canOperate: client.can(.operate),
+            canAdmin: client.can(.admin),
+            acceptsChanges: registryState.acceptsChanges
         )
     }
 
@@ -129,6 +135,8 @@ struct StatusBuilder {
         return StatusDocument.Credential(
             appid: credential.id.description,
             name: directory.appName(of: credential.id),
+            kind: directory.app(id: credential.id.app.rawValue)?.kind.rawValue,
+            source: registryState.registry.source(of: .app(credential.id.app)),
             tokenType: credential.tokenType.name,
             isHealthy: credential.isHealthy,
             state: credential.state,

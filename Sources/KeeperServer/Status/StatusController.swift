@@ -21,7 +21,7 @@ struct StatusController: Sendable {
     func status(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
         let selection = try CredentialSelection(context.query)
         let slot = try renderQueue.admit(context)
-        let directory = context.requester.directory
+        let client = try context.requireClient()
 
         return await renderQueue.render(in: slot) {
             let builder = StatusBuilder(
@@ -29,13 +29,13 @@ struct StatusController: Sendable {
                 me: provider.me,
                 now: provider.now,
                 language: request.language,
-                directory: directory
+                registryState: provider.registryState
             )
             let document = builder.document(
                 listing: selection,
                 readCount: tokens.readCount,
                 measurements: provider.measurements,
-                canOperate: context.client?.can(.operate) == true
+                for: client
             )
             return Response(json: document)
         }

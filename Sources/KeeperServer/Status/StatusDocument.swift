@@ -1,3 +1,5 @@
+package import KeeperRegistry
+
 /// The cluster as one node sees it: the body of `GET /status`, which the page and `wxkeeper status` display.
 ///
 /// It contains no token or secret, and its sentences are in the language of the request. The names of the properties,
@@ -32,8 +34,14 @@ package struct StatusDocument: Codable, Sendable {
     package var listing: Listing
     /// Whether the node that answers sends alarms anywhere.
     package var hasWebhook: Bool
-    /// Whether the client that asked may use `/operate`.
+    /// The id of the client that asked.
+    package var client: String
+    /// Whether that client may use `/operate`.
     package var canOperate: Bool
+    /// Whether that client may change apps and clients.
+    package var canAdmin: Bool
+    /// False while the node cannot reach the store or write in `node.state`.
+    package var acceptsChanges: Bool
 
     package enum Level: String, Codable, Sendable {
         case healthy = "well"
@@ -98,6 +106,10 @@ package struct StatusDocument: Codable, Sendable {
         /// For a ticket, `APPID#TYPE`.
         package var appid: String
         package var name: String?
+        /// The app's `kind`.
+        package var kind: String?
+        /// Where the app is defined.
+        package var source: Registry.Source?
         /// See `TokenType.name`.
         package var tokenType: String
         package var isHealthy: Bool
@@ -114,7 +126,7 @@ package struct StatusDocument: Codable, Sendable {
         package var rotationsToday: Int
 
         private enum CodingKeys: String, CodingKey {
-            case appid, name, state, version, fingerprint
+            case appid, name, kind, source, state, version, fingerprint
             case secondsLeft, lifeSeconds, ageSeconds, nextAttemptSeconds, rotationsToday
             case tokenType = "line"
             case isHealthy = "well"

@@ -19,6 +19,15 @@ struct OpenFile: ~Copyable {
         close(descriptor)
     }
 
+    /// Creates a folder that only this user can enter; if that fails, opening a file in it says why.
+    static func createFolder(_ path: String) {
+        try? FileManager.default.createDirectory(
+            atPath: path,
+            withIntermediateDirectories: true,
+            attributes: [.posixPermissions: 0o700]
+        )
+    }
+
     /// Opens or creates a file and locks it, without waiting for another holder.
     static func lock(_ name: String, in folder: String) throws(StoreError) -> OpenFile {
         let file = try OpenFile("\(folder)/\(name)", flags: O_RDWR | O_CREAT)

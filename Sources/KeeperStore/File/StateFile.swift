@@ -27,6 +27,7 @@ final class StateFile: Sendable {
         let json: Data
     }
 
+    static let lockName = "state.lock"
     private static let sealPurpose = "state file"
     private static let newline = UInt8(ascii: "\n")
     private static let newSecretBytes = 32
@@ -45,13 +46,8 @@ final class StateFile: Sendable {
 
     /// Takes the lock, then reads or creates the secret.
     init(folder: String) throws(StoreError) {
-        // If the folder cannot be created, opening the lock file reports it.
-        try? FileManager.default.createDirectory(
-            atPath: folder,
-            withIntermediateDirectories: true,
-            attributes: [.posixPermissions: 0o700]
-        )
-        lockFile = try OpenFile.lock("state.lock", in: folder)
+        OpenFile.createFolder(folder)
+        lockFile = try OpenFile.lock(Self.lockName, in: folder)
         self.folder = folder
 
         if let existing = try Self.readSecret(in: folder) {

@@ -18,7 +18,7 @@ final class RedisSession: Sendable {
     let scripts: Scripts
     let master: RedisMaster
 
-    /// For history, mirrors and `INFO`.
+    /// For the registry, history, mirrors and `INFO`.
     private let backgroundLink: RedisLink
     private let subscriptionLink: RedisLink
     /// Nil without Sentinel.
@@ -97,6 +97,15 @@ final class RedisSession: Sendable {
         }
     }
 
+    /// Runs a script that may be slow, where it cannot hold up the protocol.
+    @discardableResult
+    func runInBackground(
+        _ script: ScriptCall,
+        before deadline: ContinuousClock.Instant
+    ) async throws(RedisError) -> ScriptReply {
+        try await backgroundLink.connection(before: deadline).run(script, before: deadline)
+    }
+
     // MARK: History
 
     func append(
@@ -106,8 +115,7 @@ final class RedisSession: Sendable {
     ) async throws(RedisError) {
         guard entry.count <= HistoryList.maxEntryBytes else { return }
 
-        let connection = try await backgroundLink.connection(before: deadline)
-        try await connection.run(scripts.append(entry, to: list), before: deadline)
+        try await runInBackground(scripts.append(entry, to: list), before: deadline)
     }
 
     func history(
@@ -117,8 +125,7 @@ final class RedisSession: Sendable {
     ) async throws(RedisError) -> [[UInt8]] {
         guard limit > 0 else { return [] }
 
-        let connection = try await backgroundLink.connection(before: deadline)
-        let reply = try await connection.run(scripts.history(list, limit: limit), before: deadline)
+        let reply = try await runInBackground(scripts.history(list, limit: limit), before: deadline)
         return scripts.entries(in: reply, of: list)
     }
 

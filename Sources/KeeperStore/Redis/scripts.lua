@@ -22,6 +22,8 @@ local MAX_NAME_BYTES = 256
 local MAX_MEMBER_BYTES = 8192
 local MAX_ENTRY_BYTES = 6000 -- HistoryList.maxEntryBytes, sealed and in base64, with room to spare.
 local MAX_FIELD_BYTES = 32768
+local MAX_REGISTRY_RECORDS = 2000000
+local MAX_REGISTRY_RECORD_BYTES = 262144
 
 -- Reading with distrust ----------------------------------------------------------------------------------------------
 
@@ -304,6 +306,51 @@ function scripts.compare(...)
     marks[index] = isMirrored(KEYS[index + 3], value, ttl) and '1' or '0'
   end
   return table.concat(marks)
+end
+
+-- The list through which nodes share apps and clients; see RegistryLog -----------------------------------------------
+
+local PAGE_RECORDS, PAGE_BYTES = 500, 1048576
+
+-- A sealed record begins with a random nonce. Other characters than these might not reach the node as they are.
+local function mark(record)
+  return (record:sub(1, 24):gsub('%W', ''))
+end
+
+-- The length of the list, and whether it still begins with the records that the node has read.
+local function checkRegistry(seenLength, seenMark)
+  checkType(ownKey, 'list')
+  if redis.call('LLEN', ownKey) > MAX_REGISTRY_RECORDS then redis.call('UNLINK', ownKey) end
+  local length = redis.call('LLEN', ownKey)
+  if seenLength == 0 then return length, true end
+
+  local last = redis.call('LRANGE', ownKey, seenLength - 1, seenLength - 1)[1]
+  return length, last ~= nil and mark(last) == seenMark
+end
+
+-- Returns the index of the first record, the length of the list, the mark of the last record, and the records.
+function scripts.readRegistry(seenLength, seenMark)
+  local length, isContinuation = checkRegistry(tonumber(seenLength), seenMark)
+  local start, lastMark = 0, ''
+  if isContinuation then start, lastMark = tonumber(seenLength), seenMark end
+
+  local records, bytes = {}, 0
+  for _, record in ipairs(redis.call('LRANGE', ownKey, start, start + PAGE_RECORDS - 1)) do
+    table.insert(records, #record <= MAX_REGISTRY_RECORD_BYTES and record or '')
+    lastMark = mark(record)
+    bytes = bytes + #records[#records]
+    if bytes >= PAGE_BYTES then break end
+  end
+  return { start, length, lastMark, records }
+end
+
+function scripts.appendToRegistry(seenLength, seenMark, isReplacing, ...)
+  local length, isContinuation = checkRegistry(tonumber(seenLength), seenMark)
+  if not isContinuation or length ~= tonumber(seenLength) then return 0 end
+
+  redis.call('RPUSH', ownKey, ...)
+  if isReplacing == '1' then redis.call('LTRIM', ownKey, length, -1) end
+  return 1
 end
 
 -- Every reply names the server that ran the script, so a proxy cannot hide a failover (rule 4).

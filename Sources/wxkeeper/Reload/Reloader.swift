@@ -3,6 +3,7 @@ import KeeperConfiguration
 import KeeperCore
 import KeeperMessages
 import KeeperNode
+import KeeperRegistry
 import Logging
 import ServiceLifecycle
 
@@ -23,7 +24,7 @@ final class Reloader: Service {
     private let source: ConfigOption
     private let activeConfiguration: ActiveConfiguration
     private let node: NodeService
-    private let defaultClient: DefaultClient
+    private let defaultClients: DefaultClients
     private let startedWithClients: Bool
     private let logger: Logger
 
@@ -36,14 +37,14 @@ final class Reloader: Service {
         source: ConfigOption,
         activeConfiguration: ActiveConfiguration,
         node: NodeService,
-        defaultClient: DefaultClient,
+        defaultClients: DefaultClients,
         startedWithClients: Bool,
         logger: Logger
     ) {
         self.source = source
         self.activeConfiguration = activeConfiguration
         self.node = node
-        self.defaultClient = defaultClient
+        self.defaultClients = defaultClients
         self.startedWithClients = startedWithClients
         self.logger = logger
     }
@@ -82,8 +83,12 @@ final class Reloader: Service {
             case .success(let next) where requiresClients && next.clients.isEmpty:
                 verdict = refuse(.noClients, in: request.language)
             case .success(let next):
-                verdict = await apply(next, in: request.language)
-                requiresClients = !next.clients.isEmpty
+                if let item = node.registryState.registry.newConflicts(with: next).first {
+                    verdict = refuse(.conflict(item), in: request.language)
+                } else {
+                    verdict = await apply(next, in: request.language)
+                    requiresClients = !next.clients.isEmpty
+                }
             }
             Systemd.notifyReady()
             request.reply.yield(verdict)
@@ -99,10 +104,10 @@ final class Reloader: Service {
 
     private func apply(_ loaded: Configuration, in language: Language) async -> ReloadVerdict {
         logger.logWarnings(of: loaded)
-        let next = defaultClient.added(to: loaded)
+        let next = defaultClients.added(to: loaded)
         let certificateAlarms = await activeConfiguration.apply(next)
         _ = try? await BlockingWork.run(within: Self.readTimeout) { [logger] in
-            DefaultClient.warnIfKeyIsUnused(in: next, logger: logger)
+            DefaultClients.warnIfKeyIsUnused(in: next, logger: logger)
         }
 
         let summary = Message.reloaded(apps: next.apps.count, clients: next.clients.count)

@@ -9,8 +9,8 @@ struct HistoryCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "history",
         abstract: Localized(
-            en: "Show changes of leader and of tokens.",
-            zh: "查看 leader 切换和 token 刷新记录。"
+            en: "Show changes of leader, of tokens, and of apps and clients.",
+            zh: "查看 leader 切换、token 刷新以及应用和客户端的变更记录。"
         ).translated
     )
 
@@ -30,7 +30,7 @@ struct HistoryCommand: AsyncParsableCommand {
     }
 
     private func describe(_ history: HistoryDocument) -> String {
-        let newestFirst = (history.terms + history.rotations).sorted { $0.atMs > $1.atMs }
+        let newestFirst = (history.terms + history.rotations + history.changes).sorted { $0.atMs > $1.atMs }
 
         var table = TextTable(columns: RemotePhrase.historyColumns)
         for entry in newestFirst {

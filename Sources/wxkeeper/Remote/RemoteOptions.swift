@@ -8,7 +8,7 @@ import KeeperMessages
 struct RemoteOptions: ParsableArguments {
     private static let getTimeout = Duration.seconds(10)
     /// The node may have to wait for a leader, and for WeChat.
-    private static let postTimeout = Duration.seconds(70)
+    private static let changeTimeout = Duration.seconds(70)
 
     @Option(help: ArgumentHelp(en: "The URL of any node; also WXKEEPER_URL.", zh: "任一节点的 URL，也可以设置 WXKEEPER_URL。"))
     var url = ProcessEnvironment.value(of: "WXKEEPER_URL") ?? "http://\(NodeSettings.defaultListen)"
@@ -42,7 +42,7 @@ struct RemoteOptions: ParsableArguments {
 
         let request = CurlRequest(
             node.appending(path: path, query: parameters),
-            headers: try headers(for: node, needsKey: needsKey),
+            headers: try headers(for: node, path: path, needsKey: needsKey),
             caFile: caFile
         )
         return try await send(request, to: node, timeout: Self.getTimeout)
@@ -50,15 +50,27 @@ struct RemoteOptions: ParsableArguments {
 
     /// Posts a JSON object.
     func post(_ path: String, body: [String: String] = [:]) async throws -> CurlResponse {
+        try await change("POST", path, body: JSON.encode(body))
+    }
+
+    /// Sends a request that changes something, once; the body is JSON.
+    func change(
+        _ method: String,
+        _ path: String,
+        query: [(name: String, value: String)] = [],
+        body: [UInt8] = [],
+        adding extraHeaders: [String: String] = [:]
+    ) async throws -> CurlResponse {
         let node = try nodeURL()
+        let headers = try headers(for: node, path: path, needsKey: true)
         let request = CurlRequest(
-            node.appending(path: path),
-            method: "POST",
-            headers: try headers(for: node, needsKey: true),
-            body: JSON.encode(body),
+            node.appending(path: path, query: query),
+            method: method,
+            headers: headers.merging(extraHeaders) { _, extra in extra },
+            body: body,
             caFile: caFile
         )
-        return try await send(request, to: node, timeout: Self.postTimeout)
+        return try await send(request, to: node, timeout: Self.changeTimeout)
     }
 
     /// Prints the response as it is with `--json`, or else as `describe` words its body.
@@ -94,15 +106,15 @@ struct RemoteOptions: ParsableArguments {
         }
     }
 
-    private func headers(for node: HTTPURL, needsKey: Bool) throws(CommandError) -> [String: String] {
+    private func headers(for node: HTTPURL, path: String, needsKey: Bool) throws(CommandError) -> [String: String] {
         var headers = ["Accept-Language": Language.user.rawValue, "Content-Type": "application/json"]
         if needsKey {
-            headers["Authorization"] = "Bearer \(try key(for: node).reveal())"
+            headers["Authorization"] = "Bearer \(try key(for: node, path: path).reveal())"
         }
         return headers
     }
 
-    private func key(for node: HTTPURL) throws(CommandError) -> Secret {
+    private func key(for node: HTTPURL, path: String) throws(CommandError) -> Secret {
         if let keyFile {
             return try Secret(file: keyFile, source: "--key-file")
         }
@@ -112,7 +124,8 @@ struct RemoteOptions: ParsableArguments {
 
         // The key that a node has made on this machine is never sent to another.
         let usualStateFolder = NodeSettings.defaultState(ProcessEnvironment.variables)
-        let defaultKey = DefaultKey(stateFolder: ProcessEnvironment.value(of: "WXKEEPER_STATE") ?? usualStateFolder)
+        let stateFolder = ProcessEnvironment.value(of: "WXKEEPER_STATE") ?? usualStateFolder
+        let defaultKey = DefaultKey(path.hasPrefix("/admin/") ? .admin : .programs, stateFolder: stateFolder)
         guard node.address.isLoopback, let key = try defaultKey.load() else {
             throw CommandError(.usage, RemotePhrase.noKey)
         }

@@ -4,6 +4,7 @@ import KeeperConfiguration
 import KeeperCore
 import KeeperMessages
 import KeeperNode
+import KeeperRegistry
 import KeeperServer
 import KeeperStore
 import KeeperTraffic
@@ -28,57 +29,43 @@ struct Keeper {
     private let shutdownTimeout: Duration
     private let logger: Logger
 
-    /// Opens the store and the reload socket; nothing else happens until `run`.
+    /// Opens the store, the registry and the reload socket; nothing else happens until `run`.
     ///
-    /// - Throws: A `StoreError` if a single node cannot use its folder.
+    /// - Throws: A `StoreError` if a single node cannot use its folder, and `RegistryFile.Unusable`.
     init(
         _ loaded: Configuration,
         source: ConfigOption,
-        defaultClient: DefaultClient,
+        defaultClients: DefaultClients,
         descriptorLimit: Int,
         logsCalls: Bool,
         logger: Logger
-    ) throws {
+    ) async throws {
         logger.logWarnings(of: loaded)
-        let configuration = defaultClient.added(to: loaded)
-        DefaultClient.warnIfKeyIsUnused(in: configuration, logger: logger)
+        let configuration = defaultClients.added(to: loaded)
+        DefaultClients.warnIfKeyIsUnused(in: configuration, logger: logger)
 
+        let stores = try Stores(for: configuration, logger: logger)
+        let registrar = try await Registrar(file: configuration, copy: stores.registryCopy, log: stores.registryLog)
+        let secret = stores.secret
         let version = Wxkeeper.configuration.version
-        var redisStore: RedisStore?
-        var formerSecret: Secret?
-        let trafficStore: any TrafficStore
-        let secret: Secret
-        if let cluster = configuration.cluster {
-            let store = RedisStore(cluster: cluster.name, route: cluster.redis, secret: cluster.secret, logger: logger)
-            node = NodeService(configuration, store: store, secret: cluster.secret, version: version, logger: logger)
-            redisStore = store
-            trafficStore = RedisTrafficStore(beside: store)
-            secret = cluster.secret
-            // If this was a single node before, the passes that it signed then go on working.
-            formerSecret = FileStore.secret(in: configuration.node.state)
-        } else {
-            let store = try FileStore(folder: configuration.node.state, logger: logger)
-            node = NodeService(configuration, store: store, secret: store.secret, version: version, logger: logger)
-            trafficStore = SQLiteTrafficStore(folder: configuration.node.state)
-            secret = store.secret
-        }
-        traffic = Traffic(configuration, store: trafficStore, secret: secret, logsCalls: logsCalls, logger: logger)
+        node = NodeService(registrar: registrar, store: stores.tokens, secret: secret, version: version, logger: logger)
+        traffic = Traffic(configuration, store: stores.traffic, secret: secret, logsCalls: logsCalls, logger: logger)
 
         server = try KeeperServer(
             configuration,
             provider: node,
             traffic: traffic,
             limits: ConnectionLimits(usesTLS: configuration.node.tls != nil, descriptors: descriptorLimit),
-            formerSecret: formerSecret,
+            formerSecret: stores.formerSecret,
             logger: logger
         )
 
-        activeConfiguration = ActiveConfiguration(configuration, node: node, server: server, redisStore: redisStore)
+        activeConfiguration = ActiveConfiguration(configuration, node: node, server: server, redisStore: stores.redis)
         reloader = Reloader(
             source: source,
             activeConfiguration: activeConfiguration,
             node: node,
-            defaultClient: defaultClient,
+            defaultClients: defaultClients,
             startedWithClients: !loaded.clients.isEmpty,
             logger: logger
         )

@@ -5,6 +5,7 @@ import Glibc
 import KeeperConfiguration
 import KeeperCore
 import KeeperMessages
+import KeeperStore
 import Logging
 import NIOCore
 
@@ -74,6 +75,9 @@ struct ServeCommand: AsyncParsableCommand {
 
         do {
             try await serve(configuration, logger: logger)
+        } catch let copy as RegistryFile.Unusable {
+            logger.log(.registryCopyUnusable(path: copy.path))
+            throw ExitCode(CommandError.Status.configuration.rawValue)
         } catch {
             let message = CommandError(describing: error)?.message ?? "\(error)"
             logger.critical("\(message)")
@@ -87,17 +91,17 @@ struct ServeCommand: AsyncParsableCommand {
         // A node that cannot serve must not take the lease or replace a token first.
         if let failure = configuration.node.listen.bindFailure() { throw failure }
 
-        let defaultClient = try DefaultClient(for: configuration)
+        let defaultClients = try DefaultClients(for: configuration, hasFile: config.file != nil)
 
         let descriptorLimit = Int(clinux_raise_descriptor_limit())
         if descriptorLimit < Self.minDescriptors {
             logger.log(.fewDescriptors(count: descriptorLimit))
         }
 
-        let keeper = try Keeper(
+        let keeper = try await Keeper(
             configuration,
             source: config,
-            defaultClient: defaultClient,
+            defaultClients: defaultClients,
             descriptorLimit: descriptorLimit,
             logsCalls: logCalls,
             logger: logger
@@ -106,7 +110,7 @@ struct ServeCommand: AsyncParsableCommand {
         try await keeper.run {
             logger.log(.listening(address: address), metadata: ["version": "\(Wxkeeper.configuration.version)"])
             Systemd.notifyReady()
-            defaultClient.printGreeting()
+            defaultClients.printGreeting()
         }
     }
 

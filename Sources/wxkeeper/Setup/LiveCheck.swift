@@ -128,18 +128,14 @@ struct LiveCheck {
 
     /// Success cannot name the address that WeChat sees, because WeChat tells it only when it refuses it.
     private func checkSecret(of app: App, at weChat: WeChatAPI) async throws -> Localized {
-        let isWeCom = app.tokenType == .wecom
-
-        // Even a classic app is checked with a stable token, because /cgi-bin/token would replace the one in use.
-        let outcome = await weChat.fetch(app, isWeCom ? .wecom : .stable, before: .now + Self.weChatTimeout)
-        switch outcome {
+        switch await weChat.tryOutSecret(of: app, before: .now + Self.weChatTimeout) {
         case .refused(let refusal):
             throw refusal.failure
         case .notSent(let failure), .unknown(let failure, _):
             throw failure
         case .issued(let token, _):
             // WeCom checks our address only when a token is used.
-            if isWeCom {
+            if app.tokenType == .wecom {
                 let probe = await weChat.probe(app, token, before: .now + Self.weChatTimeout)
                 if case .inconclusive(let failure) = probe { throw failure }
             }

@@ -1,12 +1,18 @@
 import Basics
 import FoundationEssentials
 
-/// The key that a single node generates when its configuration has no clients.
+/// One of the two keys that a single node generates when its configuration has no clients.
 struct DefaultKey {
+    /// The raw values are the names of the files.
+    enum Holder: String {
+        case programs = "client.key"
+        case admin = "admin.key"
+    }
+
     let path: String
 
-    init(stateFolder: String) {
-        path = stateFolder + "/client.key"
+    init(_ holder: Holder, stateFolder: String) {
+        path = "\(stateFolder)/\(holder.rawValue)"
     }
 
     var exists: Bool { FileManager.default.fileExists(atPath: path) }

@@ -1,7 +1,6 @@
 import Basics
 import Glibc
 import KeeperConfiguration
-import KeeperHTTP
 import KeeperMessages
 
 extension Secret {

@@ -2,6 +2,7 @@ import Basics
 import KeeperConfiguration
 import KeeperCore
 import KeeperNode
+import KeeperRegistry
 import KeeperStore
 import TestSupport
 import WeChatSimulator
@@ -10,11 +11,13 @@ import WeChatSimulator
 final class TestCluster {
     let weChat: SimulatorServer
     private let store: FileStore
+    private let folder: String
     private var nodes: [TestNode] = []
 
-    private init(weChat: SimulatorServer, store: FileStore) {
+    private init(weChat: SimulatorServer, store: FileStore, folder: String) {
         self.weChat = weChat
         self.store = store
+        self.folder = folder
     }
 
     var secret: Secret { store.secret }
@@ -25,7 +28,7 @@ final class TestCluster {
             let apps = [shop, blog].map { SimulatedApp(id: $0.rawValue, secret: appSecret) }
 
             try await SimulatorServer.run(apps: apps) { weChat in
-                let cluster = TestCluster(weChat: weChat, store: store)
+                let cluster = TestCluster(weChat: weChat, store: store, folder: sandbox.path)
                 defer { cluster.cancelNodes() }
 
                 try await body(cluster)
@@ -45,7 +48,7 @@ final class TestCluster {
         yaml: String = "",
         hints: AsyncStream<Void> = AsyncStream { _ in },
         isStoreDown: Bool = false
-    ) throws -> TestNode {
+    ) async throws -> TestNode {
         let sections = "node: { id: \(name) }\nwechat: { base-url: '\(weChat.url)' }\n"
         var configuration = try makeConfiguration(sections + yaml)
         configuration.apps = apps
@@ -56,7 +59,15 @@ final class TestCluster {
         spy.update { $0.isDown = isStoreDown }
 
         let log = LogBook()
-        let service = NodeService(configuration, store: spy, secret: secret, version: "1.2.3", logger: log.logger)
+        let copy = RegistryFile(folder: "\(folder)/\(name)", secret: secret)
+        let registrar = try await Registrar(file: configuration, copy: copy, log: nil)
+        let service = NodeService(
+            registrar: registrar,
+            store: spy,
+            secret: secret,
+            version: "1.2.3",
+            logger: log.logger
+        )
         let node = TestNode(service: service, store: spy, log: log, task: Task { await service.run() })
         nodes.append(node)
         return node

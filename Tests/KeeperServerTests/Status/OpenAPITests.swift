@@ -14,7 +14,7 @@ import Testing
             let text = try await node.get("/openapi.yaml").body
             let paths = try #require(try YAMLParser(Array(text.utf8)).document()["paths"])
             let routes = node.server.routes.all.filter { $0.path != PeerResponder.path }
-            #expect(paths.keys.sorted() == (routes.map(\.path) + loginPaths).sorted())
+            #expect(Set(paths.keys) == Set(routes.map(\.path) + loginPaths))
 
             for route in routes {
                 let method = route.method.rawValue.lowercased()

@@ -2,6 +2,7 @@ import Basics
 import KeeperConfiguration
 import KeeperMessages
 import KeeperNode
+import KeeperRegistry
 import Synchronization
 import TestSupport
 
@@ -134,6 +135,15 @@ final class FakeProvider: Provider {
     var me: Member { state.me }
     var isDraining: Bool { state.isDraining }
     var inventoryDigest: Fingerprint { inventory.digest }
+
+    var registryState: Registrar.State { Registrar.State(registry: Registry(file: directory.value.configuration)) }
+
+    /// Changes are tested with real nodes.
+    func make(_ request: ChangeRequest) throws(ChangeRefusal) -> ChangeReceipt {
+        throw .definedInFile
+    }
+
+    func catchUp(with header: RegistryEntry.Header) -> Bool { false }
 
     func read(_ id: CredentialID) -> TokenReading {
         guard let credential = snapshot.credentials[id] else { return .unknownApp }

@@ -64,6 +64,7 @@ package struct RedisInspection: Sendable {
 
     private mutating func inspectTheRest(in trial: RedisTrial, hasMirrors: Bool) async throws(RedisError) {
         try await trial.runHistory()
+        try await trial.runRegistry()
         try await trial.runRepairs()
         if hasMirrors {
             try await trial.runMirror()

@@ -73,6 +73,12 @@ struct RedisTrial {
         _ = try await session.history(.terms, limit: 1, before: deadline)
     }
 
+    func runRegistry() async throws(RedisError) {
+        let append = session.scripts.appendToRegistry(["check"], at: .start, isReplacing: true)
+        try await session.runInBackground(append, before: deadline)
+        try await session.runInBackground(session.scripts.readRegistry(after: .start), before: deadline)
+    }
+
     /// Some commands run only when the scripts meet damaged data, so this step leaves some for them to repair.
     func runRepairs() async throws(RedisError) {
         let oversized = String(repeating: "x", count: 8000)
@@ -138,7 +144,8 @@ struct RedisTrial {
     /// If that is denied, it tries `DEL` so as to leave nothing behind, and throws all the same.
     func removeKeys() async throws(RedisError) {
         let trafficKeys = traffic.usageKeys(day: 0) + [traffic.key(of: .failed), traffic.sightingsKey(id: "check")]
-        let scratchKeys = keys.shared + [keys.record(Self.recordID), keys.history(.terms), mirrorKey] + trafficKeys
+        let scratchKeys =
+            keys.shared + [keys.record(Self.recordID), keys.history(.terms), keys.registry, mirrorKey] + trafficKeys
 
         // This also runs after a failure, so it has the client's short time limit instead of a second long one.
         let link = session.master.mainLink

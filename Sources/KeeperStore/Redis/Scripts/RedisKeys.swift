@@ -7,6 +7,7 @@ struct RedisKeys: Sendable {
     var lease: String { prefix + "lease" }
     var nodes: String { prefix + "nodes" }
     var changes: String { prefix + "changes" }
+    var registry: String { prefix + "registry" }
     var hintChannel: String { prefix + "hints" }
 
     /// The keys that every script gets first, in the order in which `scripts.lua` expects them.

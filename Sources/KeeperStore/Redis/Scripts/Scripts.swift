@@ -197,6 +197,15 @@ final class Scripts: Sendable {
         }
     }
 
+    func readRegistry(after position: RegistryLog.Position) -> ScriptCall {
+        script("readRegistry", keys: [keys.registry], arguments: [number(position.length), position.mark])
+    }
+
+    func appendToRegistry(_ records: [String], at position: RegistryLog.Position, isReplacing: Bool) -> ScriptCall {
+        let arguments = [number(position.length), position.mark, flag(isReplacing)] + records
+        return script("appendToRegistry", keys: [keys.registry], arguments: arguments)
+    }
+
     func compare(_ entries: [MirrorEntry]) -> ScriptCall {
         let valuesAndTTLs = entries.flatMap { [$0.value, number($0.ttlMilliseconds)] }
         return script("compare", keys: entries.map(\.key), arguments: valuesAndTTLs)

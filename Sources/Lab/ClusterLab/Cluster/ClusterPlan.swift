@@ -23,6 +23,8 @@ package struct ClusterPlan: Sendable {
     package let key = Crypto.randomBytes(20).hex
     /// The key of the client `caller`, which can use the gateway and log in.
     package let callerKey = Crypto.randomBytes(20).hex
+    /// The key of the client `admin`, which can change apps and clients.
+    package let adminKey = Crypto.randomBytes(20).hex
     package let clusterSecret = Crypto.randomBytes(20).hex
 
     // MARK: Balancers
@@ -125,6 +127,7 @@ extension ClusterPlan {
               id: \(name)
               listen: 127.0.0.1:\(addresses.port)
               advertise: \(addresses.advertisedURL)
+              state: state-\(name)
               drain: \(drain)
               trusted-proxies: [127.0.0.1]
               \(listenerTLS)
@@ -141,6 +144,7 @@ extension ClusterPlan {
               - { id: lab, key: { value: "\(key)" }, apps: all, can: [read, refresh, login, observe, operate],
                   limits: { reports: 1000/s } }
               - { id: caller, key: { value: "\(callerKey)" }, apps: all, can: [call, login] }
+              - { id: admin, key: { value: "\(adminKey)" }, can: [admin] }
             \(yamlList(clients))
 
             """

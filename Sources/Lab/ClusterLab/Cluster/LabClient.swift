@@ -29,15 +29,21 @@ package struct LabClient: Sendable {
         try await send("POST", target, body: JSON.encode(fields), timeout: .seconds(30))
     }
 
-    /// Sends a JSON text as it is.
+    /// Sends a request with any method, and with `json` as its body.
     @discardableResult
     package func send(
         _ method: String,
         _ target: String,
-        json: String,
+        json: String = "",
+        headers: [String: String] = [:],
         timeout: Duration = .seconds(30)
     ) async throws -> CurlResponse {
-        try await send(method, target, body: Array(json.utf8), timeout: timeout)
+        try await send(method, target, body: Array(json.utf8), headers: headers, timeout: timeout)
+    }
+
+    /// A client for the same server with another key.
+    package func using(key: String) -> LabClient {
+        LabClient(port: port, key: key, caFile: caFile)
     }
 
     /// Whether a GET is answered with 200 within two seconds.
@@ -82,9 +88,11 @@ package struct LabClient: Sendable {
         _ method: String,
         _ target: String,
         body: [UInt8],
+        headers: [String: String] = [:],
         timeout: Duration
     ) async throws -> CurlResponse {
-        var headers = ["Authorization": "Bearer \(key)"]
+        var headers = headers
+        headers["Authorization"] = "Bearer \(key)"
         if !body.isEmpty {
             headers["Content-Type"] = "application/json"
         }

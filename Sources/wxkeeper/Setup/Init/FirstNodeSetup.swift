@@ -1,4 +1,5 @@
 import Basics
+import KeeperCore
 
 /// Makes the files of a single node, or of the first node of a cluster.
 struct FirstNodeSetup {
@@ -28,11 +29,9 @@ struct FirstNodeSetup {
         if let redisURL {
             files["cluster-secret"] = Secret.random().reveal()
             sections.append(clusterSection(redisURL: redisURL))
-            sections.append(["node:"] + nodeLines)
-        } else {
-            let stateFolder = target.isForService ? "/var/lib/wxkeeper" : "state"
-            sections.append(["node:"] + nodeLines + ["  state: \(stateFolder)"])
         }
+        let stateFolder = target.isForService ? "/var/lib/wxkeeper" : "state"
+        sections.append(["node:"] + nodeLines + ["  state: \(stateFolder)"])
         sections.append(appsSection(appid: appid, kind: kind, name: appName))
         sections.append(clientsSection(appKey: appKey, adminKey: adminKey))
 
@@ -50,7 +49,7 @@ struct FirstNodeSetup {
         ]
     }
 
-    private func appsSection(appid: String, kind: Interview.Kind, name: String?) -> [String] {
+    private func appsSection(appid: String, kind: App.Kind, name: String?) -> [String] {
         var lines = ["apps:", "  - appid: \(appid)", "    kind: \(kind.rawValue)"]
         if kind == .wecom {
             lines.append("    corpid: \(appid)")
@@ -66,7 +65,7 @@ struct FirstNodeSetup {
         [
             "clients:",
             appKey.clientEntry(id: "app"),
-            adminKey.clientEntry(id: "admin", rights: "read, refresh, observe, operate"),
+            adminKey.clientEntry(id: "admin", rights: "admin"),
         ]
     }
 }

@@ -1,17 +1,11 @@
 import Basics
 import FoundationEssentials
 import KeeperConfiguration
+import KeeperCore
 import KeeperMessages
 
 /// The questions of `wxkeeper init`; each is asked only if no option answers it.
 struct Interview {
-    /// The values of `apps[].kind`.
-    enum Kind: String {
-        case officialAccount = "official-account"
-        case miniProgram = "mini-program"
-        case wecom
-    }
-
     let options: InitOptions
 
     func askAppID() throws -> String {
@@ -20,9 +14,9 @@ struct Interview {
     }
 
     /// Only an id that begins with `ww` settles the kind, because older corporations have ids like those of accounts.
-    func askKind(of appid: String) throws -> Kind {
+    func askKind(of appid: String) throws -> App.Kind {
         if appid.looksLikeCorpID {
-            if let given = options.kind, Kind(rawValue: given) != .wecom {
+            if let given = options.kind, App.Kind(rawValue: given) != .wecom {
                 throw CommandError(.usage, InitPhrase.corpIDNeedsWeCom)
             }
             return .wecom
@@ -32,20 +26,13 @@ struct Interview {
             prompt: InitPhrase.kindPrompt,
             rule: InitPhrase.kindRule,
             option: "--kind",
-            defaultAnswer: Kind.officialAccount.rawValue
+            defaultAnswer: App.Kind.officialAccount.rawValue
         )
-        return try question.answer(given: options.kind, parse: Kind.init)
+        return try question.answer(given: options.kind, parse: App.Kind.init)
     }
 
     func askAppSecret() throws -> String {
-        let given = try options.secretFile.map { try Secret(file: $0, source: "--secret-file") }
-        let question = Question(
-            prompt: InitPhrase.secretPrompt,
-            rule: InitPhrase.secretRule,
-            option: "--secret-file",
-            isHidden: true
-        )
-        return try question.answer(given: given?.reveal(), isValid: ValueRules.allowsAppSecret)
+        try Question.appSecret(from: options.secretFile)
     }
 
     func askAppName() throws -> String? {

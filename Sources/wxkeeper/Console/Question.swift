@@ -1,6 +1,7 @@
 import ArgumentParser
 import Basics
 import Glibc
+import KeeperConfiguration
 import KeeperMessages
 
 /// A value that comes from an option, or else from a person at the terminal.
@@ -63,5 +64,19 @@ struct Question {
         }
         Console.write(label, to: STDERR_FILENO)
         return readLine()
+    }
+}
+
+extension Question {
+    /// Reads an AppSecret from a file, or from standard input for `-`; without a file, it asks a person.
+    static func appSecret(from file: String?) throws -> String {
+        let given = try file.map { try Secret(file: $0, source: "--secret-file") }
+        let question = Question(
+            prompt: InitPhrase.secretPrompt,
+            rule: InitPhrase.secretRule,
+            option: "--secret-file",
+            isHidden: true
+        )
+        return try question.answer(given: given?.reveal(), isValid: ValueRules.allowsAppSecret)
     }
 }

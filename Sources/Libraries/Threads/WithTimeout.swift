@@ -1,6 +1,6 @@
 /// Returns the result of `body`, or cancels it and returns nil if it takes longer than `timeout`.
 @discardableResult
-func withTimeout<Value: Sendable>(
+package func withTimeout<Value: Sendable>(
     _ timeout: Duration,
     _ body: @escaping @Sendable () async -> Value?
 ) async -> Value? {

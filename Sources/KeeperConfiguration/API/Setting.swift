@@ -1,0 +1,86 @@
+/// The settings of an app or a client as JSON, or any part of them.
+///
+/// As in the file, a number or a Boolean is only text until a key reads it. It prints as nothing, because it may hold
+/// an AppSecret.
+package enum Setting: Equatable, Sendable, CustomReflectable {
+    case null
+    case text(String)
+    case list([Setting])
+    case mapping([String: Setting])
+
+    package var customMirror: Mirror { Mirror(self, children: []) }
+
+    /// Empty unless this is a mapping.
+    package var members: [String: Setting] {
+        guard case .mapping(let members) = self else { return [:] }
+        return members
+    }
+
+    /// Applies a JSON merge patch (RFC 7396): keys that it leaves out keep their values, and null removes a key.
+    package func patched(with patch: Setting) -> Setting {
+        guard case .mapping(let changes) = patch else { return patch }
+
+        var members = members
+        for (key, change) in changes {
+            if change == .null {
+                members[key] = nil
+            } else {
+                members[key] = members[key, default: .null].patched(with: change)
+            }
+        }
+        return .mapping(members)
+    }
+
+    /// The same tree as the file's reader takes it.
+    var yaml: YAML {
+        switch self {
+        case .null:
+            return YAML(content: .null)
+        case .text(let text):
+            return YAML(content: .text(text))
+        case .list(let items):
+            return YAML(content: .list(items.map(\.yaml)))
+        case .mapping(let members):
+            let entries = members.map { YAML.Entry(key: $0.key, value: $0.value.yaml) }
+            return YAML(content: .mapping(entries.sorted { $0.key < $1.key }))
+        }
+    }
+}
+
+extension Setting: Codable {
+    /// No key needs more, even inside a stored entry.
+    private static let maxDepth = 8
+
+    package init(from decoder: any Decoder) throws {
+        let container = try decoder.singleValueContainer()
+        guard decoder.codingPath.count <= Self.maxDepth else {
+            throw DecodingError.dataCorruptedError(in: container, debugDescription: "nested too deeply")
+        }
+
+        if container.decodeNil() {
+            self = .null
+        } else if let text = try? container.decode(String.self) {
+            self = .text(text)
+        } else if let items = try? container.decode([Setting].self) {
+            self = .list(items)
+        } else if let members = try? container.decode([String: Setting].self) {
+            self = .mapping(members)
+        } else if let flag = try? container.decode(Bool.self) {
+            self = .text(String(flag))
+        } else if let number = try? container.decode(Int.self) {
+            self = .text(String(number))
+        } else {
+            self = .text(String(try container.decode(Double.self)))
+        }
+    }
+
+    package func encode(to encoder: any Encoder) throws {
+        var container = encoder.singleValueContainer()
+        switch self {
+        case .null: try container.encodeNil()
+        case .text(let text): try container.encode(text)
+        case .list(let items): try container.encode(items)
+        case .mapping(let members): try container.encode(members)
+        }
+    }
+}

@@ -1,0 +1,24 @@
+/// What an administrator has done to an app or a client, as the history remembers it.
+///
+/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
+package enum DirectoryChange: Hashable, Codable, Sendable {
+    case addedClient(String)
+    /// `keys` are the names of the settings that have changed, such as `can`.
+    case editedClient(String, keys: [String])
+    /// The client's previous keys work for `grace`.
+    case rotatedKey(ofClient: String, grace: Duration)
+    case revokedClient(String)
+
+    case addedApp(AppID)
+    /// `keys` are the names of the settings that have changed, such as `secret`.
+    case editedApp(AppID, keys: [String])
+    case removedApp(AppID)
+
+    /// Nil if the change is about a client.
+    package var app: AppID? {
+        switch self {
+        case .addedApp(let id), .editedApp(let id, _), .removedApp(let id): id
+        case .addedClient, .editedClient, .rotatedKey, .revokedClient: nil
+        }
+    }
+}

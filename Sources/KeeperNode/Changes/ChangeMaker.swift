@@ -1,0 +1,77 @@
+import Basics
+import KeeperConfiguration
+package import KeeperCore
+package import KeeperRegistry
+import Threads
+import WeChatAPI
+
+/// What an administrator learns of a change that has been made.
+package struct ChangeReceipt: Sendable {
+    package let commit: Registrar.Commit
+    /// The living nodes that have not confirmed it; they take it over as soon as they reach the store.
+    package let pending: [NodeName]
+}
+
+/// Takes a change through the cluster: tries a new secret, commits, records who did it, and waits for the other nodes.
+struct ChangeMaker: Sendable {
+    private static let weChatTimeout = Duration.seconds(5)
+    private static let peerTimeout = Duration.seconds(2)
+
+    let registrar: Registrar
+    let weChat: WeChatAPI
+    let peers: PeerClient
+    let table: ReadTable
+    let inbox: LoopInbox
+
+    func make(_ request: ChangeRequest) async throws(ChangeRefusal) -> ChangeReceipt {
+        if case .putApp = request.action {
+            try await tryOutNewSecret(in: request)
+        }
+
+        let commit = try await registrar.commit(request)
+        let summary = commit.change.summary
+        let event = HistoryEvent.changed(summary, by: request.author)
+        inbox.post(.operatorRequest(HistoryEntry(event, client: request.author, app: summary.app.map { .init($0) })))
+
+        return ChangeReceipt(commit: commit, pending: await peersLacking(commit.change))
+    }
+
+    /// A mistyped secret would stop the app's renewals, and nobody might notice before its token expires.
+    private func tryOutNewSecret(in request: ChangeRequest) async throws(ChangeRefusal) {
+        guard let app = try await registrar.preview(request).app else { return }
+        let previous = registrar.state.directory.app(id: app.id.rawValue)
+        if app.secret == previous?.secret, app.corporation == previous?.corporation { return }
+
+        switch await weChat.tryOutSecret(of: app, before: .now + Self.weChatTimeout) {
+        case .issued:
+            return
+        case .refused(let refusal) where refusal.reaction == .stop:
+            throw .secretRefused(refusal.failure)
+        case .refused(let refusal):
+            guard request.isForced else { throw .secretUnchecked(refusal.failure) }
+        case .notSent(let failure), .unknown(let failure, _):
+            guard request.isForced else { throw .secretUnchecked(failure) }
+        }
+    }
+
+    /// The entries of a change reach a node together, so it is enough to ask for one.
+    private func peersLacking(_ change: Change) async -> [NodeName] {
+        guard let header = change.entries.last?.header else { return [] }
+        return await withTaskGroup(of: NodeName?.self) { group in
+            for peer in table.node.peers {
+                group.addTask {
+                    let hasApplied = await withTimeout(Self.peerTimeout) {
+                        await peers.hasApplied(header, at: peer, timeout: Self.peerTimeout)
+                    }
+                    return hasApplied == true ? nil : peer.name
+                }
+            }
+
+            var pending: [NodeName] = []
+            for await case let name? in group {
+                pending.append(name)
+            }
+            return pending.sorted()
+        }
+    }
+}

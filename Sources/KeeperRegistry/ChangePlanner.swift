@@ -1,0 +1,180 @@
+import Basics
+import KeeperConfiguration
+import KeeperCore
+
+/// Decides whether a request is allowed, and which entries carry it out; it has no clock and does no I/O.
+struct ChangePlanner {
+    /// Every pass is checked against each key of its client.
+    static let maxKeysPerClient = 16
+    /// The end of a revoked key; it is in the past on every clock, however wrong.
+    private static let revoked = 0
+
+    let request: ChangeRequest
+    let registry: Registry
+    /// What `registry.makeDirectory()` returns.
+    let directory: Directory
+    let unixMilliseconds: Int
+    /// Random.
+    let versionID: UInt32
+    /// Used if the change needs a key.
+    let newKey: Secret
+
+    func plan() throws(ChangeRefusal) -> Change {
+        switch request.action {
+        case .putClient(let id, let patch): try putClient(id, patch)
+        case .rotateKey(let id, let grace): try rotateKey(of: id, grace: grace)
+        case .revokeClient(let id): try revokeClient(id)
+        case .putApp(let id, let patch): try putApp(id, patch)
+        case .removeApp(let id): try removeApp(id)
+        }
+    }
+
+    // MARK: Clients
+
+    private func putClient(_ id: String, _ patch: Setting) throws(ChangeRefusal) -> Change {
+        let previous = try entryToEdit()
+        let settings = (previous?.settings ?? .null).patched(with: patch)
+        do {
+            try settings.check(asClient: id, in: directory)
+        } catch {
+            throw .mistakes(error.problems)
+        }
+
+        guard let previous else {
+            guard directory.configuration.clients.count < Client.maxCount else { throw .full(Client.maxCount) }
+            return Change(summary: .addedClient(id), entries: [definition(settings, keys: [issuedKey])], key: newKey)
+        }
+        if settings.client(id: id)?.can(.admin) != true {
+            try requireAnotherAdmin(than: id)
+        }
+        let summary = DirectoryChange.editedClient(id, keys: editedKeys(from: previous, to: settings))
+        return Change(summary: summary, entries: [definition(settings, keys: previous.keys)])
+    }
+
+    private func rotateKey(of id: String, grace: Duration) throws(ChangeRefusal) -> Change {
+        guard let previous = try entryToEdit(), let settings = previous.settings else { throw .notFound }
+
+        let workingKeys = (previous.keys ?? []).filter { registry.works(key: $0.digest, at: now) }
+        let hasRoom = workingKeys.count < Self.maxKeysPerClient
+        guard hasRoom || grace == .zero else { throw .tooManyKeys(workingKeys.count) }
+
+        // The part of the current second that has passed must not shorten the grace.
+        let end = grace == .zero ? Self.revoked : (unixMilliseconds + Int(grace.milliseconds) + 999) / 1000
+        let endings = workingKeys.map { ending(ofKey: $0.digest, at: end) }
+        return Change(
+            summary: .rotatedKey(ofClient: id, grace: grace),
+            entries: endings + [definition(settings, keys: [issuedKey] + workingKeys)],
+            key: newKey
+        )
+    }
+
+    /// The keys get entries of their own, so they stay dead even if the client's removal loses to another change.
+    private func revokeClient(_ id: String) throws(ChangeRefusal) -> Change {
+        let previous = registry.entry(defining: .client(id))?.stored
+        let fromFile = registry.file.client(id: id)
+        try checkPrecondition()
+        guard previous != nil || fromFile != nil else { throw .notFound }
+        try requireAnotherAdmin(than: id)
+
+        let digests = (previous?.keys ?? []).map(\.digest) + (fromFile?.keys ?? []).map(\.digest.hex)
+        var entries = digests.map { ending(ofKey: $0, at: Self.revoked) }
+        if previous != nil {
+            entries.append(removal)
+        }
+        return Change(summary: .revokedClient(id), entries: entries)
+    }
+
+    /// Throws if this client is an admin now, and no other is one with a key that works.
+    private func requireAnotherAdmin(than id: String) throws(ChangeRefusal) {
+        guard !request.isForced, directory.client(id: id)?.can(.admin) == true else { return }
+
+        let hasAnother = directory.configuration.clients.contains { other in
+            other.id != id && other.can(.admin) && other.keys.contains { $0.works(at: now) }
+        }
+        guard hasAnother else { throw .lastAdmin }
+    }
+
+    // MARK: Apps
+
+    private func putApp(_ id: AppID, _ patch: Setting) throws(ChangeRefusal) -> Change {
+        let previous = try entryToEdit()
+        let settings = (previous?.settings ?? .null).patched(with: patch)
+        do {
+            try settings.check(asApp: id, in: directory)
+        } catch {
+            throw .mistakes(error.problems)
+        }
+
+        guard let previous else {
+            guard directory.configuration.apps.count < App.maxCount else { throw .full(App.maxCount) }
+            return Change(summary: .addedApp(id), entries: [definition(settings)])
+        }
+        let summary = DirectoryChange.editedApp(id, keys: editedKeys(from: previous, to: settings))
+        return Change(summary: summary, entries: [definition(settings)])
+    }
+
+    /// If the file has the app too, only the entry goes, which ends the conflict.
+    private func removeApp(_ id: AppID) throws(ChangeRefusal) -> Change {
+        try checkPrecondition()
+        guard registry.entry(defining: .app(id)) != nil else {
+            throw registry.file.contains(.app(id)) ? .definedInFile : .notFound
+        }
+        return Change(summary: .removedApp(id), entries: [removal])
+    }
+
+    // MARK: What is there
+
+    /// The item's entry, or nil if it is new; throws if it is in the file or the precondition fails.
+    private func entryToEdit() throws(ChangeRefusal) -> RegistryEntry.Stored? {
+        guard !registry.file.contains(request.item) else { throw .definedInFile }
+        try checkPrecondition()
+        return registry.entry(defining: request.item)?.stored
+    }
+
+    private func checkPrecondition() throws(ChangeRefusal) {
+        let exists = registry.source(of: request.item) != nil
+        let version = registry.header(of: request.item)?.version.description
+
+        let holds =
+            switch request.precondition {
+            case nil: true
+            case .exists: exists
+            case .isNew: !exists
+            case .hasVersion(let versions): versions.contains { $0 == version }
+            }
+        guard holds else { throw .preconditionFailed }
+    }
+
+    private func editedKeys(from previous: RegistryEntry.Stored, to settings: Setting) -> [String] {
+        let old = previous.settings?.members ?? [:]
+        let new = settings.members
+        return Set(old.keys).union(new.keys).filter { old[$0] != new[$0] }.sorted()
+    }
+
+    // MARK: New entries
+
+    private var now: Int { unixMilliseconds / 1000 }
+
+    private var issuedKey: RegistryEntry.IssuedKey {
+        RegistryEntry.IssuedKey(digest: Crypto.sha256(newKey.reveal().utf8).hex, createdAt: now)
+    }
+
+    private var removal: RegistryEntry {
+        RegistryEntry(.init(header: nextHeader(for: .item(request.item))))
+    }
+
+    private func definition(_ settings: Setting, keys: [RegistryEntry.IssuedKey]? = nil) -> RegistryEntry {
+        RegistryEntry(.init(header: nextHeader(for: .item(request.item)), settings: settings, keys: keys))
+    }
+
+    private func ending(ofKey digest: String, at end: Int) -> RegistryEntry {
+        let earliestEnd = min(end, registry.end(ofKey: digest) ?? .max)
+        return RegistryEntry(.init(header: nextHeader(for: .key(digest: digest)), end: earliestEnd))
+    }
+
+    private func nextHeader(for name: RegistryEntry.Name) -> RegistryEntry.Header {
+        let previousCounter = registry.entries[name]?.header.version.counter ?? 0
+        let version = RegistryEntry.Version(counter: max(previousCounter + 1, unixMilliseconds), id: versionID)
+        return RegistryEntry.Header(name: name, version: version, author: request.author, changedAt: now)
+    }
+}

@@ -1,0 +1,132 @@
+import Basics
+import KeeperConfiguration
+package import KeeperCore
+
+/// The latest word on one app, one client or one key.
+package struct RegistryEntry: Sendable, CustomReflectable {
+    /// What an entry is about.
+    package enum Name: Hashable, Codable, Sendable {
+        case item(Inventory.Item)
+        /// The SHA-256 of a key in hexadecimal, whether its client comes from the file or from the API.
+        case key(digest: String)
+    }
+
+    /// Orders the entries of one name.
+    package struct Version: Comparable, Codable, Sendable, CustomStringConvertible {
+        /// Above that of the entry that it replaces, and at least the Unix time in milliseconds.
+        ///
+        /// So if two nodes change an entry without knowing of each other, the later change wins.
+        let counter: Int
+        /// Random; it settles a tie, and in the same way at every node.
+        let id: UInt32
+
+        package static func < (left: Version, right: Version) -> Bool {
+            guard left.counter == right.counter else { return left.counter < right.counter }
+            return left.id < right.id
+        }
+
+        /// The form in `ETag` and `If-Match`.
+        package var description: String { "\(counter)-\(id)" }
+    }
+
+    /// Identifies an entry, and says who made it.
+    package struct Header: Codable, Sendable {
+        package let name: Name
+        package let version: Version
+        /// The id of the client that made the change.
+        package let author: String
+        /// In Unix seconds.
+        package let changedAt: Int
+    }
+
+    /// A key that the API has made.
+    struct IssuedKey: Codable {
+        /// Its SHA-256 in hexadecimal.
+        let digest: String
+        /// In Unix seconds.
+        let createdAt: Int
+    }
+
+    /// An entry as it is stored; one with nothing but a header is a removal.
+    ///
+    /// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
+    struct Stored: Codable {
+        let header: Header
+        /// For an app or a client, the keys that it would have in the file.
+        var settings: Setting?
+        /// For a client, newest first.
+        var keys: [IssuedKey]?
+        /// For a key, the Unix second from which it is refused.
+        var end: Int?
+    }
+
+    indirect enum Content {
+        case app(App)
+        case client(Client)
+        case keyEnd(Int)
+        case removed
+        /// A later version has written settings that this one does not allow.
+        case unusable
+    }
+
+    package let header: Header
+    let content: Content
+    /// The entry as its author encoded it, which is what we pass on; so nothing is lost that a later version has added.
+    let json: [UInt8]
+
+    package var customMirror: Mirror { Mirror(self, children: ["header": header]) }
+
+    init(_ stored: Stored) {
+        self.init(stored, json: JSON.encode(stored))
+    }
+
+    /// Nil if the entry is of a kind that only a later version knows.
+    init?(json: [UInt8]) {
+        guard let stored = try? JSON.decode(Stored.self, from: json) else { return nil }
+        self.init(stored, json: json)
+    }
+
+    private init(_ stored: Stored, json: [UInt8]) {
+        header = stored.header
+        content = Self.content(of: stored) ?? .unusable
+        self.json = json
+    }
+
+    /// Decoded anew each time, because only a change needs it and there may be thousands of entries.
+    var stored: Stored {
+        (try? JSON.decode(Stored.self, from: json)) ?? Stored(header: header)
+    }
+
+    var isRemoval: Bool {
+        guard case .removed = content else { return false }
+        return true
+    }
+
+    /// Whether this entry replaces another of the same name; the answer is the same at every node.
+    ///
+    /// The earlier end of a key always wins, so no change and no accident can prolong a key's life.
+    func supersedes(_ other: RegistryEntry) -> Bool {
+        if case .keyEnd(let end) = content, case .keyEnd(let otherEnd) = other.content, end != otherEnd {
+            return end < otherEnd
+        }
+        return header.version > other.header.version
+    }
+
+    private static func content(of stored: Stored) -> Content? {
+        switch stored.header.name {
+        case .key:
+            return stored.end.map(Content.keyEnd)
+        case .item(.app(let id)):
+            guard let settings = stored.settings else { return .removed }
+            return settings.app(id: id).map(Content.app)
+        case .item(.client(let id)):
+            guard let settings = stored.settings else { return .removed }
+            guard var client = settings.client(id: id) else { return nil }
+            for key in stored.keys ?? [] {
+                guard let digest = [UInt8](hex: key.digest) else { return nil }
+                client.keys.append(Client.Key(digest: digest, createdAt: key.createdAt))
+            }
+            return .client(client)
+        }
+    }
+}

@@ -1,0 +1,182 @@
+import Basics
+import FoundationEssentials
+import KeeperConfiguration
+import KeeperCore
+import KeeperStore
+
+/// One node's registry, with its copy on disk and, in a cluster, its link to the others.
+///
+/// Its methods must not overlap; the `Registrar` sees to that.
+struct Replica: Sendable {
+    /// How often a disk that has failed is tried again.
+    private static let diskRetryPause = Duration.seconds(5)
+    /// Enough to write back the largest registry, while other nodes do the same.
+    private static let maxPushes = 1000
+
+    /// Puts a new directory into force.
+    var apply: @Sendable (Registrar.Update) async -> Void = { _ in }
+    private(set) var state: Registrar.State
+
+    private let copy: RegistryFile
+    /// Nil on a single node.
+    private var follower: LogFollower?
+    private var isSaved: Bool
+    private var nextDiskAttempt = ContinuousClock.now
+
+    init(file: Configuration, copy: RegistryFile, log: RegistryLog?) throws(RegistryFile.Unusable) {
+        let contents = try copy.read()
+        var registry = Registry(file: file)
+        for entry in contents.records.compactMap(RegistryEntry.init(json:)) {
+            registry.merge(entry)
+        }
+
+        self.copy = copy
+        follower = log.map(LogFollower.init)
+        isSaved = !contents.needsSaving
+        state = Registrar.State(registry: registry)
+    }
+
+    // MARK: Following
+
+    /// Exchanges entries with the store, applies those that are new, and saves them; `state` tells what has failed.
+    mutating func synchronize() async {
+        do {
+            try await exchangeEntries()
+            state.storeError = nil
+        } catch {
+            state.storeError = error
+        }
+
+        let needsDisk = !isSaved || state.diskError != nil
+        if needsDisk, .now >= nextDiskAttempt {
+            try? await checkDisk()
+        }
+    }
+
+    mutating func reload(_ file: Configuration) async {
+        state.registry.file = Directory(file)
+        await publish(changedApps: nil)
+    }
+
+    /// Saves what is unsaved, or else tries whether that would work.
+    mutating func checkDisk() async throws(StoreError) {
+        try await write(isSaved ? nil : state.registry)
+    }
+
+    private mutating func exchangeEntries() async throws(StoreError) {
+        guard var follower else { return }
+        defer { self.follower = follower }
+
+        for _ in 0..<Self.maxPushes {
+            var changed: Set<RegistryEntry.Name> = []
+            do {
+                try await follower.pull(into: &state.registry, changed: &changed)
+            } catch {
+                // A revocation counts even if the pages after it could not be read.
+                await noteChanges(in: changed)
+                throw error
+            }
+            await noteChanges(in: changed)
+
+            let isInStep = try await follower.push(from: state.registry)
+            if isInStep { return }
+        }
+        throw .timedOut
+    }
+
+    private mutating func noteChanges(in names: Set<RegistryEntry.Name>) async {
+        guard !names.isEmpty else { return }
+        isSaved = false
+        await publish(changedApps: Set(names.compactMap(\.app)))
+    }
+
+    // MARK: Changing
+
+    /// Plans a change on the latest entries, without making it.
+    mutating func plan(_ request: ChangeRequest) async throws(ChangeRefusal) -> Change {
+        await synchronize()
+        if let error = state.storeError { throw .storeUnavailable(error) }
+
+        let planner = ChangePlanner(
+            request: request,
+            registry: state.registry,
+            directory: state.directory,
+            unixMilliseconds: Int(Date.now.timeIntervalSince1970 * 1000),
+            versionID: .random(in: 0 ... .max),
+            newKey: GeneratedKey.make()
+        )
+        return try planner.plan()
+    }
+
+    /// Makes a change; nil means that nothing was done, and that another attempt may succeed in a moment.
+    mutating func commit(_ request: ChangeRequest) async throws(ChangeRefusal) -> Change? {
+        let change: Change
+        do {
+            change = try await plan(request)
+        } catch {
+            // An unsettled node may only think that something is missing.
+            if state.storeError == nil, follower?.isSettled == false { return nil }
+            throw error
+        }
+        if follower?.isSettled == false { return nil }
+
+        var next = state.registry
+        for entry in change.entries {
+            next.merge(entry)
+        }
+        guard try await store(change, leadingTo: next) else { return nil }
+
+        state.registry = next
+        await publish(changedApps: Set(change.entries.compactMap(\.header.name.app)))
+        return change
+    }
+
+    /// Returns false if another node's change has come first.
+    private mutating func store(_ change: Change, leadingTo next: Registry) async throws(ChangeRefusal) -> Bool {
+        do {
+            try await checkDisk()
+        } catch {
+            throw .diskUnavailable(error)
+        }
+
+        do throws(StoreError) {
+            if try await follower?.append(change.entries) == false { return false }
+            // If this fails in a cluster, the change is in the log, and comes back to us like anybody else's.
+            try await write(next)
+            return true
+        } catch {
+            throw .unconfirmed(error)
+        }
+    }
+
+    // MARK: Effects
+
+    private mutating func publish(changedApps: Set<AppID>?) async {
+        state.rebuild()
+        await apply(Registrar.Update(directory: state.directory, changedApps: changedApps))
+    }
+
+    /// Writes the copy, or for nil only a trial file.
+    private mutating func write(_ registry: Registry?) async throws(StoreError) {
+        do throws(StoreError) {
+            if let registry {
+                try await copy.write(registry.entries.values.map(\.json))
+                isSaved = true
+            } else {
+                try await copy.checkWritable()
+            }
+            state.diskError = nil
+        } catch {
+            state.diskError = error
+            nextDiskAttempt = .now + Self.diskRetryPause
+            throw error
+        }
+    }
+}
+
+extension RegistryEntry.Name {
+    fileprivate var app: AppID? {
+        guard case .item(.app(let id)) = self else { return nil }
+        return id
+    }
+}

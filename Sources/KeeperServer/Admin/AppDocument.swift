@@ -1,0 +1,56 @@
+import KeeperConfiguration
+import KeeperCore
+package import KeeperRegistry
+
+/// An app as `/admin/apps` shows it, never with its secret; its settings have the names that they have in the file.
+package struct AppDocument: Codable, Sendable {
+    /// The body of `GET /admin/apps`.
+    package struct List: Codable, Sendable {
+        package var apps: [AppDocument]
+    }
+
+    package var appid: String
+    package var source: Registry.Source
+    /// This and the next two are nil for an app from the file.
+    package var version: String?
+    package var changedBy: String?
+    package var changedAt: String?
+
+    package var name: String?
+    package var kind: String
+    /// Nil for WeCom.
+    package var api: String?
+    package var corpid: String?
+    package var tickets: [String]
+    package var jsDomains: [String]?
+    package var dropIn: String?
+    /// The names of the presets, and of the Redis keys that belong to none.
+    package var publish: [String]?
+
+    /// Only in the answer to a change: the living nodes that have not confirmed it.
+    package var pending: [String]?
+
+    private enum CodingKeys: String, CodingKey {
+        case appid, source, version, changedBy, changedAt, name, kind, api, corpid, tickets, publish, pending
+        case jsDomains = "js-domains"
+        case dropIn = "drop-in"
+    }
+
+    init(_ app: App, in registry: Registry) {
+        let header = registry.header(of: .app(app.id))
+        appid = app.id.rawValue
+        source = header == nil ? .file : .api
+        version = header?.version.description
+        changedBy = header?.author
+        changedAt = header.map { rfc3339(unixSeconds: $0.changedAt) }
+
+        name = app.nameBesidesID
+        kind = app.kind.rawValue
+        api = app.kind == .wecom ? nil : app.tokenType.name
+        corpid = app.corporation
+        tickets = app.tickets.map(\.rawValue)
+        jsDomains = app.jsDomains.isEmpty ? nil : app.jsDomains
+        dropIn = app.takesSecretAsKey ? "appsecret" : nil
+        publish = app.mirrors.isEmpty ? nil : MirrorKey.names(of: app)
+    }
+}

@@ -1,0 +1,128 @@
+import ArgumentParser
+import Basics
+import KeeperConfiguration
+import KeeperMessages
+import KeeperRegistry
+import KeeperServer
+
+struct AppCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "app",
+        abstract: Localized(
+            en: "List, add, change and remove apps, for the whole cluster.",
+            zh: "查看、添加、修改和删除应用，对整个集群生效。"
+        ).translated,
+        subcommands: [List.self, Add.self, Change.self, SetSecret.self, Remove.self]
+    )
+
+    private static let appidHelp = ArgumentHelp(
+        en: "The appid; for WeCom, a name of your choice.",
+        zh: "AppID；企业微信应用填自己起的名称。"
+    )
+
+    private static func path(of appid: String) -> String {
+        "/admin/apps/\(appid.percentEncoded())"
+    }
+
+    struct List: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: Localized(en: "Show the apps, and where each is defined.", zh: "列出应用及其来源。").translated
+        )
+
+        @OptionGroup var node: RemoteOptions
+
+        func run() async throws {
+            try node.print(try await node.get("/admin/apps"), describe: \AppDocument.List.consoleText)
+        }
+    }
+
+    struct Add: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: Localized(
+                en: "Add an app; asks for its secret, or reads it from standard input.",
+                zh: "添加应用；AppSecret 按提示输入，或从标准输入读取。"
+            ).translated
+        )
+
+        @Argument(help: appidHelp) var appid: String
+        @OptionGroup var options: AppOptions
+        @OptionGroup var secret: SecretOptions
+        @OptionGroup var node: RemoteOptions
+
+        func run() async throws {
+            var settings = options.settings
+            settings["secret"] = try secret.read()
+            let response = try await node.put(path(of: appid), settings, onlyIf: .isNew, isForced: secret.force)
+            try node.printChange(response) { (_: AppDocument) in AdminPhrase.addedApp(appid).translated }
+        }
+    }
+
+    struct Change: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "set",
+            abstract: Localized(
+                en: "Change an app's settings; its secret and all others stay.",
+                zh: "修改应用配置；AppSecret 和未指定的配置保持不变。"
+            ).translated
+        )
+
+        @Argument(help: appidHelp) var appid: String
+        @OptionGroup var options: AppOptions
+        @OptionGroup var unset: UnsetOption
+        @OptionGroup var node: RemoteOptions
+
+        func run() async throws {
+            let response = try await node.put(path(of: appid), try unset.patch(with: options.settings), onlyIf: .exists)
+            try node.printChange(response) { (_: AppDocument) in AdminPhrase.changedApp(appid).translated }
+        }
+    }
+
+    struct SetSecret: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: Localized(
+                en: "Replace an app's secret; asks for it, or reads it from standard input.",
+                zh: "更新应用的 AppSecret；按提示输入，或从标准输入读取。"
+            ).translated
+        )
+
+        @Argument(help: appidHelp) var appid: String
+        @OptionGroup var secret: SecretOptions
+        @OptionGroup var node: RemoteOptions
+
+        func run() async throws {
+            let patch = ["secret": try secret.read()]
+            let response = try await node.put(path(of: appid), patch, onlyIf: .exists, isForced: secret.force)
+            try node.printChange(response) { (_: AppDocument) in AdminPhrase.changedApp(appid).translated }
+        }
+    }
+
+    struct Remove: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: Localized(en: "Stop keeping an app's token.", zh: "删除应用，不再维护它的 token。").translated
+        )
+
+        @Argument(help: appidHelp) var appid: String
+        @OptionGroup var node: RemoteOptions
+
+        func run() async throws {
+            let response = try await node.delete(path(of: appid))
+            try node.printChange(response) { (_: ChangeReply) in AdminPhrase.removedApp(appid).translated }
+        }
+    }
+}
+
+extension AppDocument.List {
+    fileprivate var consoleText: String {
+        var table = TextTable(columns: AdminPhrase.appColumns)
+        for app in apps {
+            table.add(
+                appLabel(appid: app.appid, name: app.name),
+                app.source.rawValue,
+                app.kind,
+                app.api ?? "-",
+                app.tickets.isEmpty ? "-" : app.tickets.joined(separator: ",")
+            )
+        }
+        return table.text
+    }
+}

@@ -1,0 +1,183 @@
+import ArgumentParser
+import Basics
+import FoundationEssentials
+import KeeperConfiguration
+import KeeperMessages
+import KeeperRegistry
+import KeeperServer
+
+struct ClientCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "client",
+        abstract: Localized(
+            en: "List, add, change and revoke clients, for the whole cluster.",
+            zh: "查看、添加、修改和吊销客户端，对整个集群生效。"
+        ).translated,
+        subcommands: [List.self, Add.self, Change.self, Rotate.self, Revoke.self]
+    )
+
+    private static let idHelp = ArgumentHelp(en: "The client's id.", zh: "客户端的 id。")
+    private static let forceHelp = ArgumentHelp(en: "Even if it is the last admin.", zh: "即使它是最后一个管理员也执行。")
+
+    private static func path(of id: String) -> String {
+        "/admin/clients/\(id.percentEncoded())"
+    }
+
+    struct List: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: Localized(
+                en: "Show the clients, and when and from where each key was last used.",
+                zh: "列出客户端，以及每个密钥最近的使用时间和来源地址。"
+            ).translated
+        )
+
+        @OptionGroup var node: RemoteOptions
+
+        func run() async throws {
+            try node.print(try await node.get("/admin/clients"), describe: \ClientDocument.List.consoleText)
+        }
+    }
+
+    struct Add: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: Localized(
+                en: "Add a client, and print its key on standard output.",
+                zh: "添加客户端，并把密钥写到标准输出。"
+            ).translated
+        )
+
+        @Argument(help: idHelp) var id: String
+        @OptionGroup var options: ClientOptions
+        @OptionGroup var node: RemoteOptions
+
+        func run() async throws {
+            let response = try await node.put(path(of: id), try options.settings(), onlyIf: .isNew)
+            try node.printChange(response) { (client: ClientDocument) in
+                Console.error(AdminPhrase.addedClient(id).translated)
+                return client.key ?? ""
+            }
+        }
+    }
+
+    struct Change: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "set",
+            abstract: Localized(
+                en: "Change what a client may do; its keys and all other settings stay.",
+                zh: "修改客户端的权限；密钥和未指定的配置保持不变。"
+            ).translated
+        )
+
+        @Argument(help: idHelp) var id: String
+        @OptionGroup var options: ClientOptions
+        @OptionGroup var unset: UnsetOption
+        @Flag(help: forceHelp) var force = false
+        @OptionGroup var node: RemoteOptions
+
+        func run() async throws {
+            let patch = try unset.patch(with: options.settings())
+            let response = try await node.put(path(of: id), patch, onlyIf: .exists, isForced: force)
+            try node.printChange(response) { (_: ClientDocument) in AdminPhrase.changedClient(id).translated }
+        }
+    }
+
+    struct Rotate: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: Localized(
+                en: "Give a client a new key, and print it on standard output.",
+                zh: "为客户端更换密钥，并把新密钥写到标准输出。"
+            ).translated
+        )
+
+        @Argument(help: idHelp) var id: String
+
+        @Option(
+            help: ArgumentHelp(
+                en: "How long the old key goes on working, from 0s to 720h.",
+                zh: "旧密钥的宽限期，0s 到 720h。"
+            )
+        )
+        var grace = "24h"
+
+        @OptionGroup var node: RemoteOptions
+
+        func run() async throws {
+            let response = try await node.post(path(of: id) + "/rotate", body: ["grace": grace])
+            try node.printChange(response) { (client: ClientDocument) in
+                let oldKeyEnd = client.keys.first { $0.state == .ending }?.until.map(localTime)
+                Console.error(AdminPhrase.rotatedKey(of: id, oldKeyEnd: oldKeyEnd).translated)
+                return client.key ?? ""
+            }
+        }
+    }
+
+    struct Revoke: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: Localized(
+                en: "End a client's keys and passes for good, even if it is in the file.",
+                zh: "永久吊销客户端的密钥和通行证，配置文件里的客户端也可以吊销。"
+            ).translated
+        )
+
+        @Argument(help: idHelp) var id: String
+        @Flag(help: forceHelp) var force = false
+        @OptionGroup var node: RemoteOptions
+
+        func run() async throws {
+            let response = try await node.delete(path(of: id), isForced: force)
+            try node.printChange(response) { (_: ChangeReply) in AdminPhrase.revokedClient(id).translated }
+        }
+    }
+}
+
+extension ClientDocument.List {
+    /// One line for each key.
+    fileprivate var consoleText: String {
+        var table = TextTable(columns: AdminPhrase.clientColumns)
+        for client in clients {
+            for key in client.keys {
+                table.add(
+                    client.id,
+                    client.source.rawValue,
+                    client.can.joined(separator: ","),
+                    client.apps.consoleText,
+                    key.consoleText,
+                    key.lastUseText,
+                    key.seen?.map(\.address).joined(separator: ",") ?? ""
+                )
+            }
+        }
+        return table.text
+    }
+}
+
+extension ClientDocument.Apps {
+    private static let maxListed = 3
+
+    fileprivate var consoleText: String {
+        guard case .listed(let appids) = self else { return "all" }
+        guard !appids.isEmpty else { return "-" }
+        let listed = appids.prefix(Self.maxListed).joined(separator: ",")
+        return appids.count > Self.maxListed ? "\(listed),+\(appids.count - Self.maxListed)" : listed
+    }
+}
+
+extension ClientDocument.Key {
+    fileprivate var consoleText: String {
+        switch state {
+        case .current: AdminPhrase.keyCurrent.translated
+        case .ending: AdminPhrase.keyEnding(at: localTime(until ?? "")).translated
+        case .ended: AdminPhrase.keyEnded.translated
+        }
+    }
+
+    fileprivate var lastUseText: String {
+        guard seen != nil else { return AdminPhrase.useUnknown.translated }
+        return lastSeen.map(localTime) ?? "-"
+    }
+}
+
+private func localTime(_ text: String) -> String {
+    guard let date = Date(rfc3339: text) else { return text }
+    return date.rfc3339(utcOffset: date.localUTCOffset, withMilliseconds: false)
+}

@@ -1,0 +1,67 @@
+import ArgumentParser
+import KeeperConfiguration
+import KeeperMessages
+
+/// The settings of a client; the node checks them.
+struct ClientOptions: ParsableArguments {
+    @Option(
+        parsing: .upToNextOption,
+        help: ArgumentHelp(en: "The appids that it may use, or all.", zh: "可以访问的 appid，或 all。")
+    )
+    var apps: [String] = []
+
+    @Option(
+        parsing: .upToNextOption,
+        help: ArgumentHelp(
+            en: "Its rights: read, refresh, login, call, observe, operate, admin. A new client gets read,refresh.",
+            zh: "权限：read、refresh、login、call、observe、operate、admin。新客户端默认为 read,refresh。"
+        )
+    )
+    var can: [String] = []
+
+    @Option(
+        parsing: .upToNextOption,
+        help: ArgumentHelp(en: "The path prefixes that it may call.", zh: "允许调用的接口路径前缀。")
+    )
+    var calls: [String] = []
+
+    @Option(
+        parsing: .upToNextOption,
+        help: ArgumentHelp(en: "The addresses or networks that it may connect from.", zh: "允许的来源 IP 或网段。")
+    )
+    var from: [String] = []
+
+    @Option(
+        parsing: .upToNextOption,
+        help: ArgumentHelp(
+            en: "Its rates at each node, such as reads=100/s,calls=20/s.",
+            zh: "在每个节点上的限速，例如 reads=100/s,calls=20/s。"
+        )
+    )
+    var limits: [String] = []
+
+    /// The settings for which an option was given.
+    func settings() throws(CommandError) -> [String: Setting] {
+        var settings: [String: Setting] = [:]
+        settings["apps"] = apps == ["all"] ? .text("all") : Setting(optionValues: apps)
+        settings["can"] = Setting(optionValues: can)
+        settings["calls"] = Setting(optionValues: calls)
+        settings["from"] = Setting(optionValues: from)
+        if !limits.isEmpty {
+            settings["limits"] = .mapping(try rates())
+        }
+        return settings
+    }
+
+    private func rates() throws(CommandError) -> [String: Setting] {
+        var rates: [String: Setting] = [:]
+        for limit in limits.splitAtCommas {
+            let parts = limit.split(separator: "=").map(String.init)
+            guard parts.count == 2 else {
+                throw CommandError(.usage, CommandPhrase.mistake(in: "--limits", AdminPhrase.limitRule))
+            }
+            rates[parts[0]] = .text(parts[1])
+        }
+        return rates
+    }
+}

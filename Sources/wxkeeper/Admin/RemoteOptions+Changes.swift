@@ -1,0 +1,50 @@
+import Basics
+import CurlClient
+import KeeperConfiguration
+import KeeperMessages
+
+/// What the answers to all changes have in common.
+struct ChangeReply: Decodable {
+    let pending: [String]
+}
+
+extension RemoteOptions {
+    enum Precondition {
+        case isNew
+        case exists
+
+        fileprivate var header: String { self == .isNew ? "If-None-Match" : "If-Match" }
+    }
+
+    func put(
+        _ path: String,
+        _ settings: [String: Setting],
+        onlyIf precondition: Precondition,
+        isForced: Bool = false
+    ) async throws -> CurlResponse {
+        let query = Self.query(isForced: isForced)
+        return try await change(
+            "PUT",
+            path,
+            query: query,
+            body: JSON.encode(settings),
+            adding: [precondition.header: "*"]
+        )
+    }
+
+    func delete(_ path: String, isForced: Bool = false) async throws -> CurlResponse {
+        try await change("DELETE", path, query: Self.query(isForced: isForced))
+    }
+
+    /// Like `print`, and warns of the nodes that have not confirmed the change.
+    func printChange<Body: Decodable>(_ response: CurlResponse, describe: (Body) -> String) throws(CommandError) {
+        try print(response, describe: describe)
+        if let reply = try? JSON.decode(ChangeReply.self, from: response.body), !reply.pending.isEmpty {
+            Console.warn(AdminPhrase.pending(nodes: reply.pending).translated)
+        }
+    }
+
+    private static func query(isForced: Bool) -> [(name: String, value: String)] {
+        isForced ? [("force", "true")] : []
+    }
+}

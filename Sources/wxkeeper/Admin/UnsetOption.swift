@@ -1,0 +1,22 @@
+import ArgumentParser
+import KeeperConfiguration
+import KeeperMessages
+
+/// Lets `client set` and `app set` take settings away.
+struct UnsetOption: ParsableArguments {
+    @Option(
+        parsing: .upToNextOption,
+        help: ArgumentHelp(en: "Settings to put back to their defaults.", zh: "要恢复默认值的配置项。", valueName: "setting")
+    )
+    var unset: [String] = []
+
+    /// Adds a null for each setting to unset; throws if there is nothing to change.
+    func patch(with settings: [String: Setting]) throws(CommandError) -> [String: Setting] {
+        var patch = settings
+        for key in unset.splitAtCommas where patch[key] == nil {
+            patch[key] = .null
+        }
+        guard !patch.isEmpty else { throw CommandError(.usage, AdminPhrase.nothingToSet) }
+        return patch
+    }
+}

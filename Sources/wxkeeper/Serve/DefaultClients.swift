@@ -1,0 +1,85 @@
+import Basics
+import KeeperConfiguration
+import KeeperCore
+import KeeperMessages
+import Logging
+
+/// Lets a node that was started without clients be used with the `DefaultKey`s; for any other node it does nothing.
+struct DefaultClients {
+    private var programs: Client?
+    private var admin: Client?
+    private let hasFile: Bool
+    private var greeting: String?
+
+    /// Decides once, at the start, which of the keys the node uses, and creates those that are missing.
+    init(for configuration: Configuration, hasFile: Bool) throws(CommandError) {
+        self.hasFile = hasFile
+        let programsKey = DefaultKey(.programs, stateFolder: configuration.node.state)
+        let adminKey = DefaultKey(.admin, stateFolder: configuration.node.state)
+        // The nodes of a cluster would each make other keys. But a single node that joins one keeps those that it has.
+        let mayCreate = configuration.cluster == nil
+
+        if lacksAdmin(configuration), mayCreate || adminKey.exists {
+            admin = Client(adminKey: try adminKey.loadOrCreate())
+        }
+        if lacksPrograms(configuration), mayCreate || programsKey.exists {
+            programs = Client(defaultKey: try programsKey.loadOrCreate())
+            let pageKey = admin == nil ? programsKey : adminKey
+            greeting = Self.greeting(for: configuration, key: programsKey, pageKey: pageKey)
+        }
+    }
+
+    /// Adds the default clients unless the configuration has its own.
+    func added(to loaded: Configuration) -> Configuration {
+        var configuration = loaded
+        if let programs, lacksPrograms(loaded) {
+            configuration.clients.append(programs)
+        }
+        if let admin, lacksAdmin(loaded) {
+            configuration.clients.append(admin)
+        }
+        return configuration
+    }
+
+    // A file lists all of its clients or none. Without one, each of the two keys has a variable of its own.
+
+    private func lacksPrograms(_ configuration: Configuration) -> Bool {
+        hasFile ? configuration.clients.isEmpty : configuration.clients.allSatisfy { $0.can(.admin) }
+    }
+
+    private func lacksAdmin(_ configuration: Configuration) -> Bool {
+        hasFile ? configuration.clients.isEmpty : !configuration.clients.contains { $0.can(.admin) }
+    }
+
+    /// Warns if a key on the disk no longer works; it reads that disk, and so may block.
+    static func warnIfKeyIsUnused(in configuration: Configuration, logger: Logger) {
+        let key = DefaultKey(.programs, stateFolder: configuration.node.state)
+        if isUnused(key, by: configuration.clients) {
+            logger.log(.defaultKeyUnused(path: key.path))
+        }
+    }
+
+    /// Tells the user how to get a first token.
+    func printGreeting() {
+        guard let greeting else { return }
+
+        // Writing blocks if nobody reads standard output.
+        _ = startThread { try? Console.print(greeting) }
+    }
+
+    private static func isUnused(_ key: DefaultKey, by clients: [Client]) -> Bool {
+        guard let hash = try? key.load()?.sha256 else { return false }
+        return !clients.flatMap(\.keys).contains { $0.digest.hex == hash }
+    }
+
+    /// Names the key's file rather than the key, because standard output often ends up in a log.
+    private static func greeting(for configuration: Configuration, key: DefaultKey, pageKey: DefaultKey) -> String {
+        let url = configuration.node.localURL.text
+        var target = "/token"
+        if let app = configuration.apps.first {
+            target += "?appid=\(app.id.rawValue.percentEncoded())"
+        }
+        let command = #"curl -H "Authorization: Bearer $(cat \#(key.path.shellQuoted))" '\#(url)\#(target)'"#
+        return CommandPhrase.greeting(tokenCommand: command, url: url, pageKeyPath: pageKey.path).translated
+    }
+}

@@ -1,0 +1,61 @@
+import Basics
+import KeeperConfiguration
+import KeeperCore
+import KeeperStore
+import Logging
+
+/// Where a node keeps things: in a cluster mostly in Redis, and on a single node all in `node.state`.
+struct Stores {
+    let tokens: any Store
+    let traffic: any TrafficStore
+    let registryCopy: RegistryFile
+    /// Nil on a single node.
+    let registryLog: RegistryLog?
+    /// The same as `tokens`; nil on a single node.
+    let redis: RedisStore?
+
+    /// What all of them are sealed with.
+    let secret: Secret
+    /// What a node of a cluster had as a single node; the passes that it signed then go on working.
+    let formerSecret: Secret?
+
+    /// Connects to nothing yet; throws if a single node cannot use its folder.
+    init(for configuration: Configuration, logger: Logger) throws(StoreError) {
+        if let cluster = configuration.cluster {
+            self.init(for: configuration.node, in: cluster, logger: logger)
+        } else {
+            try self.init(folder: configuration.node.state, logger: logger)
+        }
+    }
+
+    private init(for node: NodeSettings, in cluster: ClusterSettings, logger: Logger) {
+        let store = RedisStore(cluster: cluster.name, route: cluster.redis, secret: cluster.secret, logger: logger)
+        tokens = store
+        redis = store
+        traffic = RedisTrafficStore(beside: store)
+        secret = cluster.secret
+        formerSecret = FileStore.secret(in: node.state)
+
+        let previous = cluster.previousSecret
+        registryLog = RegistryLog(in: store, cluster: cluster.name, secret: secret, previousSecret: previous)
+        registryCopy = RegistryFile(
+            folder: node.state,
+            cluster: cluster.name,
+            node: node.id,
+            secret: secret,
+            previousSecret: previous
+        )
+    }
+
+    private init(folder: String, logger: Logger) throws(StoreError) {
+        let store = try FileStore(folder: folder, logger: logger)
+        tokens = store
+        redis = nil
+        traffic = SQLiteTrafficStore(folder: folder)
+        secret = store.secret
+        formerSecret = nil
+
+        registryLog = nil
+        registryCopy = RegistryFile(folder: folder, secret: secret)
+    }
+}

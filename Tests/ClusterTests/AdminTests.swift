@@ -1,0 +1,91 @@
+import CurlClient
+import TestSupport
+import Testing
+import WeChatSimulator
+
+/// When a change is answered, it holds at every node; so none of these tests waits for it to spread.
+@Suite(.serialized) struct AdminTests {
+    @Test func aProgramIsAddedAndRevokedAtAllNodesAtOnce() async throws {
+        try await withCluster { cluster in
+            let added = try await cluster.admin(0).send(
+                "PUT",
+                "/admin/clients/shop",
+                json: #"{"apps":"all","can":["call"]}"#
+            )
+            let key = try #require(added["key"])
+            #expect(added["pending"] == "[]")
+            let login = "/cgi-bin/token?grant_type=client_credential&appid=\(stable)&secret=\(key)"
+            let pass = try #require(try await cluster.nodes[2].http.get(login)["access_token"])
+            let call = "/cgi-bin/get_api_domain_ip?access_token=\(pass)"
+            #expect(try await cluster.errcodes(of: call) == [nil, nil, nil])
+
+            #expect(try await cluster.admin(1).send("DELETE", "/admin/clients/shop")["pending"] == "[]")
+
+            #expect(try await cluster.errcodes(of: login) == ["40125", "40125", "40125"])
+            #expect(try await cluster.errcodes(of: call) == ["42001", "42001", "42001"])
+            try await eventually(cluster.nodes[2].http, shows: "admin revoked client shop", at: "/history")
+            #expect(!cluster.sandbox.output.contains(key))
+        }
+    }
+
+    @Test func aSecretIsTriedFirstAndThenReplacesOneThatWasReset() async throws {
+        try await withCluster { cluster in
+            let path = "/admin/apps/wxnew"
+            let secrets = ["the-first-secret-of-the-app", "the-second-secret-of-the-app"]
+            cluster.wechat.put(SimulatedApp(id: "wxnew", secret: secrets[0]))
+
+            let mistyped = try await cluster.admin(0).send("PUT", path, json: #"{"secret":"\#(secrets[1])"}"#)
+            #expect(mistyped.status == 400 && mistyped["errcode"] == "40125")
+            #expect(try await cluster.admin(0).get(path).status == 404)
+
+            try await cluster.admin(0).send("PUT", path, json: #"{"secret":"\#(secrets[0])"}"#)
+            let first = try await cluster.token(of: "wxnew")
+
+            cluster.wechat.put(SimulatedApp(id: "wxnew", secret: secrets[1]))
+            cluster.wechat.revoke("wxnew")
+            let reset = try await cluster.admin(1).send("PUT", path, json: #"{"secret":"\#(secrets[1])"}"#)
+            #expect(reset["pending"] == "[]")
+            try await cluster.token(of: "wxnew", after: first)
+
+            try await cluster.admin(2).send("DELETE", path)
+            #expect(try await cluster.errcodes(of: "/token?appid=wxnew") == ["404", "404", "404"])
+            for secret in secrets {
+                #expect(!(cluster.sandbox.output + mistyped.text + reset.text).contains(secret))
+            }
+        }
+    }
+
+    @Test func aFrozenNodeIsListedAsPendingAndCatchesUp() async throws {
+        try await withCluster { cluster in
+            let frozen = try await cluster.follower()
+            let other = try #require(cluster.nodes.firstIndex { $0 !== frozen })
+            try await cluster.admin(other).send("PUT", "/admin/clients/settled", json: #"{"apps":"all"}"#)
+            frozen.send(.suspend)
+
+            let revoked = try await cluster.admin(other).send("DELETE", "/admin/clients/lab")
+            frozen.send(.resume)
+
+            #expect(revoked["pending"] == #"["\#(frozen.name)"]"#)
+            try await eventually("the node refuses the key") { try await frozen.http.get("/token").status == 401 }
+        }
+    }
+
+    @Test func aClusterWithAnAdminStartsWithoutAppsAndIsReady() async throws {
+        try await withCluster {
+            $0.nodes = 1
+            $0.apps = []
+        } do: { cluster in
+            try await eventually(cluster.admin(0), shows: #""level":"well""#)
+        }
+    }
+}
+
+extension Cluster {
+    func admin(_ index: Int) -> LabClient {
+        nodes[index].http.using(key: plan.adminKey)
+    }
+
+    fileprivate func errcodes(of target: String) async throws -> [String?] {
+        try await nodes.concurrentMap { try await $0.http.get(target)["errcode"] }
+    }
+}

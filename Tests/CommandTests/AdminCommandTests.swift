@@ -1,0 +1,84 @@
+import TestSupport
+import Testing
+import WeChatSimulator
+
+@Suite(.serialized) struct AdminCommandTests {
+    @Test func theOneLineStartHasAnAdminKeyApartFromThePrograms() async throws {
+        try await Machine.with { machine in
+            let start = "WXKEEPER_APPID=\(appid) WXKEEPER_APPSECRET=\(appSecret) WXKEEPER_LISTEN=\(machine.address)"
+            let node = try await machine.serve("\(start) wxkeeper serve")
+
+            let add = "wxkeeper client add shop --apps \(appid) --can read,refresh --limits reads=5/s"
+            let asProgram = try await machine.run("\(add) --key-file .local/state/wxkeeper/client.key")
+            #expect(asProgram.errors.contains("lacks the admin permission"))
+            try await machine.run("\(add) >shop.key").checked()
+            #expect(try await machine.run(add).errors.contains("client shop exists already"))
+
+            await node.kill()
+            try await machine.serve("\(start) wxkeeper serve")
+            try await machine.run("wxkeeper token --key-file shop.key").checked()
+        }
+    }
+
+    @Test func aClientIsChangedRotatedAndRevoked() async throws {
+        try await Machine.with { machine in
+            try machine.configure()
+            try await machine.serve()
+            try await machine.run("wxkeeper client add shop --apps all --from 10.0.0.0/8 >old.key").checked()
+
+            try await machine.run("wxkeeper client set shop --unset from").checked()
+            try await machine.run("wxkeeper client rotate shop >new.key").checked()
+            try await machine.run("wxkeeper token --key-file old.key && wxkeeper token --key-file new.key").checked()
+            #expect(
+                try await machine.run("wxkeeper client list").output.contains(/shop +api +read,refresh +all +until/)
+            )
+
+            try await machine.run("wxkeeper client revoke shop").checked()
+            #expect(try await machine.run("wxkeeper token --key-file old.key").errors.contains("HTTP 401"))
+            #expect(try await machine.run("wxkeeper client revoke admin").errors.contains("the last admin"))
+        }
+    }
+
+    @Test func anAppTakesItsSecretFromStandardInput() async throws {
+        try await Machine.with { machine in
+            try machine.configure()
+            try await machine.serve()
+            machine.wechat.put(SimulatedApp(id: "wxnew", secret: appSecret))
+
+            try await machine.run("echo \(appSecret) | wxkeeper app add wxnew --name 博客 --tickets jsapi").checked()
+            try await machine.waitUntil("wxkeeper ticket wxnew --json", prints: "expires_in")
+
+            let mistyped = try await machine.run("echo \(appSecret)x | wxkeeper app set-secret wxnew")
+            #expect(mistyped.errors.contains("nothing was changed"))
+            #expect(try await machine.run("wxkeeper app list").output.contains(/博客 \(wxnew\) +api/))
+        }
+    }
+
+    @Test func aReloadCannotTakeANameThatWasAddedAtRunTime() async throws {
+        try await Machine.with { machine in
+            try machine.configure()
+            try await machine.serve()
+            try await machine.run("wxkeeper client add ops --apps all").checked()
+
+            try machine.configure(clientSection)
+            let reload = try await machine.run("wxkeeper reload --config a.yaml")
+
+            #expect(reload.ending == .exited(78))
+            #expect(reload.errors.contains("client ops was added at run time"))
+        }
+    }
+
+    @Test func aCopyThatDoesNotOpenStopsTheStart() async throws {
+        try await Machine.with { machine in
+            try machine.configure()
+            let node = try await machine.serve()
+            try await machine.run("wxkeeper client revoke default").checked()
+            await node.kill()
+
+            let start = try await machine.run("echo >>.local/state/wxkeeper/registry; wxkeeper serve --config a.yaml")
+
+            #expect(start.ending == .exited(78))
+            #expect(start.errors.contains("wxkeeper/registry"))
+        }
+    }
+}

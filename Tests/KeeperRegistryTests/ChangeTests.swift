@@ -1,0 +1,214 @@
+import Basics
+import KeeperConfiguration
+import KeeperCore
+import TestSupport
+import Testing
+
+@testable import KeeperRegistry
+
+@Suite struct ChangeTests {
+    private var bench: Bench
+
+    init() throws {
+        bench = try Bench()
+    }
+
+    // MARK: Settings
+
+    @Test mutating func `a patch keeps what it leaves out, and null resets a setting`() throws {
+        let key = try bench.makeKey(
+            .putClient("shop", #"{"apps":["wxfile"],"from":["10.0.0.0/8"],"limits":{"reads":"5/s"}}"#)
+        )
+
+        let change = try bench.make(.putClient("shop", #"{"from":null,"limits":{"calls":"7/s"}}"#))
+
+        let client = try #require(bench.directory.client(id: "shop"))
+        #expect(client.apps == [AppID("wxfile")])
+        #expect(client.networks.isEmpty)
+        #expect(client.limits.reads == 5 && client.limits.calls == 7)
+        #expect(change.key == nil && bench.works(key))
+        #expect(change.summary == .editedClient("shop", keys: ["from", "limits"]))
+    }
+
+    @Test mutating func `a wrong change gets every mistake at once, and changes nothing`() throws {
+        let json = #"{"apps":["wxnone"],"can":["read","reed"],"form":[],"id":"other","key":"my-very-own-key-0123"}"#
+
+        let mistakes = bench.mistakes(in: try .putClient("shop", json))
+
+        #expect(Set(mistakes.map(\.keyPath)) == ["apps[0]", "can[1]", "form", "id", "key"])
+        #expect(!"\(mistakes)".contains("my-very-own"))
+        #expect(bench.registry.entries.isEmpty)
+    }
+
+    @Test(arguments: [
+        (#"{"secret":{"file":"/etc/passwd"}}"#, "secret"),
+        (#"{"secret":{"env":"HOME"}}"#, "secret"),
+        (#"{"secret":"\#(appSecret)","base-url":"https://elsewhere.example"}"#, "base-url"),
+        (#"{"secret":"\#(appSecret)","publish":[{"key":"somebody:else"}]}"#, "publish[0]"),
+        // The app in the file has these keys.
+        (#"{"secret":"\#(appSecret)","publish":["seed"]}"#, "publish[0]"),
+        (#"{"secret":"\#(appSecret)","kind":"\#(hostileMarks)"}"#, "kind"),
+    ])
+    mutating func `an app cannot reach beyond itself`(json: String, key: String) throws {
+        let mistakes = bench.mistakes(in: try .putApp("wxnew", json))
+
+        #expect(mistakes.first?.keyPath == key)
+    }
+
+    @Test mutating func `a variable is only text`() throws {
+        try bench.make(.putApp("wxnew", #"{"secret":"\#(appSecret)","name":"${HOME}"}"#))
+
+        #expect(bench.directory.app(id: "wxnew")?.name == "${HOME}")
+    }
+
+    @Test mutating func `a client can be edited after one of its apps was removed`() throws {
+        try bench.make(.putApp("wxnew"))
+        try bench.make(.putClient("shop", #"{"apps":["wxnew"]}"#))
+        try bench.make(.removeApp("wxnew"))
+
+        #expect(bench.outcome(of: try .putClient("shop", #"{"can":["call"]}"#)) == "accepted")
+    }
+
+    @Test mutating func `the client default never has the right admin`() throws {
+        #expect(bench.mistakes(in: try .putClient("default", #"{"can":["admin"]}"#)).map(\.keyPath) == ["can"])
+    }
+
+    @Test mutating func `what comes from the file is changed there`() throws {
+        for request in [
+            try .putClient("filed"), .rotate("filed"), try .putApp("wxfile"), ChangeRequest.removeApp("wxfile"),
+        ] {
+            #expect(bench.outcome(of: request) == "definedInFile")
+        }
+    }
+
+    @Test mutating func `a precondition is checked against the latest version`() throws {
+        #expect(bench.outcome(of: try .putClient("shop").requiring(.exists)) == "preconditionFailed")
+        let first = try bench.make(.putClient("shop").requiring(.isNew)).entries[0].header.version.description
+
+        #expect(bench.outcome(of: try .putClient("shop").requiring(.isNew)) == "preconditionFailed")
+        #expect(bench.outcome(of: try .putClient("shop").requiring(.hasVersion(oneOf: [first]))) == "accepted")
+        #expect(bench.outcome(of: .revoke("shop").requiring(.hasVersion(oneOf: [first]))) == "preconditionFailed")
+    }
+
+    // MARK: Keys
+
+    @Test mutating func `an old key works for its grace, which a later rotation does not prolong`() throws {
+        let first = try bench.makeKey(.putClient("shop"))
+        let second = try bench.makeKey(.rotate("shop", grace: .seconds(60)))
+        bench.now += 59
+        let third = try bench.makeKey(.rotate("shop", grace: .seconds(3600)))
+        #expect([first, second, third].map(bench.works) == [true, true, true])
+
+        bench.now += 1
+
+        #expect([first, second, third].map(bench.works) == [false, true, true])
+    }
+
+    @Test mutating func `a rotation without grace ends all old keys, even too many`() throws {
+        var keys = [try bench.makeKey(.putClient("shop"))]
+        while keys.count < ChangePlanner.maxKeysPerClient {
+            keys.append(try bench.makeKey(.rotate("shop")))
+        }
+        #expect(bench.outcome(of: .rotate("shop")) == "tooManyKeys")
+
+        try bench.make(.rotate("shop", grace: .zero))
+        // A node whose clock is behind must agree.
+        bench.now -= 3600
+
+        #expect(!keys.contains(where: bench.works))
+    }
+
+    @Test mutating func `a revoked key from the file stays dead under another name, and a new key works`() throws {
+        try bench.make(.revoke("filed"))
+        #expect(!bench.works(fileKey))
+
+        var file = try makeConfiguration(
+            moreClients: "{ id: renewed, key: { value: a-new-key-for-the-file }, apps: all }"
+        )
+        file.clients[0].id = "renamed"
+        bench.registry.file = Directory(file)
+
+        #expect(!bench.works(fileKey))
+        #expect(bench.works("a-new-key-for-the-file"))
+    }
+
+    @Test mutating func `the last admin goes only by force`() throws {
+        #expect(bench.outcome(of: .revoke("root")) == "lastAdmin")
+        try bench.make(.putClient("deputy", #"{"can":["admin"]}"#))
+        #expect(bench.outcome(of: .revoke("root")) == "accepted")
+        #expect(bench.outcome(of: try .putClient("deputy", #"{"apps":"all","can":["observe"]}"#)) == "lastAdmin")
+
+        var forced = ChangeRequest.revoke("deputy")
+        forced.isForced = true
+        #expect(bench.outcome(of: forced) == "accepted")
+    }
+
+    // MARK: Merging
+
+    @Test mutating func `histories that have forked converge in any order, and revive no key`() throws {
+        var entries = try bench.make(.putApp("wxnew")).entries
+        let added = try bench.make(.putClient("shop"))
+        var other = bench
+        entries += added.entries
+        entries += try bench.make(.revoke("shop")).entries
+        other.now += 1
+        entries += try other.make(.rotate("shop")).entries
+        entries += try other.make(.removeApp("wxnew")).entries
+
+        for seed: UInt64 in 0..<20 {
+            var generator = SplitMix64(seed: seed)
+            var merged = try Bench()
+            merged.merge((entries + entries).shuffled(using: &generator))
+
+            #expect(
+                merged.registry.header(of: .client("shop"))?.version
+                    == other.registry.header(of: .client("shop"))?.version
+            )
+            #expect(merged.directory.app(id: "wxnew") == nil)
+            #expect(!merged.works(try #require(added.key).reveal()))
+        }
+    }
+
+    @Test mutating func `a change wins over one from a node whose clock is ahead`() throws {
+        try bench.make(.putClient("shop"))
+        bench.now -= 3600
+
+        try bench.make(.revoke("shop"))
+
+        #expect(bench.directory.client(id: "shop") == nil)
+    }
+
+    @Test mutating func `the file wins where both have a name, and that is reported`() throws {
+        try bench.make(.putApp("wxnew"))
+        let file = try makeConfiguration(moreApps: "{ appid: wxnew, name: filed, secret: { value: \(appSecret) } }")
+        #expect(bench.registry.newConflicts(with: file) == [.app(AppID("wxnew"))])
+
+        bench.registry.file = Directory(file)
+
+        #expect(bench.directory.app(id: "wxnew")?.name == "filed")
+        #expect(bench.registry.failures == [.conflict(.app(AppID("wxnew")))])
+        #expect(bench.registry.newConflicts(with: file).isEmpty)
+    }
+
+    // MARK: The stored form; never edit these samples
+
+    @Test mutating func `entries as they were first written are still understood`() throws {
+        let header = #""author":"root","changedAt":1,"version":{"counter":1000,"id":7}"#
+        let digest = Crypto.sha256("old".utf8).hex
+        let samples = [
+            #"{"header":{\#(header),"name":{"item":{"_0":{"app":{"_0":"wx1"}}}}},"settings":{"secret":"\#(appSecret)"}}"#,
+            #"""
+            {"header":{\#(header),"name":{"item":{"_0":{"client":{"_0":"shop"}}}}},
+             "keys":[{"createdAt":1,"digest":"\#(digest)"}],"settings":{"apps":"all","later-key":"x"}}
+            """#,
+            #"{"end":5,"header":{\#(header),"name":{"key":{"digest":"\#(digest)"}}}}"#,
+            #"{"header":{\#(header),"name":{"item":{"_0":{"client":{"_0":"new"}}}}},"settings":{"can":["later-right"]}}"#,
+        ]
+
+        bench.merge(samples.compactMap { RegistryEntry(json: Array($0.utf8)) })
+
+        #expect(bench.directory.app(id: "wx1")?.secret == Secret(appSecret))
+        #expect(bench.directory.client(id: "shop")?.keys.map(\.expiry) == [5])
+        #expect(bench.registry.failures == [.unusable(.client("new"))])
+    }
+}

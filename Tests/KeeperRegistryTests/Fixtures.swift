@@ -1,0 +1,119 @@
+import Basics
+import KeeperConfiguration
+import KeeperCore
+import Testing
+
+@testable import KeeperRegistry
+
+let appSecret = "0123456789abcdef0123456789abcdef"
+let fileKey = "the-key-of-a-client-in-the-file"
+
+/// A cluster's configuration with the app `wxfile`, the client `filed` and the admin `root`.
+func makeConfiguration(moreApps: String = "", moreClients: String = "") throws -> Configuration {
+    try Configuration(
+        yaml: """
+            cluster: { redis: "redis://localhost", secret: { value: the-secret-of-the-cluster } }
+            node: { id: a }
+            apps: [{ appid: wxfile, secret: { value: \(appSecret) }, publish: [seed] }, \(moreApps)]
+            clients: [
+              { id: filed, key: { value: \(fileKey) }, apps: all },
+              { id: root, key: { value: the-key-of-the-admin }, can: [admin] }, \(moreClients)]
+            """
+    )
+}
+
+func settings(_ json: String) throws -> Setting {
+    try JSON.decode(Setting.self, from: Array(json.utf8))
+}
+
+extension ChangeRequest {
+    static func putClient(_ id: String, _ json: String = #"{"apps":"all"}"#) throws -> ChangeRequest {
+        ChangeRequest(.putClient(id, try settings(json)), by: "root")
+    }
+
+    static func rotate(_ id: String, grace: Duration = .seconds(60)) -> ChangeRequest {
+        ChangeRequest(.rotateKey(ofClient: id, grace: grace), by: "root")
+    }
+
+    static func revoke(_ id: String) -> ChangeRequest {
+        ChangeRequest(.revokeClient(id), by: "root")
+    }
+
+    static func putApp(_ id: String, _ json: String = #"{"secret":"\#(appSecret)"}"#) throws -> ChangeRequest {
+        ChangeRequest(.putApp(AppID(id), try settings(json)), by: "root")
+    }
+
+    static func removeApp(_ id: String) -> ChangeRequest {
+        ChangeRequest(.removeApp(AppID(id)), by: "root")
+    }
+
+    func requiring(_ precondition: Precondition) -> ChangeRequest {
+        var request = self
+        request.precondition = precondition
+        return request
+    }
+}
+
+/// A registry that plans and merges its own changes, at a time that the test sets.
+struct Bench {
+    var registry: Registry
+    /// In Unix seconds.
+    var now = 1_800_000_000
+
+    init() throws {
+        registry = Registry(file: try makeConfiguration())
+    }
+
+    var directory: Directory { registry.makeDirectory() }
+
+    @discardableResult
+    mutating func make(_ request: ChangeRequest) throws(ChangeRefusal) -> Change {
+        let planner = ChangePlanner(
+            request: request,
+            registry: registry,
+            directory: directory,
+            unixMilliseconds: now * 1000,
+            versionID: .random(in: 0 ... .max),
+            newKey: GeneratedKey.make()
+        )
+        let change = try planner.plan()
+        merge(change.entries)
+        return change
+    }
+
+    mutating func makeKey(_ request: ChangeRequest) throws -> String {
+        let change = try make(request)
+        return try #require(change.key).reveal()
+    }
+
+    mutating func merge(_ entries: [RegistryEntry]) {
+        for entry in entries {
+            registry.merge(entry)
+        }
+    }
+
+    /// The name of the refusal's case, or `accepted`.
+    mutating func outcome(of request: ChangeRequest) -> String {
+        do {
+            try make(request)
+            return "accepted"
+        } catch {
+            return String("\(error)".prefix(while: \.isLetter))
+        }
+    }
+
+    mutating func mistakes(in request: ChangeRequest) -> [Problem] {
+        do {
+            try make(request)
+        } catch {
+            if case .mistakes(let problems) = error { return problems }
+        }
+        return []
+    }
+
+    func works(_ key: String) -> Bool {
+        let digest = Crypto.sha256(key.utf8)
+        let keys = directory.configuration.clients.flatMap(\.keys)
+        return keys.contains { $0.digest == digest && $0.works(at: now) }
+    }
+}
