@@ -3,13 +3,15 @@
 #   WXKEEPER_APPID=wx0123456789abcdef
 #   WXKEEPER_APPSECRET=…
 #   WXKEEPER_CLUSTER_SECRET=…    # openssl rand -hex 32
-#   WXKEEPER_CLIENT_KEY=…        # openssl rand -hex 32
+#   WXKEEPER_CLIENT_KEY=…        # openssl rand -hex 32; for your programs
+#   WXKEEPER_ADMIN_KEY=…         # openssl rand -hex 32; for you, at http://127.0.0.1:2130/
 #
 #   docker build --file deploy/docker/Dockerfile --tag wxkeeper:0.1.0 .
 #   docker compose --file deploy/compose.yaml up --detach --wait
 #   curl -H 'Authorization: Bearer CLIENT_KEY' http://127.0.0.1:2130/token
 #
-# For several apps, mount a configuration file: docs/configuration.md.
+# Add more apps and clients on the page, or mount a configuration file: docs/configuration.md. Each node keeps its copy
+# of what you add in a volume, so `down --volumes` deletes that for good.
 name: wxkeeper
 
 x-node: &node
@@ -21,8 +23,6 @@ x-node: &node
   # Longer than node.drain and a call to WeChat together.
   stop_grace_period: 90s
   read_only: true
-  # The gateway buffers large uploads here.
-  volumes: [/var/tmp]
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
   ulimits: { nofile: 65536 }
@@ -33,21 +33,27 @@ x-settings: &settings
   WXKEEPER_APPID: ${WXKEEPER_APPID:?set it in deploy/.env}
   WXKEEPER_APPSECRET: ${WXKEEPER_APPSECRET:?set it in deploy/.env}
   WXKEEPER_CLIENT_KEY: ${WXKEEPER_CLIENT_KEY:?set it in deploy/.env}
+  WXKEEPER_ADMIN_KEY: ${WXKEEPER_ADMIN_KEY:?set it in deploy/.env}
   WXKEEPER_LISTEN: 0.0.0.0:2130
   WXKEEPER_PLAINTEXT: "true"
 
+# A new volume at /var/lib/wxkeeper, the image's node.state, belongs to the image's user as that folder does.
+# The gateway buffers large uploads in /var/tmp.
 services:
   a:
     <<: *node
     environment: { <<: *settings, WXKEEPER_NODE_ID: a, WXKEEPER_ADVERTISE: "http://10.213.0.11:2130" }
+    volumes: ["a:/var/lib/wxkeeper", /var/tmp]
     networks: { default: { ipv4_address: 10.213.0.11 } }
   b:
     <<: *node
     environment: { <<: *settings, WXKEEPER_NODE_ID: b, WXKEEPER_ADVERTISE: "http://10.213.0.12:2130" }
+    volumes: ["b:/var/lib/wxkeeper", /var/tmp]
     networks: { default: { ipv4_address: 10.213.0.12 } }
   c:
     <<: *node
     environment: { <<: *settings, WXKEEPER_NODE_ID: c, WXKEEPER_ADVERTISE: "http://10.213.0.13:2130" }
+    volumes: ["c:/var/lib/wxkeeper", /var/tmp]
     networks: { default: { ipv4_address: 10.213.0.13 } }
 
   redis:
@@ -71,7 +77,7 @@ services:
     volumes: ["./haproxy/haproxy.cfg:/haproxy.cfg:ro"]
     ports: ["127.0.0.1:2130:2130"]
 
-volumes: { redis: {} }
+volumes: { a: {}, b: {}, c: {}, redis: {} }
 
 # Fixed addresses, because HAProxy resolves names only once.
 networks: { default: { ipam: { config: [{ subnet: 10.213.0.0/24 }] } } }

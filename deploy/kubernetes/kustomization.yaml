@@ -3,9 +3,12 @@
 # appsecret, then:
 #
 #   kubectl create secret generic wxkeeper --from-literal=cluster-secret="$(openssl rand -hex 32)" \
-#     --from-file=appsecret --from-literal=metrics-key="$(openssl rand -hex 32)"
+#     --from-file=appsecret --from-literal=metrics-key="$(openssl rand -hex 32)" \
+#     --from-literal=admin-key="$(openssl rand -hex 32)"
 #   kubectl apply --kustomize deploy/kubernetes
 #
+# Log in to the page with: kubectl get secret wxkeeper --output 'go-template={{index .data "admin-key" | base64decode}}'
+# Each node claims a volume of the default storage class.
 # To change the namespace or the number of replicas, use this folder as the base of an overlay.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization

@@ -21,7 +21,9 @@ spec:
         runAsNonRoot: true
         runAsUser: 65532
         runAsGroup: 65532
+        # Makes the volume for node.state writable, once, and leaves the node's private files alone afterwards.
         fsGroup: 65532
+        fsGroupChangePolicy: OnRootMismatch
         seccompProfile: { type: RuntimeDefault }
       topologySpreadConstraints:
         - maxSkew: 1
@@ -70,6 +72,7 @@ spec:
           volumeMounts:
             - { name: configuration, mountPath: /etc/wxkeeper, readOnly: true }
             - { name: secrets, mountPath: /run/secrets/wxkeeper, readOnly: true }
+            - { name: state, mountPath: /var/lib/wxkeeper }
             - { name: uploads, mountPath: /var/tmp }
       volumes:
         # The gateway buffers large uploads here.
@@ -79,3 +82,9 @@ spec:
           configMap: { name: wxkeeper }
         - name: secrets
           secret: { secretName: wxkeeper, defaultMode: 0400 }
+  # The image's node.state: each node's sealed copy of the apps and clients that were added at run time.
+  volumeClaimTemplates:
+    - metadata: { name: state }
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources: { requests: { storage: 1Gi } }
