@@ -45,6 +45,33 @@ final class SimulatorCoreTests {
         #expect(errcode(using: first) == "0")
     }
 
+    @Test func aPathsQuotaEndsOnlyThatPathAndOnlyForTheDay() throws {
+        var app = shop
+        app.callsPerDay = ["/cgi-bin/get_api_domain_ip": 1]
+        wechat.apps.put(app)
+        let token = fetchClassicToken()
+
+        #expect(errcode(using: token) == "0")
+        let refusal = send("/cgi-bin/get_api_domain_ip?access_token=\(token)")
+        #expect(refusal["errcode"] == "45009")
+        #expect(try #require(refusal["errmsg"]).contains(/rid: [0-9a-f]+-[0-9a-f]{8}-[0-9a-f]{8}$/))
+        #expect(send("/cgi-bin/getcallbackip?access_token=\(token)")["errcode"] == nil)
+
+        now = .seconds(86_400)
+        #expect(errcode(using: fetchClassicToken()) == "0")
+    }
+
+    @Test func aUserWhoHasLeftGetsNoMessage() {
+        var app = shop
+        app.unsubscribedUsers = ["gone"]
+        wechat.apps.put(app)
+        let target = "/cgi-bin/message/custom/send?access_token=" + fetchClassicToken()
+
+        #expect(send(target, body: #"{"touser":"gone"}"#)["errcode"] == "43004")
+        #expect(wechat.messages.isEmpty)
+        #expect(send(target, body: #"{"touser":"here"}"#)["errcode"] == "0")
+    }
+
     @Test func forcingWorksEveryThirtySecondsAndTwentyTimesADay() {
         for _ in 1...20 {
             #expect(requestStableToken(force: true)["expires_in"] == "7200")

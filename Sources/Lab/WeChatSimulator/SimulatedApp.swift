@@ -26,6 +26,11 @@ package struct SimulatedApp: Sendable {
     package var forcedPerDay = 20
     /// The quota of each token endpoint.
     package var perMinute = 10_000
+    /// The daily quotas of ordinary calls, by path; a path that is not listed has none.
+    package var callsPerDay: [String: Int] = [:]
+
+    /// The openids of users who have left, so that a message to one of them gets 43004.
+    package var unsubscribedUsers: Set<String> = []
 
     package init(
         id: String,

@@ -5,7 +5,7 @@ extension SimulatedApp {
     init(_ parameters: ControlParameters) throws(ControlError) {
         try parameters.allowOnly([
             "appid", "secret", "corporation", "allow_list", "token_length", "classic_per_day", "stable_per_day",
-            "forced_per_day", "per_minute", "allow_list_guards_login",
+            "forced_per_day", "per_minute", "allow_list_guards_login", "calls_per_day", "unsubscribed",
         ])
         self.init(
             id: try parameters.required("appid"),
@@ -24,5 +24,20 @@ extension SimulatedApp {
         stablePerDay = try parameters.number("stable_per_day") ?? stablePerDay
         forcedPerDay = try parameters.number("forced_per_day") ?? forcedPerDay
         perMinute = try parameters.number("per_minute") ?? perMinute
+        callsPerDay = try Self.quotas(parameters["calls_per_day"] ?? "")
+        unsubscribedUsers = Set(parameters["unsubscribed"]?.split(separator: ",").map(String.init) ?? [])
+    }
+
+    /// Reads `PATH:NUMBER,PATH:NUMBER`.
+    private static func quotas(_ text: String) throws(ControlError) -> [String: Int] {
+        var quotas: [String: Int] = [:]
+        for entry in text.split(separator: ",") {
+            let parts = entry.split(separator: ":")
+            guard parts.count == 2, parts[0].hasPrefix("/"), let limit = UInt32(parts[1]) else {
+                throw ControlError(message: "calls_per_day has \(entry); expected /cgi-bin/message/custom/send:100")
+            }
+            quotas[String(parts[0])] = Int(limit)
+        }
+        return quotas
     }
 }

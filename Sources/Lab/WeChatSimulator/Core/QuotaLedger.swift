@@ -10,10 +10,11 @@ struct QuotaLedger: Sendable {
         case stablePerDay
         case forcedPerDay
         case perMinute(TokenType)
+        case callsPerDay(path: String)
 
         fileprivate var isDaily: Bool {
             switch self {
-            case .classicPerDay, .stablePerDay, .forcedPerDay: true
+            case .classicPerDay, .stablePerDay, .forcedPerDay, .callsPerDay: true
             case .perMinute: false
             }
         }
@@ -29,6 +30,7 @@ struct QuotaLedger: Sendable {
             case .stablePerDay: app.stablePerDay
             case .forcedPerDay: app.forcedPerDay
             case .perMinute: app.perMinute
+            case .callsPerDay(let path): app.callsPerDay[path] ?? .max
             }
         }
     }

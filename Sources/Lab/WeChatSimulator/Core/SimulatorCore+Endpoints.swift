@@ -46,19 +46,20 @@ extension SimulatorCore {
             return .json(try upload(request, call: call, at: now))
 
         case .message:
-            try checkToken(of: call, at: now)
+            let app = try admit(request, as: call, at: now)
+            try checkRecipient(of: request, from: app)
             return .json(try deliverMessage(request, call: call))
         case .upload:
-            try checkToken(of: call, at: now)
+            try admit(request, as: call, at: now)
             return .json(try upload(request, call: call, at: now))
         case .download:
-            try checkToken(of: call, at: now)
+            try admit(request, as: call, at: now)
             return try download(request)
         case .domainIP:
-            try checkToken(of: call, at: now)
+            try admit(request, as: call, at: now)
             return .json(domainAddresses(call: call))
         case .echo:
-            try checkToken(of: call, at: now)
+            try admit(request, as: call, at: now)
             return .json(echo(request))
         case .unknown:
             try checkToken(of: call, at: now)
@@ -101,6 +102,25 @@ extension SimulatorCore {
             throw isWeCom ? .addressNotTrusted : .addressNotListed
         }
         return app
+    }
+
+    /// Checks the token of an ordinary call, counts the call against its path's quota, and returns the token's app.
+    @discardableResult
+    private mutating func admit(
+        _ request: SimulatedRequest,
+        as call: SimulatedCall,
+        at now: Instant
+    ) throws(SimulatedError) -> SimulatedApp {
+        let app = try checkToken(of: call, at: now)
+        if app.callsPerDay[request.path] != nil {
+            try quotas.spend(.callsPerDay(path: request.path), of: app, at: now)
+        }
+        return app
+    }
+
+    private func checkRecipient(of request: SimulatedRequest, from app: SimulatedApp) throws(SimulatedError) {
+        guard let user = JSON.Object(request.body)?.string("touser") else { return }
+        guard !app.unsubscribedUsers.contains(user) else { throw .notSubscribed }
     }
 
     /// Any key names a robot.

@@ -25,6 +25,7 @@ enum SimulatedError: Int, Error {
     case codeExpired = 42003
     case getRequired = 43001
     case postRequired = 43002
+    case notSubscribed = 43004
     case dailyQuota = 45009
     case minuteQuota = 45011
     case malformedJSON = 47001
@@ -56,6 +57,7 @@ enum SimulatedError: Int, Error {
         case .codeExpired: "code expired"
         case .getRequired: "require GET method"
         case .postRequired: "require POST method"
+        case .notSubscribed: "require subscribe"
         case .dailyQuota: "reach max api daily quota limit"
         case .minuteQuota: "api minute-quota reach limit, must slower, retry next minute"
         case .malformedJSON: "data format error"
