@@ -207,8 +207,9 @@ let package = Package(
         .executableTarget(
             name: "wxkeeper-lab",
             dependencies: [
-                "Basics", "ClusterLab", "ClusterSimulation", "KeeperCore", "KeeperMessages", "WeChatSimulator",
-                .argumentParser, .systemPackage, .unixSignals,
+                "Basics", "ClusterLab", "ClusterSimulation", "CurlClient", "KeeperConfiguration", "KeeperCore",
+                "KeeperMessages", "KeeperStore", "KeeperTraffic", "WeChatSimulator", .argumentParser, .logging,
+                .systemPackage, .unixSignals,
             ],
             path: "Sources/Lab/wxkeeper-lab",
             swiftSettings: settings

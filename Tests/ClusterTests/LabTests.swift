@@ -63,6 +63,9 @@ import WeChatSimulator
             try #require(tokens.count == 3)
             #expect(tokens[0] != tokens[1])
             #expect(output.contains(#""errcode":0"#))
+            #expect(output.contains(/orders .* 45009/))
+            #expect(output.contains(/campaign .*template\/send +[\d,]{3,}/))
+            #expect(output.contains("10.0.3.22"))
             try await demo.waitFor("has ended")
 
             #expect(try await isAnyProcessMentioning(sandbox.path))

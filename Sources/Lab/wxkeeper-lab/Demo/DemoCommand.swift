@@ -4,12 +4,16 @@ import ClusterLab
 import FoundationEssentials
 import KeeperCore
 import KeeperMessages
+import WeChatSimulator
 
 struct DemoCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "demo",
         abstract: "Run a whole cluster on this machine: nodes, Redis, HAProxy and a simulated WeChat.",
-        discussion: "Prints commands to try. A node that you kill is back after three seconds. Ctrl-C ends everything."
+        discussion: """
+            Made-up programs keep it busy, and one of them uses up a quota. Prints commands to try. A node that you \
+            kill is back after three seconds. Ctrl-C ends everything.
+            """
     )
 
     @Option(help: "The number of nodes.")
@@ -31,28 +35,51 @@ struct DemoCommand: AsyncParsableCommand {
         }
         try requirePrograms(["haproxy"])
 
-        show(Localized(en: "Starting the cluster, which takes about seven seconds…", zh: "正在启动集群，大约需要 7 秒……"))
+        show(Localized(en: "Starting the cluster, which takes about ten seconds…", zh: "正在启动集群，大约需要 10 秒……"))
+        let traffic = DemoTraffic()
         _ = try await untilInterrupted {
-            try await Cluster.with(plan(tokenLifetime: tokenLifetime)) { cluster in
+            try await Cluster.with(plan(tokenLifetime: tokenLifetime, clients: traffic.clientsYAML)) { cluster in
                 for node in cluster.nodes {
                     try writeProcessID(of: node, in: cluster.sandbox)
                 }
-                show(DemoGreeting(cluster: cluster, lifetime: lifetime))
+                try await DemoPast.record(in: cluster)
+                let players = try await traffic.setStage(in: cluster)
+                show(try DemoGreeting(cluster: cluster, lifetime: lifetime))
+
+                async let playing: Void = traffic.play(players, in: cluster)
                 try await cluster.nodes.concurrentMap { try await supervise($0, in: cluster.sandbox) }
+                try await playing
             }
         }
     }
 
-    private func plan(tokenLifetime: Duration) -> ClusterPlan {
-        let newsletter = Localized(en: "Newsletter", zh: "公众号").text(in: language)
-        let shop = Localized(en: "Shop", zh: "商城小程序").text(in: language)
+    private var apps: [LabApp] {
+        var newsletter = LabApp(
+            DemoProgram.newsletterApp,
+            .classic,
+            settings: name(en: "Newsletter", zh: "公众号") + ", tickets: [jsapi]"
+        )
+        newsletter.simulated.callsPerDay = [DemoProgram.templateMessage.path: DemoTraffic.quotaLeft]
+        newsletter.simulated.unsubscribedUsers = [DemoProgram.unsubscribedUser]
 
+        return [
+            newsletter,
+            LabApp(DemoProgram.shopApp, settings: name(en: "Shop", zh: "商城小程序") + ", kind: mini-program"),
+            LabApp(DemoProgram.officeApp, .wecom, settings: name(en: "On-call alerts", zh: "值班通知")),
+        ]
+    }
+
+    /// An app's `name`, as YAML.
+    private func name(en: Localized.Template, zh: Localized.Template) -> String {
+        "name: " + Localized(en: en, zh: zh).text(in: language)
+    }
+
+    private func plan(tokenLifetime: Duration, clients: [String]) -> ClusterPlan {
         var plan = ClusterPlan()
         plan.nodes = nodes
-        plan.apps = [
-            LabApp("wxdemoclassic00001", .classic, settings: "name: \(newsletter), tickets: [jsapi]"),
-            LabApp("wxdemostable000001", settings: "name: \(shop)"),
-        ]
+        plan.apps = apps
+        plan.clients = clients
+        plan.latency = .milliseconds(40)
         plan.balancers = [.haproxy]
         plan.isPatient = false
         plan.lifetime = tokenLifetime

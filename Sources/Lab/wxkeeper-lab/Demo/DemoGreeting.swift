@@ -1,0 +1,158 @@
+import ClusterLab
+import FoundationEssentials
+import KeeperMessages
+import WeChatSimulator
+
+/// What the demo prints once its cluster is up: the addresses, and commands to paste.
+///
+/// A test runs the lines that are indented by four spaces as a shell script.
+struct DemoGreeting: Localizable {
+    private let cluster: Cluster
+    /// The lifetime of a token, as the user wrote it.
+    private let lifetime: String
+    /// Where the `wxkeeper` of this build is, which need not be on the visitor's `PATH`.
+    private let programFolder: String
+
+    init(cluster: Cluster, lifetime: String) throws {
+        self.cluster = cluster
+        self.lifetime = lifetime
+        programFolder = URL(filePath: try Program.find("wxkeeper")).deletingLastPathComponent().path
+    }
+
+    func text(in language: Language) -> String {
+        let goodbye = Localized(
+            en: "Ctrl-C ends everything. The nodes' log follows.",
+            zh: "按 Ctrl-C 全部退出。以下是各节点的日志。"
+        )
+        let steps = [
+            introduction, staging, prepareShell, findCulprit, findOldKey, addClient, readToken, reportToken,
+            sendMessage, killLeader, goodbye,
+        ]
+        let paragraphs = steps.map { $0.text(in: language) }
+        return "\n" + paragraphs.joined(separator: "\n\n") + "\n"
+    }
+
+    private var front: String { cluster.front.url }
+    private var app: String { cluster.plan.apps[0].id }
+    private var readCommand: String { "curl -s -u my-app:$KEY '\(front)/token?appid=\(app)'" }
+
+    private var introduction: Localized {
+        let nodes = cluster.nodes.map { "\($0.name) \($0.http.url)" }.joined(separator: "  ")
+        return Localized(
+            en: """
+                The cluster is up. Tokens live for \(lifetime), so you can watch them change.
+
+                  the page     \(front)
+                  log in with  \(cluster.plan.adminKey)  (the admin key)
+                  nodes        \(verbatim: nodes)
+                  fake WeChat  \(cluster.wechat.url)
+                  Redis        \(cluster.redis.url)
+                """,
+            zh: """
+                集群已就绪。token 的有效期只有 \(lifetime)，方便观察更换过程。
+
+                  控制台       \(front)
+                  登录密钥     \(cluster.plan.adminKey)  （管理员）
+                  节点         \(verbatim: nodes)
+                  模拟微信     \(cluster.wechat.url)
+                  Redis        \(cluster.redis.url)
+                """
+        )
+    }
+
+    private var staging: Localized {
+        Localized(
+            en: """
+                The warning at the top of the page is staged: one program has used up a daily quota, so another fails.
+                The programs and their last 24 hours are made up; what they send from now on is really sent.
+                Find out who it was on the page, or in another terminal:
+                """,
+            zh: """
+                页面顶部的告警是特意安排的：一个程序用光了当天的接口额度，连累另一个程序调用失败。
+                这些程序和过去 24 小时的数据都是虚构的，启动之后的请求则是真实发出的。
+                可以在页面上查查是谁，也可以另开一个终端试试：
+                """
+        )
+    }
+
+    private var prepareShell: Localized {
+        step(
+            Localized(en: "Point the commands at the demo.", zh: "让命令连接演示集群"),
+            commands: """
+                export PATH="\(programFolder):$PATH"
+                export WXKEEPER_URL=\(front) WXKEEPER_KEY=\(cluster.plan.adminKey)
+                """
+        )
+    }
+
+    private var findCulprit: Localized {
+        step(
+            Localized(en: "Which calls fail, and who has used the quota up?", zh: "哪些调用失败了？额度是谁用光的？"),
+            commands: """
+                wxkeeper calls --failed --limit 10
+                wxkeeper usage --appid \(app)
+                """
+        )
+    }
+
+    private var findOldKey: Localized {
+        let client = DemoProgram.crm.client
+        return step(
+            Localized(
+                en: "The client \(client) has a new key. Which machine still uses the old one?",
+                zh: "客户端 \(client) 已经换了密钥，哪台机器还在用旧的？"
+            ),
+            commands: "wxkeeper client list"
+        )
+    }
+
+    private var addClient: Localized {
+        step(
+            Localized(en: "Add a program of your own. Its key works at every node at once.", zh: "添加自己的程序，密钥立即在所有节点生效"),
+            commands: "KEY=$(wxkeeper client add my-app --apps \(app) --can read refresh call)"
+        )
+    }
+
+    private var readToken: Localized {
+        step(Localized(en: "Read a token.", zh: "读取 token"), commands: readCommand)
+    }
+
+    private var reportToken: Localized {
+        step(
+            Localized(en: "Let WeChat revoke it, then report it and get a new one.", zh: "让微信作废这个 token，上报后拿到新的"),
+            commands: #"""
+                TOKEN=$(\#(readCommand) | sed 's/.*"access_token":"\([^"]*\)".*/\1/')
+                curl -s \#(cluster.wechat.url)/simulator/revoke -d '{"appid":"\#(app)"}'; sleep 2
+                curl -s -u my-app:$KEY \#(front)/token/refresh -d '{"appid":"\#(app)","access_token":"'$TOKEN'"}'
+                """#
+        )
+    }
+
+    private var sendMessage: Localized {
+        step(
+            Localized(en: "Send a message without ever seeing a token.", zh: "通过网关发消息，全程不接触 token"),
+            commands: #"""
+                curl -s -H "Authorization: Bearer $KEY" \
+                  '\#(front)/cgi-bin/message/custom/send?from_appid=\#(app)' \
+                  -d '{"touser":"OPENID","msgtype":"text","text":{"content":"hello"}}'
+                """#
+        )
+    }
+
+    private var killLeader: Localized {
+        step(
+            Localized(en: "Kill the leader. Reads go on.", zh: "杀掉 leader，读取不受影响"),
+            commands: #"""
+                LEADER=$(curl -s \#(front)/health | sed 's/.*"leader":"\([^"]*\)".*/\1/')
+                kill -9 $(cat "\#(cluster.sandbox.path)/$LEADER.pid")
+                \#(readCommand)
+                """#
+        )
+    }
+
+    /// Indents shell commands, and puts the title above them as a comment.
+    private func step(_ title: Localized, commands: String) -> Localized {
+        let script = commands.split(separator: "\n").map { "    " + $0 }.joined(separator: "\n")
+        return Localized(en: "    # \(title)\n\(verbatim: script)", zh: "    # \(title)\n\(verbatim: script)")
+    }
+}

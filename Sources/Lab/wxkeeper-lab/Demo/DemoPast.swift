@@ -1,0 +1,96 @@
+import Basics
+import ClusterLab
+import KeeperConfiguration
+import KeeperStore
+import KeeperTraffic
+import Logging
+
+/// Makes up the demo's last 24 hours, so that its chart and its usage are not empty at the start.
+///
+/// None of these requests is sent. They are recorded in the demo's Redis with the code that a node uses.
+struct DemoPast {
+    private static let millisecondsPerMinute = 60_000
+    private static let minutes = 24 * 60
+    /// The campaign has sent this many messages in each of the last `campaignMinutes`, and none before.
+    private static let campaignPace = 300
+    private static let campaignMinutes = 15
+    /// The traffic of each hour in Beijing, as a share of the busiest.
+    private static let dailyRhythm = [
+        0.25, 0.12, 0.06, 0.04, 0.04, 0.07, 0.18, 0.38, 0.6, 0.78, 0.88, 0.85,
+        0.92, 0.8, 0.7, 0.68, 0.72, 0.76, 0.8, 0.9, 1, 0.95, 0.72, 0.45,
+    ]
+
+    private let recorder: TrafficRecorder
+
+    /// Records the past as the first node of the cluster, and returns when it is in Redis.
+    static func record(in cluster: Cluster) async throws {
+        let configuration = try Configuration(file: cluster.nodes[0].file, environment: [:])
+        guard let settings = configuration.cluster else { throw LabError("the demo's nodes have no Redis") }
+
+        let logger = Logger(label: "demo")
+        let redis = RedisStore(cluster: settings.name, route: settings.redis, secret: settings.secret, logger: logger)
+        let traffic = Traffic(
+            configuration,
+            store: RedisTrafficStore(beside: redis),
+            secret: settings.secret,
+            logsCalls: false,
+            logger: logger
+        )
+        DemoPast(recorder: traffic.recorder).noteDay(endingAt: .now)
+
+        // Once it is cancelled, `run` writes what has been noted and returns.
+        await withDiscardingTaskGroup { group in
+            group.addTask { await traffic.run(directory: CurrentDirectory(Directory(configuration))) { _ in } }
+            group.cancelAll()
+        }
+        await redis.close()
+    }
+
+    private func noteDay(endingAt end: UnixTime) {
+        for minutesAgo in (1...Self.minutes).reversed() {
+            let start = end.milliseconds - minutesAgo * Self.millisecondsPerMinute
+
+            var requests: [(time: Int, program: DemoProgram)] = []
+            for program in DemoProgram.all {
+                for _ in 0..<requestCount(of: program, inMinuteFrom: start, minutesAgo: minutesAgo) {
+                    requests.append((start + .random(in: 0..<Self.millisecondsPerMinute), program))
+                }
+            }
+            for request in requests.sorted(by: { $0.time < $1.time }) {
+                noteRequest(of: request.program, at: UnixTime(milliseconds: request.time))
+            }
+        }
+    }
+
+    private func requestCount(of program: DemoProgram, inMinuteFrom start: Int, minutesAgo: Int) -> Int {
+        if program.client == DemoProgram.campaign.client {
+            return minutesAgo <= Self.campaignMinutes ? Self.campaignPace : 0
+        }
+        let hourInUTC = start / Self.millisecondsPerMinute / 60
+        let hourInBeijing = (hourInUTC + 8) % 24
+        let meanCount = Duration.seconds(60) / program.pause * Self.dailyRhythm[hourInBeijing]
+        // Rounding up or down at random keeps the mean even when it is below one.
+        return Int(meanCount + .random(in: 0..<1))
+    }
+
+    private func noteRequest(of program: DemoProgram, at time: UnixTime) {
+        let path = program.request.path
+        if program.request == .token || program.request == .ticket {
+            recorder.noteRead(
+                UsageKey(client: program.client, app: program.app, path: path),
+                hasFailed: false,
+                at: time
+            )
+            return
+        }
+
+        var call = CallRecord(at: time, client: program.client, app: program.app, path: path)
+        call.milliseconds = .random(in: 30...120)
+        if Double.random(in: 0..<1) < program.unsubscribedShare {
+            let seconds = String(time.milliseconds / 1000, radix: 16)
+            call.errcode = 43004
+            call.rid = "\(seconds)-\(Crypto.randomBytes(4).hex)-\(Crypto.randomBytes(4).hex)"
+        }
+        recorder.noteCall(call)
+    }
+}

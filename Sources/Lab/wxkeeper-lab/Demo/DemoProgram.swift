@@ -1,0 +1,115 @@
+/// One of the made-up programs that use the demo's cluster, and the one request that it keeps sending.
+struct DemoProgram: Sendable {
+    enum Request: Equatable {
+        case token
+        case ticket
+        case login
+        case message(path: String)
+
+        var path: String {
+            switch self {
+            case .token: "/token"
+            case .ticket: "/ticket"
+            case .login: "/sns/jscode2session"
+            case .message(let path): path
+            }
+        }
+
+        /// The right that its client needs.
+        var right: String {
+            switch self {
+            case .token, .ticket: "read"
+            case .login: "login"
+            case .message: "call"
+            }
+        }
+    }
+
+    let client: String
+    /// The address that it seems to come from.
+    let address: String
+    let app: String
+    let request: Request
+    /// The mean time between its requests, at the busiest time of the day.
+    let pause: Duration
+    /// The share of its messages that are for a user who has left, from 0 to 1.
+    var unsubscribedShare = 0.0
+}
+
+// MARK: The cast
+
+extension DemoProgram {
+    static let newsletterApp = "wxdemoclassic00001"
+    static let shopApp = "wxdemostable000001"
+    static let officeApp = "wecom-demo"
+
+    static let unsubscribedUser = "OPENID-UNSUBSCRIBED"
+    /// The request whose daily quota `campaign` uses up, so that `orders` fails too.
+    static let templateMessage = Request.message(path: "/cgi-bin/message/template/send")
+
+    static let campaign = DemoProgram(
+        client: "campaign",
+        address: "10.0.2.35",
+        app: newsletterApp,
+        request: templateMessage,
+        pause: .seconds(6),
+        unsubscribedShare: 0.04
+    )
+
+    /// The client that is added at run time, and then gets a new key.
+    static let crm = DemoProgram(
+        client: "crm",
+        address: "10.0.3.21",
+        app: newsletterApp,
+        request: .token,
+        pause: .seconds(12)
+    )
+
+    /// The machine of the same client that nobody has given the new key.
+    static let forgottenCRM = DemoProgram(
+        client: crm.client,
+        address: "10.0.3.22",
+        app: newsletterApp,
+        request: .token,
+        pause: .seconds(12)
+    )
+
+    /// The programs whose clients are in the nodes' files, one each.
+    static let fromFile = [
+        campaign,
+        DemoProgram(
+            client: "orders",
+            address: "10.0.2.21",
+            app: newsletterApp,
+            request: templateMessage,
+            pause: .seconds(15),
+            unsubscribedShare: 0.03
+        ),
+        DemoProgram(
+            client: "support-desk",
+            address: "10.0.2.40",
+            app: newsletterApp,
+            request: .message(path: "/cgi-bin/message/custom/send"),
+            pause: .seconds(7),
+            unsubscribedShare: 0.15
+        ),
+        DemoProgram(client: "website", address: "10.0.4.10", app: newsletterApp, request: .ticket, pause: .seconds(6)),
+        DemoProgram(client: "shop-api", address: "10.0.1.11", app: shopApp, request: .login, pause: .seconds(5)),
+        DemoProgram(
+            client: "shipping",
+            address: "10.0.1.30",
+            app: shopApp,
+            request: .message(path: "/cgi-bin/message/subscribe/send"),
+            pause: .seconds(12)
+        ),
+        DemoProgram(
+            client: "on-call-bot",
+            address: "10.0.9.5",
+            app: officeApp,
+            request: .message(path: "/cgi-bin/message/send"),
+            pause: .seconds(30)
+        ),
+    ]
+
+    static let all = fromFile + [crm, forgottenCRM]
+}

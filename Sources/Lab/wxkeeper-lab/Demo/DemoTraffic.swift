@@ -1,0 +1,102 @@
+import Basics
+import ClusterLab
+import CurlClient
+import WeChatSimulator
+
+/// Plays the demo's programs with real requests, about one a second in all.
+struct DemoTraffic: Sendable {
+    /// A program with its client's key.
+    struct Player: Sendable {
+        let program: DemoProgram
+        let key: String
+    }
+
+    /// What the campaign has left of its quota when the demo starts; the rest of its work is in `DemoPast`.
+    static let quotaLeft = 5
+
+    /// The players whose clients have to be in the nodes' files.
+    let playersFromFile = DemoProgram.fromFile.map { Player(program: $0, key: Crypto.randomBytes(20).hex) }
+
+    /// Their entries for `clients:`.
+    var clientsYAML: [String] {
+        playersFromFile.map { player in
+            let program = player.program
+            let rights = "apps: [\(program.app)], can: [\(program.request.right)]"
+            return "{ id: \(program.client), key: { value: \"\(player.key)\" }, \(rights) }"
+        }
+    }
+
+    /// Adds and rotates a client, lets the campaign use up its quota, and returns all players.
+    func setStage(in cluster: Cluster) async throws -> [Player] {
+        let crm = DemoProgram.crm
+        let path = "/admin/clients/\(crm.client)"
+        let settings = #"{"apps":["\#(crm.app)"],"can":["\#(crm.request.right)"]}"#
+        let oldKey = try await newKey("PUT", path, json: settings, in: cluster)
+        let currentKey = try await newKey("POST", path + "/rotate", json: #"{"grace":"24h"}"#, in: cluster)
+        let players =
+            playersFromFile + [Player(program: crm, key: currentKey), Player(program: .forgottenCRM, key: oldKey)]
+
+        for player in players where player.program.client == DemoProgram.campaign.client {
+            for _ in 1...Self.quotaLeft {
+                await sendRequest(of: player, to: cluster)
+            }
+        }
+        // The page should show every program at once, and not only after its first pause.
+        for player in players {
+            await sendRequest(of: player, to: cluster)
+        }
+        return players
+    }
+
+    /// Keeps the players busy until the task is cancelled.
+    func play(_ players: [Player], in cluster: Cluster) async throws {
+        try await players.concurrentMap { player in
+            while true {
+                try await Task.sleep(for: player.program.pause * Double.random(in: 0.5...1.5))
+                await sendRequest(of: player, to: cluster)
+            }
+        }
+    }
+
+    private func newKey(_ method: String, _ path: String, json: String, in cluster: Cluster) async throws -> String {
+        let response = try await cluster.front.using(key: cluster.plan.adminKey).send(method, path, json: json)
+        guard let key = response["key"] else {
+            throw LabError("\(method) \(path) got HTTP \(response.status): \(response["errmsg"] ?? "no key")")
+        }
+        return key
+    }
+
+    /// Sends one request and ignores what comes of it, since the visitor may kill nodes and revoke keys.
+    ///
+    /// It goes to a node as if through a balancer on the program's own machine. The demo's balancer would replace the
+    /// made-up address with the real one.
+    private func sendRequest(of player: Player, to cluster: Cluster) async {
+        guard let node = cluster.nodes.filter(\.isRunning).randomElement() else { return }
+        let program = player.program
+
+        var method = "GET"
+        var body = ""
+        var query = "appid=\(program.app)"
+        switch program.request {
+        case .token:
+            break
+        case .ticket:
+            query += "&type=jsapi"
+        case .login:
+            let code = cluster.wechat.issueCode(for: program.app)
+            query += "&secret=\(player.key)&grant_type=authorization_code&js_code=\(code)"
+        case .message:
+            let hasLeft = Double.random(in: 0..<1) < program.unsubscribedShare
+            method = "POST"
+            body = #"{"touser":"\#(hasLeft ? DemoProgram.unsubscribedUser : "OPENID")"}"#
+            query = "from_appid=\(program.app)"
+        }
+
+        _ = try? await node.http.using(key: player.key).send(
+            method,
+            "\(program.request.path)?\(query)",
+            json: body,
+            headers: ["X-Forwarded-For": program.address]
+        )
+    }
+}
