@@ -63,12 +63,12 @@ struct DemoGreeting: Localizable {
     private var staging: Localized {
         Localized(
             en: """
-                The warning at the top of the page is staged: one program has used up a daily quota, so another fails.
+                The red banner on the page is staged: one program has used up a daily quota, so another fails.
                 The programs and their last 24 hours are made up; what they send from now on is really sent.
                 Find out who it was on the page, or in another terminal:
                 """,
             zh: """
-                页面顶部的告警是特意安排的：一个程序用光了当天的接口额度，连累另一个程序调用失败。
+                页面顶部的红色告警是特意安排的：一个程序用光了当天的接口额度，连累另一个程序调用失败。
                 这些程序和过去 24 小时的数据都是虚构的，启动之后的请求则是真实发出的。
                 可以在页面上查查是谁，也可以另开一个终端试试：
                 """

@@ -45,6 +45,7 @@ struct DemoTraffic: Sendable {
         for player in players {
             await sendRequest(of: player, to: cluster)
         }
+        try await waitUntilStageShows(in: cluster)
         return players
     }
 
@@ -54,6 +55,20 @@ struct DemoTraffic: Sendable {
             while true {
                 try await Task.sleep(for: player.program.pause * Double.random(in: 0.5...1.5))
                 await sendRequest(of: player, to: cluster)
+            }
+        }
+    }
+
+    /// Nodes record calls in batches, so what the greeting describes takes a second or two to appear.
+    private func waitUntilStageShows(in cluster: Cluster) async throws {
+        let signs = [
+            "/status": "quota-used-up",
+            "/calls?client=orders&errcode=45009": "orders",
+            "/admin/clients/\(DemoProgram.crm.client)": DemoProgram.forgottenCRM.address,
+        ]
+        for (target, sign) in signs {
+            try await eventually("\(target) shows \(sign)", every: .milliseconds(250)) {
+                try await cluster.front.get(target).text.contains(sign)
             }
         }
     }
