@@ -280,6 +280,11 @@ let package = Package(
             swiftSettings: settings
         ),
         .testTarget(
+            name: "KeeperTrafficTests",
+            dependencies: ["Basics", "KeeperCore", "KeeperMessages", "KeeperStore", "KeeperTraffic", "TestSupport"],
+            swiftSettings: settings
+        ),
+        .testTarget(
             name: "KeeperServerTests",
             dependencies: [
                 "Basics", "Certificates", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperHTTP",

@@ -45,7 +45,10 @@ package final class Traffic: Sendable {
         var monitor = TrafficMonitor(node: node, store: store, seal: seal, usageReader: usageReader)
         while await Task.pause(for: Self.period) {
             let summaries = await writer.flush()
-            onAlarms(await monitor.alarms(adding: summaries, from: writer, directory: directory.value))
+            let alarms = await monitor.alarms(adding: summaries, ownUsage: writer.ledger.own, outage: writer.outage) {
+                directory.value.app(id: $0.rawValue)?.tokenType == .wecom
+            }
+            onAlarms(alarms)
             await callReader.forgetIfUnused()
             await usageReader.forgetStaleDays()
         }

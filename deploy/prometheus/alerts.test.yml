@@ -46,7 +46,7 @@ tests:
       - { series: 'wxkeeper_stale_publications_total{job="stale-publication"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_epoch{job="lease-unstable",instance="a"}', values: '1x3 2 3 4 5 6x60' }
       - { series: 'wxkeeper_lease_lapses_total{job="lease-lapses",instance="a"}', values: '0x3 5x60' }
-      - { series: 'wxkeeper_alarms{job="calls-failing",kind="failing"}', values: '0x3 1x60' }
+      - { series: 'wxkeeper_alarms{job="renewal-failing",kind="failing"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="external-rotation",kind="external-rotation"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="node-missing",kind="node-missing"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="apps-differ",kind="apps-differ"}', values: '0x3 1x60' }
@@ -59,6 +59,9 @@ tests:
       - { series: 'wxkeeper_alarms{job="certificate-unusable",kind="certificate-unusable"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="address-refused",kind="address-refused"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="state-file",kind="state-file"}', values: '0x3 1x60' }
+      - { series: 'wxkeeper_alarms{job="quota-used-up",kind="quota-used-up"}', values: '0x3 1x60' }
+      - { series: 'wxkeeper_alarms{job="calls-failing",kind="calls-failing"}', values: '0x3 1x60' }
+      - { series: 'wxkeeper_alarms{job="calls-unrecorded",kind="calls-unrecorded"}', values: '0x3 1x60' }
     promql_expr_test:
       - { expr: 'count(ALERTS)', eval_time: 45s, exp_samples: [] }
       # Faults that may pass by themselves are still pending.
@@ -67,7 +70,9 @@ tests:
         exp_samples:
           - { labels: '{job="apps-differ"}', value: 1 }
           - { labels: '{job="clients-differ"}', value: 1 }
-          - { labels: '{job="calls-failing"}', value: 1 }
+          - { labels: '{job="quota-used-up"}', value: 1 }
+          - { labels: '{job="calls-unrecorded"}', value: 1 }
+          - { labels: '{job="renewal-failing"}', value: 1 }
           - { labels: '{job="certificate-expiring"}', value: 1 }
           - { labels: '{job="certificate-unusable"}', value: 1 }
           - { labels: '{job="webhook-failing"}', value: 1 }
@@ -91,7 +96,7 @@ tests:
           - { labels: '{alertname="WxkeeperStalePublication",job="stale-publication",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperLeaseUnstable",job="lease-lapses",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperLeaseUnstable",job="lease-unstable",severity="warning"}', value: 1 }
-          - { labels: '{alertname="WxkeeperCallsFailing",job="calls-failing",severity="warning"}', value: 1 }
+          - { labels: '{alertname="WxkeeperRenewalFailing",job="renewal-failing",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperExternalRotation",job="external-rotation",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperNodeMissing",job="node-missing",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperNodeNotReady",job="node-not-ready",severity="warning"}', value: 1 }
@@ -105,6 +110,9 @@ tests:
           - { labels: '{alertname="WxkeeperCertificateUnusable",job="certificate-unusable",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperAddressRefused",job="address-refused",severity="critical"}', value: 1 }
           - { labels: '{alertname="WxkeeperStateFile",job="state-file",severity="critical"}', value: 1 }
+          - { labels: '{alertname="WxkeeperQuotaUsedUp",job="quota-used-up",severity="critical"}', value: 1 }
+          - { labels: '{alertname="WxkeeperCallsFailing",job="calls-failing",severity="critical"}', value: 1 }
+          - { labels: '{alertname="WxkeeperCallsUnrecorded",job="calls-unrecorded",severity="warning"}', value: 1 }
     alert_rule_test:
       - alertname: WxkeeperNoToken
         eval_time: 8m

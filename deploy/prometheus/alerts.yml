@@ -121,7 +121,7 @@ groups:
             each change.
           runbook: docs/operating.md#alarms
 
-      - alert: WxkeeperCallsFailing
+      - alert: WxkeeperRenewalFailing
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="failing"}) > 0
         for: 5m
         labels: { severity: warning }
@@ -249,3 +249,30 @@ groups:
           summary: 'The node at {{ $labels.instance }} cannot use its state file'
           description: Check the disk and the permissions of node.state.
           runbook: docs/operating.md#alarms
+
+      - alert: WxkeeperQuotaUsedUp
+        # A single burst beyond a limit per minute raises the alarm for less than a minute.
+        expr: sum by (namespace, job) (wxkeeper_alarms{kind="quota-used-up"}) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'Paths that WeChat refuses because they were called too often: {{ $value }}'
+          description: The status page names the app, the path and the clients that called most. Stop or limit them.
+          runbook: docs/calls.md#who-used-the-quota-up
+
+      - alert: WxkeeperCallsFailing
+        expr: sum by (namespace, job) (wxkeeper_alarms{kind="calls-failing"}) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: 'Apps whose gateway calls have mostly failed for five minutes: {{ $value }}'
+          description: The status page names the app, the path and the clients. wxkeeper calls --failed says why.
+          runbook: docs/calls.md#why-did-this-call-fail
+
+      - alert: WxkeeperCallsUnrecorded
+        expr: wxkeeper_alarms{kind="calls-unrecorded"} > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The node at {{ $labels.instance }} cannot record its calls'
+          description: Calls are served, but the call log and the usage lack them. Its status page says why.
+          runbook: docs/calls.md#where-it-is-kept

@@ -106,6 +106,8 @@ function writes.add()
   local rows, owners = KEYS[1], KEYS[2]
   checkType(rows, 'hash')
   checkType(owners, 'hash')
+  -- If EXPIRE is denied, the script fails here, and not after it has written a day that would stay for ever.
+  redis.call('EXPIRE', rows, USAGE_LIFE)
   local refused = {}
   for index = 2, #ARGV, 7 do
     local id, label, calls, failed, readCount, owner, limit = unpack(ARGV, index, index + 6)

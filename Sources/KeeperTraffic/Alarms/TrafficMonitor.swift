@@ -1,4 +1,3 @@
-import KeeperConfiguration
 package import KeeperCore
 import KeeperStore
 
@@ -31,19 +30,24 @@ struct TrafficMonitor {
         tail = LogTail(.summaries, store: store, seal: seal)
     }
 
-    /// The current alarms, after the summaries that `writer` has just tried to write.
+    /// The current alarms.
+    /// - Parameters:
+    ///   - own: The summaries that this node has just tried to write.
+    ///   - ownUsage: What this node has counted today.
+    ///   - outage: Since when and why its writes fail, if they do.
+    ///   - isWeCom: Whether an app is WeCom's, where errcodes have other meanings.
     mutating func alarms(
         adding own: [CallRecord],
-        from writer: TrafficWriter,
-        directory: Directory
+        ownUsage: DayUsage,
+        outage: TrafficWriter.Outage?,
+        isWeCom: (AppID) -> Bool
     ) async -> TrafficAlarms {
-        let isWeCom = { (app: AppID) in directory.app(id: app.rawValue)?.tokenType == .wecom }
         let isReadable = await readSummaries(isWeCom: isWeCom)
         watch.observe(own, at: .now, isWeCom: isWeCom)
-        await findClientsIfDue(isStoreReadable: isReadable, own: writer.ledger.own)
+        await findClientsIfDue(isStoreReadable: isReadable, own: ownUsage)
 
         let alarms = watch.alarms(at: .now) { [clients] in clients[$0, default: []] }
-        guard let outage = writer.outage, .now - outage.start >= Self.patience else {
+        guard let outage, .now - outage.start >= Self.patience else {
             return TrafficAlarms(shared: alarms)
         }
         // A store that does not answer at all has an alarm already.
