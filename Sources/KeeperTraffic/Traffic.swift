@@ -50,7 +50,7 @@ package final class Traffic: Sendable {
             }
             onAlarms(alarms)
             await callReader.forgetIfUnused()
-            await usageReader.forgetStaleDays()
+            await usageReader.forgetWhatIsStale()
         }
         await writer.flush()
         await store.close()

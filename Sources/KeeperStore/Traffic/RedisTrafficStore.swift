@@ -48,7 +48,7 @@ package struct RedisTrafficStore: TrafficStore {
 
     package func usage(day: Int, cursor: String?) async throws(StoreError) -> UsageRow.Page {
         let reply = try await run("usage", keys: usageKeys(day: day), arguments: [cursor ?? Self.endCursor])
-        let rows = reply[1].elements.map(Self.row).filter(\.counts.isPlausible)
+        let rows = reply[1].elements.compactMap(Self.row).filter(\.counts.isPlausible)
         let next = reply[0].text
         return UsageRow.Page(rows: rows, next: next == Self.endCursor ? nil : next)
     }
@@ -59,9 +59,13 @@ package struct RedisTrafficStore: TrafficStore {
         return [row.id, row.label] + counts + [increment.owner ?? "", increment.limit.description]
     }
 
-    private static func row(in fields: RedisReply) -> UsageRow {
-        let counts = UsageCounts(calls: number(fields[2]), failed: number(fields[3]), reads: number(fields[4]))
-        return UsageRow(id: fields[0].text, label: fields[1].text, counts: counts)
+    /// Reads an id, and a value of the form `CALLS FAILED READS LABEL`.
+    private static func row(in pair: RedisReply) -> UsageRow? {
+        let fields = pair[1].text.utf8.split(separator: UInt8(ascii: " "), maxSplits: 3).map { String(Substring($0)) }
+        guard fields.count == 4 else { return nil }
+        guard let calls = Int(fields[0]), let failed = Int(fields[1]), let reads = Int(fields[2]) else { return nil }
+        let counts = UsageCounts(calls: calls, failed: failed, reads: reads)
+        return UsageRow(id: pair[0].text, label: fields[3], counts: counts)
     }
 
     // MARK: Sightings

@@ -84,12 +84,10 @@ end
 
 -- Usage: a hash of rows for each day, and one that counts each owner's rows --------------------------------------------
 
--- The three counts and the label in a row's value; nil if it is not a row.
-local function parseRow(value)
-  if not value or #value > MAX_VALUE_BYTES then return nil end
-  local calls, failed, readCount, label = value:match('^(%d+) (%d+) (%d+) (.*)$')
-  local row = { calls = whole(calls), failed = whole(failed), reads = whole(readCount), label = label }
-  return row.calls and row.failed and row.reads and row or nil
+-- The calls, the failures and the reads with which a row's value begins; zeros if it is not a row.
+local function counts(value)
+  local calls, failed, readCount = (value or ''):match('^(%d+) (%d+) (%d+) ')
+  return whole(calls) or 0, whole(failed) or 0, whole(readCount) or 0
 end
 
 -- Whether there is room for a new row; if so, it counts as the owner's.
@@ -113,8 +111,8 @@ function writes.add()
     local id, label, calls, failed, readCount, owner, limit = unpack(ARGV, index, index + 6)
     local value = redis.call('HMGET', rows, id)[1]
     if value or admit(rows, owners, owner, tonumber(limit)) then
-      local row = parseRow(value) or { calls = 0, failed = 0, reads = 0 }
-      local fields = { digits(row.calls + calls), digits(row.failed + failed), digits(row.reads + readCount), label }
+      local oldCalls, oldFailed, oldReads = counts(value)
+      local fields = { digits(oldCalls + calls), digits(oldFailed + failed), digits(oldReads + readCount), label }
       redis.call('HSET', rows, id, table.concat(fields, ' '))
     else
       refused[#refused + 1] = id
@@ -125,17 +123,15 @@ function writes.add()
   return refused
 end
 
--- Returns the next cursor, and then an id, a label and three counts for each row.
+-- Returns the next cursor, and then an id and a value for each row.
 function reads.usage()
   local rows, cursor = KEYS[1], ARGV[2]
   checkType(rows, 'hash')
   local nextCursor, found = unpack(redis.call('HSCAN', rows, cursor, 'COUNT', PAGE_ITEMS))
   local page = {}
   for index = 1, #found, 2 do
-    local id, row = found[index], parseRow(found[index + 1])
-    if row and #id <= MAX_VALUE_BYTES then
-      page[#page + 1] = { id, row.label, row.calls, row.failed, row.reads }
-    end
+    local id, value = found[index], found[index + 1]
+    if #id + #value <= MAX_VALUE_BYTES then page[#page + 1] = { id, value } end
   end
   return { nextCursor, page }
 end

@@ -11,12 +11,17 @@ actor UsageReader {
     private static let freshness = Duration.seconds(1)
     /// A full day takes a megabyte.
     private static let maxDays = 3
+    /// The labels are dropped when nobody has asked for this long.
+    private static let idleTime = Duration.seconds(60)
     /// Twice what a full day needs; only somebody else's rows could make it more.
     private static let maxPages = 60
 
     private let store: any TrafficStore
     private let seal: TrafficSeal
     private var readings: [BeijingDay: Reading] = [:]
+    /// The labels that have been opened, by their row's id; that is most of the work, and only the counts change.
+    private var labels: [BeijingDay: [String: UsageLabel]] = [:]
+    private var lastAskedAt = ContinuousClock.now
 
     init(store: any TrafficStore, seal: TrafficSeal) {
         self.store = store
@@ -28,12 +33,14 @@ actor UsageReader {
         let age = BeijingDay(of: .now).number - day.number
         guard age <= TrafficLimits.usageDays else { return DayUsage() }
 
-        forgetStaleDays()
+        lastAskedAt = .now
+        forgetWhatIsStale()
         if let reading = readings[day], !isUrgent {
             return try await reading.task.value.get()
         }
-        if readings.count >= Self.maxDays {
-            readings.removeAll()
+        if labels[day] == nil, labels.count >= Self.maxDays {
+            readings = [:]
+            labels = [:]
         }
         // The reading belongs to none of its callers. It ends by itself, as each of its steps has a time limit.
         let task = Task { await outcome(ofReading: day) }
@@ -41,8 +48,11 @@ actor UsageReader {
         return try await task.value.get()
     }
 
-    func forgetStaleDays() {
+    func forgetWhatIsStale() {
         readings = readings.filter { .now < $0.value.staleAt }
+        if .now - lastAskedAt > Self.idleTime {
+            labels = [:]
+        }
     }
 
     private func outcome(ofReading day: BeijingDay) async -> Result<DayUsage, StoreError> {
@@ -63,12 +73,19 @@ actor UsageReader {
 
     private func enter(_ rows: [UsageRow], of day: BeijingDay, in usage: inout DayUsage) {
         for row in rows {
-            let lines = seal.open(row.label, for: UsageLabel.purpose(id: row.id, day: day))
-            switch lines.first.flatMap(UsageLabel.init(fields:)) {
+            switch label(of: row, on: day) {
             case .key(let key): usage.rows[key] = row.counts
             case .hour(let hour): usage.hours[hour] = row.counts
             case nil: continue
             }
         }
+    }
+
+    private func label(of row: UsageRow, on day: BeijingDay) -> UsageLabel? {
+        if let known = labels[day]?[row.id] { return known }
+        let lines = seal.open(row.label, for: UsageLabel.purpose(id: row.id, day: day))
+        guard let label = lines.first.flatMap(UsageLabel.init(fields:)) else { return nil }
+        labels[day, default: [:]][row.id] = label
+        return label
     }
 }
