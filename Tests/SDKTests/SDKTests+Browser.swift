@@ -4,7 +4,7 @@ import WeChatSimulator
 
 extension SDKTests {
     /// The checks are in `browser.py`.
-    @Test func theStatusPageWorksInChromium() async throws {
+    @Test func theConsoleWorksInChromium() async throws {
         var plan = ClusterPlan()
         plan.nodes = 2
         plan.watch = .zero
@@ -12,12 +12,11 @@ extension SDKTests {
         plan.apps += (10..<36).map { LabApp("wx\($0)") }
 
         try await Cluster.with(plan) { cluster in
-            let leader = try await cluster.leader()
             let checks = try await Finished(
                 running: SDKPaths.python,
-                [SDKPaths.programs + "/browser.py", leader.http.url, cluster.wechat.url],
-                environment: ["KEEPER_KEY": plan.key, "HOME": cluster.sandbox.path],
-                within: .seconds(300)
+                [SDKPaths.programs + "/browser.py", cluster.wechat.url] + cluster.nodes.map(\.http.url),
+                environment: ["ADMIN_KEY": plan.adminKey, "OBSERVER_KEY": plan.key, "HOME": cluster.sandbox.path],
+                within: .seconds(400)
             )
             try checks.checked()
         }

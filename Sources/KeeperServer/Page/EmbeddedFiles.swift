@@ -11,7 +11,7 @@ enum EmbeddedFiles {
     /// One self-contained file, whose policy admits its own style and script by their hashes and nothing else.
     static let statusPage: Response = {
         let style = PackageResources.page_css
-        let script = PackageResources.page_js
+        let script = Array(scripts.joined())
         let html = PackageResources.page_html.replacing("{{css}}".utf8, with: style).replacing(
             "{{js}}".utf8,
             with: script
@@ -25,6 +25,32 @@ enum EmbeddedFiles {
             """
         return response
     }()
+
+    /// The page's scripts, which become one module; `main.js` starts the page, so it comes last.
+    private static let scripts = [
+        PackageResources.dom_js,
+        PackageResources.words_js,
+        PackageResources.requests_js,
+        PackageResources.route_js,
+        PackageResources.widgets_js,
+        PackageResources.dialog_js,
+        PackageResources.rights_js,
+        PackageResources.banner_js,
+        PackageResources.chart_js,
+        PackageResources.usage_js,
+        PackageResources.history_js,
+        PackageResources.login_js,
+        PackageResources.overview_js,
+        PackageResources.apps_js,
+        PackageResources.appForms_js,
+        PackageResources.clients_js,
+        PackageResources.keys_js,
+        PackageResources.clientForms_js,
+        PackageResources.newKey_js,
+        PackageResources.calls_js,
+        PackageResources.nodes_js,
+        PackageResources.main_js,
+    ]
 
     private static func hashSource(of file: [UInt8]) -> String {
         "'sha256-\(Data(Crypto.sha256(file)).base64EncodedString())'"

@@ -1,79 +1,428 @@
-"""Uses the status page in Chromium as an operator would: browser.py LEADER_URL SIMULATOR_URL."""
+"""Uses the console in Chromium as operators would: browser.py SIMULATOR_URL NODE_URL...
 
+One operator has a wide screen, a mouse and English. The other has a narrow dark one, only a keyboard, Chinese, and
+reaches the nodes over plain HTTP through a balancer with a path prefix. Both do the same work.
+"""
+
+import http.server
+import itertools
 import os
 import re
+import subprocess
 import sys
+import threading
+from dataclasses import dataclass
 
 import requests
-from playwright.sync_api import expect, sync_playwright
+from playwright.sync_api import Page, expect, sync_playwright
 
-LEADER, SIMULATOR = sys.argv[1:]
-expect.set_options(timeout=60_000)
+SIMULATOR, *NODES = sys.argv[1:]
+ADMIN_KEY = os.environ["ADMIN_KEY"]
+OBSERVER_KEY = os.environ["OBSERVER_KEY"]
+SEND_PATH = "/cgi-bin/message/custom/send"
+DOCUMENT_POSITION_FOLLOWING = 4
+TIMEOUT_MS = 60_000
 
-
-def order(button):
-    """Confirms an order and waits for its outcome, which on a busy machine may be that it is taking long."""
-    button.click()
-    page.click("#confirm")
-    expect(page.locator("#detail")).to_have_class(re.compile("well|bad"))
-    page.click("#close")
+errors = []
 
 
-def check_widths():
-    for width in (360, 861, 1920):
-        page.set_viewport_size({"width": width, "height": 700})
-        cut = page.evaluate("""[...document.querySelectorAll("html, section, article, .tile, td")]
-            .filter(box => box.scrollWidth > box.clientWidth + 1).map(box => box.tagName)""")
-        assert not cut, f"cut off at {width} px: {cut}"
-    page.set_viewport_size({"width": 900, "height": 700})
+class Balancer(http.server.BaseHTTPRequestHandler):
+    """Serves the nodes in turn below /wx, and refuses the paths that begin with `blocked`."""
+
+    nodes = itertools.cycle(NODES)
+    blocked = "/nothing"
+
+    def forward(self):
+        body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        path = self.path.removeprefix("/wx")
+        if path == self.path or path.startswith(self.blocked):
+            self.send_error(403)
+            return
+        answer = requests.request(self.command, next(self.nodes) + path, headers=dict(self.headers), data=body)
+        self.send_response_only(answer.status_code)
+        for name, value in answer.headers.items():
+            self.send_header(name, value)
+        self.end_headers()
+        self.wfile.write(answer.content)
+
+    do_GET = do_POST = do_PUT = do_DELETE = forward
+
+    def log_message(self, *arguments):
+        pass
 
 
-with sync_playwright() as playwright:
-    browser = playwright.chromium.launch(executable_path="/usr/bin/chromium", args=["--disable-gpu"])
-    page = browser.new_page(locale="en-US", http_credentials={"username": "lab", "password": os.environ["KEEPER_KEY"]})
-    page.set_default_timeout(60_000)
-    errors = []
-    page.on("pageerror", errors.append)
-    page.on("console", lambda line: "Content Security Policy" in line.text and errors.append(line.text))
-    page.on("request", lambda request: request.url.startswith(LEADER) or errors.append(request.url))
-    policy = page.goto(LEADER).headers["content-security-policy"]
+@dataclass
+class Operator:
+    page: Page
+    url: str
+    language: str
+    has_mouse: bool
+
+    def word(self, english, chinese):
+        return english if self.language == "en" else chinese
+
+    def tab_to(self, target):
+        handle = target.element_handle()
+        for _ in range(150):
+            position = handle.evaluate("target => document.activeElement.compareDocumentPosition(target)")
+            if position == 0:
+                return
+            self.page.keyboard.press("Tab" if position & DOCUMENT_POSITION_FOLLOWING else "Shift+Tab")
+        raise AssertionError(f"the keyboard cannot reach {target}")
+
+    def use(self, target, key="Enter"):
+        if self.has_mouse:
+            target.click()
+        else:
+            self.tab_to(target)
+            self.page.keyboard.press(key)
+
+    def press(self, english, chinese):
+        self.use(self.page.locator("#page").get_by_role("button", name=self.word(english, chinese), exact=True))
+
+    def fill(self, selector, text):
+        self.use(self.page.locator(selector), "End")
+        self.page.keyboard.press("Control+A")
+        self.page.keyboard.insert_text(text)
+
+    def tick(self, value):
+        self.use(self.page.locator(f"dialog [value='{value}']"), "Space")
+
+    def open(self, view):
+        self.use(self.page.locator(f"nav a[href='#/{view}']"))
+
+    def submit(self):
+        self.use(self.page.locator("dialog [type=submit]"))
+
+    def close_dialog(self):
+        self.use(self.page.locator("dialog .actions [type=button]"))
+
+    def confirm(self):
+        self.submit()
+        self.page.wait_for_selector("#outcome")
+        self.close_dialog()
+
+    def log_in(self, key):
+        self.fill("#key", key)
+        self.page.keyboard.press("Enter")
+
+    def sees(self, selector, text):
+        expect(self.page.locator(selector).first).to_contain_text(text)
+
+    def check_fit(self):
+        cut = self.page.evaluate("""[...document.querySelectorAll("html, dialog, article, .card, .tile, td")]
+            .filter(box => box.scrollWidth > box.clientWidth + 1).map(box => box.id || box.tagName)""")
+        assert not cut, f"cut off in {self.page.url} at {self.page.viewport_size}: {cut}"
+
+
+def new_operator(browser, url, language, has_mouse, width, theme):
+    page = browser.new_page(locale=language, color_scheme=theme, viewport={"width": width, "height": 800})
+    page.set_default_timeout(TIMEOUT_MS)
+    page.on("pageerror", lambda error: errors.append(error.stack))
+    page.on("console", note_console_line)
+    page.on("request", lambda request: request.url.startswith(url) or errors.append(request.url))
+    return Operator(page, url, language, has_mouse)
+
+
+def note_console_line(line):
+    # Chromium logs every refused request, and the checks cause many on purpose.
+    if line.type in ("error", "warning") and not line.text.startswith("Failed to load resource"):
+        errors.append(line.text)
+
+
+def admin(method, path, **body):
+    answer = requests.request(method, NODES[0] + path, json=body, headers={"Authorization": f"Bearer {ADMIN_KEY}"})
+    assert answer.ok, answer.text
+    return answer.json()
+
+
+def simulate(path, **body):
+    requests.post(f"{SIMULATOR}/simulator/{path}", json=body).raise_for_status()
+
+
+def send_message(key, address="10.0.0.1"):
+    headers = {"Authorization": f"Bearer {key}", "X-Forwarded-For": address}
+    message = {"touser": "user", "msgtype": "text", "text": {"content": "hello"}}
+    return requests.post(NODES[-1] + SEND_PATH, json=message, headers=headers).json()
+
+
+def read_status(key, appid="wxshop"):
+    return requests.get(f"{NODES[-1]}/token?appid={appid}", headers={"Authorization": f"Bearer {key}"}).status_code
+
+
+def cause_trouble():
+    """`campaign` uses a quota up, and one of `shop`'s machines keeps an old key. Returns the rid of a failed call."""
+    campaign = admin("PUT", "/admin/clients/campaign", apps=["wxshop"], can=["call"])["key"]
+    old_key = admin("PUT", "/admin/clients/shop", apps=["wxshop"], can=["call"])["key"]
+    new_key = admin("POST", "/admin/clients/shop/rotate", grace="1h")["key"]
+    for _ in range(18):
+        send_message(campaign)
+    send_message(new_key, "10.0.0.21")
+    send_message(old_key, "10.0.0.35")
+
+    simulate("fault", fault="error", appid="wxshop", errcode=45009, times=1)
+    refusal = send_message(new_key, "10.0.0.21")
+    assert refusal["errcode"] == 45009, refusal
+    return re.search(r"rid: ([\w-]+)", refusal["errmsg"])[1]
+
+
+def logs_in_and_arrives_at_the_linked_view(operator):
+    policy = operator.page.goto(operator.url + "#/nodes").headers["content-security-policy"]
     assert "default-src 'none'" in policy and "unsafe" not in policy, policy
-    banner, rows = page.locator("article").first, page.locator("#apps tbody tr")
-    expect(banner).to_have_class("well")
+    operator.log_in("not-the-key-of-anybody")
+    expect(operator.page.locator("#login-notes .notice")).to_be_visible()
+    operator.check_fit()
+    operator.log_in(ADMIN_KEY)
+    expect(operator.page.locator("#nodes tbody tr")).to_have_count(len(NODES))
 
-    # Paging and search; a name is text, never HTML.
-    page.get_by_role("button", name="Next").click()
+
+def finds_who_used_the_quota_up(operator):
+    operator.use(operator.page.get_by_role("link", name=operator.word("Who used it up", "谁用完了额度")))
+    used_up = operator.word("Quota used up", "额度已用完")
+    operator.sees("#usage tbody tr", re.compile(f"{SEND_PATH}.*{used_up}.*campaign.*90%"))
+
+
+def finds_why_a_call_failed(operator, rid):
+    page = operator.page
+    operator.open("calls")
+    operator.fill("[name=search]", f"reach max api daily quota limit rid: {rid}")
+    expect(page.locator("#calls tbody tr")).to_have_text([re.compile(f"45009.*{rid}.*shop")])
+    operator.sees("#explanations", operator.word("quota", "额度"))
+
+    page.go_back()
+    expect(page.locator("[name=search]")).to_have_value("")
+    operator.sees("#calls tbody", "campaign")
+    page.go_forward()
+    expect(page.locator("#calls tbody tr")).to_have_count(1)
+
+
+def finds_who_still_uses_the_old_key(operator):
+    operator.open("clients")
+    operator.sees("#old-keys", re.compile("shop.*10.0.0.35"))
+    expect(operator.page.locator("#old-keys")).not_to_contain_text("10.0.0.21")
+    operator.use(operator.page.locator("#old-keys a"))
+    operator.sees("#keys", re.compile("10.0.0.21.*10.0.0.35.*" + operator.word("Not moved yet", "尚未更换")))
+
+
+def take_new_key(operator):
+    """Copies the key, runs the first example, and closes the dialog."""
+    page = operator.page
+    key = page.text_content("#new-key")
+    operator.use(page.locator("#new-key + button"))
+    operator.sees("#new-key + button", operator.word("Copied", "已复制"))
+    operator.check_fit()
+    example = page.text_content("#snippet").replace("console.test", "127.0.0.1")
+    assert b"access_token" in subprocess.run(example, shell=True, capture_output=True).stdout
+
+    operator.close_dialog()
+    expect(page.locator("dialog")).to_be_empty()
+    operator.open("calls")
+    operator.use(page.locator("[name=client]"), "End")
+    page.keyboard.press("Control+V")
+    expect(page.locator("[name=client]")).to_have_value(key)
+    return key
+
+
+def adds_edits_rotates_and_revokes_a_client(operator):
+    page = operator.page
+    name = f"crm-{operator.language}"
+    operator.open("clients")
+    operator.press("Add client", "添加客户端")
+    operator.fill("#field-id", name)
+    operator.tick("wxshop")
+    operator.use(page.locator("dialog summary"))
+    operator.fill("#field-from", "nowhere")
+    operator.fill("[name='limits.reads']", "fast")
+    operator.submit()
+    expect(page.locator("[aria-invalid]")).to_have_count(2)
+    operator.check_fit()
+    operator.fill("#field-from", "127.0.0.1")
+    operator.fill("[name='limits.reads']", "50/s")
+    operator.submit()
+    first_key = take_new_key(operator)
+
+    page.goto(f"{operator.url}#/clients/{name}")
+    operator.press("Edit", "编辑")
+    operator.tick("login")
+    operator.confirm()
+    operator.sees("#settings", re.compile("login.*127.0.0.1.*50/s"))
+
+    operator.press("Rotate key", "更换密钥")
+    operator.submit()
+    second_key = take_new_key(operator)
+    assert [read_status(first_key), read_status(second_key)] == [200, 200]
+
+    page.goto(f"{operator.url}#/clients/{name}")
+    operator.press("Revoke", "吊销")
+    operator.confirm()
+    assert [read_status(first_key), read_status(second_key)] == [401, 401]
+
+
+def adds_an_app_changes_its_secret_and_removes_it(operator):
+    appid = f"wxnew{operator.language}"
+    simulate("apps", appid=appid, secret="1" * 32)
+    operator.open("apps")
+    operator.press("Add app", "添加应用")
+    operator.fill("#field-appid", appid)
+    operator.fill("#field-secret", "0" * 32)
+    operator.submit()
+    operator.sees("[data-name=secret] .mistakes", "40125")
+    operator.check_fit()
+    operator.fill("#field-secret", "1" * 32)
+    operator.confirm()
+    operator.sees("#tokens", operator.word("Healthy", "正常"))
+
+    simulate("apps", appid=appid, secret="2" * 32)
+    operator.press("Change secret", "更换 AppSecret")
+    operator.fill("#field-secret", "2" * 32)
+    operator.confirm()
+    operator.sees("#history", operator.word("changed the secret", "AppSecret"))
+
+    operator.press("Remove", "删除")
+    operator.confirm()
+    assert read_status(ADMIN_KEY, appid) == 404
+
+
+def sees_every_view_fit_at_every_width(operator):
+    page = operator.page
+    own_size = page.viewport_size
+    for view in ("overview", "apps", "apps/wxshop", "clients", "clients/shop", "calls", "nodes"):
+        page.goto(f"{operator.url}#/{view}")
+        page.wait_for_selector(f"nav [aria-current][href='#/{view.split('/')[0]}']")
+        expect(page.locator("[aria-busy]")).to_have_count(0)
+        for width in (390, 801, 1440):
+            page.set_viewport_size({"width": width, "height": 800})
+            operator.check_fit()
+        if operator.language == "zh":
+            assert not re.search("[a-z]+ [a-z]+ [a-z]+", page.inner_text("#page").replace("systemctl ", "")), view
+    page.set_viewport_size(own_size)
+
+
+def pages_and_searches_while_polls_leave_the_field_alone(operator):
+    page = operator.page
+    rows = page.locator("#apps tbody tr")
+    operator.open("apps")
+    operator.press("Next", "下一页")
     expect(rows).to_have_count(2)
-    page.fill("#search", "商城")
+    operator.fill("[name=search]", "商城")
     expect(rows.locator("b")).to_have_text(["<i>商城</i>"])
 
-    # A trouble comes first, with the app and what to do, in either language.
-    fault = {"fault": "error", "appid": "wxshop", "errcode": 40125, "times": 1000}
-    requests.post(f"{SIMULATOR}/simulator/fault", json=fault).raise_for_status()
-    for _ in range(20):  # A cluster that has just started may refuse an order.
-        order(rows.get_by_role("button"))
-        if "40125" in page.text_content("#detail"):
+    page.keyboard.press("Shift+Home")
+    footer = page.locator("footer small")
+    expect(footer).not_to_have_text(footer.text_content())
+    assert page.evaluate("[document.activeElement.name, String(getSelection())]") == ["search", "商城"]
+
+
+def is_told_of_a_failing_token_and_retries(operator):
+    page = operator.page
+    page.goto(f"{operator.url}#/apps/wx10")
+    simulate("fault", fault="error", appid="wx10", errcode=40125, times=1000)
+    operator.press("Force a refresh", "强制刷新")
+    for _ in range(20):  # A cluster that has just started may refuse.
+        operator.submit()
+        if "40125" in page.text_content("dialog .refusal .notice"):
             break
         page.wait_for_timeout(1000)
-    expect(banner).to_contain_text(re.compile("AppSecret.*商城.*What to do"))
-    check_widths()
-    page.click("#language")
-    expect(banner).to_contain_text(re.compile("AppSecret.*商城.*处理方法"))
-    for part in ("h1", "#tiles", "#apps", "#terms"):
-        expect(page.locator(part)).not_to_contain_text(re.compile("[a-z]+ [a-z]+ [a-z]+"))
-    check_widths()
+    operator.close_dialog()
+    operator.sees("#concerns article", re.compile("AppSecret.*wx10.*What to do"))
+    operator.use(page.locator("#language"))
+    operator.sees("#concerns article", re.compile("AppSecret.*wx10.*处理方法"))
+    operator.use(page.locator("#language"))
 
     requests.delete(f"{SIMULATOR}/simulator/fault").raise_for_status()
-    order(banner.get_by_role("button"))
-    expect(banner).to_have_class("well")
-    expect(page.locator("#rotations")).to_contain_text("40125")
+    operator.use(page.locator("#concerns article button"))
+    operator.confirm()
+    expect(page.locator("#concerns article")).to_have_class("well")
+    operator.sees("#history", "40125")
 
-    # The page notices by itself that the node is gone, and that it is back.
+
+def notices_that_the_node_is_gone_and_back(operator):
+    page = operator.page
+    operator.open("nodes")
     page.context.set_offline(True)
-    expect(banner).to_contain_text("无法连接")
+    operator.sees("#concerns", "Lost contact")
+    expect(page.locator(".view button")).to_have_count(0)
     page.context.set_offline(False)
-    expect(banner).to_have_class("well")
+    operator.press("Step down", "切换 leader")
+    operator.confirm()
+    operator.sees("#terms", "ordered a step-down")
 
-    order(page.locator("#nodes button"))
-    expect(page.locator("#detail")).to_contain_text("leader")
-    assert not errors, errors
+
+def is_offered_force_for_the_last_admin(operator):
+    operator.page.goto(f"{operator.url}#/clients/admin")
+    operator.sees("#settings", "configuration file")
+    expect(operator.page.get_by_role("button", name="Rotate key")).to_have_count(0)
+    operator.press("Revoke", "吊销")
+    operator.submit()
+    operator.sees("dialog .refusal button", "Do it anyway")
+    operator.close_dialog()
+
+
+def is_told_that_the_balancer_blocks_a_path(operator):
+    Balancer.blocked = "/admin"
+    operator.open("clients")
+    operator.sees("#clients", "拦截了 /admin")
+    Balancer.blocked = "/nothing"
+
+
+def logs_out_and_in_as_an_observer(operator):
+    page = operator.page
+    operator.open("apps")
+    operator.press("Log out", "退出")
+    page.wait_for_selector("#key")
+    page.reload()
+    operator.log_in(OBSERVER_KEY)
+    operator.sees(".view", operator.word("the right admin", "admin 权限"))
+    expect(page.locator(".view-header button")).to_have_count(0)
+
+
+def returns_to_the_view_after_the_session_ended(operator):
+    page = operator.page
+    page.goto(f"{operator.url}#/calls?errcode=45009")
+    page.context.clear_cookies()
+    operator.sees("#login-notes", operator.word("session has ended", "登录已失效"))
+    operator.log_in(ADMIN_KEY)
+    expect(page.locator("[name=errcode]")).to_have_value("45009")
+
+
+def main(browser):
+    balancer = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Balancer)
+    threading.Thread(target=balancer.serve_forever, daemon=True).start()
+    balancer_url = f"http://console.test:{balancer.server_port}/wx/"
+
+    english = new_operator(browser, NODES[0] + "/", "en", has_mouse=True, width=1440, theme="light")
+    logs_in_and_arrives_at_the_linked_view(english)
+    is_told_of_a_failing_token_and_retries(english)
+    notices_that_the_node_is_gone_and_back(english)
+    is_offered_force_for_the_last_admin(english)
+    rid = cause_trouble()
+    do_the_daily_work(english, rid)
+    returns_to_the_view_after_the_session_ended(english)
+    english.page.close()
+
+    chinese = new_operator(browser, balancer_url, "zh", has_mouse=False, width=390, theme="dark")
+    logs_in_and_arrives_at_the_linked_view(chinese)
+    assert not chinese.page.evaluate("isSecureContext")
+    is_told_that_the_balancer_blocks_a_path(chinese)
+    do_the_daily_work(chinese, rid)
+
+
+def do_the_daily_work(operator, rid):
+    finds_who_used_the_quota_up(operator)
+    finds_why_a_call_failed(operator, rid)
+    finds_who_still_uses_the_old_key(operator)
+    pages_and_searches_while_polls_leave_the_field_alone(operator)
+    adds_edits_rotates_and_revokes_a_client(operator)
+    adds_an_app_changes_its_secret_and_removes_it(operator)
+    sees_every_view_fit_at_every_width(operator)
+    logs_out_and_in_as_an_observer(operator)
+
+
+expect.set_options(timeout=TIMEOUT_MS)
+with sync_playwright() as playwright:
+    # Browsers treat the loopback as secure, so plain HTTP needs another name for it.
+    arguments = ["--disable-gpu", "--no-proxy-server", "--host-resolver-rules=MAP console.test 127.0.0.1"]
+    try:
+        main(playwright.chromium.launch(executable_path="/usr/bin/chromium", args=arguments))
+    finally:
+        assert not errors, errors

@@ -1,0 +1,100 @@
+// Calls by hour as bars. Reads outnumber gateway calls by far, so they get a plot and a scale of their own.
+
+const CHART_HEIGHT = 244;
+const CALLS_PLOT = { top: 34, height: 120 };
+const READS_PLOT = { top: 188, height: 32 };
+
+/** `hours` are `{ start, calls, failed, reads }`, oldest first, where `calls` leaves out the reads. */
+function hourlyChart(hours) {
+  const callsMax = roundedUp(Math.max(...hours.map(hour => Math.max(hour.calls, hour.failed))));
+  const readsMax = roundedUp(Math.max(...hours.map(hour => hour.reads)));
+  const chart = element(
+    "svg.chart",
+    { height: CHART_HEIGHT, role: "img", "aria-label": chartSummary(hours) },
+    gridLine(CALLS_PLOT, 1, callsMax),
+    gridLine(CALLS_PLOT, 0.5, callsMax),
+    gridLine(CALLS_PLOT, 0, callsMax),
+    gridLine(READS_PLOT, 1, readsMax),
+    gridLine(READS_PLOT, 0, readsMax),
+    element("text", { x: 0, y: READS_PLOT.top - 7 }, t("Reads of tokens and tickets", "token 和 ticket 读取")),
+    hours.map((hour, index) => hourColumn(hour, index / hours.length, callsMax, readsMax)),
+  );
+  const figures = element("details", element("summary", t("Show as a table", "查看数据表")), hourlyTable(hours));
+  return [element("div.plot", chart), figures];
+}
+
+function chartLegend() {
+  const entry = (style, text) => element(`span.swatch.${style}`, text);
+  return element(
+    "div.legend",
+    entry("calls", t("Calls", "调用")),
+    entry("failures", t("Failed calls and reads", "失败（含读取）")),
+    entry("reads", t("Reads", "读取")),
+  );
+}
+
+/** The next round number whose half is a whole number too. */
+function roundedUp(value) {
+  const magnitude = 10 ** Math.floor(Math.log10(Math.max(value, 1)));
+  return [2, 4, 6, 8, 10].map(step => step * magnitude).find(limit => limit >= value);
+}
+
+function gridLine(plot, fraction, max) {
+  const y = plot.top + plot.height * (1 - fraction);
+  return [
+    element("line", { x1: 0, x2: "100%", y1: y, y2: y }),
+    element("text.scale", { x: -8, y: y + 4 }, compactFormat.format(max * fraction)),
+  ];
+}
+
+/** Across, everything is in percent, so that the chart fits any width without stretching its text. */
+function hourColumn(hour, position, callsMax, readsMax) {
+  const across = offset => `${100 * (position + offset / 24)}%`;
+  function bar(style, plot, value, max) {
+    if (value === 0) return null;
+    // One failure among thousands of calls must still show.
+    const height = Math.max(2, plot.height * value / max);
+    const y = plot.top + plot.height - height;
+    return element(`rect.${style}`, { x: across(0.16), width: `${68 / 24}%`, y, height, rx: 2 });
+  }
+  const isLabelled = new Date(hour.start).getHours() % 4 === 0;
+  return element(
+    "g",
+    element("rect.column", { x: across(0), width: `${100 / 24}%`, y: CALLS_PLOT.top - 8, height: 194 }),
+    bar("calls", CALLS_PLOT, hour.calls, callsMax),
+    bar("failures", CALLS_PLOT, hour.failed, callsMax),
+    bar("reads", READS_PLOT, hour.reads, readsMax),
+    isLabelled && element("text.hour", { x: across(0.5), y: CHART_HEIGHT - 6 }, hourName(hour)),
+    element("text.readout", { x: 0, y: 18 }, hourSummary(hour)),
+  );
+}
+
+function hourName(hour) {
+  return timeFormat.format(hour.start).slice(0, 5);
+}
+
+function hourSummary(hour) {
+  const [calls, failed, reads] = [hour.calls, hour.failed, hour.reads].map(number);
+  return t(
+    `${hourName(hour)} · ${calls} calls, ${failed} failed, ${reads} reads`,
+    `${hourName(hour)} · 调用 ${calls}，失败 ${failed}，读取 ${reads}`,
+  );
+}
+
+function chartSummary(hours) {
+  const calls = number(sum(hours, "calls"));
+  const failed = number(sum(hours, "failed"));
+  return t(
+    `Bar chart by hour: ${calls} calls, ${failed} failed. The table below has the figures.`,
+    `每小时调用量柱状图：共 ${calls} 次，失败 ${failed} 次。详细数据见下方表格。`,
+  );
+}
+
+function hourlyTable(hours) {
+  return table([...hours].reverse(), hour => hour.start, [
+    { title: t("Hour", "时段"), cell: hourName },
+    { title: t("Calls", "调用"), cell: hour => number(hour.calls), style: "figure" },
+    { title: t("Failed", "失败"), cell: hour => failureCount(hour.failed), style: "figure" },
+    { title: t("Reads", "读取"), cell: hour => number(hour.reads), style: "figure" },
+  ]);
+}

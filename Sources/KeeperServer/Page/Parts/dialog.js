@@ -1,0 +1,196 @@
+// Forms and confirmations. A dialog is built once and never polled, so nothing disturbs what is typed into it.
+
+const dialog = document.querySelector("dialog");
+
+// A secret or a new key must not stay in the document.
+dialog.onclose = () => {
+  if (dialog.open) return;
+  dialog.replaceChildren();
+  const hasLostFocus = document.activeElement === document.body;
+  if (hasLostFocus) document.querySelector("h1")?.focus({ preventScroll: true });
+};
+
+// Escape would hide a request that is on its way, or lose a key that is shown only once.
+dialog.oncancel = event => {
+  if (dialog.querySelector("[aria-busy], #new-key")) event.preventDefault();
+};
+
+function showDialog(title, ...content) {
+  dialog.replaceChildren(element("div", element("h2", { id: "dialog-title", tabindex: -1 }, title), content));
+  if (!dialog.open) dialog.showModal();
+  const first = dialog.querySelector("input:not([type=radio]), input:checked") ?? dialog.querySelector("h2");
+  first.focus();
+}
+
+function closeButton(text, style) {
+  return button(text, () => dialog.close(), style);
+}
+
+/** Shows what came of a request, with the nodes that have not applied it yet. */
+function showOutcome(title, text, pending) {
+  const actions = element("div.actions", closeButton(t("Close", "关闭"), "primary"));
+  showDialog(title, element("p", { id: "outcome" }, text), pendingNotice(pending), actions);
+  actions.firstChild.focus();
+}
+
+function pendingNotice(pending = []) {
+  const nodes = enumerate(pending);
+  return pending.length > 0 && notice("attention", t(
+    `Not in force yet at ${nodes}. A node applies the change as soon as it reaches Redis.`,
+    `${nodes} 尚未生效，连上 Redis 后会自动同步。`,
+  ));
+}
+
+/**
+ * Opens a form. `submit(values, isForced)` sends it and shows the outcome; a `RequestError` keeps the form open.
+ *
+ * `onChange(form)` runs at the start and after every input, to show the fields that apply.
+ */
+function showForm({ title, content, verb, isDangerous, submit, onChange }) {
+  const submitButton = element(`button.${isDangerous ? "danger" : "primary"}`, { type: "submit" }, verb);
+  const actions = element("div.actions", closeButton(t("Cancel", "取消")), submitButton);
+  const refusal = element("div.refusal", { role: "alert", tabindex: -1 });
+  const form = element("form", { novalidate: true, autocomplete: "off" }, content, refusal, actions);
+
+  async function send(isForced) {
+    if (form.hasAttribute("aria-busy")) return;
+    clearMistakes(form);
+    form.setAttribute("aria-busy", "true");
+    submitButton.textContent = t("Working…", "正在处理…");
+    try {
+      await submit(new FormData(form), isForced);
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error;
+      showRefusal(form, error, () => send(true));
+    } finally {
+      form.removeAttribute("aria-busy");
+      submitButton.textContent = verb;
+      expireResources();
+      draw();
+    }
+  }
+
+  form.onsubmit = event => {
+    event.preventDefault();
+    send(false);
+  };
+  form.oninput = () => onChange?.(form);
+  onChange?.(form);
+  showDialog(title, form);
+}
+
+function clearMistakes(form) {
+  for (const place of form.querySelectorAll(".mistakes, .refusal")) {
+    place.replaceChildren();
+  }
+  for (const control of form.querySelectorAll("[aria-invalid]")) {
+    control.removeAttribute("aria-invalid");
+  }
+}
+
+/** Puts each mistake beside its field, and whatever has no field above the buttons. */
+function showRefusal(form, error, force) {
+  const { problems = [], can_force: canForce } = error.answer;
+  const messages = problems.length > 0 ? [] : [refusalText(error)];
+  for (const problem of problems) {
+    const field = fieldFor(form, problem.key ?? "");
+    if (field) {
+      markMistake(field, problem.message);
+    } else {
+      messages.push([problem.key, problem.message].filter(Boolean).join(": "));
+    }
+  }
+
+  const refusal = form.querySelector(".refusal");
+  if (messages.length > 0 || canForce) {
+    const forceButton = canForce && button(t("Do it anyway", "仍然执行"), force, "danger");
+    refusal.append(notice("bad", messages.map(text => element("p", prose(text))), forceButton));
+  }
+  const first = form.querySelector("[aria-invalid]") ?? refusal;
+  first.focus();
+}
+
+function refusalText(error) {
+  if (error.status !== 0) return error.message;
+  return t(
+    "No answer came, so this may or may not have been done. Check before you try again.",
+    "没有收到响应，无法确定是否已执行。请先确认，再决定是否重试。",
+  );
+}
+
+/** The visible field for a key such as `can[1]` or `limits.reads`. */
+function fieldFor(form, key) {
+  const name = key.replace(/\[.*/, "");
+  return [...form.querySelectorAll(".field:not([hidden])")].find(field => field.dataset.name === name);
+}
+
+function markMistake(field, message) {
+  field.querySelector(".mistakes").append(element("p", prose(message)));
+  field.querySelector("input").setAttribute("aria-invalid", "true");
+  field.closest("details")?.setAttribute("open", "");
+}
+
+function fieldNotes(name, hint) {
+  return element("div", { id: `notes-${name}` }, element("div.mistakes"), hint && small(hint));
+}
+
+/** `name` is the key in the configuration, under which the node reports mistakes. */
+function textField(name, label, hint, attributes = {}) {
+  const id = `field-${name}`;
+  const input = element("input", {
+    id,
+    name,
+    spellcheck: "false",
+    autocapitalize: "off",
+    "aria-describedby": `notes-${name}`,
+    ...attributes,
+  });
+  const caption = element("label", { for: id }, label);
+  return element("div.field", { "data-name": name }, caption, input, fieldNotes(name, hint));
+}
+
+/** Radio buttons or check boxes. `choices` are `[value, label, hint]`, and `chosen` is a list of values. */
+function choiceField(type, name, legend, choices, chosen) {
+  const boxes = choices.map(([value, label, hint]) => {
+    const checked = chosen.includes(value);
+    const input = element("input", { type, name, value, checked, "aria-describedby": `notes-${name}` });
+    return element("label.choice", input, element("span", label, hint && small(hint)));
+  });
+  const list = element("div.choices", boxes);
+  return element("fieldset.field", { "data-name": name }, element("legend", legend), list, fieldNotes(name));
+}
+
+function showField(form, name, isShown) {
+  form.querySelector(`.field[data-name="${name}"]`).hidden = !isShown;
+}
+
+/** The items of a typed list, or null, which resets a key, if there are none. */
+function typedList(text) {
+  const items = text.split(/[\s,，、]+/).filter(Boolean);
+  return items.length > 0 ? items : null;
+}
+
+/** Puts a new entry. That its name is taken is shown as a mistake in the field `nameKey`. */
+async function addEntry(path, nameKey, body) {
+  try {
+    return await request("PUT", path, body, { "If-None-Match": "*" });
+  } catch (error) {
+    if (error.status === 412 || error.status === 409) throw mistakeIn(nameKey, error.message);
+    throw error;
+  }
+}
+
+function mistakeIn(key, message) {
+  return new RequestError(message, 400, { problems: [{ key, message }] });
+}
+
+/** A name that was typed to become part of a path, where browsers would take dots alone for folders. */
+function typedName(values, key) {
+  const name = values.get(key).trim();
+  if (/^\.*$/.test(name)) throw mistakeIn(key, t("This is required.", "此项必填。"));
+  return name;
+}
+
+function adminPath(collection, name, isForced) {
+  return withQuery(`admin/${collection}/${encodeURIComponent(name)}`, { force: isForced });
+}

@@ -1,0 +1,68 @@
+// Lists of what has happened: to tokens, to the lease, and to apps and clients.
+
+const HISTORY_LIMIT = 50;
+
+function historyResource(appid) {
+  return resource("history", withQuery("history", { appid, limit: HISTORY_LIMIT }), 5000);
+}
+
+function eventList(entries, count) {
+  if (entries.length === 0) return empty(t("Nothing yet.", "暂无记录。"));
+  return element("ol.events", entries.slice(0, count).map(eventItem));
+}
+
+function eventItem(entry) {
+  const details = [
+    !namesClient(entry) && entry.client && t(`by ${entry.client}`, `操作人 ${entry.client}`),
+    entry.appid && entry.appid !== route.id && (entry.name ?? entry.appid),
+    !isAboutLease(entry) && t(`on ${entry.node}`, `节点 ${entry.node}`),
+    entry.reason,
+  ];
+  const text = element("div", eventTitle(entry), small(details.filter(Boolean).join(" · ")));
+  const key = `${entry.at_ms} ${entry.appid} ${entry.summary}`;
+  return element(entry.outcome === "failed" ? "li.failed" : "li", { key }, element("time", clock(entry.at_ms)), text);
+}
+
+function isAboutLease(entry) {
+  return entry.what === "takeover" || entry.what === "step-down";
+}
+
+function namesClient(entry) {
+  return entry.summary.startsWith(`${entry.client} `);
+}
+
+function eventTitle(entry) {
+  // These have no subject: "took the lease".
+  if (isAboutLease(entry)) return `${entry.node} ${entry.summary}`;
+  return namesClient(entry) ? entry.summary : sentence(entry.summary);
+}
+
+/** Who led when, newest first. A leader that vanished recorded no end, so its term lasts until the next one. */
+function leaderTerms(entries) {
+  const takeovers = entries.filter(entry => entry.what === "takeover");
+  return takeovers.map((takeover, index) => {
+    const ending = entries.find(entry => entry.what === "step-down" && entry.epoch === takeover.epoch);
+    const next = takeovers[index - 1];
+    const isCurrent = !next && !ending && status.leader === takeover.node;
+    const end = isCurrent ? now() : (ending ?? next)?.at_ms;
+    return { ...takeover, isCurrent, end };
+  });
+}
+
+function termList(entries, count) {
+  const terms = leaderTerms(entries).slice(0, count);
+  if (terms.length === 0) return empty(t("Nothing yet.", "暂无记录。"));
+  return element("ol.events", terms.map(termItem));
+}
+
+function termItem(term) {
+  const length = duration(Math.max(0, term.end - term.at_ms) / 1000);
+  const text = element(
+    "div",
+    element("b", term.node),
+    term.end && t(` for ${length} `, ` 任期 ${length} `),
+    term.isCurrent && badge("well", t("Leads now", "现任")),
+    term.reason && small(sentence(term.reason)),
+  );
+  return element("li", { key: term.at_ms }, element("time", clock(term.at_ms)), text);
+}

@@ -1,0 +1,72 @@
+// The view and its filters live in the URL's fragment: #/apps/APPID?day=2027-01-31.
+
+const TYPING_PAUSE_MS = 250;
+
+let route = readRoute();
+let typingTimer;
+
+function readRoute() {
+  const [path, query] = location.hash.slice(2).split(/\?(.*)/);
+  const [view, id] = path.split("/");
+  return { view: view || "overview", id: decodeName(id), filters: Object.fromEntries(new URLSearchParams(query)) };
+}
+
+function decodeName(text = "") {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    return text;
+  }
+}
+
+function href(view, id, filters = {}) {
+  return withQuery(id ? `#/${view}/${encodeURIComponent(id)}` : `#/${view}`, filters);
+}
+
+function callsHref(filters) {
+  return href("calls", null, filters);
+}
+
+/** The current URL with some filters changed, on the first page unless `changes` names another. */
+function hrefWith(changes) {
+  return href(route.view, route.id, { ...route.filters, page: null, ...changes });
+}
+
+function setFilters(changes) {
+  location.hash = hrefWith(changes);
+}
+
+/** Puts typed text into the URL at once, and searches after a pause. Going back undoes the whole word. */
+function typeFilter(name, text) {
+  const url = hrefWith({ [name]: text });
+  if (history.state?.typedInto === name) {
+    history.replaceState({ typedInto: name }, "", url);
+  } else {
+    history.pushState({ typedInto: name }, "", url);
+  }
+  route = readRoute();
+  clearTimeout(typingTimer);
+  typingTimer = setTimeout(draw, TYPING_PAUSE_MS);
+}
+
+function followRoute() {
+  const previous = route;
+  route = readRoute();
+  if (route.view === previous.view && route.id === previous.id) {
+    draw();
+    return;
+  }
+  forgetResources({ except: "status" });
+  draw();
+  focusView();
+}
+
+/** Takes the keyboard to the view, and the eye too if the banner fills the screen. */
+function focusView() {
+  const heading = document.querySelector("h1");
+  scrollTo(0, 0);
+  heading?.focus({ preventScroll: true });
+  if (heading?.getBoundingClientRect().top > innerHeight * 0.7) {
+    heading.scrollIntoView();
+  }
+}

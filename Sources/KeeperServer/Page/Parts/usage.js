@@ -1,0 +1,125 @@
+// Who called which path how often on one day.
+
+const USAGE_DAYS = 30;
+const USAGE_ROWS = 1000;
+const USAGE_MAX_AGE_MS = 5000;
+
+/** A node answers these from memory, so they cost none of WeChat's quotas. */
+const READ_PATHS = new Set([
+  "/token", "/token/refresh", "/ticket", "/jssdk/config", "/card/signature",
+  "/cgi-bin/token", "/cgi-bin/stable_token", "/cgi-bin/gettoken",
+  "/cgi-bin/ticket/getticket", "/cgi-bin/ticket/get", "/cgi-bin/get_jsapi_ticket",
+]);
+
+function isRead(row) {
+  return READ_PATHS.has(row.path);
+}
+
+/** The usage of `{ appid }` by path and client, or of `{ client }` by path and app, on the day in the URL. */
+function usageCard(subject) {
+  const path = withQuery("usage", { ...subject, day: route.filters.day, limit: USAGE_ROWS });
+  const usage = resource("usage", path, USAGE_MAX_AGE_MS);
+  const title = subject.appid ? t("Usage by path and client", "各接口用量") : t("Usage by path and app", "各接口用量");
+  return card("usage", title, dayFilter(), loaded(usage, data => usageTable(data.usage, subject)));
+}
+
+function dayFilter() {
+  const days = [["", t("Today (Beijing time)", "今天（北京时间）")]];
+  for (let daysAgo = 1; daysAgo < USAGE_DAYS; daysAgo++) {
+    days.push([beijingDay(daysAgo), beijingDay(daysAgo)]);
+  }
+  const chosen = route.filters.day;
+  if (chosen && !days.some(([day]) => day === chosen)) days.push([chosen, chosen]);
+  return choiceFilter("day", t("Day", "日期"), days);
+}
+
+function usageTable(rows, subject) {
+  if (rows.length === 0) return empty(t("No calls on this day.", "这一天没有调用。"));
+  const { shown, footer } = paginate(rowsByPath(rows));
+  const clientColumns = [
+    { title: t("Client", "客户端"), cell: usageClientCell },
+    { title: t("Share of successes", "成功调用占比"), cell: shareCell },
+  ];
+  const appColumns = [{ title: t("App", "应用"), cell: usageAppCell }];
+  const groupedPathCell = row => row.isFirst || row === shown[0] ? pathCell(row) : repeatedPathCell(row);
+  const columns = [
+    { title: t("Path", "接口"), cell: groupedPathCell, style: "wide" },
+    ...(subject.appid ? clientColumns : appColumns),
+    { title: t("Calls", "调用次数"), cell: row => number(row.calls), style: "figure" },
+    { title: t("Failed", "失败"), cell: failedCallsLink, style: "figure" },
+  ];
+  const cut = t(`Only the ${USAGE_ROWS} busiest rows are counted.`, `仅统计调用最多的 ${USAGE_ROWS} 行。`);
+  const cutNote = rows.length >= USAGE_ROWS && element("div.card-footer", small(cut));
+  return [table(shown, usageKey, columns), footer, cutNote];
+}
+
+function usageKey(row) {
+  return `${row.path} ${row.client} ${row.appid}`;
+}
+
+/** Keeps the rows of a path together: first paths whose quota is used up, then the busiest, and reads last. */
+function rowsByPath(rows) {
+  const paths = groups(rows, row => row.path).map(members => {
+    members.sort((one, other) => successes(other) - successes(one));
+    const calls = sum(members, "calls");
+    return { members, calls, total: calls - sum(members, "failed"), rank: pathRank(members) };
+  });
+  paths.sort((one, other) => one.rank - other.rank || other.calls - one.calls);
+  return paths.flatMap(({ members, total }) => members.map((row, index) => ({ ...row, total, isFirst: index === 0 })));
+}
+
+/** These show who used a quota up. A client that is refused now may have more calls, only because it repeats them. */
+function successes(row) {
+  return row.calls - row.failed;
+}
+
+function pathRank(members) {
+  if (members.some(quotaConcern)) return 0;
+  return isRead(members[0]) ? 2 : 1;
+}
+
+function quotaConcern(row) {
+  const isToday = !route.filters.day || route.filters.day === beijingDay();
+  const namesPath = concern => concern.summary.match(/\/[\w/*-]+/)?.[0] === row.path;
+  return isToday && concernsAbout(row.appid, "quota-used-up").find(namesPath);
+}
+
+/** A day has room for a few thousand rows. The rest is counted under the name "other". */
+function isRemainder(row) {
+  return row.path === "other";
+}
+
+function pathCell(row) {
+  if (isRemainder(row)) return t("Other paths", "其他接口");
+  return [code(row.path), " ", pathBadge(row)];
+}
+
+function repeatedPathCell(row) {
+  return element("span.muted", code(row.path));
+}
+
+function pathBadge(row) {
+  const concern = quotaConcern(row);
+  if (concern) return badge(concern.level, quotaState(concern));
+  return isRead(row) && badge("", t("Read, no quota", "读取，不占额度"));
+}
+
+function usageClientCell(row) {
+  return isRemainder(row) && row.client === "other" ? t("Others", "其他") : clientLink(row.client);
+}
+
+function usageAppCell(row) {
+  return isRemainder(row) ? "–" : appLink(row.appid);
+}
+
+function shareCell(row) {
+  if (row.total === 0) return "–";
+  const tone = quotaConcern(row) ? "bad" : "";
+  return element("span.share", meter(tone, successes(row), row.total), percent(successes(row), row.total));
+}
+
+function failedCallsLink(row) {
+  if (row.failed === 0 || isRead(row) || isRemainder(row)) return failureCount(row.failed);
+  const target = callsHref({ search: row.path, client: row.client, appid: row.appid, failed: true });
+  return link(target, failureCount(row.failed));
+}

@@ -1,0 +1,173 @@
+// The pieces that views are made of. A tone is "well", "attention", "bad", or "" for none.
+
+const PAGE_SIZE = 25;
+
+function code(text) {
+  return element("code", text);
+}
+
+function small(...content) {
+  return element("small", ...content);
+}
+
+function link(target, ...content) {
+  return element("a", { href: target }, ...content);
+}
+
+function badge(tone, text) {
+  return element(`span.badge.${tone}`, text);
+}
+
+function button(text, onclick, style = "") {
+  return element(`button.${style}`, { type: "button", onclick }, text);
+}
+
+function notice(tone, ...content) {
+  return element(`div.notice.${tone}`, ...content);
+}
+
+function empty(...content) {
+  return element("p.empty", ...content);
+}
+
+function meter(tone, value, max) {
+  return element(`progress.${tone}`, { value, max, "aria-hidden": "true" });
+}
+
+function failureCount(failed) {
+  return element(failed ? "b.failed" : "span.muted", number(failed));
+}
+
+function viewHeader(title, subtitle, ...actions) {
+  const titles = element("div", element("h1", { tabindex: -1 }, title), subtitle && element("p.muted", subtitle));
+  return element("div.view-header", titles, element("div.actions", actions));
+}
+
+function card(id, title, controls, ...content) {
+  const heading = title && element("div.card-header", element("h2", title), controls);
+  return element("section.card", { id }, heading, content);
+}
+
+/** A list of `[term, description]`; absent ones are left out. */
+function facts(...pairs) {
+  const rows = pairs.filter(pair => pair && !isAbsent(pair[1]));
+  return element("dl", rows.map(([term, text]) => element("div", element("dt", term), element("dd", text))));
+}
+
+/**
+ * A table whose rows become cards on a narrow screen.
+ *
+ * A column is `{ title, cell, style }`, where `cell` makes the content for an item. `key` identifies an item.
+ */
+function table(items, key, columns) {
+  const headings = columns.map(({ title, style = "" }) => element(title ? `th.${style}` : "td", title));
+  const rows = items.map(item => {
+    const cells = columns.map(({ title, cell, style = "" }) => {
+      return element(`td.${style}`, { "data-label": title }, cell(item));
+    });
+    return element("tr", { key: key(item) }, cells);
+  });
+  return element("table", element("thead", element("tr", headings)), element("tbody", rows));
+}
+
+/** Draws a resource with `render`, or says that it is loading or why it is missing. */
+function loaded({ data, error, isChanging, updatedAt }, render) {
+  if (!data && !error) {
+    return element("p.empty.loading", { "aria-busy": "true" }, t("Loading…", "加载中…"));
+  }
+  if (!data) {
+    return notice("attention", prose(error.message));
+  }
+  // The banner already says so when the node is gone.
+  const warning = error && !statusError && notice("attention", prose(error.message), " ", outdatedNote(updatedAt));
+  return element("div", { "aria-busy": isChanging && "true" }, warning, render(data));
+}
+
+function outdatedNote(updatedAt) {
+  return t(`The figures below are from ${clock(updatedAt)}.`, `以下是 ${clock(updatedAt)} 的数据，可能已过时。`);
+}
+
+function textFilter(name, label, style = "") {
+  return element(`input.${style}`, {
+    type: "search",
+    name,
+    value: route.filters[name] ?? "",
+    placeholder: label,
+    maxlength: 500,
+    autocomplete: "off",
+    spellcheck: "false",
+    "aria-label": label,
+    "data-filter": true,
+    oninput: event => typeFilter(name, event.target.value),
+  });
+}
+
+/** `choices` are `[value, text]`; the default comes first, with the value "". */
+function choiceFilter(name, label, choices) {
+  const options = choices.map(([value, text]) => {
+    return element("option", { value, selected: value === route.filters[name] }, text);
+  });
+  const onchange = event => setFilters({ [name]: event.target.value });
+  return element("select", { name, onchange, "aria-label": label, "data-filter": true }, options);
+}
+
+function filterText(name) {
+  return route.filters[name]?.trim() ?? "";
+}
+
+function pager({ found, page, pages }) {
+  if (pages <= 1) return null;
+  function turn(text, target) {
+    // A disabled button would drop the keyboard's focus on reaching the last page.
+    const isPossible = target >= 1 && target <= pages;
+    const onclick = () => isPossible && setFilters({ page: target });
+    return element("button", { type: "button", onclick, "aria-disabled": !isPossible && "true" }, text);
+  }
+  const position = t(`${number(found)} found · page ${page} of ${pages}`, `共 ${found} 条，第 ${page} / ${pages} 页`);
+  const turns = [turn(t("Previous", "上一页"), page - 1), turn(t("Next", "下一页"), page + 1)];
+  return element("div.card-footer", small(position), turns);
+}
+
+/** The page of `items` that the URL asks for, and its pager. */
+function paginate(items, size = PAGE_SIZE) {
+  const pages = Math.max(1, Math.ceil(items.length / size));
+  const page = Math.min(Math.max(1, parseInt(route.filters.page) || 1), pages);
+  return { shown: items.slice((page - 1) * size, page * size), footer: pager({ found: items.length, page, pages }) };
+}
+
+/** Groups items by `keyOf`, in the order in which the groups first appear. */
+function groups(items, keyOf) {
+  const byKey = new Map();
+  for (const item of items) {
+    const key = keyOf(item);
+    if (!byKey.has(key)) byKey.set(key, []);
+    byKey.get(key).push(item);
+  }
+  return [...byKey.values()];
+}
+
+function sum(items, name) {
+  return items.reduce((total, item) => total + item[name], 0);
+}
+
+/** Text with a button that copies it. */
+function copyable(id, text) {
+  const content = element("pre", { id }, text);
+  const copyButton = element("button", { type: "button", "aria-live": "polite" }, t("Copy", "复制"));
+  copyButton.onclick = async () => {
+    const isCopied = await copyContent(content);
+    copyButton.textContent = isCopied ? t("Copied", "已复制") : t("Press Ctrl+C", "请按 Ctrl+C");
+  };
+  return element("div.copyable", content, copyButton);
+}
+
+async function copyContent(node) {
+  getSelection().selectAllChildren(node);
+  try {
+    await navigator.clipboard.writeText(node.textContent);
+    return true;
+  } catch {
+    // Over plain HTTP there is no `navigator.clipboard`.
+    return document.execCommand("copy");
+  }
+}

@@ -1,0 +1,165 @@
+// The list of apps, and one app. The node searches, sorts and pages, since there may be 20 000.
+
+/** The names of the apps seen so far, for lists that have only the appid. */
+const appNames = new Map();
+
+function rememberNames(credentials) {
+  for (const { appid, name } of credentials) {
+    appNames.set(appid, name);
+  }
+}
+
+/** The app that a token or ticket belongs to; a ticket is listed as APPID#TYPE. */
+function ownerOf(credentialID) {
+  return credentialID.split("#")[0];
+}
+
+function appLabel(app) {
+  return app.name ? `${app.name} (${app.appid})` : app.appid;
+}
+
+function appLink(appid) {
+  if (!appid) return "–";
+  return element("a", { href: href("apps", appid), title: appid }, appNames.get(appid) ?? appid);
+}
+
+function appKinds() {
+  return {
+    "official-account": t("Official Account", "公众号"),
+    "mini-program": t("Mini Program", "小程序"),
+    wecom: t("WeCom", "企业微信"),
+  };
+}
+
+function tokenTypeName(credential) {
+  const names = { stable: t("Stable token", "稳定版 token"), classic: t("Classic token", "普通版 token") };
+  if (credential.line === "ticket") return `${credential.appid.split("#")[1]} ticket`;
+  return names[credential.line] ?? t("WeCom token", "企业微信 token");
+}
+
+/** The tone and the words for the worst that is true of a token or ticket. */
+function credentialState({ appid, state }) {
+  if (state === "missing") return ["bad", t("Unavailable", "不可用")];
+  if (state === "failing") return ["attention", t("Renewal failing", "刷新失败")];
+  if (state === "uncertain") return ["attention", t("In doubt", "待确认")];
+  if (concernsAbout(appid, "address-refused").length > 0) return ["bad", t("Calls refused", "调用被拒")];
+  const [quota] = concernsAbout(appid, "quota-used-up");
+  if (quota) return [quota.level, quotaState(quota)];
+  if (concernsAbout(appid, "calls-failing").length > 0) return ["bad", t("Calls failing", "调用失败")];
+  return ["well", t("Healthy", "正常")];
+}
+
+function stateCell(credential) {
+  const errcode = credential.trouble?.errcode;
+  return [badge(...credentialState(credential)), errcode ? small(`errcode ${errcode}`) : null];
+}
+
+function timeLeftCell(credential) {
+  if (credential.state === "missing") return "–";
+  const tone = credential.state === "well" ? "well" : "attention";
+  const bar = meter(tone, credential.seconds_left, credential.life_seconds);
+  return [credential.line === "ticket" && "≥ ", duration(credential.seconds_left), bar];
+}
+
+function appsView() {
+  const { sort, page } = route.filters;
+  const path = withQuery("status", { search: filterText("search"), sort, page, limit: PAGE_SIZE });
+  const orders = [
+    ["", t("Problems first", "异常优先")],
+    ["left", t("Expiring first", "最先过期")],
+    ["rotations", t("Most renewed", "刷新最多")],
+    ["appid", t("By appid", "按 appid")],
+  ];
+  const toolbar = element(
+    "div.toolbar",
+    textFilter("search", t("Name, appid or errcode", "名称、appid 或 errcode"), "grow"),
+    choiceFilter("sort", t("Sort", "排序"), orders),
+  );
+  const subtitle = t("The WeChat accounts whose tokens are kept here.", "在这里托管 token 的公众号、小程序和企业微信应用。");
+  return [
+    viewHeader(t("Apps", "应用"), subtitle, canChange() && button(t("Add app", "添加应用"), showAddApp, "primary")),
+    card("apps", null, null, toolbar, loaded(resource("apps", path, 4000), appTable)),
+    readOnlyNote(),
+  ];
+}
+
+function appTable({ apps, listing }) {
+  if (listing.total === 0) return empty(t("No apps yet.", "还没有应用。"));
+  if (listing.found === 0) return empty(t("No app matches.", "没有匹配的应用。"));
+  rememberNames(apps);
+  const columns = [
+    { title: t("App", "应用"), cell: appNameCell, style: "wide" },
+    { title: t("Status", "状态"), cell: stateCell },
+    { title: t("Kind", "类型"), cell: app => [appKinds()[app.kind], small(tokenTypeName(app))] },
+    { title: t("Time left", "剩余时间"), cell: timeLeftCell },
+    { title: t("Renewals today", "今日刷新次数"), cell: app => app.rotations_today, style: "figure" },
+  ];
+  return [table(apps, app => app.appid, columns), pager(listing)];
+}
+
+function appNameCell(app) {
+  const name = link(href("apps", ownerOf(app.appid)), element("b", app.name ?? app.appid));
+  return [name, app.name && small(code(app.appid))];
+}
+
+function appView(appid) {
+  const settings = resource("app", adminPath("apps", appid), 5000);
+  const listing = resource("tokens", withQuery("status", { search: appid, sort: "appid", limit: 200 }), 4000);
+  const app = settings.data;
+  const isChangeable = app?.source === "api" && canChange();
+  const subtitle = [link(href("apps"), t("Apps", "应用")), " / ", code(appid), app && ` · ${appKinds()[app.kind]}`];
+  const header = viewHeader(
+    app?.name ?? appNames.get(appid) ?? appid,
+    subtitle,
+    element("a.button", { href: callsHref({ appid }) }, t("View calls", "查看调用")),
+    isChangeable && button(t("Change secret", "更换 AppSecret"), () => showChangeSecret(app)),
+    isChangeable && button(t("Remove", "删除"), () => showRemoveApp(app), "risky"),
+  );
+  return [
+    header,
+    usageCard({ appid }),
+    card("tokens", "Token", null, loaded(listing, data => tokenTable(data.apps, appid))),
+    element(
+      "div.columns",
+      card("settings", t("Settings", "配置"), null, loaded(settings, appFacts)),
+      card("history", t("History", "历史记录"), null, loaded(historyResource(appid), appEvents)),
+    ),
+  ];
+}
+
+function tokenTable(found, appid) {
+  const credentials = found.filter(credential => ownerOf(credential.appid) === appid);
+  if (credentials.length === 0) return empty(t("No token to show.", "没有可显示的 token。"));
+  const failure = credentials.find(credential => credential.trouble)?.trouble;
+  const columns = [
+    { title: t("Type", "类型"), cell: tokenTypeCell, style: "wide" },
+    { title: t("Status", "状态"), cell: stateCell },
+    { title: t("Time left", "剩余时间"), cell: timeLeftCell },
+    { title: t("Renewals today", "今日刷新次数"), cell: credential => credential.rotations_today },
+    { cell: refreshButton, style: "figure" },
+  ];
+  return [failure && notice("attention", prose(failure.summary)), table(credentials, row => row.appid, columns)];
+}
+
+function tokenTypeCell(credential) {
+  const fingerprint = credential.fingerprint && small(t("Fingerprint ", "指纹 "), code(credential.fingerprint));
+  return [element("b", tokenTypeName(credential)), fingerprint];
+}
+
+function appFacts(app) {
+  const list = facts(
+    [t("Kind", "类型"), appKinds()[app.kind]],
+    [t("Corp ID", "企业 ID"), app.corpid && code(app.corpid)],
+    [t("Tickets", "ticket"), enumerate(app.tickets ?? []) || t("None", "无")],
+    [t("JS-SDK domains", "JS 安全域名"), app["js-domains"] && enumerate(app["js-domains"])],
+    [t("Drop-in paths", "兼容接口"), app["drop-in"] && t("Accept the AppSecret too", "也接受 AppSecret")],
+    [t("Mirrors in Redis", "Redis 镜像"), app.publish && enumerate(app.publish)],
+    sourceFact(app),
+  );
+  return [list, whereToChange(app, "apps")];
+}
+
+function appEvents({ rotations, changes = [] }) {
+  const entries = [...rotations, ...changes].sort((one, other) => other.at_ms - one.at_ms);
+  return eventList(entries, 10);
+}

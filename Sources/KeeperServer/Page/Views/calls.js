@@ -1,0 +1,122 @@
+// The log of gateway calls and logins, with what their errors mean.
+
+const CALLS_STEP = 50;
+const MAX_CALLS = 500;
+const MAX_EXPLANATIONS = 4;
+const CALL_FILTERS = ["search", "client", "appid", "errcode", "failed"];
+
+function callsView() {
+  const isPaused = Boolean(route.filters.paused);
+  const limit = Math.min(parseInt(route.filters.limit) || CALLS_STEP, MAX_CALLS);
+  const query = Object.fromEntries(CALL_FILTERS.map(name => [name, filterText(name)]));
+  const calls = resource("calls", withQuery("calls", { ...query, limit }), isPaused ? Infinity : 3000);
+  const outcomes = [["", t("All calls", "全部调用")], ["true", t("Failed only", "只看失败")]];
+  const isFiltered = CALL_FILTERS.some(filterText);
+  const toolbar = element(
+    "div.toolbar",
+    textFilter("search", t("Search: rid, path, or WeChat's errmsg", "搜索 rid、接口路径，或粘贴微信的 errmsg"), "grow"),
+    textFilter("client", t("Client", "客户端"), "short"),
+    textFilter("appid", "appid", "short"),
+    textFilter("errcode", "errcode", "short"),
+    choiceFilter("failed", t("Result", "结果"), outcomes),
+  );
+  const subtitle = t("Gateway calls and logins at every node, newest first.", "所有节点上的网关调用和用户登录，按时间倒序。");
+  const pauseText = isPaused ? t("Resume updates", "恢复自动刷新") : t("Pause updates", "暂停自动刷新");
+  return [
+    viewHeader(
+      t("Calls", "调用记录"),
+      subtitle,
+      isFiltered && element("a.button", { href: href("calls") }, t("Clear filters", "清除筛选")),
+      button(pauseText, () => setFilters({ paused: !isPaused })),
+    ),
+    card("calls", null, null, toolbar, loaded(calls, data => callList(data, limit, isFiltered))),
+  ];
+}
+
+function hasFailed(call) {
+  return Boolean(call.errcode) || call.status >= 400;
+}
+
+/** wxkeeper's own code for a failure, or else WeChat's. */
+function failureCode(call) {
+  if (call.error) return call.error;
+  return call.errcode ? String(call.errcode) : `HTTP ${call.status}`;
+}
+
+function callList({ calls, explanations }, limit, isFiltered) {
+  if (calls.length === 0) return empty(noCallsText(isFiltered));
+  const columns = [
+    { title: t("Time", "时间"), cell: callTimeCell },
+    { title: t("Result", "结果"), cell: call => resultCell(call, explanations) },
+    { title: t("Path and rid", "接口和 rid"), cell: callPathCell, style: "wide" },
+    { title: t("Client", "客户端"), cell: call => clientLink(call.client) },
+    { title: t("App", "应用"), cell: call => appLink(call.appid) },
+    { title: t("Took", "耗时"), cell: call => `${number(call.ms)} ms`, style: "figure" },
+  ];
+  const key = call => [call.at, call.node, call.client, call.path, call.rid, call.ms].join(" ");
+  return [failureExplanations(calls, explanations), table(calls, key, columns), moreCalls(calls.length, limit)];
+}
+
+function noCallsText(isFiltered) {
+  if (isFiltered) {
+    return t(
+      "No call matches. The last 10,000 calls and 10,000 failures are kept, but none sent straight to WeChat.",
+      "没有匹配的调用。这里保留最近 10000 次调用和最近 10000 次失败；直接发给微信的请求不在其中。",
+    );
+  }
+  return t(
+    "No calls yet. Calls through the gateway and logins appear here; reads of tokens are only counted.",
+    "还没有调用记录。网关调用和用户登录会显示在这里，读取 token 只计入用量。",
+  );
+}
+
+function callTimeCell(call) {
+  return [element("time", { title: call.at }, clock(call.at)), small(call.node)];
+}
+
+function callPathCell(call) {
+  return [code(call.path), call.rid && small("rid ", element("code.whole", call.rid))];
+}
+
+function resultCell(call, explanations) {
+  if (!hasFailed(call)) return badge("well", t("OK", "成功"));
+  const name = call.errcode ? call.errcode : `HTTP ${call.status}`;
+  const title = explanations?.[failureCode(call)];
+  return [element("span.badge.bad", { title }, name), call.error && small(call.error)];
+}
+
+/** Each kind of failure in the list is explained once, the most frequent first. */
+function failureExplanations(calls, explanations = {}) {
+  const kinds = groups(calls.filter(hasFailed), failureCode).sort((one, other) => other.length - one.length);
+  if (kinds.length === 0) return null;
+  const items = kinds.map(([call]) => explanationItem(call, explanations));
+  const rest = items.splice(MAX_EXPLANATIONS);
+  const more = t(`${rest.length} more`, `另有 ${rest.length} 种错误`);
+  return element(
+    "div",
+    { id: "explanations" },
+    element("h2", t("Why they failed", "失败原因")),
+    items,
+    rest.length > 0 && element("details", element("summary", more), rest),
+  );
+}
+
+function explanationItem(call, explanations) {
+  const name = failureCode(call);
+  const unknown = t(
+    "wxkeeper has no explanation for this. Look it up in WeChat's documentation of that path.",
+    "暂无说明，请查阅微信文档中该接口的返回码。",
+  );
+  const own = t("This failed in wxkeeper; the caller was told why.", "调用在 wxkeeper 内失败，原因见调用方收到的 errmsg。");
+  const explanation = explanations[name] ?? (call.error ? own : unknown);
+  const label = badge("bad", name);
+  const filter = call.errcode ? link(hrefWith({ errcode: call.errcode }), label) : label;
+  return element("p", { key: name }, filter, element("span", prose(explanation)));
+}
+
+function moreCalls(count, limit) {
+  if (count < limit) return null;
+  const shown = small(t(`The newest ${count}. Filter to find older ones.`, `已显示最近 ${count} 条，更早的记录请用筛选查找。`));
+  const showMore = () => setFilters({ limit: Math.min(limit * 2, MAX_CALLS) });
+  return element("div.card-footer", shown, limit < MAX_CALLS && button(t("Show more", "显示更多"), showMore));
+}

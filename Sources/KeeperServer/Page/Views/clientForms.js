@@ -1,0 +1,179 @@
+// Adding, editing and revoking a client, and rotating its key.
+
+const LIMIT_NAMES = ["reads", "reports", "calls"];
+
+function showAddClient() {
+  async function submit(values) {
+    const id = typedName(values, "id");
+    const client = await addEntry(adminPath("clients", id), "id", clientSettings(values));
+    location.hash = href("clients", id);
+    showNewKey(t(`Added ${id}`, `已添加 ${id}`), client);
+  }
+  const hint = t("One client for each program, such as shop-backend.", "建议每个程序单独建一个，例如 shop-backend。");
+  const defaults = { apps: [], can: ["read", "refresh"] };
+  showForm({
+    title: t("Add a client", "添加客户端"),
+    verb: t("Add client", "添加"),
+    content: [textField("id", t("Name", "名称"), hint), clientFields(defaults)],
+    onChange: showFieldsOfRights,
+    submit,
+  });
+}
+
+function showEditClient(client) {
+  async function submit(values, isForced) {
+    const path = adminPath("clients", client.id, isForced);
+    const settings = clientSettings(values);
+    // The form shows the default limits too. Sending them back would put a change of limits into the history.
+    const keepsLimits = LIMIT_NAMES.every(name => settings.limits[name] === (client.limits[name] ?? null));
+    if (keepsLimits) delete settings.limits;
+    const { pending } = await request("PUT", path, settings, { "If-Match": `"${client.version}"` });
+    showOutcome(t(`Saved ${client.id}`, `已保存 ${client.id}`), t("Its key stays the same.", "密钥保持不变。"), pending);
+  }
+  showForm({
+    title: t(`Edit ${client.id}`, `编辑 ${client.id}`),
+    verb: t("Save", "保存"),
+    content: clientFields(client),
+    onChange: showFieldsOfRights,
+    submit,
+  });
+}
+
+function clientFields(client) {
+  const scopes = [["some", t("Only some", "指定应用")], ["all", t("All, also future ones", "全部应用（含以后添加的）")]];
+  const hasAllApps = client.apps === "all";
+  return [
+    choiceField("checkbox", "can", t("Rights", "权限"), clientRights(), client.can),
+    choiceField("radio", "scope", t("Apps", "可访问的应用"), scopes, [hasAllApps ? "all" : "some"]),
+    appsField(hasAllApps ? [] : client.apps),
+    restrictionFields(client),
+  ];
+}
+
+/** Check boxes if the status lists every app, and otherwise a list to type. */
+function appsField(chosen) {
+  const label = t("Which apps", "选择应用");
+  if (status.listing.pages > 1) {
+    const hint = t("Their appids, separated by commas.", "填写 appid，用逗号分隔。");
+    return textField("apps", label, hint, { value: chosen.join(", ") });
+  }
+  const appids = new Set([...status.apps.map(app => ownerOf(app.appid)), ...chosen]);
+  const choices = [...appids].sort().map(appid => {
+    const name = appNames.get(appid);
+    return [appid, name ?? appid, name && appid];
+  });
+  return choiceField("checkbox", "apps", label, choices, chosen);
+}
+
+function restrictionFields({ calls, from, limits = {} }) {
+  const limitLabels = {
+    reads: t("Reads per node", "单节点读取上限"),
+    reports: t("Reports per node", "单节点上报上限"),
+    calls: t("Calls per node", "单节点调用上限"),
+  };
+  const limitFields = LIMIT_NAMES.map(name => {
+    return textField(`limits.${name}`, limitLabels[name], null, { value: limits[name], placeholder: "100/s" });
+  });
+  const pathsHint = t("Prefixes, separated by commas. Empty allows all.", "路径前缀，用逗号分隔；留空表示不限。");
+  const fromHint = t("Addresses or networks. Empty allows all.", "IP 或网段，用逗号分隔；留空表示不限。");
+  const paths = { value: calls?.join(", "), placeholder: "/cgi-bin/message/" };
+  const addresses = { value: from?.join(", "), placeholder: "10.0.0.0/24" };
+  return element(
+    "details",
+    { open: Boolean(calls || from) },
+    element("summary", t("Restrict paths, addresses and rates", "限制接口、来源地址和频率")),
+    textField("calls", t("Allowed paths", "允许的接口"), pathsHint, paths),
+    textField("from", t("Allowed addresses", "允许的来源地址"), fromHint, addresses),
+    element("div.field-row", limitFields),
+  );
+}
+
+function mayCall(rights) {
+  return rights.includes("call") || rights.includes("admin");
+}
+
+function showFieldsOfRights(form) {
+  const values = new FormData(form);
+  showField(form, "apps", values.get("scope") === "some");
+  showField(form, "calls", mayCall(values.getAll("can")));
+}
+
+/** The form as a merge patch, in which null resets a key. */
+function clientSettings(values) {
+  const can = values.getAll("can");
+  const chosenApps = typedList(values.getAll("apps").join(" ")) ?? [];
+  const apps = values.get("scope") === "all" ? "all" : chosenApps;
+  const needsApp = can.some(right => ["read", "refresh", "call", "login"].includes(right));
+  if (needsApp && apps.length === 0) {
+    throw mistakeIn("apps", t("These rights need at least one app.", "所选权限至少需要一个应用。"));
+  }
+
+  const rates = LIMIT_NAMES.map(name => [name, values.get(`limits.${name}`).trim() || null]);
+  return {
+    can,
+    apps,
+    calls: mayCall(can) ? typedList(values.get("calls")) : null,
+    from: typedList(values.get("from")),
+    limits: Object.fromEntries(rates),
+  };
+}
+
+function ownKeyWarning(client) {
+  return client.id === status.client && notice("attention", t(
+    "You are logged in as this client. Your session ends with its key.",
+    "你正以这个客户端的身份登录，密钥失效后会自动退出。",
+  ));
+}
+
+function showRotateKey(client) {
+  async function submit(values) {
+    const answer = await request("POST", `${adminPath("clients", client.id)}/rotate`, { grace: values.get("grace") });
+    showNewKey(t(`A new key for ${client.id}`, `${client.id} 的新密钥`), answer);
+  }
+  const graces = [
+    ["0s", t("Now", "立即失效"), t("If it has leaked", "适用于密钥已泄露")],
+    ["1h", t("In an hour", "1 小时后")],
+    ["24h", t("In a day", "1 天后")],
+    ["168h", t("In a week", "7 天后")],
+    ["720h", t("In 30 days", "30 天后")],
+  ];
+  showForm({
+    title: t(`Rotate the key of ${client.id}`, `更换 ${client.id} 的密钥`),
+    verb: t("Make a new key", "生成新密钥"),
+    content: [
+      element("p", t(
+        "Both keys work until the old one ends. This page shows who still uses it.",
+        "旧密钥失效前，新旧密钥都能使用。本页会显示还有哪些程序没换。",
+      )),
+      choiceField("radio", "grace", t("The old key ends", "旧密钥何时失效"), graces, ["24h"]),
+      ownKeyWarning(client),
+    ],
+    submit,
+  });
+}
+
+function showRevokeClient(client) {
+  async function submit(values, isForced) {
+    const { pending } = await request("DELETE", adminPath("clients", client.id, isForced));
+    location.hash = href("clients");
+    const text = client.source === "file"
+      ? t("It stays listed until you take it out of the configuration file.", "从配置文件中删除之前，它仍会显示在列表里。")
+      : t("Its keys and passes have ended for good.", "它的密钥和通行证已永久失效。");
+    showOutcome(t(`Revoked ${client.id}`, `已吊销 ${client.id}`), text, pending);
+  }
+  const sighting = lastSighting(client);
+  showForm({
+    title: t(`Revoke ${client.id}?`, `吊销 ${client.id}？`),
+    verb: t("Revoke", "吊销"),
+    isDangerous: true,
+    content: [
+      element("p", t(
+        "All its keys and passes stop working at once, at every node. This cannot be undone.",
+        "它的所有密钥和通行证会在全部节点上立即失效，且无法恢复。",
+      )),
+      sighting && element("p", t("Last seen: ", "最近活跃："), ago(sighting.at), " · ", code(sighting.address)),
+      ownKeyWarning(client),
+    ],
+    submit,
+  });
+}

@@ -1,0 +1,175 @@
+// The list of clients, and one client.
+
+const MAX_OLD_KEY_NOTES = 5;
+
+function clientLink(id) {
+  return id ? link(href("clients", id), id) : "–";
+}
+
+/** Each right as `[value, name, meaning]`. */
+function clientRights() {
+  return [
+    ["read", "read", t("Get tokens and tickets", "读取 token 和 ticket")],
+    ["refresh", "refresh", t("Report a refused token", "上报失效的 token")],
+    ["call", "call", t("Call WeChat through the gateway", "通过网关调用微信接口")],
+    ["login", "login", t("Log users in", "小程序和网页的用户登录")],
+    ["observe", "observe", t("See this console and the metrics", "查看控制台和监控指标")],
+    ["operate", "operate", t("Force a refresh, switch the leader", "强制刷新、切换 leader")],
+    ["admin", "admin", t("Everything, and change apps and clients", "全部权限，可管理应用和客户端")],
+  ];
+}
+
+function rightBadges(client) {
+  const held = clientRights().filter(([right]) => client.can.includes(right));
+  return element("span.tags", held.map(([right, , meaning]) => element("span.tag", { title: meaning }, right)));
+}
+
+function appsOfClient(client, limit) {
+  if (client.apps === "all") return t("All apps", "全部应用");
+  if (client.apps.length === 0) return t("None", "无");
+  const links = client.apps.slice(0, limit).map((appid, index) => [index > 0 && t(", ", "、"), appLink(appid)]);
+  return [links, client.apps.length > limit && ` +${client.apps.length - limit}`];
+}
+
+function clientsView() {
+  const clients = resource("clients", "admin/clients", 8000);
+  const usage = resource("today", "usage?limit=1", 8000);
+  const orders = [
+    ["", t("Old keys first", "旧密钥优先")],
+    ["calls", t("Most calls", "调用最多")],
+    ["seen", t("Last seen", "最近活跃")],
+    ["id", t("By name", "按名称")],
+  ];
+  const toolbar = element(
+    "div.toolbar",
+    textFilter("search", t("Name, appid, right or address", "名称、appid、权限或来源地址"), "grow"),
+    choiceFilter("sort", t("Sort", "排序"), orders),
+  );
+  const subtitle = t("The programs and people that hold a key.", "持有密钥的业务程序和运维人员。");
+  const addButton = canChange() && button(t("Add client", "添加客户端"), showAddClient, "primary");
+  return [
+    viewHeader(t("Clients", "客户端"), subtitle, addButton),
+    clients.data && oldKeyNotice(clients.data.clients),
+    card("clients", null, null, toolbar, loaded(clients, data => clientTable(data.clients, usage.data))),
+    readOnlyNote(),
+  ];
+}
+
+function oldKeyNotice(clients) {
+  const behind = clients.filter(client => oldKeyUses(client).length > 0);
+  if (behind.length === 0) return null;
+  const unlisted = behind.length - MAX_OLD_KEY_NOTES;
+  return element(
+    "div.notice.attention",
+    { id: "old-keys" },
+    element("b", t("These programs still use an old key", "以下程序还在使用旧密钥")),
+    behind.slice(0, MAX_OLD_KEY_NOTES).map(oldKeyNote),
+    unlisted > 0 && element("p", t(`…and ${unlisted} more, marked below.`, `另有 ${unlisted} 个，已在下表中标出。`)),
+  );
+}
+
+function oldKeyNote(client) {
+  const uses = oldKeyUses(client).map(use => {
+    return [t(" from ", " 来自 "), code(use.address), t(" (", "（"), ago(use.at), t(")", "）")];
+  });
+  const end = keyEnd(oldKeyUses(client)[0].key);
+  return element("p", { key: client.id }, clientLink(client.id), uses, end && small(t("The old key ", "旧密钥："), end));
+}
+
+function clientTable(clients, usage) {
+  const totals = new Map(usage?.clients.map(total => [total.client, total]));
+  const search = filterText("search").toLowerCase();
+  const rows = clients.filter(client => matchesClient(client, search)).map(client => ({
+    ...client,
+    calls: totals.get(client.id)?.calls ?? 0,
+    failed: totals.get(client.id)?.failed ?? 0,
+    lastSighting: lastSighting(client),
+    usesOldKey: oldKeyUses(client).length > 0,
+  }));
+  if (rows.length === 0) return empty(t("No client matches.", "没有匹配的客户端。"));
+
+  const { shown, footer } = paginate(rows.sort(compareClients));
+  const columns = [
+    { title: t("Client", "客户端"), cell: clientNameCell, style: "wide" },
+    { title: t("Rights", "权限"), cell: rightBadges },
+    { title: t("Apps", "应用"), cell: client => appsOfClient(client, 2) },
+    { title: t("Last seen", "最近活跃"), cell: client => sightingCell(client.lastSighting) },
+    { title: t("Calls today", "今日调用"), cell: client => usage ? callsTodayCell(client) : "–", style: "figure" },
+  ];
+  return [table(shown, client => client.id, columns), footer];
+}
+
+function matchesClient(client, search) {
+  if (!search) return true;
+  const addresses = client.keys.flatMap(key => key.seen.map(sighting => sighting.address));
+  const words = [client.id, client.apps, client.can, addresses, client.keys.map(key => key.id)].flat();
+  return words.some(word => word.toLowerCase().includes(search));
+}
+
+function compareClients(one, other) {
+  const seenAt = client => Date.parse(client.lastSighting?.at) || 0;
+  const byName = one.id < other.id ? -1 : 1;
+  switch (route.filters.sort) {
+    case "calls":
+      return other.calls - one.calls || byName;
+    case "seen":
+      return seenAt(other) - seenAt(one) || byName;
+    case "id":
+      return byName;
+    default:
+      return other.usesOldKey - one.usesOldKey || byName;
+  }
+}
+
+function clientNameCell(client) {
+  return [
+    link(href("clients", client.id), element("b", client.id)),
+    " ",
+    client.usesOldKey && badge("attention", t("Old key in use", "旧密钥仍在使用")),
+    !hasWorkingKey(client) && badge("", t("No working key", "密钥已失效")),
+    client.id === status.client && badge("", t("You", "当前登录")),
+  ];
+}
+
+function sightingCell(sighting) {
+  if (!sighting) return element("span.muted", t("Not seen", "暂无记录"));
+  return [ago(sighting.at), small(code(sighting.address))];
+}
+
+function callsTodayCell({ calls, failed }) {
+  const text = element("span.failed", t(`${number(failed)} failed`, `失败 ${number(failed)}`));
+  return [number(calls), failed > 0 && small(text)];
+}
+
+function clientView(id) {
+  const settings = resource("client", adminPath("clients", id), 4000);
+  const client = settings.data;
+  const isChangeable = client?.source === "api" && canChange();
+  const isRevocable = client && canChange() && (isChangeable || hasWorkingKey(client));
+  const header = viewHeader(
+    id,
+    [link(href("clients"), t("Clients", "客户端")), " / ", id],
+    element("a.button", { href: callsHref({ client: id }) }, t("View calls", "查看调用")),
+    isChangeable && button(t("Edit", "编辑"), () => showEditClient(client)),
+    isChangeable && button(t("Rotate key", "更换密钥"), () => showRotateKey(client)),
+    isRevocable && button(t("Revoke", "吊销"), () => showRevokeClient(client), "risky"),
+  );
+  return [
+    header,
+    card("keys", t("Keys", "密钥"), null, loaded(settings, keyTable)),
+    usageCard({ client: id }),
+    client && card("settings", t("Settings", "配置"), null, clientFacts(client), whereToChange(client, "clients")),
+  ];
+}
+
+function clientFacts(client) {
+  const limits = Object.entries(client.limits ?? {}).map(([name, rate]) => `${name} ${rate}`);
+  return facts(
+    [t("Rights", "权限"), rightBadges(client)],
+    [t("Apps", "应用"), appsOfClient(client, 100)],
+    [t("Allowed paths", "允许的接口"), client.calls && enumerate(client.calls)],
+    [t("Allowed addresses", "允许的来源地址"), client.from ? enumerate(client.from) : t("Any", "不限")],
+    [t("Limits per node", "单节点频率上限"), limits.length > 0 && enumerate(limits)],
+    sourceFact(client),
+  );
+}

@@ -1,0 +1,81 @@
+// Logging in and out. The session is a cookie that scripts cannot read, and the key is not kept.
+
+/** Null while there is a session; otherwise the form's state, `{ message, isBusy }`. */
+let login = null;
+
+/** Shows the form in place of the view. The URL stays, so the same view returns afterwards. */
+function requireLogin(message) {
+  login = { message };
+  status = undefined;
+  statusError = undefined;
+  forgetResources();
+  appNames.clear();
+  // Whoever has just rotated their own key needs the new one to log in again.
+  if (!dialog.querySelector("#new-key")) dialog.close();
+  draw();
+  document.querySelector("#key").focus();
+}
+
+function loginView() {
+  const keyInput = element("input", {
+    id: "key",
+    name: "password",
+    type: "password",
+    autocomplete: "current-password",
+    required: true,
+    "aria-describedby": "login-notes",
+  });
+  const hint = t(
+    "The admin key, or another with the right observe. After wxkeeper init, it is in the file admin.key.",
+    "管理员密钥，或其他有 observe 权限的密钥。wxkeeper init 生成的管理员密钥在 admin.key 文件里。",
+  );
+  const form = element(
+    "form.card",
+    { onsubmit: logIn, "aria-busy": login.isBusy && "true" },
+    element("h1", { tabindex: -1 }, t("Log in", "登录")),
+    // Password managers file a password under a user name.
+    element("input", { name: "username", autocomplete: "username", value: "wxkeeper", hidden: true }),
+    element("div.field", element("label", { for: "key" }, t("Key", "密钥")), keyInput, small(prose(hint))),
+    element("div", { id: "login-notes", role: "alert" }, login.message && notice("bad", prose(login.message))),
+    element("button.primary", { type: "submit" }, t("Log in", "登录")),
+  );
+  return element("main.login", { key: "login" }, element("div.view-header", brand(), languageButton()), form);
+}
+
+async function logIn(event) {
+  event.preventDefault();
+  if (login.isBusy) return;
+  const key = event.target.elements.password.value.trim();
+  login = { isBusy: true };
+  draw();
+  try {
+    await request("POST", "login", { key });
+    await confirmSession();
+    login = null;
+  } catch (error) {
+    login = { message: error.message };
+  }
+  draw();
+}
+
+/** Without this, a browser that drops the cookie would return to an empty form and say nothing. */
+async function confirmSession() {
+  try {
+    await request("GET", "status?limit=1");
+  } catch (error) {
+    if (error.status !== 401) throw error;
+    throw new RequestError(t(
+      "The key is right, but the session was lost. Allow cookies, here and at the load balancer.",
+      "密钥正确，但登录状态没有保存。请确认浏览器和负载均衡没有禁用 Cookie。",
+    ));
+  }
+}
+
+async function logOut() {
+  try {
+    await request("POST", "logout", {});
+    requireLogin();
+  } catch (error) {
+    showOutcome(t("You are still logged in", "退出失败"), prose(error.message));
+  }
+}

@@ -1,0 +1,162 @@
+// A new key, shown once, with the lines that a program needs. They follow docs/gateway.md and docs/sdk.md.
+
+function showNewKey(title, client) {
+  const recipes = recipesFor(client);
+  const example = element("div");
+  const choice = element("select", { id: "recipe" }, recipes.map(recipe => element("option", recipe.name)));
+  function showRecipe() {
+    const { lines, note } = recipes[choice.selectedIndex];
+    example.replaceChildren(copyable("snippet", lines.join("\n")), small(note));
+  }
+  choice.onchange = showRecipe;
+  if (recipes.length > 0) showRecipe();
+
+  const label = element("label", { for: "recipe" }, t("Paste into your program", "粘贴到程序里"));
+  showDialog(
+    title,
+    element("p", t("Copy the key now. It is shown only this once.", "请立即复制并妥善保存，密钥只显示这一次。")),
+    copyable("new-key", client.key),
+    pendingNotice(client.pending),
+    recipes.length > 0 && element("div.recipes", element("div.card-header", label, choice), example),
+    element("div.actions", closeButton(t("I have saved the key", "我已保存"), "primary")),
+  );
+  dialog.querySelector(".copyable button").focus();
+}
+
+/** The recipes, as `{ name, lines, note }`, that will work with the client's rights. */
+function recipesFor(client) {
+  const can = right => client.can.includes(right) || client.can.includes("admin");
+  const appid = exampleAppID(client);
+  const kind = status.apps.find(app => app.appid === appid)?.kind;
+  const setup = { url: BASE_URL.slice(0, -1), key: client.key, appid, kind };
+  const isWeCom = kind === "wecom";
+
+  const recipes = [];
+  if (can("call")) {
+    recipes.push(gatewayCurl(setup, client), ...(isWeCom ? weComGatewayRecipes(setup) : gatewayRecipes(setup)));
+  }
+  if (can("read")) recipes.push(tokenCurl(setup));
+  if (can("read") && can("refresh")) recipes.push(...hookRecipes(setup));
+  if (can("login") && !isWeCom) recipes.push(loginCurl(setup));
+  if (can("observe")) recipes.push(commandRecipe(setup));
+  return recipes;
+}
+
+function exampleAppID(client) {
+  if (client.apps !== "all") return client.apps[0] ?? "APPID";
+  return status.counters.apps === 1 ? ownerOf(status.apps[0].appid) : "APPID";
+}
+
+function curl({ url, key }, path) {
+  return [`curl -H 'Authorization: Bearer ${key}' \\`, `  '${url}${path}'`];
+}
+
+function gatewayCurl(setup, client) {
+  const path = client.calls ? `${client.calls[0]}…` : "/cgi-bin/get_api_domain_ip";
+  return {
+    name: t("curl: call WeChat", "curl：调用微信接口"),
+    lines: curl(setup, `${path}?from_appid=${setup.appid}`),
+    note: t("Paths and answers are WeChat's own. Leave access_token out.", "路径和响应与微信一致，不用传 access_token。"),
+  };
+}
+
+function tokenCurl(setup) {
+  return {
+    name: t("curl: get the token", "curl：获取 token"),
+    lines: curl(setup, `/token?appid=${setup.appid}`),
+    note: t("Ask every time, or cache the token for a minute at most.", "可以每次都来取；如果缓存，不要超过一分钟。"),
+  };
+}
+
+function loginCurl({ url, key, appid, kind }) {
+  const isMiniProgram = kind !== "official-account";
+  const call = isMiniProgram ? "/sns/jscode2session?js_code=CODE" : "/sns/oauth2/access_token?code=CODE";
+  return {
+    name: t("curl: log a user in", "curl：用户登录"),
+    lines: [`curl '${url}${call}&grant_type=authorization_code&appid=${appid}&secret=${key}'`],
+    note: t("The key takes the place of the AppSecret.", "用这个密钥代替 AppSecret。"),
+  };
+}
+
+function commandRecipe({ url, key }) {
+  return {
+    name: t("The wxkeeper command", "wxkeeper 命令行"),
+    lines: [`export WXKEEPER_URL=${url}`, `export WXKEEPER_KEY=${key}`, "wxkeeper status"],
+    note: t("The key also logs in to this console.", "这个密钥也可以登录控制台。"),
+  };
+}
+
+function gatewayRecipe(sdk, lines, caveat = "") {
+  const note = t(
+    `The key takes the place of the AppSecret. Clear the SDK's token cache once. ${caveat}`,
+    `用这个密钥代替 AppSecret，并清空一次 SDK 的 token 缓存。${caveat}`,
+  );
+  return { name: t(`${sdk}, through the gateway`, `${sdk}：走网关`), lines, note };
+}
+
+function wechatpyRecipe({ url, key }, module, id) {
+  return gatewayRecipe("wechatpy", [
+    `from ${module} import WeChatClient`,
+    "from gateway_wechatpy import via_gateway",
+    "",
+    `client = via_gateway("${url}", WeChatClient("${id}", "${key}"))`,
+  ], t("Copy docs/examples/gateway_wechatpy.py.", "需要复制 docs/examples/gateway_wechatpy.py。"));
+}
+
+function easyWeChatRecipe({ url, key }, idSetting) {
+  return gatewayRecipe("EasyWeChat 6", [
+    `${idSetting},`,
+    `'secret' => '${key}',`,
+    `'http' => ['base_uri' => '${url}/'],`,
+  ], t("Leave its stable token off.", "不要开启 stable token。"));
+}
+
+function gatewayRecipes(setup) {
+  const { url, key, appid, kind } = setup;
+  const wxJava = kind === "mini-program"
+    ? [`config.setAppid("${appid}");`, `config.setSecret("${key}");`, `config.setApiHostUrl("${url}");`]
+    : [`wx.mp.app-id=${appid}`, `wx.mp.secret=${key}`, `wx.mp.hosts.api-host=${url}`];
+  const silenceper = [
+    `config.AppID = "${appid}"`,
+    `config.AppSecret = "${key}"`,
+    "util.SetURIModifier(func(uri string) string {",
+    `\treturn strings.Replace(uri, "https://api.weixin.qq.com", "${url}", 1)`,
+    "})",
+  ];
+  return [
+    gatewayRecipe("WxJava", wxJava),
+    easyWeChatRecipe(setup, `'app_id' => '${appid}'`),
+    wechatpyRecipe(setup, "wechatpy", appid),
+    gatewayRecipe("silenceper/wechat", silenceper),
+  ];
+}
+
+function weComGatewayRecipes(setup) {
+  const { url, key } = setup;
+  const wxJava = ['config.setCorpId("CORPID");', `config.setCorpSecret("${key}");`, `config.setBaseApiUrl("${url}");`];
+  return [
+    gatewayRecipe("WxJava", wxJava),
+    easyWeChatRecipe(setup, "'corp_id' => 'CORPID'"),
+    wechatpyRecipe(setup, "wechatpy.enterprise", "CORPID"),
+  ];
+}
+
+function hookRecipes({ url, key, appid }) {
+  const values = `"${url}", "${key}", "${appid}"`;
+  const goFields = `URL: "${url}", Key: "${key}", AppID: "${appid}"`;
+  return [
+    hookRecipe("PHP", "Keeper.php", [`$keeper = new Keeper(${values});`, "$token = $keeper->token();"]),
+    hookRecipe("Java", "Keeper.java", [`Keeper keeper = new Keeper(${values});`, "String token = keeper.token();"]),
+    hookRecipe("Go", "keeper.go", [`client := &keeper.Client{${goFields}}`, "token, err := client.Token(ctx)"]),
+    hookRecipe("Python", "keeper.py", [`keeper = Keeper(${values})`, "token = keeper.token()"]),
+    hookRecipe("Node.js", "keeper.js", [`const keeper = new Keeper(${values})`, "const token = await keeper.token()"]),
+  ];
+}
+
+function hookRecipe(language, file, lines) {
+  const note = t(
+    `Copy the class from docs/examples/${file}. docs/sdk.md shows how to hook it into each SDK.`,
+    `需要复制 docs/examples/${file}。接入各 SDK 的方法见 docs/zh/sdk.md。`,
+  );
+  return { name: t(`${language}: get the token`, `${language}：获取 token`), lines, note };
+}

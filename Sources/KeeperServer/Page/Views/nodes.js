@@ -1,0 +1,87 @@
+// The nodes, the lease, and the webhook for alarms.
+
+function nodesView() {
+  const canStepDown = canOperate() && Boolean(status.leader) && status.nodes.length > 1;
+  const subtitle = t(`This page was answered by ${status.node.name}.`, `本页数据来自节点 ${status.node.name}。`);
+  const terms = loaded(historyResource(), data => eventList(data.terms, 10));
+  return [
+    viewHeader(t("Nodes", "节点"), subtitle, canStepDown && button(t("Step down", "切换 leader"), showStepDown)),
+    card("nodes", null, null, nodeTable()),
+    element("div.columns", card("terms", t("Leader history", "leader 切换记录"), null, terms), alarmsCard()),
+  ];
+}
+
+function nodeTable() {
+  return table([...status.nodes_missing, ...status.nodes], node => node.name, [
+    { title: t("Node", "节点"), cell: nodeNameCell, style: "wide" },
+    { title: t("Status", "状态"), cell: nodeBadge },
+    { title: t("Version", "版本"), cell: node => node.version ?? "–" },
+    { title: t("Configuration", "配置指纹"), cell: node => node.configuration ? code(node.configuration) : "–" },
+    { title: t("Started", "启动时间"), cell: node => node.started_at ? ago(node.started_at) : "–" },
+    { title: t("Last reload", "最近重新加载"), cell: node => node.reloaded_at ? ago(node.reloaded_at) : "–" },
+  ]);
+}
+
+function nodeNameCell(node) {
+  return [element("b", node.name), " ", node.leader && badge("accent", "leader"), small(code(node.address))];
+}
+
+function nodeBadge(node) {
+  if (status.stale && node.name !== status.node.name) return badge("", t("Unknown", "未知"));
+  if (status.nodes_missing.includes(node)) {
+    const silence = duration(node.last_seen_ms / 1000);
+    return badge("bad", t(`Gone for ${silence}`, `已失联 ${silence}`));
+  }
+  if (node.wechat === "unfit") return badge("attention", t("WeChat calls fail", "调用微信失败"));
+  if (node.clients_differ) return badge("attention", t("Clients differ", "客户端配置不一致"));
+  if (node.apps_differ) return badge("attention", t("Apps differ", "应用配置不一致"));
+  return badge("well", t("Online", "在线"));
+}
+
+function alarmsCard() {
+  const canTest = status.has_webhook && status.can_operate && !statusError;
+  const testButton = canTest && button(t("Send a test alarm", "发送测试告警"), showAlarmTest);
+  return card("alarms", t("Alarms", "告警"), testButton, element("p.card-text", webhookState()));
+}
+
+function webhookState() {
+  if (!status.has_webhook) {
+    return [badge("", t("Off", "未开启")), " ", t(
+      "Set alarms.webhook in the configuration file to get alarms in WeCom, DingTalk or Feishu.",
+      "在配置文件里设置 alarms.webhook，即可把告警发到企业微信、钉钉或飞书群。",
+    )];
+  }
+  const failure = status.concerns.find(concern => concern.code === "webhook-failing");
+  if (failure) return [badge("bad", t("Failing", "发送失败")), " ", prose(failure.summary)];
+  return [badge("well", t("On", "已开启")), " ", t("Alarms go to the webhook.", "告警会发送到配置的 webhook。")];
+}
+
+function showStepDown() {
+  async function submit() {
+    const { leader } = await request("POST", "operate/step-down", {});
+    showOutcome(t("The leader has changed", "leader 已切换"), t(`${leader} leads now.`, `新的 leader 是 ${leader}。`));
+  }
+  showForm({
+    title: t(`Make ${status.leader} step down?`, `将 leader 从 ${status.leader} 切换到其他节点？`),
+    verb: t("Step down", "切换"),
+    content: element("p", t("Another node takes over. Callers keep getting tokens.", "其他节点会立即接管，不影响业务获取 token。")),
+    submit,
+  });
+}
+
+function showAlarmTest() {
+  async function submit() {
+    const { node, answer } = await request("POST", "operate/alarm-test", {});
+    const text = t(
+      `The webhook answered ${node} with: ${answer}. Check that the message has arrived.`,
+      `webhook 对节点 ${node} 的响应：${answer}。请到群里确认是否收到。`,
+    );
+    showOutcome(t("The test alarm is sent", "测试告警已发送"), text);
+  }
+  showForm({
+    title: t("Send a test alarm?", "发送测试告警？"),
+    verb: t("Send", "发送"),
+    content: element("p", t("Everybody who gets alarms will see it.", "所有接收告警的人都会看到这条消息。")),
+    submit,
+  });
+}

@@ -1,0 +1,90 @@
+// The first view: how the last 24 hours went.
+
+function overviewView() {
+  const today = resource("today", withQuery("usage", { day: beijingDay(), limit: 500 }), USAGE_MAX_AGE_MS);
+  const yesterday = resource("yesterday", withQuery("usage", { day: beijingDay(1), limit: 1 }), MINUTE_MS);
+  const traffic = last24Hours(today, yesterday);
+  const events = historyResource();
+  const chartTitle = t("Calls in the last 24 hours", "最近 24 小时调用量");
+  const changes = loaded(events, data => eventList(data.changes ?? [], 5));
+  return [
+    viewHeader(t("Overview", "概览")),
+    element("div.tiles", tokenTile(), nodesTile(), trafficTiles(traffic.data)),
+    card("chart", chartTitle, chartLegend(), loaded(traffic, hourlyChart)),
+    card("busiest", t("Busiest callers today", "今日调用排行"), null, loaded(today, busiestCallers)),
+    element(
+      "div.columns",
+      card("terms", t("Who led when", "leader 任期"), null, loaded(events, data => termList(data.terms, 5))),
+      card("changes", t("Recent changes", "最近变更"), null, changes),
+    ),
+    card("rotations", t("Token history", "token 记录"), null, loaded(events, data => eventList(data.rotations, 5))),
+  ];
+}
+
+/** Joins two days in Beijing into one resource that has the 24 hours up to now. */
+function last24Hours(today, yesterday) {
+  const error = today.error ?? yesterday.error;
+  if (!today.data || !yesterday.data) return { error };
+  const hours = [yesterday.data, today.data].flatMap(hoursOfDay).filter(hour => hour.start <= now());
+  return { data: hours.slice(-24), error, updatedAt: today.updatedAt };
+}
+
+function hoursOfDay(usage) {
+  const midnight = Date.parse(usage.day) - BEIJING_OFFSET_MS;
+  return usage.hours.map(({ hour, calls, failed, reads }) => {
+    return { start: midnight + hour * HOUR_MS, calls: calls - reads, failed, reads };
+  });
+}
+
+function tile(target, title, value, note, tone = "") {
+  return element(`a.tile.${tone}`, { href: target }, small(title), element("b", value), small(note));
+}
+
+function tokenTile() {
+  const { seconds_left: left, apps, apps_ill: unhealthy } = status.counters;
+  const title = t("Shortest token left", "token 最短剩余时间");
+  if (apps === 0) return tile(href("apps"), title, "–", t("No apps yet", "还没有应用"));
+  const note = t(
+    `${number(apps - unhealthy)} of ${number(apps)} tokens healthy`,
+    `共 ${apps} 个应用，${apps - unhealthy} 个 token 正常`,
+  );
+  if (!left) return tile(href("apps"), title, t("No token", "无 token"), note, "bad");
+  return tile(href("apps"), title, duration(left), note);
+}
+
+function nodesTile() {
+  const online = status.nodes.length;
+  const missing = status.nodes_missing.length;
+  const value = status.stale ? "–" : `${online} / ${online + missing}`;
+  const leader = t(`Leader: ${status.leader}`, `leader：${status.leader}`);
+  const note = status.leader ? leader : t("No known leader", "leader 未知");
+  return tile(href("nodes"), t("Nodes online", "在线节点"), value, note, missing ? "attention" : "");
+}
+
+function trafficTiles(hours) {
+  const callsTitle = t("Calls in 24 hours", "24 小时调用");
+  const failedTitle = t("Failed in 24 hours", "24 小时失败");
+  const failedCalls = callsHref({ failed: true });
+  if (!hours) return [tile(href("calls"), callsTitle, "–"), tile(failedCalls, failedTitle, "–")];
+
+  const calls = sum(hours, "calls");
+  const failed = sum(hours, "failed");
+  const reads = number(sum(hours, "reads"));
+  const failedNote = t("Calls and reads", "含调用和读取");
+  return [
+    tile(href("calls"), callsTitle, number(calls), t(`and ${reads} reads`, `另有 ${reads} 次读取`)),
+    tile(failedCalls, failedTitle, number(failed), failedNote, failed ? "bad" : ""),
+  ];
+}
+
+function busiestCallers({ usage }) {
+  const rows = usage.filter(row => !isRead(row)).slice(0, 5);
+  if (rows.length === 0) return empty(t("No gateway calls or logins to show.", "暂无网关调用或登录请求。"));
+  return table(rows, usageKey, [
+    { title: t("Path", "接口"), cell: pathCell, style: "wide" },
+    { title: t("Client", "客户端"), cell: usageClientCell },
+    { title: t("App", "应用"), cell: usageAppCell },
+    { title: t("Calls", "调用次数"), cell: row => number(row.calls), style: "figure" },
+    { title: t("Failed", "失败"), cell: failedCallsLink, style: "figure" },
+  ]);
+}
