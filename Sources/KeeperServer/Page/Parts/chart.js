@@ -52,8 +52,9 @@ function hourColumn(hour, position, callsMax, readsMax) {
   const across = offset => `${100 * (position + offset / 24)}%`;
   function bar(style, plot, value, max) {
     if (value === 0) return null;
-    // One failure among thousands of calls must still show.
-    const height = Math.max(2, plot.height * value / max);
+    // One failure among thousands must still show, without hiding all the calls of a quiet hour.
+    const isPart = style === "failures" && value < hour.calls;
+    const height = Math.max(isPart ? 1.5 : 4, plot.height * value / max);
     const y = plot.top + plot.height - height;
     return element(`rect.${style}`, { x: across(0.16), width: `${68 / 24}%`, y, height, rx: 2 });
   }

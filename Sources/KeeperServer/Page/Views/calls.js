@@ -71,7 +71,7 @@ function noCallsText(isFiltered) {
 }
 
 function callTimeCell(call) {
-  return [element("time", { title: call.at }, clock(call.at)), small(call.node)];
+  return [element("time", { title: call.at }, clock(call.at)), small(t("on ", "节点 "), call.node)];
 }
 
 function callPathCell(call) {
