@@ -17,7 +17,7 @@ package struct JSONWriter {
 
     package mutating func add(_ name: StaticString, _ text: String) {
         writeName(name)
-        guard Self.isPlain(text) else {
+        if JSON.needsEscapes(text) {
             buffer.writeString(JSON.quoted(text))
             return
         }
@@ -46,14 +46,5 @@ package struct JSONWriter {
         buffer.writeStaticString(name)
         buffer.writeStaticString("\":")
         hasMembers = true
-    }
-
-    /// Whether the text needs no escapes (RFC 8259, 7).
-    private static func isPlain(_ text: String) -> Bool {
-        let bytes = text.utf8.span
-        return bytes.indices.allSatisfy { index in
-            let byte = bytes[index]
-            return byte >= UInt8(ascii: " ") && byte != UInt8(ascii: "\"") && byte != UInt8(ascii: "\\")
-        }
     }
 }

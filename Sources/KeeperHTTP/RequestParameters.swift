@@ -82,6 +82,14 @@ package struct RequestParameters: Sendable {
         return choice
     }
 
+    /// Whether the value is `true`; throws 400 unless it is that, `false` or missing.
+    package func flag(_ name: String) throws(Failure) -> Bool {
+        enum Flag: String, CaseIterable {
+            case `true`, `false`
+        }
+        return try choice(name, of: Flag.self) == .true
+    }
+
     /// Throws 400 for a name that is unknown or repeated; ignoring it would answer a question that was not asked.
     package func check(against known: [String]) throws(Failure) {
         for (index, pair) in pairs.enumerated() {

@@ -20,13 +20,21 @@ struct ChangePlanner {
     let newKey: Secret
 
     func plan() throws(ChangeRefusal) -> Change {
-        switch request.action {
+        try checkAuthor()
+        return switch request.action {
         case .putClient(let id, let patch): try putClient(id, patch)
         case .rotateKey(let id, let grace): try rotateKey(of: id, grace: grace)
         case .revokeClient(let id): try revokeClient(id)
         case .putApp(let id, let patch): try putApp(id, patch)
         case .removeApp(let id): try removeApp(id)
         }
+    }
+
+    /// Otherwise a thief could begin a request, wait for the revocation, and only then send the body.
+    private func checkAuthor() throws(ChangeRefusal) {
+        guard let author = directory.client(id: request.author), author.can(.admin),
+            author.keys.contains(where: { $0.digest == request.authorKey && $0.works(at: now) })
+        else { throw .authorRevoked }
     }
 
     // MARK: Clients

@@ -26,13 +26,16 @@ package struct ChangeRequest: Sendable {
     package let action: Action
     /// The id of the client that asks.
     package let author: String
+    /// The digest of the key that it has shown.
+    package let authorKey: [UInt8]
     package var precondition: Precondition?
     /// Whether to go ahead although no admin would be left, or WeChat cannot be asked about a new secret.
     package var isForced = false
 
-    package init(_ action: Action, by author: String) {
+    package init(_ action: Action, by author: String, holding authorKey: [UInt8]) {
         self.action = action
         self.author = author
+        self.authorKey = authorKey
     }
 
     /// The app or client that it is about.
@@ -62,6 +65,8 @@ package struct Change: Sendable {
 
 /// Why a request was not carried out; unless the case says otherwise, nothing has changed.
 package enum ChangeRefusal: Error, Sendable {
+    /// Since the request arrived, its key has ended or has lost the right `admin`.
+    case authorRevoked
     case mistakes([Problem])
     case notFound
     case definedInFile
@@ -80,5 +85,5 @@ package enum ChangeRefusal: Error, Sendable {
     case storeUnavailable(StoreError)
     case diskUnavailable(StoreError)
     /// The change may be in force, or come into force, although it is not known to be both in the store and on disk.
-    case unconfirmed(StoreError)
+    case unconfirmed(DirectoryChange)
 }

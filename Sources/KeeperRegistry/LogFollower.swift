@@ -124,6 +124,9 @@ struct LogFollower: Sendable {
     ///
     /// - Returns: True if there was nothing to write. Otherwise, pull and push again.
     mutating func push(from registry: Registry) async throws(StoreError) -> Bool {
+        // A change that could not be saved here, and that Redis has lost at once, is gone.
+        lacking = lacking.filter { registry.entries[$0] != nil }
+
         let isBloated = recordCount > 2 * registry.entries.count + Self.maxSurplus
         let needsRewrite = isBloated || hasPreviouslySealedRecords
         guard needsRewrite || !lacking.isEmpty else {

@@ -54,6 +54,7 @@ package final class Registrar: Sendable {
     /// How long a change may wait for its turn, and for the store to settle.
     private static let commitTimeout = Duration.seconds(8)
     private static let catchUpTimeout = Duration.seconds(2)
+    private static let attemptsAtStart = 3
     private static let retryPause = Duration.milliseconds(20)
 
     /// `run` moves the replica out of here.
@@ -70,7 +71,11 @@ package final class Registrar: Sendable {
     ///   - log: Nil for a single node.
     package init(file: Configuration, copy: RegistryFile, log: RegistryLog?) async throws(RegistryFile.Unusable) {
         var replica = try Replica(file: file, copy: copy, log: log)
-        await replica.synchronize()
+        // A busy machine can miss a deadline while it starts, and would then accept a revoked key for a moment.
+        for _ in 0..<Self.attemptsAtStart {
+            await replica.synchronize()
+            if replica.state.storeError != .timedOut { break }
+        }
         // The operator should learn of a folder that is not writable before the night when a key has to be revoked.
         if replica.state.directory.configuration.clients.contains(where: { $0.can(.admin) }) {
             try? await replica.checkDisk()
@@ -106,21 +111,15 @@ package final class Registrar: Sendable {
 
     /// What `commit` would do now.
     package func preview(_ request: ChangeRequest) async throws(ChangeRefusal) -> Change {
-        let deadline = ContinuousClock.now + Self.commitTimeout
-        return try await inTurn(before: deadline) { replica throws(ChangeRefusal) in try await replica.plan(request) }
+        try await retrying { replica throws(ChangeRefusal) in try await replica.plan(request) }
     }
 
     /// Makes a change, or finds out within about ten seconds why it cannot.
     package func commit(_ request: ChangeRequest) async throws(ChangeRefusal) -> Commit {
-        let deadline = ContinuousClock.now + Self.commitTimeout
-        repeat {
-            let commit = try await inTurn(before: deadline) { replica throws(ChangeRefusal) -> Commit? in
-                guard let change = try await replica.commit(request) else { return nil }
-                return Commit(change: change, state: replica.state)
-            }
-            if let commit { return commit }
-        } while await Task.pause(for: Self.retryPause)
-        throw .storeUnavailable(.timedOut)
+        try await retrying { replica throws(ChangeRefusal) -> Commit? in
+            guard let change = try await replica.commit(request) else { return nil }
+            return Commit(change: change, state: replica.state)
+        }
     }
 
     /// Returns whether this node has applied another node's entry, after looking for it for up to two seconds.
@@ -139,6 +138,17 @@ package final class Registrar: Sendable {
     }
 
     // MARK: Taking turns
+
+    /// Repeats the work while it returns nil, for `commitTimeout` at most.
+    private func retrying<Value: Sendable>(
+        _ work: @escaping @Sendable (inout Replica) async throws(ChangeRefusal) -> Value?
+    ) async throws(ChangeRefusal) -> Value {
+        let deadline = ContinuousClock.now + Self.commitTimeout
+        repeat {
+            if let value = try await inTurn(before: deadline, work) { return value }
+        } while await Task.pause(for: Self.retryPause)
+        throw .storeUnavailable(.timedOut)
+    }
 
     /// Does the work unless the deadline has passed when its turn comes.
     private func inTurn<Value: Sendable>(

@@ -55,12 +55,14 @@ package struct Registry: Sendable {
 
     // MARK: The directory
 
-    /// All that the node serves; where the file and an entry have the same name, the file counts.
+    /// All that the node serves; where the file and an entry have the same name or mirror, the file counts.
     package func makeDirectory() -> Directory {
         var configuration = file.configuration
+        let fileMirrors = configuration.mirrorNames
         for entry in entries.values {
             switch entry.content {
-            case .app(let app) where !file.contains(.app(app.id)):
+            case .app(var app) where !file.contains(.app(app.id)):
+                app.mirrors.removeAll { fileMirrors.contains($0.name) }
                 configuration.apps.append(app)
             case .client(let client) where !file.contains(.client(client.id)):
                 configuration.clients.append(client)
@@ -103,7 +105,7 @@ package struct Registry: Sendable {
             configuration.apps.map { Inventory.Item.app($0.id) } + configuration.clients.map { .client($0.id) }
         var conflicts = Set(fileItems.filter { entry(defining: $0) != nil })
 
-        let fileMirrors = Set(configuration.apps.flatMap(\.mirrors).map(\.name))
+        let fileMirrors = configuration.mirrorNames
         for entry in entries.values {
             if case .app(let app) = entry.content, app.mirrors.contains(where: { fileMirrors.contains($0.name) }) {
                 conflicts.insert(.app(app.id))
@@ -130,6 +132,10 @@ package struct Registry: Sendable {
         let conflict = conflicts(with: file.configuration).first
         return [conflict.map(RegistryFailure.conflict), unusable.min().map(RegistryFailure.unusable)].compactMap(\.self)
     }
+}
+
+extension Configuration {
+    fileprivate var mirrorNames: Set<String> { Set(apps.flatMap(\.mirrors).map(\.name)) }
 }
 
 extension Directory {

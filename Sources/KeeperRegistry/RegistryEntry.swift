@@ -80,9 +80,10 @@ package struct RegistryEntry: Sendable, CustomReflectable {
         self.init(stored, json: JSON.encode(stored))
     }
 
-    /// Nil if the entry is of a kind that only a later version knows.
+    /// Nil if the entry is of a kind that only a later version knows, or if its counter could overflow.
     init?(json: [UInt8]) {
         guard let stored = try? JSON.decode(Stored.self, from: json) else { return nil }
+        guard stored.header.version.counter < Int.max / 2 else { return nil }
         self.init(stored, json: json)
     }
 

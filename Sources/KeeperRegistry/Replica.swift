@@ -60,7 +60,11 @@ struct Replica: Sendable {
 
     /// Saves what is unsaved, or else tries whether that would work.
     mutating func checkDisk() async throws(StoreError) {
-        try await write(isSaved ? nil : state.registry)
+        if isSaved {
+            try await useDisk { copy throws(StoreError) in try await copy.checkWritable() }
+        } else {
+            try await save(state.registry)
+        }
     }
 
     private mutating func exchangeEntries() async throws(StoreError) {
@@ -92,10 +96,11 @@ struct Replica: Sendable {
 
     // MARK: Changing
 
-    /// Plans a change on the latest entries, without making it.
-    mutating func plan(_ request: ChangeRequest) async throws(ChangeRefusal) -> Change {
+    /// Plans a change on the latest entries, without making it; nil while other nodes may still bring later ones.
+    mutating func plan(_ request: ChangeRequest) async throws(ChangeRefusal) -> Change? {
         await synchronize()
         if let error = state.storeError { throw .storeUnavailable(error) }
+        if let follower, !follower.isSettled { return nil }
 
         let planner = ChangePlanner(
             request: request,
@@ -110,15 +115,7 @@ struct Replica: Sendable {
 
     /// Makes a change; nil means that nothing was done, and that another attempt may succeed in a moment.
     mutating func commit(_ request: ChangeRequest) async throws(ChangeRefusal) -> Change? {
-        let change: Change
-        do {
-            change = try await plan(request)
-        } catch {
-            // An unsettled node may only think that something is missing.
-            if state.storeError == nil, follower?.isSettled == false { return nil }
-            throw error
-        }
-        if follower?.isSettled == false { return nil }
+        guard let change = try await plan(request) else { return nil }
 
         var next = state.registry
         for entry in change.entries {
@@ -142,10 +139,10 @@ struct Replica: Sendable {
         do throws(StoreError) {
             if try await follower?.append(change.entries) == false { return false }
             // If this fails in a cluster, the change is in the log, and comes back to us like anybody else's.
-            try await write(next)
+            try await save(next)
             return true
         } catch {
-            throw .unconfirmed(error)
+            throw .unconfirmed(change.summary)
         }
     }
 
@@ -156,15 +153,15 @@ struct Replica: Sendable {
         await apply(Registrar.Update(directory: state.directory, changedApps: changedApps))
     }
 
-    /// Writes the copy, or for nil only a trial file.
-    private mutating func write(_ registry: Registry?) async throws(StoreError) {
-        do throws(StoreError) {
-            if let registry {
-                try await copy.write(registry.entries.values.map(\.json))
-                isSaved = true
-            } else {
-                try await copy.checkWritable()
-            }
+    private mutating func save(_ registry: Registry) async throws(StoreError) {
+        try await useDisk { copy throws(StoreError) in try await copy.write(registry.entries.values.map(\.json)) }
+        isSaved = true
+    }
+
+    /// Does the work, and notes in `state` how it went.
+    private mutating func useDisk(_ work: (RegistryFile) async throws(StoreError) -> Void) async throws(StoreError) {
+        do {
+            try await work(copy)
             state.diskError = nil
         } catch {
             state.diskError = error

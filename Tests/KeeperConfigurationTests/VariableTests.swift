@@ -30,6 +30,12 @@ import Testing
         #expect(configuration.warnings.isEmpty)
     }
 
+    @Test func aNodeWithAnAdminKeyNeedsNoApp() throws {
+        let configuration = try Configuration(file: nil, environment: ["WXKEEPER_ADMIN_KEY": secret])
+
+        #expect(configuration.apps.isEmpty)
+    }
+
     @Test func withoutAnyConfigurationTheVariablesAreNamed() {
         let error = #expect(throws: ConfigurationError.self) { try Configuration(file: nil, environment: [:]) }
 

@@ -95,6 +95,8 @@ import Testing
         #"{"fetchFailed": {"_0": "wx1", "_1": "dead", "_2": \#(failure), "retryAfter": \#(second)}}"#,
         #"{"diedEarly": {"isSingleNode": false}}"#,
         #"{"forcedRefresh": {"client": "ops"}}"#,
+        #"{"changed": {"_0": {"revokedClient": {"_0": "shop"}}, "by": "ops"}}"#,
+        #"{"mayHaveChanged": {"_0": {"addedApp": {"_0": "wx1"}}, "by": "ops"}}"#,
     ])
     func aHistoryEntryKeepsItsFormat(event: String) throws {
         let entry = """

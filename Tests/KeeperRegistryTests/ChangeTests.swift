@@ -134,13 +134,27 @@ import Testing
 
     @Test mutating func `the last admin goes only by force`() throws {
         #expect(bench.outcome(of: .revoke("root")) == "lastAdmin")
-        try bench.make(.putClient("deputy", #"{"can":["admin"]}"#))
+        let key = try bench.makeKey(.putClient("deputy", #"{"can":["admin"]}"#))
         #expect(bench.outcome(of: .revoke("root")) == "accepted")
-        #expect(bench.outcome(of: try .putClient("deputy", #"{"apps":"all","can":["observe"]}"#)) == "lastAdmin")
+        let demotion = try settings(#"{"apps":"all","can":["observe"]}"#)
+        #expect(bench.outcome(of: ChangeRequest(.putClient("deputy", demotion), by: "deputy", key: key)) == "lastAdmin")
 
-        var forced = ChangeRequest.revoke("deputy")
+        var forced = ChangeRequest(.revokeClient("deputy"), by: "deputy", key: key)
         forced.isForced = true
         #expect(bench.outcome(of: forced) == "accepted")
+    }
+
+    @Test(arguments: [
+        ChangeRequest.revoke("thief"), .rotate("thief", grace: .zero),
+        try .putClient("thief", #"{"apps":"all","can":["read"]}"#),
+    ])
+    mutating func `a request under way ends with the power of its key`(remedy: ChangeRequest) throws {
+        let key = try bench.makeKey(.putClient("thief", #"{"can":["admin"]}"#))
+        let request = ChangeRequest(.putClient("backdoor", try settings(#"{"can":["admin"]}"#)), by: "thief", key: key)
+
+        try bench.make(remedy)
+
+        #expect(bench.outcome(of: request) == "authorRevoked")
     }
 
     // MARK: Merging
@@ -188,6 +202,19 @@ import Testing
         #expect(bench.directory.app(id: "wxnew")?.name == "filed")
         #expect(bench.registry.failures == [.conflict(.app(AppID("wxnew")))])
         #expect(bench.registry.newConflicts(with: file).isEmpty)
+    }
+
+    @Test mutating func `an app does not overwrite a mirror that the file has gained`() throws {
+        let file = bench.registry.file
+        var withoutMirrors = file.configuration
+        withoutMirrors.apps[0].mirrors = []
+        bench.registry.file = Directory(withoutMirrors)
+        try bench.make(.putApp("wxnew", #"{"secret":"\#(appSecret)","publish":["seed"]}"#))
+
+        bench.registry.file = file
+
+        #expect(bench.directory.app(id: "wxnew")?.mirrors == [])
+        #expect(bench.registry.failures == [.conflict(.app(AppID("wxnew")))])
     }
 
     // MARK: The stored form; never edit these samples

@@ -6,6 +6,7 @@ import Testing
 @testable import KeeperRegistry
 
 let appSecret = "0123456789abcdef0123456789abcdef"
+let rootKey = "the-key-of-the-admin"
 let fileKey = "the-key-of-a-client-in-the-file"
 
 /// A cluster's configuration with the app `wxfile`, the client `filed` and the admin `root`.
@@ -17,7 +18,7 @@ func makeConfiguration(moreApps: String = "", moreClients: String = "") throws -
             apps: [{ appid: wxfile, secret: { value: \(appSecret) }, publish: [seed] }, \(moreApps)]
             clients: [
               { id: filed, key: { value: \(fileKey) }, apps: all },
-              { id: root, key: { value: the-key-of-the-admin }, can: [admin] }, \(moreClients)]
+              { id: root, key: { value: \(rootKey) }, can: [admin] }, \(moreClients)]
             """
     )
 }
@@ -27,24 +28,28 @@ func settings(_ json: String) throws -> Setting {
 }
 
 extension ChangeRequest {
+    init(_ action: Action, by author: String = "root", key: String = rootKey) {
+        self.init(action, by: author, holding: Crypto.sha256(key.utf8))
+    }
+
     static func putClient(_ id: String, _ json: String = #"{"apps":"all"}"#) throws -> ChangeRequest {
-        ChangeRequest(.putClient(id, try settings(json)), by: "root")
+        ChangeRequest(.putClient(id, try settings(json)))
     }
 
     static func rotate(_ id: String, grace: Duration = .seconds(60)) -> ChangeRequest {
-        ChangeRequest(.rotateKey(ofClient: id, grace: grace), by: "root")
+        ChangeRequest(.rotateKey(ofClient: id, grace: grace))
     }
 
     static func revoke(_ id: String) -> ChangeRequest {
-        ChangeRequest(.revokeClient(id), by: "root")
+        ChangeRequest(.revokeClient(id))
     }
 
     static func putApp(_ id: String, _ json: String = #"{"secret":"\#(appSecret)"}"#) throws -> ChangeRequest {
-        ChangeRequest(.putApp(AppID(id), try settings(json)), by: "root")
+        ChangeRequest(.putApp(AppID(id), try settings(json)))
     }
 
     static func removeApp(_ id: String) -> ChangeRequest {
-        ChangeRequest(.removeApp(AppID(id)), by: "root")
+        ChangeRequest(.removeApp(AppID(id)))
     }
 
     func requiring(_ precondition: Precondition) -> ChangeRequest {

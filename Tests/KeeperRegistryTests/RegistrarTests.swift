@@ -11,7 +11,7 @@ import Testing
 private let secret = Secret("the-secret-of-the-cluster-in-this-test")
 private let logKey = "wxkeeper:{test}:registry"
 
-/// Registrars that share a real Redis and a folder; each runs only when the test says so.
+/// Registrars that share a real Redis; each runs only when the test says so.
 private struct Site {
     let redis: RedisServer
     let sandbox: Sandbox
@@ -34,7 +34,7 @@ private struct Site {
         let route = RedisRoute.address(RedisEndpoint(host: "127.0.0.1", port: redis.port))
         let store = RedisStore(cluster: "test", route: route, secret: secret, logger: LogBook().logger)
         let copy = RegistryFile(
-            folder: folder ?? sandbox.path,
+            folder: folder ?? "\(sandbox.path)/\(node)",
             cluster: "test",
             node: NodeName(node),
             secret: secret,
@@ -217,13 +217,22 @@ extension Registrar.State {
         }
     }
 
+    @Test func `a node that returns under another id finds its copy`() async throws {
+        try await Site.with { site in
+            try await site.run("old-name", folder: site.sandbox.path) { try await $0.commit(.revoke("filed")) }
+            try await site.redis.run("FLUSHALL")
+
+            #expect(try await !site.run("new-name", folder: site.sandbox.path).accepts(fileKey))
+        }
+    }
+
     @Test func `a copy follows its node into a cluster of another name`() async throws {
         try await Site.with { site in
             try await site.run("a") { try await $0.commit(.putClient("shop")) }
 
             func recordCount(previous: Secret?) throws -> Int {
                 let next = Secret("the-next-secret-of-the-cluster")
-                let folder = site.sandbox.path
+                let folder = site.sandbox.path + "/a"
                 let copy = RegistryFile(
                     folder: folder,
                     cluster: "next",
@@ -246,14 +255,14 @@ extension Registrar.State {
             let copy = RegistryFile(folder: site.sandbox.path, secret: store.secret)
             var bench = try Bench()
             try await copy.write(bench.make(.putClient("shop")).entries.map(\.json))
-            #expect(try await !site.run("a").has(client: "shop"))
+            #expect(try await !site.run("a", folder: site.sandbox.path).has(client: "shop"))
 
             await store.close()
             // The guide has the node's own secret moved away, to become the cluster's.
             try await Finished(running: "rm", [site.sandbox.path + "/secret"]).checked()
-            try await site.run("a")
+            try await site.run("a", folder: site.sandbox.path)
 
-            #expect(try await site.run("b", folder: site.sandbox.path + "/b").has(client: "shop"))
+            #expect(try await site.run("b").has(client: "shop"))
         }
     }
 }

@@ -17,7 +17,7 @@ extension StoreTests {
                 try await server.send("SCRIPT", "FLUSH")
 
                 #expect(try await store.tick().heartbeat.beat == 2)
-                #expect(try await server.send("SCRIPT", "EXISTS", ScriptCall.digest) == .array([.integer(1)]))
+                #expect(try await server.send("SCRIPT", "EXISTS", ScriptCall.script.digest) == .array([.integer(1)]))
             }
         }
 
@@ -56,7 +56,7 @@ extension StoreTests {
 
         @Test func documentedUserMayCallEveryCommandOfTheScripts() throws {
             let acl = try documentedACL(of: "keeper")
-            for match in ScriptCall.source.matches(of: #/redis\.p?call\('(?<command>\w+)'/#) {
+            for match in ScriptCall.script.source.matches(of: #/redis\.p?call\('(?<command>\w+)'/#) {
                 #expect(acl.contains("+" + match.command.lowercased()))
             }
         }

@@ -21,8 +21,9 @@ extension App {
         var overriddenIndex = index(overriddenBy: list.variable("WXKEEPER_APPID"), in: sections)
 
         let variables = ["WXKEEPER_APPID", "WXKEEPER_APPSECRET", "WXKEEPER_API"].map(list.variable)
-        // Without a file the app is added even if no variable is set, so that the mistakes name the missing ones.
-        let usesVariables = variables.contains(where: \.isGiven) || list.reader.file == nil
+        // If no app can come from elsewhere, one is added in any case, so that the mistakes name the missing variables.
+        let hasOtherSource = list.reader.file != nil || list.variable("WXKEEPER_ADMIN_KEY").isGiven
+        let usesVariables = variables.contains(where: \.isGiven) || !hasOtherSource
         if usesVariables && overriddenIndex == nil {
             overriddenIndex = sections.count
             sections.append(list.item(at: sections.count, nil))

@@ -18,4 +18,6 @@ package enum HistoryEvent: Hashable, Codable, Sendable {
     case forcedRefresh(client: String)
     case requestedStepDown(client: String)
     case changed(DirectoryChange, by: String)
+    /// The store or the disk failed while the change was being written, so it may or may not be in force.
+    case mayHaveChanged(DirectoryChange, by: String)
 }

@@ -60,6 +60,15 @@ extension HistoryEvent {
             )
         case .changed(let change, let author):
             Message(code: "changed", severity: .info, summary: change.summary(by: author))
+        case .mayHaveChanged(let change, let author):
+            Message(
+                code: "may-have-changed",
+                severity: .warning,
+                summary: Localized(
+                    en: "unconfirmed, but possibly in force: \(change.summary(by: author))",
+                    zh: "未能确认，可能已生效：\(change.summary(by: author))"
+                )
+            )
         case .requestedStepDown(let client):
             Message(
                 code: "ordered-step-down",
@@ -86,7 +95,9 @@ extension HistoryEvent {
             resignation.reason
         case .fetched(_, let cause, _), .fetchFailed(_, let cause, _, _):
             cause.reason
-        case .tookLease(_, .unknown), .lostLease, .diedEarly, .storedLate, .forcedRefresh, .requestedStepDown, .changed:
+        case .tookLease(_, .unknown), .lostLease, .diedEarly, .storedLate:
+            nil
+        case .forcedRefresh, .requestedStepDown, .changed, .mayHaveChanged:
             nil
         }
     }

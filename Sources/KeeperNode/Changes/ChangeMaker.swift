@@ -28,12 +28,21 @@ struct ChangeMaker: Sendable {
             try await tryOutNewSecret(in: request)
         }
 
-        let commit = try await registrar.commit(request)
-        let summary = commit.change.summary
-        let event = HistoryEvent.changed(summary, by: request.author)
-        inbox.post(.operatorRequest(HistoryEntry(event, client: request.author, app: summary.app.map { .init($0) })))
+        do {
+            let commit = try await registrar.commit(request)
+            record(commit.change.summary, by: request.author, isConfirmed: true)
+            return ChangeReceipt(commit: commit, pending: await peersLacking(commit.change))
+        } catch {
+            if case .unconfirmed(let summary) = error {
+                record(summary, by: request.author, isConfirmed: false)
+            }
+            throw error
+        }
+    }
 
-        return ChangeReceipt(commit: commit, pending: await peersLacking(commit.change))
+    private func record(_ change: DirectoryChange, by author: String, isConfirmed: Bool) {
+        let event: HistoryEvent = isConfirmed ? .changed(change, by: author) : .mayHaveChanged(change, by: author)
+        inbox.post(.operatorRequest(HistoryEntry(event, client: author, app: change.app.map { CredentialID($0) })))
     }
 
     /// A mistyped secret would stop the app's renewals, and nobody might notice before its token expires.

@@ -64,13 +64,13 @@ package struct HistoryEntry: Codable, Equatable, Sendable {
         case .fetched, .fetchFailed, .storedLate: .rotation
         case .diedEarly: .repair
         case .forcedRefresh, .requestedStepDown: .operatorRequest
-        case .changed: .change
+        case .changed, .mayHaveChanged: .change
         }
     }
 
     package var outcome: Outcome {
         switch event {
-        case .diedEarly, .forcedRefresh, .requestedStepDown: .begun
+        case .diedEarly, .forcedRefresh, .requestedStepDown, .mayHaveChanged: .begun
         case .tookLease, .resigned, .lostLease, .fetched, .changed: .done
         case .fetchFailed, .storedLate: .failed
         }

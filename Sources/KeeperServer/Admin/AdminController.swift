@@ -67,7 +67,7 @@ struct AdminController: Sendable {
         do {
             grace = try body.grace() ?? Self.defaultGrace
         } catch {
-            return RefusalDocument.response(listing: error.problems, in: request.language)
+            return Response(refusing: error.problems, in: request.language)
         }
         return try await change(.rotateKey(ofClient: context.name, grace: grace), request, context)
     }
@@ -115,6 +115,10 @@ struct AdminController: Sendable {
         guard let settings = try? JSON.decode(Setting.self, from: body), case .mapping = settings else {
             throw Failure(.badRequest, .settingsRequired)
         }
+        // They are stored in our encoding, in which the number 1e15 takes 18 bytes.
+        guard JSON.encode(settings).count <= Self.maxBodyBytes else {
+            throw Failure(.contentTooLarge, .bodyTooLarge(maxBytes: Self.maxBodyBytes))
+        }
         return settings
     }
 
@@ -123,9 +127,10 @@ struct AdminController: Sendable {
         _ request: Request,
         _ context: RouteContext
     ) async throws(Failure) -> Response {
-        var change = ChangeRequest(action, by: try context.requireClient().id)
+        guard let key = context.requester.attribution.facts.keyDigest else { throw .keyMissing }
+        var change = ChangeRequest(action, by: try context.requireClient().id, holding: key)
         change.precondition = Self.precondition(of: request)
-        change.isForced = try context.query.choice("force", of: Flag.self) == .true
+        change.isForced = try context.query.flag("force")
 
         guard let slot = changeSlots.take(for: change.author) else {
             throw Failure(.tooManyRequests, .tooManyChanges, retryAfter: .seconds(1))
@@ -136,7 +141,7 @@ struct AdminController: Sendable {
         do {
             receipt = try await provider.make(change)
         } catch {
-            return RefusalDocument.response(to: change, refusedWith: error, in: request.language)
+            return Response(refusing: change, because: error, in: request.language)
         }
 
         let pending = receipt.pending.map(\.rawValue)
@@ -197,10 +202,6 @@ struct AdminController: Sendable {
             return ClientDocument.Key(key, fingerprint: fingerprint, sightings: sightings?[key.digest, default: []])
         }
     }
-}
-
-private enum Flag: String, CaseIterable {
-    case `true`, `false`
 }
 
 /// The answer to a `DELETE`.

@@ -11,11 +11,6 @@ struct TrafficController: Sendable {
     private static let defaultCallLimit = 100
     private static let maxLimit = 10_000
 
-    private enum Flag: String, CaseIterable {
-        case yes = "true"
-        case no = "false"
-    }
-
     let traffic: Traffic
     let renderQueue: RenderQueue
 
@@ -58,7 +53,7 @@ struct TrafficController: Sendable {
         var filter = CallFilter(search: query["search"] ?? "")
         filter.client = query["client"]
         filter.app = query["appid"]
-        filter.onlyFailed = try query.choice("failed", of: Flag.self) == .yes
+        filter.onlyFailed = try query.flag("failed")
         if let text = query["errcode"] {
             guard let errcode = Int(text) else {
                 throw Failure(.badRequest, .badValue(name: "errcode", example: "45009"))

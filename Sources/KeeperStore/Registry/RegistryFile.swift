@@ -24,7 +24,6 @@ package final class RegistryFile: Sendable {
 
     private struct ClusterMember {
         let cluster: String
-        let node: NodeName
         let secret: Secret
         let previousSecret: Secret?
     }
@@ -59,16 +58,16 @@ package final class RegistryFile: Sendable {
         self.folder = folder
         name = "\(Self.clusterPrefix)\(cluster)@\(node)"
         seal = Seal(secret: secret, cluster: cluster)
-        member = ClusterMember(cluster: cluster, node: node, secret: secret, previousSecret: previousSecret)
+        member = ClusterMember(cluster: cluster, secret: secret, previousSecret: previousSecret)
     }
 
     /// Reads the file, and blocks meanwhile.
     ///
-    /// A node of a cluster that has no copy yet takes over what it has kept as a single node, or under another
-    /// `cluster.name` whose secret is now `cluster.previous-secret`.
+    /// A node of a cluster that has no copy yet takes over what it has kept under another `node.id`, under another
+    /// `cluster.name` whose secret is now `cluster.previous-secret`, or else as a single node.
     package func read() throws(Unusable) -> Contents {
         guard let sealed = try bytes(of: name) else {
-            var inherited = try recordsUnderFormerName()
+            var inherited = recordsUnderFormerNames()
             if inherited.isEmpty {
                 inherited = try recordsOfSingleNode()
             }
@@ -107,16 +106,19 @@ package final class RegistryFile: Sendable {
 
     // MARK: Reading
 
-    private func recordsUnderFormerName() throws(Unusable) -> [[UInt8]] {
-        guard let member, let previousSecret = member.previousSecret else { return [] }
-        let suffix = "@\(member.node)"
+    /// The id is the host name by default, which changes with every new container.
+    private func recordsUnderFormerNames() -> [[UInt8]] {
+        guard let member else { return [] }
         let names = (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []
 
         var records: [[UInt8]] = []
-        for name in names where name.hasPrefix(Self.clusterPrefix) && name.hasSuffix(suffix) {
-            guard let sealed = try bytes(of: name) else { continue }
-            let cluster = name.dropFirst(Self.clusterPrefix.count).dropLast(suffix.count)
-            records += Self.records(in: sealed, under: Seal(secret: previousSecret, cluster: String(cluster))) ?? []
+        for name in names where name.hasPrefix(Self.clusterPrefix) {
+            guard let sealed = try? bytes(of: name) else { continue }
+            let cluster = String(name.dropFirst(Self.clusterPrefix.count).prefix { $0 != "@" })
+            let secrets = cluster == member.cluster ? [member.secret, member.previousSecret] : [member.previousSecret]
+            for case let secret? in secrets {
+                records += Self.records(in: sealed, under: Seal(secret: secret, cluster: cluster)) ?? []
+            }
         }
         return records
     }

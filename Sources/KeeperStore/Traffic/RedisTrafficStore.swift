@@ -4,8 +4,7 @@ import RedisClient
 
 /// The traffic of a cluster: `traffic.lua` in the cluster's Redis, on a connection of its own.
 package struct RedisTrafficStore: TrafficStore {
-    private static let source = String(utf8: PackageResources.traffic_lua)
-    private static let digest = Crypto.sha1(source.utf8).hex
+    private static let script = LuaScript(PackageResources.traffic_lua)
     /// `HSCAN` begins and ends with this cursor.
     private static let endCursor = "0"
 
@@ -92,15 +91,16 @@ package struct RedisTrafficStore: TrafficStore {
     private static func number(_ reply: RedisReply) -> Int { Int(reply.integer ?? 0) }
 
     @discardableResult
-    private func run(_ script: String, keys: [String], arguments: [String]) async throws(StoreError) -> RedisReply {
+    private func run(_ function: String, keys: [String], arguments: [String]) async throws(StoreError) -> RedisReply {
         let deadline = ContinuousClock.now + TrafficLimits.timeout
-        let tail = ["\(keys.count)"] + keys + [script] + arguments
         do {
             let connection = try await link.connection(before: deadline)
-            let reply = try await connection.pipeline([["EVALSHA", Self.digest] + tail], before: deadline)[0]
-            // If Redis does not know the digest, nothing has run, so it is safe to try again with the source.
-            guard case .error(let text) = reply, text.hasPrefix("NOSCRIPT") else { return try reply.get() }
-            return try await connection.send(["EVAL", Self.source] + tail, before: deadline)
+            return try await connection.run(
+                Self.script,
+                keys: keys,
+                arguments: [function] + arguments,
+                before: deadline
+            )
         } catch {
             // Redis names the line that has failed, which `StoreError` would look up in the other script.
             guard let reason = error.refusalReason else { throw StoreError(error) }

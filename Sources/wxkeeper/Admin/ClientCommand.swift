@@ -93,16 +93,19 @@ struct ClientCommand: ParsableCommand {
 
         @Option(
             help: ArgumentHelp(
-                en: "How long the old key goes on working, from 0s to 720h.",
-                zh: "旧密钥的宽限期，0s 到 720h。"
+                en: "How long the old key goes on working, from 0s to 720h; by default 24h.",
+                zh: "旧密钥的宽限期，0s 到 720h，默认 24h。"
             )
         )
-        var grace = "24h"
+        var grace: String?
 
         @OptionGroup var node: RemoteOptions
 
         func run() async throws {
-            let response = try await node.post(path(of: id) + "/rotate", body: ["grace": grace])
+            let response = try await node.post(
+                path(of: id) + "/rotate",
+                body: ["grace": grace].compactMapValues(\.self)
+            )
             try node.printChange(response) { (client: ClientDocument) in
                 let oldKeyEnd = client.keys.first { $0.state == .ending }?.until.map(localTime)
                 Console.error(AdminPhrase.rotatedKey(of: id, oldKeyEnd: oldKeyEnd).translated)

@@ -7,7 +7,7 @@ enum UsedCommands {
     ]
 
     /// The commands that each line of `scripts.lua` calls.
-    private static let byScriptLine: [[String]] = ScriptCall.source
+    private static let byScriptLine: [[String]] = ScriptCall.script.source
         .split(separator: "\n", omittingEmptySubsequences: false)
         .map(commands(calledIn:))
 

@@ -47,14 +47,17 @@ package enum JSON {
 
     /// Returns the text as a JSON string, with its quotation marks.
     package static func quoted(_ text: String) -> String {
-        // Nearly all text needs no escapes (RFC 8259, 7), and is spared the cost of an encoder.
-        let needsEscapes = Array(text.utf8).contains { byte in
-            byte < UInt8(ascii: " ") || byte == UInt8(ascii: "\"") || byte == UInt8(ascii: "\\")
+        // Nearly all text is spared the cost of an encoder.
+        needsEscapes(text) ? String(utf8: encode(text)) : "\"" + text + "\""
+    }
+
+    /// Whether the text has a character that cannot stand in a JSON string as it is (RFC 8259, 7).
+    package static func needsEscapes(_ text: String) -> Bool {
+        let bytes = text.utf8.span
+        return bytes.indices.contains { index in
+            let byte = bytes[index]
+            return byte < UInt8(ascii: " ") || byte == UInt8(ascii: "\"") || byte == UInt8(ascii: "\\")
         }
-        if needsEscapes {
-            return String(utf8: encode(text))
-        }
-        return "\"" + text + "\""
     }
 
     /// Returns the first `limit` members of an object, or nil if the bytes are not an object.
