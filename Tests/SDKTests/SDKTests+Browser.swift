@@ -15,7 +15,12 @@ extension SDKTests {
             let checks = try await Finished(
                 running: SDKPaths.python,
                 [SDKPaths.programs + "/browser.py", cluster.wechat.url] + cluster.nodes.map(\.http.url),
-                environment: ["ADMIN_KEY": plan.adminKey, "OBSERVER_KEY": plan.key, "HOME": cluster.sandbox.path],
+                environment: [
+                    "ADMIN_KEY": plan.adminKey,
+                    "OBSERVER_KEY": plan.key,
+                    "REDIS_PORT": String(cluster.redis.port),
+                    "HOME": cluster.sandbox.path,
+                ],
                 within: .seconds(400)
             )
             try checks.checked()

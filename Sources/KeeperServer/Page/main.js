@@ -82,13 +82,23 @@ function frame() {
     return element("main.waiting", { key: "waiting" }, statusError ? banner() : loaded({}));
   }
   const view = currentView();
-  const content = route.id && view.detail ? view.detail(route.id) : view.list();
+  const content = viewContent(view);
   const key = `${view.name}/${route.id}`;
   return [
     button(t("Skip to the content", "跳到正文"), focusView, "skip"),
     sidebar(view),
     element("main", banner(), element(statusError ? "div.view.outdated" : "div.view", { key }, content), footer()),
   ];
+}
+
+/** A view that cannot be drawn must not freeze the banner, which would go on saying what was true before. */
+function viewContent(view) {
+  try {
+    return route.id && view.detail ? view.detail(route.id) : view.list();
+  } catch (error) {
+    console.error(error);
+    return notice("bad", t(`This view failed (${error}). Reload the page.`, `页面出错（${error}），请刷新后重试。`));
+  }
 }
 
 function icon(path) {

@@ -8,6 +8,7 @@ import http.server
 import itertools
 import os
 import re
+import socket
 import subprocess
 import sys
 import threading
@@ -19,6 +20,7 @@ from playwright.sync_api import Page, expect, sync_playwright
 SIMULATOR, *NODES = sys.argv[1:]
 ADMIN_KEY = os.environ["ADMIN_KEY"]
 OBSERVER_KEY = os.environ["OBSERVER_KEY"]
+REDIS_PORT = int(os.environ["REDIS_PORT"])
 SEND_PATH = "/cgi-bin/message/custom/send"
 DOCUMENT_POSITION_FOLLOWING = 4
 TIMEOUT_MS = 60_000
@@ -385,6 +387,17 @@ def returns_to_the_view_after_the_session_ended(operator):
     expect(page.locator("[name=errcode]")).to_have_value("45009")
 
 
+def is_told_what_is_unknown_without_redis(operator):
+    with socket.create_connection(("127.0.0.1", REDIS_PORT)) as redis:
+        redis.sendall(b"SHUTDOWN NOSAVE\r\n")
+        redis.recv(100)
+    operator.sees("#concerns", "Redis")
+    operator.open("clients")
+    operator.sees(".view .notice", "暂时无法读取")
+    operator.sees("#clients", "shop")
+    expect(operator.page.locator(".view-header button")).to_have_count(0)
+
+
 def main(browser):
     balancer = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Balancer)
     threading.Thread(target=balancer.serve_forever, daemon=True).start()
@@ -397,7 +410,6 @@ def main(browser):
     is_offered_force_for_the_last_admin(english)
     rid = cause_trouble()
     do_the_daily_work(english, rid)
-    returns_to_the_view_after_the_session_ended(english)
     english.page.close()
 
     chinese = new_operator(browser, balancer_url, "zh", has_mouse=False, width=390, theme="dark")
@@ -405,6 +417,8 @@ def main(browser):
     assert not chinese.page.evaluate("isSecureContext")
     is_told_that_the_balancer_blocks_a_path(chinese)
     do_the_daily_work(chinese, rid)
+    returns_to_the_view_after_the_session_ended(chinese)
+    is_told_what_is_unknown_without_redis(chinese)
 
 
 def do_the_daily_work(operator, rid):

@@ -56,6 +56,9 @@ function clientsView() {
 }
 
 function oldKeyNotice(clients) {
+  if (clients.some(lacksSightings)) {
+    return notice("attention", t("Who uses which key cannot be read right now.", "暂时无法读取各密钥的使用情况。"));
+  }
   const behind = clients.filter(client => oldKeyUses(client).length > 0);
   if (behind.length === 0) return null;
   const unlisted = behind.length - MAX_OLD_KEY_NOTES;
@@ -93,7 +96,7 @@ function clientTable(clients, usage) {
     { title: t("Client", "客户端"), cell: clientNameCell, style: "wide" },
     { title: t("Rights", "权限"), cell: rightBadges },
     { title: t("Apps", "应用"), cell: client => appsOfClient(client, 2) },
-    { title: t("Last seen", "最近活跃"), cell: client => sightingCell(client.lastSighting) },
+    { title: t("Last seen", "最近活跃"), cell: lastSeenCell },
     { title: t("Calls today", "今日调用"), cell: client => usage ? callsTodayCell(client) : "–", style: "figure" },
   ];
   return [table(shown, client => client.id, columns), footer];
@@ -101,7 +104,7 @@ function clientTable(clients, usage) {
 
 function matchesClient(client, search) {
   if (!search) return true;
-  const addresses = client.keys.flatMap(key => key.seen.map(sighting => sighting.address));
+  const addresses = client.keys.flatMap(key => sightingsOf(key).map(sighting => sighting.address));
   const words = [client.id, client.apps, client.can, addresses, client.keys.map(key => key.id)].flat();
   return words.some(word => word.toLowerCase().includes(search));
 }
@@ -131,8 +134,9 @@ function clientNameCell(client) {
   ];
 }
 
-function sightingCell(sighting) {
-  if (!sighting) return element("span.muted", t("Not seen", "暂无记录"));
+function lastSeenCell(client) {
+  const sighting = client.lastSighting;
+  if (!sighting) return noSighting(client);
   return [ago(sighting.at), small(code(sighting.address))];
 }
 

@@ -7,8 +7,21 @@ function hasWorkingKey(client) {
   return client.keys.some(key => key.state !== "ended");
 }
 
+/** While Redis is away, `seen` is missing, which is not the same as a key that nobody uses. */
+function sightingsOf(key) {
+  return key.seen ?? [];
+}
+
+function lacksSightings(client) {
+  return client.keys.some(key => !key.seen);
+}
+
+function noSighting(client) {
+  return element("span.muted", lacksSightings(client) ? t("Unknown", "未知") : t("Not seen", "暂无记录"));
+}
+
 function lastSighting(client) {
-  const sightings = client.keys.flatMap(key => key.seen);
+  const sightings = client.keys.flatMap(sightingsOf);
   return sightings.sort((one, other) => Date.parse(other.at) - Date.parse(one.at))[0];
 }
 
@@ -26,7 +39,7 @@ function isOldKey(client, key) {
 /** The addresses that have not moved to the newest key, as `{ key, address, at }`. */
 function oldKeyUses(client) {
   return client.keys.flatMap(key => {
-    const sightings = key.seen.filter(sighting => isLeftBehind(client, key, sighting));
+    const sightings = sightingsOf(key).filter(sighting => isLeftBehind(client, key, sighting));
     return sightings.map(sighting => ({ key, ...sighting }));
   });
 }
@@ -46,7 +59,7 @@ function isLeftBehind(client, key, sighting) {
 
 function sightingWithNewKey(client, oldKey, { address }) {
   const newest = newestKey(client);
-  return newest === oldKey ? undefined : newest.seen.find(sighting => sighting.address === address);
+  return newest === oldKey ? undefined : sightingsOf(newest).find(sighting => sighting.address === address);
 }
 
 function keyEnd(key) {
@@ -74,12 +87,12 @@ function keyNameCell(key) {
 function keyBadge(client, key) {
   if (key.state === "ended") return badge("", t("Ended", "已失效"));
   if (!isOldKey(client, key)) return badge("well", t("Current", "当前密钥"));
-  const isInUse = key.seen.some(sighting => isLeftBehind(client, key, sighting));
+  const isInUse = sightingsOf(key).some(sighting => isLeftBehind(client, key, sighting));
   return isInUse ? badge("attention", t("Old key in use", "旧密钥仍在使用")) : badge("", t("Old key", "旧密钥"));
 }
 
 function sightingList(client, key) {
-  if (key.seen.length === 0) return element("span.muted", t("Not seen", "暂无记录"));
+  if (sightingsOf(key).length === 0) return noSighting(client);
   return key.seen.map(sighting => {
     const progress = sightingBadge(client, key, sighting);
     return element("p.sighting", { key: sighting.address }, code(sighting.address), ago(sighting.at), progress);
