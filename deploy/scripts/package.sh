@@ -27,9 +27,10 @@ check_contents() {
     fi
 }
 
+# GRDB needs all of Foundation, which has ICU in it.
 print_third_party_licenses() {
     local file
-    for file in .build/checkouts/*/{LICENSE,NOTICE}* /usr/share/doc/lib{hiredis,yaml}-dev/copyright; do
+    for file in .build/checkouts/*/{LICENSE,NOTICE}* /usr/share/doc/lib{hiredis,icu,yaml}-dev/copyright; do
         if [[ -f $file ]]; then
             printf '\n==== %s ====\n\n%s\n' "${file#.build/checkouts/}" "$(cat "$file")"
         fi
@@ -99,7 +100,7 @@ CONTROL
     dpkg-deb --root-owner-group -Zxz --build "$root" "$packages" >/dev/null
 }
 
-deploy/scripts/install.sh dpkg-dev binutils
+deploy/scripts/install.sh dpkg-dev binutils libicu-dev
 if [[ -z $given_program ]]; then
     deploy/scripts/build-release.sh
 fi
