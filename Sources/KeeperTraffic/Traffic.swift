@@ -40,14 +40,23 @@ package final class Traffic: Sendable {
     }
 
     /// Writes and watches until the task is cancelled; then writes what is left, and closes the store.
-    package func run(directory: CurrentDirectory, onAlarms: (TrafficAlarms) -> Void) async {
+    /// - Parameter isStoreWorking: whether the store answers the rest of the node.
+    package func run(
+        directory: CurrentDirectory,
+        isStoreWorking: () -> Bool = { true },
+        onAlarms: (TrafficAlarms) -> Void = { _ in }
+    ) async {
         var writer = TrafficWriter(store: store, seal: seal, recorder: recorder, logger: logger)
         var monitor = TrafficMonitor(node: node, store: store, seal: seal, usageReader: usageReader)
         while await Task.pause(for: Self.period) {
             let summaries = await writer.flush()
-            let alarms = await monitor.alarms(adding: summaries, ownUsage: writer.ledger.own, outage: writer.outage) {
-                directory.value.app(id: $0.rawValue)?.tokenType == .wecom
-            }
+            let alarms = await monitor.alarms(
+                adding: summaries,
+                ownUsage: writer.ledger.own,
+                outage: writer.outage,
+                isStoreWorking: isStoreWorking(),
+                isWeCom: { directory.value.app(id: $0.rawValue)?.tokenType == .wecom }
+            )
             onAlarms(alarms)
             await callReader.forgetIfUnused()
             await usageReader.forgetWhatIsStale()

@@ -63,10 +63,12 @@ package final class Gateway: Sendable {
         let path = WeChatPath(request.uri.path)
         var response: Response?
         var failure: Failure?
+        var isRefused = false
         do {
             response = try await dispatch(request, to: path, query: query, from: requester)
         } catch {
             log.note(error, from: requester.address, isThrottled: !deservesOwnLine(error, requester.directory))
+            isRefused = error.status.kind == .clientError
             let mayHaveBeenDone = error.status == .gatewayTimeout
             failure = mayHaveBeenDone ? error : error.inWeChatStyle
             response = failure.map { Response($0, to: request) }
@@ -82,7 +84,8 @@ package final class Gateway: Sendable {
             failure: failure,
             took: took
         ) {
-            recorder.noteCall(call)
+            let isLogged = !isRefused || refusalDeservesEntry(ofClient: call.client, requester.directory)
+            recorder.noteCall(call, isLogged: isLogged)
         }
         return response
     }
@@ -122,6 +125,12 @@ package final class Gateway: Sendable {
             return false
         }
         return limiter.tryToAdmit(client, .loggedRefusals) == .admitted
+    }
+
+    /// A refusal costs the caller nothing, so one in a loop could push everybody's failures out of the call log.
+    private func refusalDeservesEntry(ofClient id: String, _ directory: Directory) -> Bool {
+        guard let client = directory.client(id: id) else { return true }
+        return limiter.tryToAdmit(client, .recordedRefusals) == .admitted
     }
 }
 

@@ -43,7 +43,7 @@ struct Logins: Sendable {
         let secret = try parameters.require("secret", errcode: 41_004)
         let directory = requester.directory
         let secretHolder = directory.app(id: appid).flatMap { Directory.KeyHolder(appSecret: secret, of: $0) }
-        guard let holder = directory.holder(ofKey: secret) ?? secretHolder else {
+        guard let holder = requester.holder(ofKey: secret) ?? secretHolder else {
             throw Failure(.unauthorized, .secretUnknown, errcode: 40_125)
         }
         let client = holder.client

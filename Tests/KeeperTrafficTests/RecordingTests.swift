@@ -79,6 +79,21 @@ import Testing
         }
     }
 
+    @Test func `reads of thousands of apps leave rows for the calls that use a quota up`() async throws {
+        try await withStore { store in
+            var node = TestNode("a", store: store)
+            for number in 0..<2500 {
+                node.recorder.noteRead(UsageKey(client: "shop", app: "wx\(number)", path: "/token"), hasFailed: false)
+            }
+            await node.writer.flush()
+            node.call("/a/send", client: "shop")
+            await node.writer.flush()
+
+            let usage = try await store.usage()
+            #expect(usage.rows[UsageKey(client: "shop", app: "wx1", path: "/a/send")]?.calls == 1)
+        }
+    }
+
     @Test func `a node's own count of rows is bounded, however many clients and paths there are`() {
         var ledger = UsageLedger(
             day: BeijingDay(of: .now),
@@ -164,6 +179,7 @@ import Testing
         var call = CallRecord(at: .now, client: "shop", app: "wx1", path: "/a")
         call.rid = "6aac005a-01bfdbee-79769285"
         #expect(CallFilter(search: #"require subscribe rid: 6aac005a-01bfdbee-79769285"}"#).matches(call))
+        #expect(CallFilter(search: "require+subscribe+rid:+6aac005a-01bfdbee-79769285").matches(call))
         #expect(!CallFilter(search: "require subscribe rid: 6aac005a-01bfdbee-00000000").matches(call))
     }
 }

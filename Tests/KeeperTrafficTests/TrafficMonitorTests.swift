@@ -35,13 +35,31 @@ import Testing
         }
     }
 
+    @Test(arguments: [true, false])
+    func `records that time out are an alarm, unless the whole store is away`(isStoreWorking: Bool) async throws {
+        try await withStore { store in
+            let outage = TrafficWriter.Outage(start: .now - .seconds(30), error: .timedOut)
+
+            let alarms = await alarms(in: store, adding: [], outage: outage, isStoreWorking: isStoreWorking)
+
+            #expect(alarms.own.map(\.kind) == (isStoreWorking ? [.callsUnrecorded] : []))
+        }
+    }
+
     private func alarms(
         in store: any TrafficStore,
         adding own: [CallRecord],
-        outage: TrafficWriter.Outage?
+        outage: TrafficWriter.Outage?,
+        isStoreWorking: Bool = true
     ) async -> TrafficAlarms {
         let usageReader = UsageReader(store: store, seal: seal)
         var monitor = TrafficMonitor(node: NodeName("a"), store: store, seal: seal, usageReader: usageReader)
-        return await monitor.alarms(adding: own, ownUsage: DayUsage(), outage: outage) { _ in false }
+        return await monitor.alarms(
+            adding: own,
+            ownUsage: DayUsage(),
+            outage: outage,
+            isStoreWorking: isStoreWorking,
+            isWeCom: { _ in false }
+        )
     }
 }

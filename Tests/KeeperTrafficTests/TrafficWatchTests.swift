@@ -95,6 +95,13 @@ import Testing
         #expect(scene.alarms.isEmpty)
     }
 
+    @Test mutating func `a clock that is set back hides no call`() {
+        scene.observe(scene.call(0))
+        scene.seconds -= 3600
+        scene.observe(scene.call(45009))
+        #expect(scene.alarms.count == 1)
+    }
+
     // MARK: Failing calls
 
     @Test mutating func `five minutes of mostly failures name the path, the errcode and the clients`() throws {
@@ -113,6 +120,14 @@ import Testing
             """
         #expect(message.text() == expected)
         #expect(message.code == "calls-failing")
+    }
+
+    @Test mutating func `a long run of failures is named after its present cause`() throws {
+        scene.run(for: 3600) { [$0.call(47003)] }
+        scene.run(for: 300) { [$0.call(48001)] }
+
+        let alarms = scene.alarms
+        #expect(try #require(alarms.first).message.text().contains("errcode 48001"))
     }
 
     @Test mutating func `it ends soon after calls succeed again`() {

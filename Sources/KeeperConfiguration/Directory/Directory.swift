@@ -117,10 +117,17 @@ package final class Directory: Sendable {
         id.isASCII ? clientsByID[id] : nil
     }
 
-    /// Whose key this is, unless it has expired; a key that was read from a file may end in a newline.
+    /// Whose key this is, unless it has expired.
     package func holder(ofKey key: String) -> KeyHolder? {
-        guard let holder = holderEvenIfExpired(ofKey: key.trimmed) else { return nil }
+        guard let holder = holderEvenIfExpired(ofKey: key) else { return nil }
         return holder.key.hasExpired ? nil : holder
+    }
+
+    /// Whose key this is or was; a key that was read from a file may end in a newline.
+    package func holderEvenIfExpired(ofKey key: String) -> KeyHolder? {
+        let key = key.trimmed
+        guard key.utf8.count <= Self.maxKeyBytes else { return nil }
+        return holdersByDigest[Crypto.sha256(key.utf8)]
     }
 
     /// Whether this is a client's key, even one that has expired.
@@ -131,11 +138,6 @@ package final class Directory: Sendable {
     /// Whether a client with this right has the address in its `from`, or has no `from` and the address is private.
     package func hasClient(at address: IPAddress, with right: Client.Right) -> Bool {
         networksByRight[right, default: []].contains { $0.contains(address) }
-    }
-
-    private func holderEvenIfExpired(ofKey key: String) -> KeyHolder? {
-        guard key.utf8.count <= Self.maxKeyBytes else { return nil }
-        return holdersByDigest[Crypto.sha256(key.utf8)]
     }
 }
 

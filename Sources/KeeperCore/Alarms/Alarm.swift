@@ -52,7 +52,7 @@ package enum Alarm: Hashable, Codable, Sendable {
     /// Most calls of an app have failed for five minutes.
     case callsFailing(FailedCalls, percent: Int)
     /// The store refuses the call log and the usage.
-    case callsUnrecorded(NodeName, StoreRefusal)
+    case callsUnrecorded(NodeName, StoreError)
 
     /// The names that monitoring sees, the gravest first.
     package enum Kind: String, Codable, Sendable, CaseIterable {

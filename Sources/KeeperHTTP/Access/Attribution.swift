@@ -8,7 +8,7 @@ package final class Attribution: Sendable {
     package struct Facts: Sendable {
         /// Whose key or pass it has shown; empty for a call that needs none, and nil for a stranger.
         package var client: String?
-        /// The digest of that key, once it has been accepted.
+        /// The digest of the key that it has shown, if that was accepted or has ended.
         package var keyDigest: [UInt8]?
         /// The app that it is for, once the caller is known to be allowed to use it.
         package var app: AppID?

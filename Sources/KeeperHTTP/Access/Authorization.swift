@@ -36,9 +36,9 @@ package struct Authorization {
     }
 }
 
-extension Directory {
+extension Requester {
     /// Whose key is in an `Authorization` header.
-    package func holder(of authorization: Authorization) -> KeyHolder? {
+    package func holder(of authorization: Authorization) -> Directory.KeyHolder? {
         guard let holder = holder(ofKey: authorization.key) else { return nil }
         if let id = authorization.basicUser, !id.hasSameBytes(as: holder.client.id) { return nil }
         return holder

@@ -45,6 +45,19 @@ package struct Requester: Sendable {
         return Origin(address: address, isUntrustedProxy: false)
     }
 
+    /// Whose key the request has shown, unless that has ended.
+    package func holder(ofKey key: String) -> Directory.KeyHolder? {
+        guard let holder = directory.holderEvenIfExpired(ofKey: key), !refusesAsEnded(holder.key) else { return nil }
+        return holder
+    }
+
+    /// Whether the key has ended; its use is noted all the same, so that the page shows who is still trying it.
+    package func refusesAsEnded(_ key: Client.Key) -> Bool {
+        guard key.hasExpired else { return false }
+        attribution.note { $0.keyDigest = key.digest }
+        return true
+    }
+
     /// Takes the request for this client's, whose key or pass it has shown.
     ///
     /// Every way in calls this, so a check that must hold for all callers belongs here. Each of them then checks the

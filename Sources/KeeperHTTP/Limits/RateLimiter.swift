@@ -14,6 +14,8 @@ package final class RateLimiter: Sendable {
         case calls
         /// Lines in the log about a client's refused calls.
         case loggedRefusals
+        /// Entries in the call log about them.
+        case recordedRefusals
 
         /// For how long a client may save up its rate.
         fileprivate var burst: Duration {
@@ -22,6 +24,7 @@ package final class RateLimiter: Sendable {
             // A whole farm finds its token dead at the same moment.
             case .reports: .seconds(20)
             case .loggedRefusals: .seconds(60)
+            case .recordedRefusals: .seconds(1000)
             }
         }
 
@@ -31,7 +34,7 @@ package final class RateLimiter: Sendable {
             case .reads: limits.reads
             case .reports: limits.reports
             case .calls: limits.calls
-            case .loggedRefusals: 1
+            case .loggedRefusals, .recordedRefusals: 1
             }
         }
     }

@@ -142,8 +142,8 @@ extension Alarm {
             isDaily ? .quotaUsedUp(by: calls) : .calledTooOften(by: calls)
         case .callsFailing(let calls, let percent):
             .callsFailing(calls, percent: percent)
-        case .callsUnrecorded(let node, let refusal):
-            .callsUnrecorded(on: node, because: .rejected(refusal))
+        case .callsUnrecorded(let node, let error):
+            .callsUnrecorded(on: node, because: error)
         }
     }
 }

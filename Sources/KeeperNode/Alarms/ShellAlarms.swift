@@ -45,8 +45,9 @@ final class ShellAlarms: Sendable {
     ///
     /// Ten thousand apps may have one.
     var forHeartbeat: [Alarm] {
-        guard let first = currentRefusals.min(by: { $0.app < $1.app }) else { return nodeAlarms }
-        return [first.alarm] + nodeAlarms
+        let unrecorded = state.withLock { $0.ownTraffic }.filter { $0.kind == .callsUnrecorded }
+        guard let first = currentRefusals.min(by: { $0.app < $1.app }) else { return nodeAlarms + unrecorded }
+        return [first.alarm] + nodeAlarms + unrecorded
     }
 
     /// Raises an alarm for a day at most; nil clears it.

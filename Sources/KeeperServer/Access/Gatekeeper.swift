@@ -50,8 +50,7 @@ struct Gatekeeper: Sendable {
     /// - Parameter isCrossSite: whether another site's page may have sent the request, and so could do harm with it.
     func authenticate(_ header: String?, from requester: Requester, isCrossSite: Bool) throws(Failure) -> Client {
         guard let header else { throw .keyMissing }
-        guard let authorization = Authorization(header), let holder = requester.directory.holder(of: authorization)
-        else {
+        guard let authorization = Authorization(header), let holder = requester.holder(of: authorization) else {
             throw Failure(.unauthorized, .keyUnknown)
         }
         try requester.accept(as: holder)

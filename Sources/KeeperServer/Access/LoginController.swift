@@ -14,7 +14,7 @@ struct LoginController: Sendable {
     func logIn(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
         try refuseOtherSites(request)
         let body = try await request.collectJSON(members: ["key"])
-        guard let key = body["key"], let holder = context.requester.directory.holder(ofKey: key) else {
+        guard let key = body["key"], let holder = context.requester.holder(ofKey: key) else {
             throw Failure(.unauthorized, .loginKeyUnknown)
         }
         try context.requester.accept(as: holder)

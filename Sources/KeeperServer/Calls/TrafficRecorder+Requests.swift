@@ -3,7 +3,7 @@ import KeeperHTTP
 import KeeperTraffic
 
 extension TrafficRecorder {
-    /// Notes where the request's key is used, if it has shown one that was accepted.
+    /// Notes where the request's key is used, if it has shown one that was accepted or has ended.
     func noteKey(of requester: Requester) {
         guard let digest = requester.attribution.facts.keyDigest else { return }
         noteUse(ofKey: digest, peer: requester.connection.peerAddress, forwardedFor: requester.forwardedFor) {

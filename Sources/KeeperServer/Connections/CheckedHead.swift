@@ -91,9 +91,16 @@ struct CheckedHead {
         let mayLackHost = head.version == .http1_0 && hostCount == 0
         guard hostCount == 1 || mayLackHost else { throw Failure(.badRequest, .notOnce(name: "Host")) }
         if !isASCII {
-            let headers = head.headers.map { name, value in (name, value.isASCII ? value : Self.nonASCIIPlaceholder) }
-            head.headers = HTTPHeaders(headers)
+            head.headers = HTTPHeaders(head.headers.map { name, value in (name, Self.asciiValue(value, of: name)) })
         }
+    }
+
+    /// Our cookie must survive beside those of other sites in the domain, which may hold a name in Chinese.
+    private static func asciiValue(_ value: String, of name: String) -> String {
+        if value.isASCII { return value }
+        guard name.equalsIgnoringCase("cookie") else { return nonASCIIPlaceholder }
+        let cookies = value.utf8.split(separator: UInt8(ascii: ";")).map { String(utf8: $0).trimmed }
+        return cookies.filter(\.isASCII).joined(separator: "; ")
     }
 
     /// Accepts only what llhttp, the parser in NIO's decoder, also takes for chunked.

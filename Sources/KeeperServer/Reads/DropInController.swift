@@ -99,7 +99,7 @@ struct DropInController: Sendable {
         wrongSecretErrcode errcode: Int,
         from requester: Requester
     ) throws(Failure) -> Login {
-        guard let keyHolder = requester.directory.holder(ofKey: secret) else {
+        guard let keyHolder = requester.holder(ofKey: secret) else {
             for app in apps {
                 guard let holder = Directory.KeyHolder(appSecret: secret, of: app) else { continue }
                 try requester.accept(as: holder)

@@ -3,10 +3,37 @@ import KeeperCore
 
 /// The calls of one app, from a failure on and for as long as most of them fail.
 struct FailureStreak {
-    /// The calls of half a minute.
-    private struct Slice {
+    private struct Counts {
         var calls = 0
         var failed = 0
+
+        static func + (left: Counts, right: Counts) -> Counts {
+            Counts(calls: left.calls + right.calls, failed: left.failed + right.failed)
+        }
+    }
+
+    /// The calls of half a minute.
+    private struct Slice {
+        var total = Counts()
+        var clients: [String: Counts] = [:]
+        /// The number of failures of each kind.
+        var symptoms: [Symptom: Int] = [:]
+
+        mutating func add(_ call: CallRecord, hasFailed: Bool) {
+            let counts = Counts(calls: call.count, failed: hasFailed ? call.count : 0)
+            total = total + counts
+            clients[call.client] = clients[call.client, default: Counts()] + counts
+            if hasFailed {
+                symptoms[Symptom(path: call.path, cause: call.cause), default: 0] += call.count
+            }
+
+            if clients.count > maxNames, let least = clients.min(by: { $0.value.failed < $1.value.failed }) {
+                clients[least.key] = nil
+            }
+            if symptoms.count > maxNames, let rarest = symptoms.min(by: { $0.value < $1.value }) {
+                symptoms[rarest.key] = nil
+            }
+        }
     }
 
     private struct Symptom: Hashable {
@@ -22,7 +49,7 @@ struct FailureStreak {
     /// The streak is over after this many calls without a failure, if they span `recoveryTime`.
     private static let recoveryCalls = 5
     private static let recoveryTime = Duration.seconds(10)
-    /// Bounds the clients and the symptoms that are told apart.
+    /// Bounds the clients and the symptoms that a slice tells apart.
     private static let maxNames = 10
 
     let start: UnixTime
@@ -30,8 +57,6 @@ struct FailureStreak {
     private var lastSuccess: UnixTime
     private var successesSinceFailure = 0
     private var slices: [Int: Slice] = [:]
-    private var clients: [String: Slice] = [:]
-    private var symptoms: [Symptom: Int] = [:]
 
     init(start: UnixTime) {
         self.start = start
@@ -42,19 +67,13 @@ struct FailureStreak {
     mutating func addFailure(_ call: CallRecord) {
         lastFailure = max(lastFailure, call.at)
         successesSinceFailure = 0
-        count(call, failed: call.count)
-
-        let symptom = Symptom(path: call.path, cause: call.cause)
-        if symptoms[symptom] == nil, symptoms.count >= Self.maxNames {
-            symptoms[symptoms.min { $0.value < $1.value }?.key ?? symptom] = nil
-        }
-        symptoms[symptom, default: 0] += call.count
+        count(call, hasFailed: true)
     }
 
     mutating func addSuccess(_ call: CallRecord) {
         lastSuccess = max(lastSuccess, call.at)
         successesSinceFailure += call.count
-        count(call, failed: 0)
+        count(call, hasFailed: false)
     }
 
     /// Whether calls succeed again, most of them do, or none has failed for a whole window.
@@ -68,6 +87,13 @@ struct FailureStreak {
     func alarm(about app: AppID, at now: UnixTime) -> Alarm? {
         let total = total(at: now)
         guard lastFailure - start >= Self.window, total.failed >= Self.minFailures else { return nil }
+
+        var clients: [String: Counts] = [:]
+        var symptoms: [Symptom: Int] = [:]
+        for slice in recentSlices(at: now) {
+            clients.merge(slice.clients, uniquingKeysWith: +)
+            symptoms.merge(slice.symptoms, uniquingKeysWith: +)
+        }
         guard let symptom = symptoms.max(by: { ($0.value, $0.key.path) < ($1.value, $1.key.path) })?.key else {
             return nil
         }
@@ -78,28 +104,20 @@ struct FailureStreak {
         return .callsFailing(calls, percent: total.failed * 100 / total.calls)
     }
 
-    private mutating func count(_ call: CallRecord, failed: Int) {
+    private mutating func count(_ call: CallRecord, hasFailed: Bool) {
         let index = call.at.milliseconds / Self.sliceMilliseconds
         if slices[index] == nil {
             slices = slices.filter { Self.isInWindow($0.key, at: call.at) }
         }
-        slices[index, default: Slice()].calls += call.count
-        slices[index, default: Slice()].failed += failed
-
-        if clients[call.client] == nil, clients.count >= Self.maxNames {
-            clients[clients.min { $0.value.failed < $1.value.failed }?.key ?? call.client] = nil
-        }
-        clients[call.client, default: Slice()].calls += call.count
-        clients[call.client, default: Slice()].failed += failed
+        slices[index, default: Slice()].add(call, hasFailed: hasFailed)
     }
 
-    private func total(at now: UnixTime) -> Slice {
-        var total = Slice()
-        for (index, slice) in slices where Self.isInWindow(index, at: now) {
-            total.calls += slice.calls
-            total.failed += slice.failed
-        }
-        return total
+    private func total(at now: UnixTime) -> Counts {
+        recentSlices(at: now).map(\.total).reduce(Counts(), +)
+    }
+
+    private func recentSlices(at now: UnixTime) -> some Sequence<Slice> {
+        slices.filter { Self.isInWindow($0.key, at: now) }.values
     }
 
     private static func isInWindow(_ index: Int, at now: UnixTime) -> Bool {

@@ -23,6 +23,8 @@ struct TrafficMonitor {
     /// Who has used up each quota that has an alarm.
     private var clients: [TrafficWatch.Quota: [FailedCalls.Share]] = [:]
     private var clientsFoundAt = ContinuousClock.now
+    /// The last time at which the store did not answer the rest of the node either.
+    private var lastStoreFailure: ContinuousClock.Instant?
 
     init(node: NodeName, store: any TrafficStore, seal: TrafficSeal, usageReader: UsageReader) {
         self.node = node
@@ -35,24 +37,29 @@ struct TrafficMonitor {
     ///   - own: The summaries that this node has just tried to write.
     ///   - ownUsage: What this node has counted today.
     ///   - outage: Since when and why its writes fail, if they do.
+    ///   - isStoreWorking: Whether the store answers the rest of the node.
     ///   - isWeCom: Whether an app is WeCom's, where errcodes have other meanings.
     mutating func alarms(
         adding own: [CallRecord],
         ownUsage: DayUsage,
         outage: TrafficWriter.Outage?,
+        isStoreWorking: Bool,
         isWeCom: (AppID) -> Bool
     ) async -> TrafficAlarms {
         let isReadable = await readSummaries(isWeCom: isWeCom)
+        // The watch skips these if the store has just returned them.
         watch.observe(own, at: .now, isWeCom: isWeCom)
         await findClientsIfDue(isStoreReadable: isReadable, own: ownUsage)
 
         let alarms = watch.alarms(at: .now) { [clients] in clients[$0, default: []] }
-        guard let outage, .now - outage.start >= Self.patience else {
-            return TrafficAlarms(shared: alarms)
+        // An outage of the whole store has an alarm already, so that time does not count.
+        if !isStoreWorking {
+            lastStoreFailure = .now
         }
-        // A store that does not answer at all has an alarm already.
-        guard let refusal = outage.error.refusal else { return TrafficAlarms(shared: alarms) }
-        return TrafficAlarms(own: alarms + [.callsUnrecorded(node, refusal)])
+        guard let outage else { return TrafficAlarms(shared: alarms) }
+        let start = max(outage.start, lastStoreFailure ?? outage.start)
+        guard .now - start >= Self.patience else { return TrafficAlarms(shared: alarms) }
+        return TrafficAlarms(own: alarms + [.callsUnrecorded(node, outage.error)])
     }
 
     /// Returns false if the store does not answer.
@@ -70,7 +77,8 @@ struct TrafficMonitor {
         let quotas = watch.quotas
         clients = clients.filter { quotas.contains($0.key) }
         let hasNewQuota = clients.count < quotas.count
-        guard hasNewQuota || .now - clientsFoundAt >= Self.clientsPeriod, !quotas.isEmpty else { return }
+        let areOutdated = !quotas.isEmpty && .now - clientsFoundAt >= Self.clientsPeriod
+        guard hasNewQuota || areOutdated else { return }
         clientsFoundAt = .now
 
         var ofCluster: [TrafficWatch.Quota: [FailedCalls.Share]] = [:]
@@ -79,7 +87,8 @@ struct TrafficMonitor {
         }
         let ofThisNode = own.heaviestClients(of: quotas)
         for quota in quotas {
-            clients[quota] = ofCluster[quota] ?? clients[quota] ?? ofThisNode[quota, default: []]
+            let fallback = clients[quota] ?? ofThisNode[quota, default: []]
+            clients[quota] = ofCluster[quota] ?? fallback
         }
     }
 }

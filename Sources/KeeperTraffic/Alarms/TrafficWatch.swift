@@ -36,6 +36,8 @@ struct TrafficWatch {
 
     /// Takes summaries in the order in which they were written, and skips those that it has had before.
     mutating func observe(_ summaries: [CallRecord], at now: UnixTime, isWeCom: (AppID) -> Bool) {
+        // These are in the future only after our clock was set back, and would hide all calls until it has caught up.
+        seenUntil = seenUntil.filter { $0.value <= now }
         let seenBefore = seenUntil
         var latest: UnixTime?
         for call in summaries {

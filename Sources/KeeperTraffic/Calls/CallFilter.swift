@@ -15,7 +15,9 @@ package struct CallFilter: Sendable {
     /// - Parameter search: a whole errcode, or a part of a rid, path, client, app, node or error, in any case. It may
     ///   also be WeChat's whole `errmsg`, of which only the rid counts.
     package init(search text: String = "") {
-        let bytes = text.trimmed.utf8.map(\.asciiLowercased)
+        // Many HTTP clients send a space as a plus sign, which nothing in the log contains.
+        let spaced = String(utf8: text.utf8.map { $0 == UInt8(ascii: "+") ? UInt8(ascii: " ") : $0 })
+        let bytes = spaced.trimmed.utf8.map(\.asciiLowercased)
         search = Array((Self.rid(inMessage: bytes) ?? bytes[...]).prefix(Self.maxSearchBytes))
         searchedErrcode = Int(String(utf8: search))
     }

@@ -12,6 +12,8 @@ package final class TrafficRecorder: Sendable {
     struct Notes {
         var succeeded: [CallRecord] = []
         var failed: [CallRecord] = []
+        /// Failures that count for the alarms only.
+        var unlogged: [CallRecord] = []
         var usage: [BeijingDay.Hour: [UsageKey: UsageCounts]] = [:]
         var sightings: [[UInt8]: [Sighting]] = [:]
     }
@@ -50,15 +52,17 @@ package final class TrafficRecorder: Sendable {
         notes.withLock { Self.add(counts, to: key, in: &$0.usage[BeijingDay.Hour(of: now), default: [:]]) }
     }
 
-    /// Logs and counts a call of this node.
-    package func noteCall(_ call: CallRecord) {
+    /// Counts a call of this node, and puts it into the call log if it `isLogged`.
+    package func noteCall(_ call: CallRecord, isLogged: Bool = true) {
         var call = call
         call.node = node
         let key = UsageKey(client: call.client, app: call.app, path: call.path)
         let counts = UsageCounts(calls: 1, failed: call.hasFailed ? 1 : 0)
         notes.withLock { notes in
             Self.add(counts, to: key, in: &notes.usage[BeijingDay.Hour(of: call.at), default: [:]])
-            if call.hasFailed {
+            if !isLogged {
+                Self.append(call, to: &notes.unlogged)
+            } else if call.hasFailed {
                 Self.append(call, to: &notes.failed)
             } else {
                 Self.append(call, to: &notes.succeeded)

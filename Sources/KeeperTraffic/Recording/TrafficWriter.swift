@@ -42,7 +42,7 @@ struct TrafficWriter {
     @discardableResult
     mutating func flush() async -> [CallRecord] {
         let notes = recorder.take()
-        let summaries = CallRecord.summaries(of: [notes.succeeded, notes.failed].joined())
+        let summaries = CallRecord.summaries(of: [notes.succeeded, notes.failed, notes.unlogged].joined())
         hasTried = false
         failure = nil
 

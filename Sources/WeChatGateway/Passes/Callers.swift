@@ -29,12 +29,12 @@ package struct Callers: Sendable {
     /// The client whose key or pass stands in place of a token.
     package func caller(showing credential: String, from requester: Requester) throws(Failure) -> Caller {
         let directory = requester.directory
-        if let holder = directory.holder(ofKey: credential) {
+        if let holder = requester.holder(ofKey: credential) {
             try requester.accept(as: holder)
             return Caller(client: holder.client)
         }
         if credential.utf8.starts(with: Pass.prefix.utf8) {
-            let (pass, holder) = try passes.verify(credential, in: directory)
+            let (pass, holder) = try passes.verify(credential, from: requester)
             try requester.accept(as: holder)
             let app = try directory.app(id: pass.app, calledBy: holder.client)
             requester.attribution.note(app: app)
@@ -74,7 +74,7 @@ package struct Callers: Sendable {
         from requester: Requester
     ) throws(Failure) -> Client? {
         guard let authorization = request.headers[.authorization].flatMap(Authorization.init) else { return nil }
-        guard let holder = requester.directory.holder(of: authorization) else { return nil }
+        guard let holder = requester.holder(of: authorization) else { return nil }
         let client = holder.client
         guard isMeantForWeChat(path, by: client) else { return nil }
 

@@ -37,7 +37,8 @@ package struct PassIssuer: Sendable {
 
     /// The claims of a pass that holds under the current configuration, and the key that fetched it.
     /// - Throws: 42001 also if it cannot be verified, because some programs fetch another on no other code.
-    func verify(_ text: String, in directory: Directory) throws(Failure) -> (pass: Pass, holder: Directory.KeyHolder) {
+    func verify(_ text: String, from requester: Requester) throws(Failure) -> (Pass, Directory.KeyHolder) {
+        let directory = requester.directory
         guard let pass = Pass(unverified: text), let client = directory.client(id: pass.client), client.can(.call)
         else {
             throw Failure(.unauthorized, .badPass, errcode: 42_001)
@@ -46,7 +47,9 @@ package struct PassIssuer: Sendable {
         guard let key = client.keys.first(where: { isGenuine(text, claiming: pass, clientKey: $0, app: app) }) else {
             throw Failure(.unauthorized, .badPass, errcode: 42_001)
         }
-        guard Self.now < pass.expiry, !key.hasExpired else {
+        // Whoever has a pass of an ended key is a stranger, and cannot raise alarms in the client's name.
+        guard !requester.refusesAsEnded(key) else { throw Failure(.unauthorized, .expiredPass, errcode: 42_001) }
+        guard Self.now < pass.expiry else {
             throw Failure(.unauthorized, .expiredPass, client: client.id, errcode: 42_001)
         }
         return (pass, Directory.KeyHolder(client: client, key: key))

@@ -182,5 +182,5 @@ extension ClientDocument.Key {
 
 private func localTime(_ text: String) -> String {
     guard let date = Date(rfc3339: text) else { return text }
-    return date.rfc3339(utcOffset: date.localUTCOffset, withMilliseconds: false)
+    return date.localRFC3339
 }

@@ -44,7 +44,7 @@ struct CallsCommand: AsyncParsableCommand {
         guard follow else { return try node.print(await get(limit: limit), describe: describe) }
 
         var known = try await fetch(limit: max(limit, Self.followLimit))
-        try printAsTheyCame(Array(known.prefix(limit)))
+        try printAsTheyCame(Array(known.prefix(max(limit, 0))))
         // Once the node has answered, we go on following through its restarts.
         while true {
             try await Task.sleep(for: .seconds(1))
@@ -109,7 +109,7 @@ struct CallsCommand: AsyncParsableCommand {
         for call in calls {
             let date = Date(rfc3339: call.at)
             table.add(
-                date.map { $0.rfc3339(utcOffset: $0.localUTCOffset, withMilliseconds: false) } ?? call.at,
+                date?.localRFC3339 ?? call.at,
                 call.node,
                 call.client.orDash,
                 call.appid.orDash,

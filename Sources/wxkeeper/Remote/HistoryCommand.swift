@@ -36,7 +36,7 @@ struct HistoryCommand: AsyncParsableCommand {
         for entry in newestFirst {
             let date = Date(timeIntervalSince1970: Double(entry.atMs / 1000))
             table.add(
-                date.rfc3339(utcOffset: date.localUTCOffset, withMilliseconds: false),
+                date.localRFC3339,
                 entry.node,
                 appLabel(appid: entry.appid ?? "-", name: entry.name),
                 entry.client ?? "-",

@@ -37,7 +37,7 @@ extension StatusDocument {
 
     private func localTime(_ rfc3339: String?) -> String {
         guard let rfc3339, let date = Date(rfc3339: rfc3339) else { return "-" }
-        return date.rfc3339(utcOffset: date.localUTCOffset, withMilliseconds: false)
+        return date.localRFC3339
     }
 
     private func role(of peer: Peer) -> Localized {

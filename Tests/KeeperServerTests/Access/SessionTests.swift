@@ -21,6 +21,14 @@ import Testing
         }
     }
 
+    @Test func `another site's cookie in Chinese does not hide ours`() async throws {
+        try await TestServer.with(configuration) { node in
+            let cookie = try await logIn(as: "root", at: node)
+
+            #expect(try await node.get("/status", headers: [cookie + "; 部门=运维"]).status == 200)
+        }
+    }
+
     @Test func `scripts and other sites cannot use the cookie`() async throws {
         try await TestServer.with(configuration) { node in
             let login = try await node.post("/login", #"{"key":"root-key"}"#, headers: [json])

@@ -77,6 +77,18 @@ import Testing
         }
     }
 
+    @Test func `refusals in a loop are counted, but do not fill the log`() async throws {
+        try await TestServer.withRecording { node in
+            let connection = try await node.connect()
+            for _ in 0..<1200 {
+                _ = try await connection.ask(http("GET /cgi-bin/user/get?access_token=bot-key"))
+            }
+
+            _ = try await node.usage(atLeast: 1200)
+            #expect(try await node.calls(atLeast: 1000, "?limit=2000").calls.count < 1100)
+        }
+    }
+
     @Test func `a call without an answer differs from one that was not sent`() async throws {
         try await TestServer.withRecording(answering: { _ in "" }) { node in
             _ = try await node.sendMessage()
@@ -172,6 +184,18 @@ import Testing
             try await eventually("all three addresses are known", every: .milliseconds(200)) {
                 let sightings = try await node.server.traffic.sightings(ofKeys: [digest])[digest] ?? []
                 return sightings.map(\.address.description).sorted() == ["10.0.0.1", "10.0.0.2", "127.0.0.1"]
+            }
+        }
+    }
+
+    @Test func `a program that still tries a key that has ended is seen`() async throws {
+        let ended = "  - { id: old, apps: all, key: { value: a-key-that-has-ended, until: 2020-01-01 } }\n"
+        try await TestServer.withRecording(TestConfiguration.standard + ended) { node in
+            #expect(try await node.get("/token", key: "a-key-that-has-ended").status == 401)
+
+            let digest = Crypto.sha256("a-key-that-has-ended".utf8)
+            try await eventually("its address is known", every: .milliseconds(200)) {
+                try await node.server.traffic.sightings(ofKeys: [digest])[digest] != nil
             }
         }
     }

@@ -21,7 +21,7 @@ extension TestServer {
         try await Sandbox.with { sandbox in
             try await with(yaml, stateFolder: sandbox.path) { node in
                 try await withThrowingDiscardingTaskGroup { group in
-                    group.addTask { await node.server.traffic.run(directory: node.server.directory) { _ in } }
+                    group.addTask { await node.server.traffic.run(directory: node.server.directory) }
                     defer { group.cancelAll() }
                     try await body(node)
                 }

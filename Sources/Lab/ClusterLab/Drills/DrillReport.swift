@@ -40,7 +40,7 @@ package struct DrillReport {
             zh: "共演练 \(results.count) 项，通过 \(passed) 项"
         )
         let now = Date()
-        let time = now.rfc3339(utcOffset: now.localUTCOffset, withMilliseconds: false)
+        let time = now.localRFC3339
         let violations = results.flatMap { result in
             result.violations.map { "<p class='violation'>\(link(to: result.drill)) \($0.html)</p>" }
         }

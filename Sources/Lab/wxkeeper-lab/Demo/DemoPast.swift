@@ -40,7 +40,7 @@ struct DemoPast {
 
         // Once it is cancelled, `run` writes what has been noted and returns.
         await withDiscardingTaskGroup { group in
-            group.addTask { await traffic.run(directory: CurrentDirectory(Directory(configuration))) { _ in } }
+            group.addTask { await traffic.run(directory: CurrentDirectory(Directory(configuration))) }
             group.cancelAll()
         }
         await redis.close()

@@ -36,6 +36,9 @@ extension Date {
     /// The date as the value of an HTTP `Date` header.
     package var httpDate: String { text(format: "%a, %d %b %Y %H:%M:%S GMT", utcOffset: 0) }
 
+    /// The date to the second in this machine's time zone, as commands print it.
+    package var localRFC3339: String { rfc3339(utcOffset: localUTCOffset, withMilliseconds: false) }
+
     /// How many seconds this machine's time zone is east of UTC at this date.
     package var localUTCOffset: Int {
         var seconds = unixMilliseconds / 1000

@@ -1,3 +1,4 @@
+import KeeperCore
 import KeeperNode
 import KeeperTraffic
 import ServiceLifecycle
@@ -8,8 +9,10 @@ struct TrafficRunner: Service {
     let node: NodeService
 
     func run() async {
-        await traffic.run(directory: node.directory) { alarms in
-            node.setTrafficAlarms(shared: alarms.shared, own: alarms.own)
-        }
+        await traffic.run(
+            directory: node.directory,
+            isStoreWorking: { node.state.isStoreWorking },
+            onAlarms: { node.setTrafficAlarms(shared: $0.shared, own: $0.own) }
+        )
     }
 }
