@@ -43,7 +43,7 @@ struct ChangePlanner {
         let previous = try entryToEdit()
         let settings = (previous?.settings ?? .null).patched(with: patch)
         do {
-            try settings.check(asClient: id, in: directory)
+            try settings.check(asClient: id, after: patch, in: directory)
         } catch {
             throw .mistakes(error.problems)
         }
@@ -52,7 +52,7 @@ struct ChangePlanner {
             guard directory.configuration.clients.count < Client.maxCount else { throw .full(Client.maxCount) }
             return Change(summary: .addedClient(id), entries: [definition(settings, keys: [issuedKey])], key: newKey)
         }
-        if settings.client(id: id)?.can(.admin) != true {
+        if !staysAdmin(settings.client(id: id)) {
             try requireAnotherAdmin(than: id)
         }
         let summary = DirectoryChange.editedClient(id, keys: editedKeys(from: previous, to: settings))
@@ -92,6 +92,12 @@ struct ChangePlanner {
         return Change(summary: .revokedClient(id), entries: entries)
     }
 
+    /// A `from` that shuts the caller out takes its power away as surely as the loss of the right.
+    private func staysAdmin(_ edited: Client?) -> Bool {
+        guard let edited else { return false }
+        return edited.can(.admin) && edited.mayConnect(from: request.authorAddress)
+    }
+
     /// Throws if this client is an admin now, and no other is one with a key that works.
     private func requireAnotherAdmin(than id: String) throws(ChangeRefusal) {
         guard !request.isForced, directory.client(id: id)?.can(.admin) == true else { return }
@@ -108,7 +114,7 @@ struct ChangePlanner {
         let previous = try entryToEdit()
         let settings = (previous?.settings ?? .null).patched(with: patch)
         do {
-            try settings.check(asApp: id, in: directory)
+            try settings.check(asApp: id, after: patch, in: directory)
         } catch {
             throw .mistakes(error.problems)
         }

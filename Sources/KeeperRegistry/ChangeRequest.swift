@@ -28,6 +28,7 @@ package struct ChangeRequest: Sendable {
     package let author: String
     /// The digest of the key that it has shown.
     package let authorKey: [UInt8]
+    package var authorAddress: IPAddress?
     package var precondition: Precondition?
     /// Whether to go ahead although no admin would be left, or WeChat cannot be asked about a new secret.
     package var isForced = false

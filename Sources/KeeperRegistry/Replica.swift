@@ -34,6 +34,7 @@ struct Replica: Sendable {
         follower = log.map(LogFollower.init)
         isSaved = !contents.needsSaving
         state = Registrar.State(registry: registry)
+        state.laterCopy = contents.laterCopy
     }
 
     // MARK: Following
@@ -136,8 +137,14 @@ struct Replica: Sendable {
             throw .diskUnavailable(error)
         }
 
-        do throws(StoreError) {
+        do {
             if try await follower?.append(change.entries) == false { return false }
+        } catch {
+            // Only a store that has said no has surely written nothing.
+            throw error.refusal == nil ? .unconfirmed(change.summary) : .storeUnavailable(error)
+        }
+
+        do {
             // If this fails in a cluster, the change is in the log, and comes back to us like anybody else's.
             try await save(next)
             return true

@@ -26,7 +26,7 @@ package struct Seal: Sendable {
         return try? JSONDecoder().decode(Value.self, from: json)
     }
 
-    func seal(bytes: Data, for purpose: String) -> Data {
+    func seal(bytes: some Sequence<UInt8>, for purpose: String) -> Data {
         Data(Crypto.seal(bytes, key: key, context: purpose))
     }
 

@@ -70,6 +70,28 @@ import WeChatSimulator
         }
     }
 
+    @Test func aNodeThatRunsWithoutRedisIsListedAsPending() async throws {
+        try await withCluster {
+            $0.hasRelays = true
+        } do: { cluster in
+            let cutOff = try await cluster.follower()
+            let admin = cluster.admin(try #require(cluster.nodes.firstIndex { $0 !== cutOff }))
+            cutOff.relays[.redis]?.cut()
+            try await eventually(admin, shows: "node-missing")
+
+            #expect(try await admin.send("DELETE", "/admin/clients/lab")["pending"] == #"["\#(cutOff.name)"]"#)
+        }
+    }
+
+    @Test func aNodeThatIsDownIsNotListedAsPending() async throws {
+        try await withCluster { cluster in
+            await cluster.nodes[2].kill()
+            try await eventually(cluster.admin(0), shows: "node-missing")
+
+            #expect(try await cluster.admin(0).send("DELETE", "/admin/clients/lab")["pending"] == "[]")
+        }
+    }
+
     @Test func aClusterWithAnAdminStartsWithoutAppsAndIsReady() async throws {
         try await withCluster {
             $0.nodes = 1

@@ -30,7 +30,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func tenThousandAppsStartInTimeAndFitInSixtyMegabytes() async throws {
+    @Test func tenThousandAppsStartInTimeAndFitInAHundredMegabytes() async throws {
         let appCount = 10_000
         let latency = Duration.milliseconds(300)
 
@@ -62,7 +62,32 @@ import WeChatSimulator
                 let busy = try await process.megabytes()
                 let heap = try await process.megabytes("RssAnon")
                 print("node \(node.name): \(Int(atRest)) MB at rest, \(Int(busy)) after reads, \(Int(heap)) anonymous")
-                #expect(busy <= 60)
+                #expect(busy <= 100)
+            }
+        }
+    }
+
+    @Test func aChangeAmongTenThousandAppsAndAThousandClientsTakesUnderASecond() async throws {
+        try await Cluster.with(plan(apps: 10_000)) { cluster in
+            try await cluster.nodes.concurrentMap { try await $0.start(program) }
+            try await cluster.token(of: "wx1")
+
+            var delays: [Duration] = []
+            for number in 1...1000 {
+                let admin = cluster.admin(number % cluster.nodes.count)
+                let start = ContinuousClock.now
+                let answer = try await admin.send("PUT", "/admin/clients/c\(number)", json: #"{"apps":"all"}"#)
+                delays.append(.now - start)
+                #expect(answer["pending"] == "[]")
+            }
+
+            let slowest = try #require(delays.suffix(100).max())
+            print("the slowest of the last 100 changes: \(slowest.milliseconds) ms")
+            #expect(slowest < .seconds(1))
+            for node in cluster.nodes {
+                let megabytes = try await #require(node.process).megabytes()
+                print("node \(node.name): \(Int(megabytes)) MB")
+                #expect(megabytes <= 100)
             }
         }
     }

@@ -55,6 +55,22 @@ import Testing
         #expect(mistakes.first?.keyPath == key)
     }
 
+    @Test mutating func `a misspelled key cannot be reset`() throws {
+        try bench.make(.putClient("shop"))
+
+        let mistakes = bench.mistakes(in: try .putClient("shop", #"{"form":null,"limits":{"cals":null,"reads":null}}"#))
+
+        #expect(Set(mistakes.map(\.keyPath)) == ["form", "limits.cals"])
+    }
+
+    @Test(arguments: ["..", fileKey])
+    mutating func `an id is neither a key nor something that a browser drops`(id: String) throws {
+        let mistakes = bench.mistakes(in: try .putClient(id))
+
+        #expect(mistakes.map(\.keyPath) == ["id"])
+        #expect(!"\(mistakes)".contains(fileKey))
+    }
+
     @Test mutating func `a variable is only text`() throws {
         try bench.make(.putApp("wxnew", #"{"secret":"\#(appSecret)","name":"${HOME}"}"#))
 
@@ -138,6 +154,9 @@ import Testing
         #expect(bench.outcome(of: .revoke("root")) == "accepted")
         let demotion = try settings(#"{"apps":"all","can":["observe"]}"#)
         #expect(bench.outcome(of: ChangeRequest(.putClient("deputy", demotion), by: "deputy", key: key)) == "lastAdmin")
+        var fence = ChangeRequest(.putClient("deputy", try settings(#"{"from":["10.9.9.9"]}"#)), by: "deputy", key: key)
+        fence.authorAddress = IPAddress("10.0.0.1")
+        #expect(bench.outcome(of: fence) == "lastAdmin")
 
         var forced = ChangeRequest(.revokeClient("deputy"), by: "deputy", key: key)
         forced.isForced = true

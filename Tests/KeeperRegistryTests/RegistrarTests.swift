@@ -188,6 +188,18 @@ extension Registrar.State {
         }
     }
 
+    @Test func `a change that a full Redis refuses is known not to be made`() async throws {
+        try await Site.with { site in
+            try await site.run("a") { registrar in
+                try await site.redis.run("CONFIG", "SET", "maxmemory", "1")
+
+                let refusal = await #expect(throws: ChangeRefusal.self) { try await registrar.commit(.revoke("filed")) }
+
+                #expect("\(try #require(refusal))".hasPrefix("storeUnavailable"))
+            }
+        }
+    }
+
     @Test func `without a writable folder a node follows changes, and makes none`() async throws {
         try await Site.with { site in
             try await site.run("a") { try await $0.commit(.putClient("shop")) }
@@ -226,11 +238,11 @@ extension Registrar.State {
         }
     }
 
-    @Test func `a copy follows its node into a cluster of another name`() async throws {
+    @Test func `a copy follows its node into a cluster of another name, or is reported`() async throws {
         try await Site.with { site in
             try await site.run("a") { try await $0.commit(.putClient("shop")) }
 
-            func recordCount(previous: Secret?) throws -> Int {
+            func contents(previous: Secret?) throws -> RegistryFile.Contents {
                 let next = Secret("the-next-secret-of-the-cluster")
                 let folder = site.sandbox.path + "/a"
                 let copy = RegistryFile(
@@ -240,11 +252,13 @@ extension Registrar.State {
                     secret: next,
                     previousSecret: previous
                 )
-                return try copy.read().records.count
+                return try copy.read()
             }
 
-            #expect(try recordCount(previous: nil) == 0)
-            #expect(try recordCount(previous: secret) == 1)
+            let forgotten = try contents(previous: nil)
+            #expect(forgotten.records.isEmpty && forgotten.laterCopy?.hasSuffix("/registry-test@a") == true)
+            let taken = try contents(previous: secret)
+            #expect(taken.records.count == 1 && taken.laterCopy == nil)
         }
     }
 
@@ -252,7 +266,7 @@ extension Registrar.State {
         try await Site.with { site in
             try site.sandbox.write(secret.reveal(), to: "secret")
             let store = try FileStore(folder: site.sandbox.path, logger: LogBook().logger)
-            let copy = RegistryFile(folder: site.sandbox.path, secret: store.secret)
+            let copy = RegistryFile(folder: site.sandbox.path, node: NodeName("a"), secret: store.secret)
             var bench = try Bench()
             try await copy.write(bench.make(.putClient("shop")).entries.map(\.json))
             #expect(try await !site.run("a", folder: site.sandbox.path).has(client: "shop"))

@@ -8,7 +8,8 @@ extension Setting {
     // MARK: Checking a change
 
     /// Throws every mistake in these settings, for an app that is to join or replace one of the directory's.
-    package func check(asApp id: AppID, in directory: Directory) throws(ConfigurationError) {
+    /// - Parameter patch: what has made these settings.
+    package func check(asApp id: AppID, after patch: Setting, in directory: Directory) throws(ConfigurationError) {
         let section = section(named: id.rawValue, in: "appid")
         for other in directory.configuration.apps where other.id != id {
             for mirror in other.mirrors {
@@ -17,18 +18,30 @@ extension Setting {
         }
 
         _ = App(section, takesVariables: false, hasRedis: directory.configuration.cluster != nil)
-        section.rejectUnknownKeys()
-        try section.reader.finish()
+        try Self.finish(section, after: patch)
     }
 
     /// Throws every mistake in these settings, for a client that is to join or replace one of the directory's.
-    package func check(asClient id: String, in directory: Directory) throws(ConfigurationError) {
+    /// - Parameter patch: what has made these settings.
+    package func check(asClient id: String, after patch: Setting, in directory: Directory) throws(ConfigurationError) {
         // An app that has been removed may stay in the lists that already have it.
         let listedBefore = directory.client(id: id)?.apps ?? []
 
         let section = section(named: id, in: "id")
         _ = Client(section) { directory.app(id: $0.rawValue) != nil || listedBefore.contains($0) }
+
+        // An id is shown everywhere, and is a segment of a path, from which browsers remove `.` and `..`.
+        let isKey = GeneratedKey.resembles(id) || directory.knows(key: id)
+        if isKey || [".", ".."].contains(id) {
+            section.key("id").reject(allowed: .nameOfClient)
+        }
+        try Self.finish(section, after: patch)
+    }
+
+    /// A misspelled key that was to be reset has left no trace in the settings, so the patch is checked too.
+    private static func finish(_ section: Value, after patch: Setting) throws(ConfigurationError) {
         section.rejectUnknownKeys()
+        Value(reader: section.reader, source: "", yaml: patch.resets.yaml).rejectUnknownKeys()
         try section.reader.finish()
     }
 

@@ -31,6 +31,12 @@ package enum Setting: Equatable, Sendable, CustomReflectable {
         return .mapping(members)
     }
 
+    /// Those parts of a patch that remove a key.
+    var resets: Setting {
+        let nested = members.mapValues { $0 == .null ? $0 : $0.resets }
+        return .mapping(nested.filter { $0.value != .mapping([:]) })
+    }
+
     /// The same tree as the file's reader takes it.
     var yaml: YAML {
         switch self {

@@ -3,8 +3,8 @@ package enum AdminPhrase {
     package static func pending(nodes: [String]) -> Localized {
         let list = nodes.joined(separator: ", ")
         return Localized(
-            en: "not yet confirmed by \(list); a node takes the change over as soon as it reaches Redis",
-            zh: "以下节点尚未确认：\(list)。节点连上 Redis 后会自动同步"
+            en: "not yet confirmed by \(list); until a node reaches Redis, the old keys and settings hold there",
+            zh: "以下节点尚未确认：\(list)。它们连上 Redis 后会自动同步，在此之前仍使用旧的密钥和配置"
         )
     }
 

@@ -51,6 +51,11 @@ extension Allowed {
         )
     }
 
+    package static let nameOfClient = Allowed(
+        en: "a name such as shop, and not a key or only dots",
+        zh: "shop 这样的名称，不能是密钥，也不能只有点号"
+    )
+
     package static let eachKeyOnce = Allowed(en: "each key once", zh: "每项只写一次")
 
     package static let eachValueOnce = Allowed(en: "each value once", zh: "互不相同的值")

@@ -54,7 +54,7 @@ extension Message {
     package static let expiredPass = Message(
         code: "gateway.expired-pass",
         severity: .info,
-        summary: Localized(en: "the pass has expired", zh: "通行证已过期"),
+        summary: Localized(en: "the pass has expired, or its key has ended", zh: "通行证已过期，或对应的密钥已失效"),
         advice: Localized(en: "fetch a new access_token", zh: "请重新获取 access_token")
     )
 

@@ -25,6 +25,11 @@ extension RegistryFailure {
                     en: "node \(node) cannot save changes to apps and clients, and so takes none: \(error.diskMessage)",
                     zh: "节点 \(node) 无法保存应用和客户端的变更，暂不受理修改：\(error.diskMessage)"
                 ),
+                advice: Localized(
+                    en:
+                        "repair its node.state; if it restarts without Redis before that, it forgets recent revocations",
+                    zh: "请修复该节点的 node.state 目录。修复之前，它如果在 Redis 不可用时重启，最近吊销的密钥会恢复有效"
+                ),
                 cause: error.diskMessage
             )
         case .conflict(let item):
@@ -49,6 +54,25 @@ extension RegistryFailure {
                     zh: "节点 \(node) 版本过低，无法识别\(item) 的配置，已将其忽略"
                 ),
                 advice: Localized(en: "upgrade that node", zh: "请升级该节点")
+            )
+        case .copyUnused(let path):
+            Message(
+                code: "registry-copy-unused",
+                severity: .warning,
+                summary: Localized(
+                    en: """
+                        node \(node) runs without the changes in \(verbatim: path); \
+                        keys that were revoked there may work again
+                        """,
+                    zh: "节点 \(node) 没有使用 \(verbatim: path) 里的修改；在那里吊销过的密钥可能已恢复有效"
+                ),
+                advice: Localized(
+                    en: """
+                        go back to that cluster's name and secret, or revoke those keys again; \
+                        if the file is no longer needed, delete it and restart
+                        """,
+                    zh: "请改回该集群的名称和密钥，或者重新吊销这些密钥。如果不再需要该文件，请删除后重启"
+                )
             )
         }
     }

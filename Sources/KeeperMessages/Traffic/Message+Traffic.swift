@@ -12,7 +12,7 @@ extension Message {
                     today's quota for \(calls.path) is used up (\(calls.cause))\
                     \(optional: clients, prefix: "; most calls came from ")
                     """,
-                zh: "\(calls.path) 今日额度已用完（\(calls.cause)）\(optional: clients, prefix: "，调用最多的客户端：")"
+                zh: "\(calls.path) 今日额度已用完（\(calls.cause)）\(optional: clients, prefix: "；调用最多的客户端：")"
             ),
             advice: Localized(
                 en: """
@@ -38,7 +38,7 @@ extension Message {
                     \(calls.path) is called faster than WeChat allows (\(calls.cause))\
                     \(optional: clients, prefix: "; most of today's calls came from ")
                     """,
-                zh: "\(calls.path) 调用频率超限（\(calls.cause)）\(optional: clients, prefix: "，今日调用最多的客户端：")"
+                zh: "\(calls.path) 调用频率超限（\(calls.cause)）\(optional: clients, prefix: "；今日调用最多的客户端：")"
             ),
             advice: Localized(
                 en:
@@ -61,7 +61,7 @@ extension Message {
                     """,
                 zh: """
                     最近 5 分钟有 \(percent)% 的调用失败，主要是 \(calls.path)（\(calls.cause)）\
-                    \(optional: clients, prefix: "，来自客户端：")
+                    \(optional: clients, prefix: "；来自客户端：")
                     """
             ),
             advice: Localized(

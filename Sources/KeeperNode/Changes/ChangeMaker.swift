@@ -66,13 +66,12 @@ struct ChangeMaker: Sendable {
     /// The entries of a change reach a node together, so it is enough to ask for one.
     private func peersLacking(_ change: Change) async -> [NodeName] {
         guard let header = change.entries.last?.header else { return [] }
+        let node = table.node
         return await withTaskGroup(of: NodeName?.self) { group in
-            for peer in table.node.peers {
+            for other in node.members where other.member.name != node.me.name {
                 group.addTask {
-                    let hasApplied = await withTimeout(Self.peerTimeout) {
-                        await peers.hasApplied(header, at: peer, timeout: Self.peerTimeout)
-                    }
-                    return hasApplied == true ? nil : peer.name
+                    let isCovered = await withTimeout(Self.peerTimeout) { await covers(other, with: header) }
+                    return isCovered == true ? nil : other.member.name
                 }
             }
 
@@ -82,5 +81,12 @@ struct ChangeMaker: Sendable {
             }
             return pending.sorted()
         }
+    }
+
+    /// A node that is missing in the store may be cut off from that alone, and still accept a revoked key.
+    private func covers(_ other: SeenMember, with header: RegistryEntry.Header) async -> Bool {
+        if await peers.hasApplied(header, at: other.member, timeout: Self.peerTimeout) { return true }
+        guard other.isMissing else { return false }
+        return await peers.isDown(other.member, timeout: Self.peerTimeout)
     }
 }

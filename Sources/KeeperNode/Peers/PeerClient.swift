@@ -57,6 +57,17 @@ struct PeerClient: Sendable {
         return reply == .caughtUp(true)
     }
 
+    /// Whether nothing listens at the node's address; false if that is unknown, as after a timeout.
+    func isDown(_ node: Member, timeout: Duration) async -> Bool {
+        guard let url = try? HTTPURL(node.address + "/livez") else { return false }
+        do {
+            _ = try await CurlClient.shared.send(CurlRequest(url, caFile: caFile), timeout: timeout)
+            return false
+        } catch {
+            return error.cause == .connection
+        }
+    }
+
     private func ask(
         _ question: PeerRequest.Question,
         of node: Member,

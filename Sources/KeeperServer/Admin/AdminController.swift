@@ -129,6 +129,7 @@ struct AdminController: Sendable {
     ) async throws(Failure) -> Response {
         guard let key = context.requester.attribution.facts.keyDigest else { throw .keyMissing }
         var change = ChangeRequest(action, by: try context.requireClient().id, holding: key)
+        change.authorAddress = context.requester.address
         change.precondition = Self.precondition(of: request)
         change.isForced = try context.query.flag("force")
 

@@ -37,13 +37,19 @@ struct CredentialSelection {
     }
 
     /// The selected page, or the last one if there are not that many.
-    func page(of credentials: [CredentialStatus], appName: (CredentialID) -> String?) -> Page {
+    /// - Parameter alarmed: those that a concern names; their token may be healthy while their calls fail.
+    func page(
+        of credentials: [CredentialStatus],
+        alarmed: Set<CredentialID>,
+        appName: (CredentialID) -> String?
+    ) -> Page {
         let found = credentials.filter { search.isEmpty || matches($0, name: appName($0.id)) }
         let pageCount = max(1, (found.count + pageSize - 1) / pageSize)
         let shownPage = min(pageNumber, pageCount)
 
-        // The credentials come sorted by appid, and keep that order within a rank.
-        let byRank = Dictionary(grouping: found, by: rank)
+        // The credentials come sorted by appid, and grouping keeps their order within a rank.
+        let alarmedFirst = found.filter { alarmed.contains($0.id) } + found.filter { !alarmed.contains($0.id) }
+        let byRank = Dictionary(grouping: sortKey == .state ? alarmedFirst : found, by: rank)
         let sorted = byRank.sorted { $0.key < $1.key }.flatMap(\.value)
         let shown = sorted.dropFirst((shownPage - 1) * pageSize).prefix(pageSize)
 

@@ -40,7 +40,8 @@ struct StatusBuilder {
         let health = status.health
         let findings = Diagnosis(snapshot: snapshot, status: status, now: now).findings()
         let concerns = findings.prefix(Self.maxConcerns).map(concern)
-        let page = selection.page(of: status.credentials, appName: directory.appName)
+        let alarmed = Set(findings.flatMap(\.credentialIDs))
+        let page = selection.page(of: status.credentials, alarmed: alarmed, appName: directory.appName)
 
         return StatusDocument(
             level: concerns.first?.level ?? .healthy,

@@ -20,6 +20,8 @@ package final class RegistryFile: Sendable {
         package var records: [[UInt8]] = []
         /// Whether they came from under another seal or from another file, and so have yet to be saved here.
         package var needsSaving = false
+        /// The path of a copy that this node has written since, under another `cluster.name`; it was not read.
+        package var laterCopy: String?
     }
 
     private struct ClusterMember {
@@ -36,6 +38,7 @@ package final class RegistryFile: Sendable {
 
     private let folder: String
     private let name: String
+    private let node: NodeName
     private let seal: Seal
     /// Nil for a single node.
     private let member: ClusterMember?
@@ -46,8 +49,9 @@ package final class RegistryFile: Sendable {
     /// The copy of a single node, under the secret of its `FileStore`.
     ///
     /// Its name has no node id, because a container gets a new host name at every start.
-    package init(folder: String, secret: Secret) {
+    package init(folder: String, node: NodeName, secret: Secret) {
         self.folder = folder
+        self.node = node
         name = Self.singleNodeName
         seal = Seal(secret: secret, cluster: "")
         member = nil
@@ -56,6 +60,7 @@ package final class RegistryFile: Sendable {
     /// The copy of one node of a cluster; other nodes and clusters may share the folder.
     package init(folder: String, cluster: String, node: NodeName, secret: Secret, previousSecret: Secret?) {
         self.folder = folder
+        self.node = node
         name = "\(Self.clusterPrefix)\(cluster)@\(node)"
         seal = Seal(secret: secret, cluster: cluster)
         member = ClusterMember(cluster: cluster, secret: secret, previousSecret: previousSecret)
@@ -71,10 +76,11 @@ package final class RegistryFile: Sendable {
             if inherited.isEmpty {
                 inherited = try recordsOfSingleNode()
             }
-            return Contents(records: inherited, needsSaving: !inherited.isEmpty)
+            return inherited.isEmpty
+                ? Contents(laterCopy: laterCopy()) : Contents(records: inherited, needsSaving: true)
         }
         if let records = Self.records(in: sealed, under: seal) {
-            return Contents(records: records)
+            return Contents(records: records, laterCopy: laterCopy())
         }
 
         guard let member, let previousSecret = member.previousSecret,
@@ -86,7 +92,8 @@ package final class RegistryFile: Sendable {
     /// Returns once the records are on disk; after `timedOut` they may still get there.
     package func write(_ records: [[UInt8]]) async throws(StoreError) {
         try await onQueue { [self] () throws(StoreError) in
-            var plain = Data()
+            var plain: [UInt8] = []
+            plain.reserveCapacity(records.reduce(0) { $0 + $1.count + 1 })
             for record in records {
                 plain.append(contentsOf: record)
                 plain.append(Self.newline)
@@ -109,10 +116,9 @@ package final class RegistryFile: Sendable {
     /// The id is the host name by default, which changes with every new container.
     private func recordsUnderFormerNames() -> [[UInt8]] {
         guard let member else { return [] }
-        let names = (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []
 
         var records: [[UInt8]] = []
-        for name in names where name.hasPrefix(Self.clusterPrefix) {
+        for name in namesOfClusterCopies() {
             guard let sealed = try? bytes(of: name) else { continue }
             let cluster = String(name.dropFirst(Self.clusterPrefix.count).prefix { $0 != "@" })
             let secrets = cluster == member.cluster ? [member.secret, member.previousSecret] : [member.previousSecret]
@@ -133,6 +139,23 @@ package final class RegistryFile: Sendable {
             if let records = Self.records(in: sealed, under: Seal(secret: secret, cluster: "")) { return records }
         }
         throw Unusable(path: "\(folder)/\(Self.singleNodeName)")
+    }
+
+    private func laterCopy() -> String? {
+        let ownDate = modificationDate(of: name)
+        let later = namesOfClusterCopies().first { $0.hasSuffix("@\(node)") && modificationDate(of: $0) > ownDate }
+        return later.map { "\(folder)/\($0)" }
+    }
+
+    private func namesOfClusterCopies() -> [String] {
+        let names = (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []
+        return names.filter { $0.hasPrefix(Self.clusterPrefix) }
+    }
+
+    /// The distant past if there is no such file.
+    private func modificationDate(of name: String) -> Date {
+        let attributes = try? FileManager.default.attributesOfItem(atPath: "\(folder)/\(name)")
+        return attributes?[.modificationDate] as? Date ?? .distantPast
     }
 
     /// Nil if there is no such file.

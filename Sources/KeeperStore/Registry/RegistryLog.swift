@@ -80,7 +80,7 @@ package struct RegistryLog: Sendable {
         at position: Position,
         isReplacing: Bool = false
     ) async throws(StoreError) -> Bool {
-        let sealed = records.map { seal.seal(bytes: Data($0), for: Self.sealPurpose).base64EncodedString() }
+        let sealed = records.map { seal.seal(bytes: $0, for: Self.sealPurpose).base64EncodedString() }
         let script = session.scripts.appendToRegistry(sealed, at: position, isReplacing: isReplacing)
         return try await run(script) == .integer(1)
     }

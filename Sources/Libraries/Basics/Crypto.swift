@@ -121,7 +121,12 @@ extension Crypto {
         require(unsafe EVP_CipherFinal_ex(cipher, &ciphertext, &written) == 1)
         require(unsafe EVP_CIPHER_CTX_ctrl(cipher, EVP_CTRL_GCM_GET_TAG, Int32(tagSize), &tag) == 1)
 
-        return nonce + ciphertext + tag
+        // A message may have megabytes, and each `+` would copy it.
+        var sealed = nonce
+        sealed.reserveCapacity(nonceSize + ciphertext.count + tagSize)
+        sealed += ciphertext
+        sealed += tag
+        return sealed
     }
 
     /// Undoes `seal`, or returns nil if the key, the context or any byte differs.

@@ -24,7 +24,7 @@ struct Stores {
         if let cluster = configuration.cluster {
             self.init(for: configuration.node, in: cluster, logger: logger)
         } else {
-            try self.init(folder: configuration.node.state, logger: logger)
+            try self.init(alone: configuration.node, logger: logger)
         }
     }
 
@@ -47,7 +47,8 @@ struct Stores {
         )
     }
 
-    private init(folder: String, logger: Logger) throws(StoreError) {
+    private init(alone node: NodeSettings, logger: Logger) throws(StoreError) {
+        let folder = node.state
         let store = try FileStore(folder: folder, logger: logger)
         tokens = store
         redis = nil
@@ -56,6 +57,6 @@ struct Stores {
         formerSecret = nil
 
         registryLog = nil
-        registryCopy = RegistryFile(folder: folder, secret: secret)
+        registryCopy = RegistryFile(folder: folder, node: node.id, secret: secret)
     }
 }

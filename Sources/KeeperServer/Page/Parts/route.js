@@ -61,12 +61,12 @@ function followRoute() {
   focusView();
 }
 
-/** Takes the keyboard to the view, and the eye too if the banner fills the screen. */
+/** Takes the keyboard to the view, and the eye too if the banner takes much of the screen, as on a phone. */
 function focusView() {
   const heading = document.querySelector("h1");
   scrollTo(0, 0);
   heading?.focus({ preventScroll: true });
-  if (heading?.getBoundingClientRect().top > innerHeight * 0.7) {
+  if (heading?.getBoundingClientRect().top > innerHeight * 0.4) {
     heading.scrollIntoView();
   }
 }

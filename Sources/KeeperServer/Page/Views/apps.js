@@ -75,7 +75,7 @@ function appsView() {
     textFilter("search", t("Name, appid or errcode", "名称、appid 或 errcode"), "grow"),
     choiceFilter("sort", t("Sort", "排序"), orders),
   );
-  const subtitle = t("The WeChat accounts whose tokens are kept here.", "在这里托管 token 的公众号、小程序和企业微信应用。");
+  const subtitle = t("The WeChat accounts whose tokens are kept here.", "已托管的公众号、小程序和企业微信应用。");
   return [
     viewHeader(t("Apps", "应用"), subtitle, canChange() && button(t("Add app", "添加应用"), showAddApp, "primary")),
     card("apps", null, null, toolbar, loaded(resource("apps", path, 4000), appTable)),

@@ -14,7 +14,7 @@ function callsView() {
   const isFiltered = CALL_FILTERS.some(filterText);
   const toolbar = element(
     "div.toolbar",
-    textFilter("search", t("Search: rid, path, or WeChat's errmsg", "搜索 rid、接口路径，或粘贴微信的 errmsg"), "grow"),
+    textFilter("search", t("rid, path or errmsg", "rid、路径或 errmsg"), "grow"),
     textFilter("client", t("Client", "客户端"), "short"),
     textFilter("appid", "appid", "short"),
     textFilter("errcode", "errcode", "short"),

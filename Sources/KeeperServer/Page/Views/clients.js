@@ -97,7 +97,7 @@ function clientTable(clients, usage) {
     { title: t("Rights", "权限"), cell: rightBadges },
     { title: t("Apps", "应用"), cell: client => appsOfClient(client, 2) },
     { title: t("Last seen", "最近活跃"), cell: lastSeenCell },
-    { title: t("Calls today", "今日调用"), cell: client => usage ? callsTodayCell(client) : "–", style: "figure" },
+    { title: t("Calls and reads today", "今日调用和读取"), cell: client => usage ? callsTodayCell(client) : "–", style: "figure" },
   ];
   return [table(shown, client => client.id, columns), footer];
 }

@@ -144,11 +144,12 @@ function weComGatewayRecipes(setup) {
 function hookRecipes({ url, key, appid }) {
   const values = `"${url}", "${key}", "${appid}"`;
   const goFields = `URL: "${url}", Key: "${key}", AppID: "${appid}"`;
+  const python = ["from keeper import Keeper", "", `keeper = Keeper(${values})`, "token = keeper.token()"];
   return [
     hookRecipe("PHP", "Keeper.php", [`$keeper = new Keeper(${values});`, "$token = $keeper->token();"]),
     hookRecipe("Java", "Keeper.java", [`Keeper keeper = new Keeper(${values});`, "String token = keeper.token();"]),
     hookRecipe("Go", "keeper.go", [`client := &keeper.Client{${goFields}}`, "token, err := client.Token(ctx)"]),
-    hookRecipe("Python", "keeper.py", [`keeper = Keeper(${values})`, "token = keeper.token()"]),
+    hookRecipe("Python", "keeper.py", python),
     hookRecipe("Node.js", "keeper.js", [`const keeper = new Keeper(${values})`, "const token = await keeper.token()"]),
   ];
 }

@@ -2,7 +2,7 @@
 
 function nodesView() {
   const canStepDown = canOperate() && Boolean(status.leader) && status.nodes.length > 1;
-  const subtitle = t(`This page was answered by ${status.node.name}.`, `本页数据来自节点 ${status.node.name}。`);
+  const subtitle = t(`Answered by node ${status.node.name}.`, `本页数据来自节点 ${status.node.name}。`);
   const terms = loaded(historyResource(), data => eventList(data.terms, 10));
   return [
     viewHeader(t("Nodes", "节点"), subtitle, canStepDown && button(t("Step down", "切换 leader"), showStepDown)),

@@ -42,7 +42,7 @@ function tile(target, title, value, note, tone = "") {
 
 function tokenTile() {
   const { seconds_left: left, apps, apps_ill: unhealthy } = status.counters;
-  const title = t("Shortest token left", "token 最短剩余时间");
+  const title = t("Next token expires in", "token 最短剩余时间");
   if (apps === 0) return tile(href("apps"), title, "–", t("No apps yet", "还没有应用"));
   const note = t(
     `${number(apps - unhealthy)} of ${number(apps)} tokens healthy`,
