@@ -63,6 +63,7 @@ let package = Package(
         // Libraries, which know nothing of WeChat or tokens.
         .systemLibrary(name: "CCrypto", path: "Sources/Libraries/CCrypto", providers: [.apt(["libssl-dev"])]),
         .systemLibrary(name: "CCurl", path: "Sources/Libraries/CCurl", providers: [.apt(["libcurl4-openssl-dev"])]),
+        .systemLibrary(name: "CExpat", path: "Sources/Libraries/CExpat", providers: [.apt(["libexpat1-dev"])]),
         .systemLibrary(name: "CHiredis", path: "Sources/Libraries/CHiredis", providers: [.apt(["libhiredis-dev"])]),
         .systemLibrary(name: "CLibYAML", path: "Sources/Libraries/CLibYAML", providers: [.apt(["libyaml-dev"])]),
         .systemLibrary(name: "CLinux", path: "Sources/Libraries/CLinux"),
@@ -149,12 +150,20 @@ let package = Package(
             swiftSettings: settings
         ),
         .target(
+            name: "WeChatCallbacks",
+            dependencies: [
+                "Basics", "CExpat", "KeeperConfiguration", "KeeperCore", "KeeperHTTP", "KeeperMessages", .httpTypes,
+                .hummingbirdCore, .logging,
+            ],
+            swiftSettings: settings
+        ),
+        .target(
             name: "KeeperServer",
             dependencies: [
                 "Basics", "Certificates", "KeeperConfiguration", "KeeperCore", "KeeperHTTP", "KeeperMessages",
-                "KeeperNode", "KeeperRegistry", "KeeperStore", "KeeperTraffic", "WeChatAPI", "WeChatGateway",
-                .httpTypes, .hummingbird,
-                .hummingbirdCore, .logging, .nioCore, .nioHTTP1, .nioHTTPTypes, .nioHTTPTypesHTTP1, .nioSSL, .nioTLS,
+                "KeeperNode", "KeeperRegistry", "KeeperStore", "KeeperTraffic", "WeChatAPI", "WeChatCallbacks",
+                "WeChatGateway", .httpTypes, .hummingbird, .hummingbirdCore, .logging, .nioCore, .nioHTTP1,
+                .nioHTTPTypes, .nioHTTPTypesHTTP1, .nioPosix, .nioSSL, .nioTLS,
             ],
             resources: [
                 .embedInCode("openapi.yaml"),
@@ -190,8 +199,7 @@ let package = Package(
             dependencies: [
                 "Basics", "Certificates", "CLinux", "CurlClient", "KeeperConfiguration", "KeeperCore",
                 "KeeperMessages", "KeeperNode", "KeeperRegistry", "KeeperServer", "KeeperStore", "KeeperTraffic",
-                "RedisClient",
-                "WeChatAPI", .argumentParser, .logging, .nioCore, .serviceLifecycle, .unixSignals,
+                "RedisClient", "WeChatAPI", .argumentParser, .logging, .nioCore, .serviceLifecycle, .unixSignals,
             ],
             swiftSettings: settings,
             plugins: ["CommitPlugin"]
@@ -308,13 +316,17 @@ let package = Package(
             swiftSettings: settings
         ),
         .testTarget(
+            name: "WeChatCallbacksTests",
+            dependencies: ["Basics", "KeeperCore", "KeeperHTTP", "WeChatCallbacks"],
+            swiftSettings: settings
+        ),
+        .testTarget(
             name: "KeeperServerTests",
             dependencies: [
                 "Basics", "Certificates", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperHTTP",
                 "KeeperMessages", "KeeperNode", "KeeperRegistry", "KeeperServer", "KeeperStore", "KeeperTraffic",
-                "TestSupport",
-                "WeChatAPI", "WeChatGateway", "WeChatSimulator", .httpTypes, .hummingbirdCore, .logging, .nioCore,
-                .nioEmbedded, .nioHTTP1, .nioPosix, .nioSSL, .serviceLifecycle,
+                "TestSupport", "WeChatAPI", "WeChatCallbacks", "WeChatGateway", "WeChatSimulator", .httpTypes,
+                .hummingbirdCore, .logging, .nioCore, .nioEmbedded, .nioHTTP1, .nioPosix, .nioSSL, .serviceLifecycle,
             ],
             swiftSettings: settings
         ),

@@ -36,6 +36,9 @@ extension Configuration {
         if node.tls != nil, next.node.tls != nil {
             renewed.tls = next.node.tls
         }
+        if node.publicTLS != nil, next.node.publicTLS != nil {
+            renewed.publicTLS = next.node.publicTLS
+        }
         return renewed == next.node
     }
 

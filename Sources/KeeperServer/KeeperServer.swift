@@ -1,8 +1,6 @@
 package import Basics
 package import Certificates
-import Glibc
 import Hummingbird
-import HummingbirdCore
 package import KeeperConfiguration
 import KeeperCore
 import KeeperHTTP
@@ -10,19 +8,18 @@ package import KeeperNode
 package import KeeperTraffic
 package import Logging
 import NIOCore
+import NIOPosix
 import WeChatAPI
+import WeChatCallbacks
 import WeChatGateway
 
-/// A node's HTTP interface: for callers, SDKs, operators and other nodes, all on one port.
+/// A node's HTTP interface: for callers, SDKs, operators and other nodes on one port, and for WeChat's
+/// callbacks on a second if the configuration has one.
 ///
 /// `KeeperChannel` shows the way of a request through a connection, and `Routes` lists the paths.
 package final class KeeperServer: Sendable {
     /// How long a shutdown goes on after the last call, for the responses that are still on their way.
     private static let quietTime = Duration.seconds(2)
-    /// How much of a response the kernel takes from us while the caller does not read; by default it takes megabytes.
-    private static let maxUnsentBytes: SocketOptionValue = 16 << 10
-    /// How far beyond the limit the listener goes on accepting; without any, a full table would never see a newcomer.
-    private static let connectionSlack = 8
 
     let directory: CurrentDirectory
     let connections: ConnectionTable
@@ -33,13 +30,10 @@ package final class KeeperServer: Sendable {
     let traffic: Traffic
     let limiter = RateLimiter()
     let renderQueue = RenderQueue()
+    let mainPort: ServerPort
 
-    private let address: HostPort
+    private let publicPort: ServerPort?
     private let gatewayDrain: Duration
-    private let gatekeeper: Gatekeeper
-    private let tls: ServerTLS?
-    private let connectionSettings: ExchangeHandler.Settings
-    private let logger: Logger
 
     /// Prepares a server; throws if NIOSSL refuses the certificate.
     /// - Parameter formerSecret: what this node had as a single node; passes signed with it work until they expire.
@@ -51,11 +45,9 @@ package final class KeeperServer: Sendable {
         formerSecret: Secret? = nil,
         logger: Logger
     ) throws {
-        self.logger = logger
         self.traffic = traffic
-        address = configuration.node.listen
         gatewayDrain = configuration.wechat.gatewayDrain
-        tls = try configuration.node.tls.map(ServerTLS.init)
+        let tls = try configuration.node.tls.map(ServerTLS.init)
         directory = provider.directory
         connections = ConnectionTable(limit: limits.count)
         tokens = Tokens(provider: provider, logger: logger)
@@ -66,7 +58,7 @@ package final class KeeperServer: Sendable {
         let passes = PassIssuer(signingKey: provider.secret.passKey, formerSigningKey: formerPassKey)
         let callers = Callers(passes: passes, reservedPrefixes: Routes.reservedPrefixes)
         let sessions = Sessions(signingKey: provider.secret.sessionKey)
-        gatekeeper = Gatekeeper(limiter: limiter, sessions: sessions)
+        let gatekeeper = Gatekeeper(limiter: limiter, sessions: sessions)
         gateway = Gateway(
             route: WeChatRoute(configuration),
             timeout: configuration.wechat.gatewayTimeout,
@@ -76,6 +68,7 @@ package final class KeeperServer: Sendable {
             log: log,
             recorder: traffic.recorder
         )
+        let callbacks = CallbackReceiver(log: log)
         routes = Routes(
             tokens: TokenController(tokens: tokens, limiter: limiter),
             signatures: SignatureController(tokens: tokens),
@@ -88,6 +81,7 @@ package final class KeeperServer: Sendable {
                 tokens: tokens,
                 gateway: gateway,
                 recorder: traffic.recorder,
+                callbacks: callbacks,
                 connections: connections,
                 log: log,
                 tls: tls,
@@ -96,59 +90,90 @@ package final class KeeperServer: Sendable {
             operate: OperateController(provider: provider, tokens: tokens, limiter: limiter),
             admin: AdminController(provider: provider, traffic: traffic, renderQueue: renderQueue),
             login: LoginController(sessions: sessions),
+            callbacks: CallbackController(receiver: callbacks),
             peers: PeerController(provider: provider, logger: logger)
         )
 
         var limits = limits
         // An upload also stands still while WeChat does not read, and then the caller is owed the gateway's 504.
         limits.upload = max(limits.upload, TimeAmount(configuration.wechat.gatewayTimeout + .seconds(5)))
-        connectionSettings = ExchangeHandler.Settings(
+        var settings = ExchangeHandler.Settings(
             limits: limits,
             standardHeaders: StandardHeaders(node: configuration.node.id),
             isOwnPath: routes.contains,
             isDraining: { provider.isDraining }
+        )
+        let recorder = traffic.recorder
+        mainPort = ServerPort(
+            address: configuration.node.listen,
+            tls: tls,
+            settings: settings,
+            reads: ReadResponder(
+                routes: routes.all,
+                gatekeeper: gatekeeper,
+                directory: directory,
+                log: log,
+                recorder: recorder
+            ),
+            root: RootResponder(
+                router: routes.makeRouter(gatekeeper: gatekeeper, gateway: gateway, recorder: recorder),
+                connections: connections,
+                directory: directory,
+                log: log,
+                recorder: recorder
+            ),
+            logger: logger
+        )
+
+        guard let publicAddress = configuration.node.publicAddress else {
+            publicPort = nil
+            return
+        }
+        settings.limits = limits.forPublicPort
+        publicPort = ServerPort(
+            address: publicAddress,
+            tls: try configuration.node.publicTLS.map(ServerTLS.init),
+            settings: settings,
+            reads: nil,
+            root: RootResponder(
+                router: routes.makePublicRouter(gatekeeper: gatekeeper, recorder: recorder),
+                connections: ConnectionTable(limit: settings.limits.count),
+                directory: directory,
+                log: log,
+                recorder: recorder
+            ),
+            logger: logger
         )
     }
 
     /// Shows this certificate from the next connection on; a server that was made without TLS stays without it.
     /// - Throws: If NIOSSL refuses the certificate; the previous one then stays in use.
     package func renewTLS(_ identity: TLSIdentity) throws {
-        try tls?.renew(identity)
+        try mainPort.tls?.renew(identity)
+    }
+
+    /// The same for `node.public`.
+    package func renewPublicTLS(_ identity: TLSIdentity) throws {
+        try publicPort?.tls?.renew(identity)
     }
 
     /// Serves until it is canceled or shut down gracefully, which finishes the requests in progress.
-    /// - Throws: NIO's `IOError` if the address cannot be bound; otherwise `onListening` gets the port.
+    /// - Throws: NIO's `IOError` if an address cannot be bound; otherwise `onListening` gets the port of `node.listen`.
     package func run(onListening: @escaping @Sendable (Int) async -> Void) async throws {
-        var quietLogger = logger
-        quietLogger.logLevel = .error
-        let limits = connectionSettings.limits
-        // The `ConnectionTable` enforces the limit, by closing other connections when a new one arrives. Closing takes
-        // a moment, so the listener pauses if it gets too far ahead.
-        let brake = MaximumAvailableConnections(limits.count + Self.connectionSlack, logger: logger)
-        let application = Application(
-            responder: RootResponder(
-                router: routes.makeRouter(gatekeeper: gatekeeper, gateway: gateway, recorder: traffic.recorder),
-                connections: connections,
-                directory: directory,
-                log: log,
-                recorder: traffic.recorder
-            ),
-            server: HTTPServerBuilder(makeChannel),
-            configuration: ApplicationConfiguration(
-                address: .hostname(address.host, port: address.port),
-                backlog: 4096,
-                availableConnectionsDelegate: brake
-            ),
-            onServerRunning: { listener in
-                // Accepted connections inherit this option, but not the next.
-                let option = ChannelOptions.tcpOption(.init(rawValue: TCP_NOTSENT_LOWAT))
-                try? await listener.setOption(option, value: Self.maxUnsentBytes).get()
-                try? await listener.setOption(.maxMessagesPerRead, value: UInt(limits.acceptsPerTurn)).get()
-                await onListening(listener.localAddress?.port ?? 0)
-            },
-            logger: quietLogger
-        )
-        try await application.run()
+        try await withThrowingDiscardingTaskGroup { group in
+            group.addTask {
+                try await self.mainPort.run(on: MultiThreadedEventLoopGroup.singleton, onListening: onListening)
+            }
+            group.addTask { try await self.runPublicPort() }
+        }
+    }
+
+    /// It has a thread of its own, so that the connections and handshakes of strangers never queue in front of a read.
+    private func runPublicPort() async throws {
+        guard let publicPort else { return }
+        let eventLoops = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+        defer { eventLoops.shutdownGracefully { _ in } }
+        try await publicPort.run(on: eventLoops) { _ in }
     }
 
     /// Returns when a shutdown has waited enough: shortly after the last gateway call, or else after `gatewayDrain`.
@@ -163,22 +188,5 @@ package final class KeeperServer: Sendable {
                 lastCall = .now
             }
         }
-    }
-
-    func makeChannel(responder: @escaping HTTPChannelHandler.Responder) -> KeeperChannel {
-        KeeperChannel(
-            responder: responder,
-            reads: ReadResponder(
-                routes: routes.all,
-                gatekeeper: gatekeeper,
-                directory: directory,
-                log: log,
-                recorder: traffic.recorder
-            ),
-            connections: connections,
-            settings: connectionSettings,
-            tls: tls,
-            log: log
-        )
     }
 }

@@ -11,8 +11,11 @@ struct Routes: Sendable {
     /// WeChat has nothing below these, so a path there that has no route is a misspelling of ours.
     static let reservedPrefixes = [
         "/token/", "/ticket/", "/jssdk/", "/status/", "/history/", "/calls/", "/usage/", "/metrics/", "/operate/",
-        "/admin/", "/internal/",
+        "/admin/", "/callback/", "/internal/",
     ]
+
+    /// The only ones at `node.public`.
+    private static let publicPaths = ["/callback/{name}", "/livez"]
 
     let all: [Route]
     private let dropIn: DropInController
@@ -28,6 +31,7 @@ struct Routes: Sendable {
         operate: OperateController,
         admin: AdminController,
         login: LoginController,
+        callbacks: CallbackController,
         peers: PeerController
     ) {
         self.dropIn = dropIn
@@ -95,31 +99,47 @@ struct Routes: Sendable {
             Route(.put, "/admin/apps/{name}", for: administrator, parameters: ["force"], use: admin.putApp),
             Route(.delete, "/admin/apps/{name}", for: administrator, use: admin.removeApp),
 
+            Route(.get, "/callback/{name}", for: .anyone, use: callbacks.check),
+            Route(.post, "/callback/{name}", for: .anyone, use: callbacks.push),
+
             Route(.post, PeerResponder.path, for: .peer, use: peers.answer),
         ]
     }
 
-    /// Whether a request's target has a route or lies below `/admin`, with its slashes ignored.
+    /// Whether a request's target has a route or lies below `/admin` or `/callback`, with its slashes ignored.
     func contains(target: String) -> Bool {
         let segments = target.prefix { $0 != "?" && $0 != "#" }.split(separator: "/")
-        return segments.first == "admin" || all.contains { $0.path.split(separator: "/") == segments }
+        return ["admin", "callback"].contains(segments.first)
+            || all.contains { $0.path.split(separator: "/") == segments }
     }
 
+    /// The router at `node.listen`.
     func makeRouter(
         gatekeeper: Gatekeeper,
         gateway: Gateway,
         recorder: TrafficRecorder
     ) -> RouterResponder<RouteContext> {
-        let routesByPath = Dictionary(grouping: all, by: \.path)
         let router = Router(context: RouteContext.self)
-        router.add(
-            middleware: GatewayMiddleware(
-                gateway: gateway,
-                gatekeeper: gatekeeper,
-                knownPaths: Array(routesByPath.keys)
-            )
-        )
-        for (path, routes) in routesByPath {
+        let knownPaths = Array(Set(all.map(\.path)))
+        router.add(middleware: GatewayMiddleware(gateway: gateway, gatekeeper: gatekeeper, knownPaths: knownPaths))
+        add(all, to: router, gatekeeper: gatekeeper, recorder: recorder)
+        return router.buildResponder()
+    }
+
+    /// The router at `node.public`, where no key opens anything.
+    func makePublicRouter(gatekeeper: Gatekeeper, recorder: TrafficRecorder) -> RouterResponder<RouteContext> {
+        let router = Router(context: RouteContext.self)
+        add(all.filter { Self.publicPaths.contains($0.path) }, to: router, gatekeeper: gatekeeper, recorder: recorder)
+        return router.buildResponder()
+    }
+
+    private func add(
+        _ routes: [Route],
+        to router: Router<RouteContext>,
+        gatekeeper: Gatekeeper,
+        recorder: TrafficRecorder
+    ) {
+        for (path, routes) in Dictionary(grouping: routes, by: \.path) {
             let allowedMethods = routes.flatMap(\.allowedMethods)
             // With the wrong method, a request must get 405 here rather than go to the gateway.
             for method in CheckedHead.methods {
@@ -140,6 +160,5 @@ struct Routes: Sendable {
                 group.on(RouterPath(path), method: method) { try await route.handler($0, $1) }
             }
         }
-        return router.buildResponder()
     }
 }

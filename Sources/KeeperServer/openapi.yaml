@@ -23,6 +23,7 @@ tags:
     description: |
       WeChat's paths for user login; the secret is the key of a client with the right `login`. The node puts the
       AppSecret in and sends the call once. Errors come with HTTP 200, unless the code may have been used.
+  - { name: callbacks, description: For WeChat's servers; needs their signature instead of a key. }
   - { name: health, description: For load balancers and supervisors; needs no key and names no app. }
   - { name: observation, description: Needs the right `observe`. }
   - { name: operation, description: Needs the right `operate`. }
@@ -223,6 +224,26 @@ paths:
         - { name: grant_type, in: query, required: true, schema: { type: string, enum: [authorization_code] } }
       responses:
         "200": { $ref: "#/components/responses/Login" }
+        default: { $ref: "#/components/responses/Failure" }
+
+  /callback/{name}:
+    parameters:
+      - { name: name, in: path, required: true, description: The appid., schema: { type: string } }
+    get:
+      operationId: checkCallbackURL
+      summary: WeChat's or WeCom's check of the callback URL, with the query that their documentation gives
+      tags: [callbacks]
+      security: []
+      responses:
+        "200": { description: The echo., content: { text/plain: { schema: { type: string } } } }
+        default: { $ref: "#/components/responses/Failure" }
+    post:
+      operationId: receivePush
+      summary: A push from WeChat or WeCom, which is acknowledged and not passed on
+      tags: [callbacks]
+      security: []
+      responses:
+        "200": { description: The word `success`., content: { text/plain: { schema: { type: string } } } }
         default: { $ref: "#/components/responses/Failure" }
 
   /livez:
@@ -857,6 +878,13 @@ components:
         js-domains: { $ref: "#/components/schemas/Names" }
         drop-in: { enum: [appsecret, null] }
         publish: { $ref: "#/components/schemas/Names" }
+        callback:
+          type: [object, "null"]
+          description: An answer has only `mode`.
+          properties:
+            token: { type: [string, "null"], writeOnly: true }
+            aes-key: { type: [string, "null"], writeOnly: true }
+            mode: { enum: [safe, compatible, plain, null] }
     App:
       allOf: [$ref: "#/components/schemas/Origin", $ref: "#/components/schemas/AppSettings"]
       required: [appid, kind, tickets]

@@ -25,7 +25,7 @@ import Testing
         #expect(unread.isEmpty)
     }
 
-    @Test(arguments: ["docs", "docs/zh"], ["admin", "configuration", "gateway", "install", "operating"])
+    @Test(arguments: ["docs", "docs/zh"], ["admin", "callbacks", "configuration", "gateway", "install", "operating"])
     func examplesLackOnlyTheirSecrets(folder: String, page: String) throws {
         let blocks = try readFile("\(repositoryPath)/\(folder)/\(page).md").split(separator: "```")
 

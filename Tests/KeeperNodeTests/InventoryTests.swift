@@ -25,7 +25,7 @@ import Testing
     @Test func noPropertyOfAnAppOrAClientIsForgotten() {
         let client = Client(defaultKey: Secret("key"))
 
-        #expect(Mirror(reflecting: makeApp()).children.count == 11)
+        #expect(Mirror(reflecting: makeApp()).children.count == 12)
         #expect(Mirror(reflecting: client).children.count == 7)
         #expect(Mirror(reflecting: client.limits).children.count == 3)
     }

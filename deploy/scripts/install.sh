@@ -22,7 +22,7 @@ if ! command -v swift >/dev/null; then
 fi
 
 missing=()
-libraries=(libhiredis-dev libcurl4-openssl-dev libsqlite3-dev libssl-dev libyaml-dev)
+libraries=(libhiredis-dev libcurl4-openssl-dev libexpat1-dev libsqlite3-dev libssl-dev libyaml-dev)
 for package in "${libraries[@]}" redis-server haproxy curl openssl "$@"; do
     if ! is_installed "$package"; then
         missing+=("$package")

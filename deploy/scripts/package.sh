@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Builds a Debian package and a tar.gz in .build/packages. Both need glibc 2.36 (Debian 12, Ubuntu 24.04), libcurl and
-# OpenSSL 3, but not Swift. BoringSSL, which NIOSSL brings, is compiled in: its fixes need a new build.
+# Builds a Debian package and a tar.gz in .build/packages. Both need glibc 2.36 (Debian 12, Ubuntu 24.04), libcurl,
+# OpenSSL 3, SQLite and expat, but not Swift. BoringSSL, which NIOSSL brings, is compiled in: its fixes need a new build.
 #
 #   deploy/scripts/package.sh [PROGRAM]     With PROGRAM, packages that file instead of building one.
 #

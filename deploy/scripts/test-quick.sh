@@ -29,6 +29,7 @@ need_header curl/curl.h libcurl4-openssl-dev
 need_header hiredis/hiredis.h libhiredis-dev
 need_header openssl/evp.h libssl-dev
 need_header sqlite3.h libsqlite3-dev
+need_header expat.h libexpat1-dev
 need_header yaml.h libyaml-dev
 need_program curl curl
 need_program nginx nginx

@@ -19,9 +19,18 @@ extension NodeSettings {
         advertise = Self.advertise(in: section, listen: listen, cluster: cluster)
         drain = section.key("drain").duration(in: .zero ... .seconds(300)) ?? defaultDrain
         tls = section.key("tls").serverTLS(privateAuthorities: authorities?.certificates ?? [])
+        publicAddress = section.key("public").read(.listenAddress) { HostPort($0) }
+        publicTLS = section.key("public-tls").serverTLS(privateAuthorities: [])
         peersCA = authorities?.path
         trustedProxies = section.key("trusted-proxies").networks()
         state = Self.state(section.key("state", or: "WXKEEPER_STATE"), isEssential: cluster == nil)
+
+        if !section.key("public").isGiven {
+            section.key("public-tls").forbid(without: "node.public")
+        }
+        if publicAddress?.port == listen.port {
+            section.key("public").reject(found: .duplicate(of: "node.listen"), allowed: .portOfItsOwn)
+        }
 
         let acceptsPlaintext = section.key("plaintext", or: "WXKEEPER_PLAINTEXT").flag() ?? false
         let exposesPlaintext = tls == nil && !listen.isLoopback

@@ -16,6 +16,10 @@ package struct NodeSettings: Sendable, Equatable {
     package var drain: Duration
     /// Nil means plain HTTP.
     package var tls: TLSIdentity?
+    /// A second address, which serves only WeChat's callbacks and `/livez`.
+    package var publicAddress: HostPort?
+    /// Nil means plain HTTP there.
+    package var publicTLS: TLSIdentity?
     /// The path of the authorities for other nodes' certificates; nil means the system's.
     package var peersCA: String?
     /// The load balancers whose `X-Forwarded-For` is trusted.

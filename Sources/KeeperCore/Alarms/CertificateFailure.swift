@@ -4,6 +4,8 @@
 package enum CertificateRole: String, Codable, Sendable, CaseIterable {
     /// What the node shows to its callers.
     case server = "node.tls"
+    /// What the node shows to WeChat's callbacks at `node.public`.
+    case publicServer = "node.public-tls"
     /// What the node shows to Redis, and the authorities that it trusts there.
     case redis = "cluster.redis-tls"
 }

@@ -30,6 +30,8 @@ package struct App: Equatable, Sendable {
     package var jsDomains: [String] = []
     /// Whether the drop-in paths accept the AppSecret as well as client keys.
     package var takesSecretAsKey = false
+    /// Nil if WeChat's callbacks for this app do not come to us.
+    package var callback: CallbackSettings?
 
     package init(
         id: AppID,

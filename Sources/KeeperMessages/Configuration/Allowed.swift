@@ -265,3 +265,21 @@ extension Allowed {
         zh: "不带 * 的路径前缀，例如 /cgi-bin/message/"
     )
 }
+
+extension Allowed {
+    // MARK: Callbacks
+
+    package static func aesKey(length: Int) -> Allowed {
+        Allowed(
+            en: "the EncodingAESKey from WeChat's console, which has \(length) letters and digits",
+            zh: "微信后台的 EncodingAESKey，由 \(length) 位字母和数字组成"
+        )
+    }
+
+    package static let portOfItsOwn = Allowed(en: "a port of its own", zh: "单独的端口")
+
+    package static let noSubscribers = Allowed(
+        en: "an empty list, because this version passes no callbacks on",
+        zh: "空列表（当前版本还不能转发回调）"
+    )
+}

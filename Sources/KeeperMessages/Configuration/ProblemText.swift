@@ -51,6 +51,14 @@ extension ProblemText {
 
     // MARK: Warnings about secrets
 
+    package static let plainCallbacks = ProblemText(
+        en: """
+            in plain mode the signature does not cover the message, so whoever sees one push can forge others; \
+            choose safe mode in WeChat's console, and set aes-key
+            """,
+        zh: "明文模式的签名不校验消息内容，截获一次推送就能伪造消息；建议在微信后台改用安全模式，并配置 aes-key"
+    )
+
     package static let publicConfiguration = ProblemText(
         en: """
             every user can read the secrets in this file; \

@@ -44,6 +44,9 @@ extension App {
         facts += tickets.map { "ticket \($0.rawValue)" }
         facts += jsDomains.map { "js-domain \($0)" }
         facts += mirrors.map(\.fact)
+        if let callback {
+            facts.append("callback \(callback.token.reveal()) \(callback.aesKey?.reveal() ?? "plain")")
+        }
         return facts
     }
 }

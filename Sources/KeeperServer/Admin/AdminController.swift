@@ -212,11 +212,6 @@ private struct Removal: Encodable {
     let pending: [String]
 }
 
-extension RouteContext {
-    /// The app or client in the path.
-    fileprivate var name: String { (parameters.get("name") ?? "").printable(limit: 200) }
-}
-
 extension Response {
     fileprivate init(json value: some Encodable, version: String?) {
         self.init(json: value)

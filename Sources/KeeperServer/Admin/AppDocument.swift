@@ -26,12 +26,14 @@ package struct AppDocument: Codable, Sendable {
     package var dropIn: String?
     /// The names of the presets, and of the Redis keys that belong to none.
     package var publish: [String]?
+    /// Only `mode`, which is `safe` or `plain`; the other keys are secrets.
+    package var callback: [String: String]?
 
     /// Only in the answer to a change: the living nodes that have not confirmed it.
     package var pending: [String]?
 
     private enum CodingKeys: String, CodingKey {
-        case appid, source, version, changedBy, changedAt, name, kind, api, corpid, tickets, publish, pending
+        case appid, source, version, changedBy, changedAt, name, kind, api, corpid, tickets, publish, callback, pending
         case jsDomains = "js-domains"
         case dropIn = "drop-in"
     }
@@ -52,5 +54,6 @@ package struct AppDocument: Codable, Sendable {
         jsDomains = app.jsDomains.isEmpty ? nil : app.jsDomains
         dropIn = app.takesSecretAsKey ? "appsecret" : nil
         publish = app.mirrors.isEmpty ? nil : MirrorKey.names(of: app)
+        callback = app.callback.map { ["mode": $0.aesKey == nil ? "plain" : "safe"] }
     }
 }

@@ -23,13 +23,21 @@ package struct ConnectionLimits: Sendable {
     /// backlog for seconds. One turn can exceed `count` by this many, which the reserved descriptors must cover.
     var acceptsPerTurn: Int { max(1, min(count / 16, Self.maxAcceptsPerTurn)) }
 
+    /// The limits at `node.public`, which gets a fifth of all connections.
+    var forPublicPort: ConnectionLimits {
+        var limits = self
+        limits.count = max(1, count / 4)
+        return limits
+    }
+
     /// The limits of a process that may open `descriptors` files.
     ///
     /// A connection's buffers, head and body are each bounded, so this count also bounds the memory of them all.
     /// TLS doubles what one connection can hold.
-    package init(usesTLS: Bool = false, descriptors: Int = 65_536) {
+    package init(usesTLS: Bool = false, hasPublicPort: Bool = false, descriptors: Int = 65_536) {
         let allowedByMemory = usesTLS ? 1536 : 3072
-        let allowedByDescriptors = descriptors - min(descriptors / 2, Self.reservedDescriptors)
+        let forConnections = descriptors - min(descriptors / 2, Self.reservedDescriptors)
+        let allowedByDescriptors = hasPublicPort ? forConnections * 4 / 5 : forConnections
         count = min(allowedByMemory, allowedByDescriptors)
     }
 }

@@ -30,9 +30,9 @@ final class ExchangeHandler: ChannelDuplexHandler {
 
     /// What is the same for all connections of a server.
     struct Settings: Sendable {
-        let limits: ConnectionLimits
+        var limits: ConnectionLimits
         let standardHeaders: StandardHeaders
-        /// Whether a target is one of our own paths, and so never has a large body.
+        /// Whether a target is one of our own paths, and so never has an upload for WeChat.
         let isOwnPath: @Sendable (_ target: String) -> Bool
         /// Whether the node is about to stop, so that callers should connect to another.
         let isDraining: @Sendable () -> Bool
@@ -123,7 +123,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
 
     private func beginRequest(_ head: HTTPRequestHead, _ context: ChannelHandlerContext) throws(Failure) {
         let request = try state.headArrived(head, isOwnPath: settings.isOwnPath, at: loop.now)
-        // A large body is invited only when the gateway knows who sends it.
+        // A large body is invited only when its handler is ready for it.
         if request.contentLength <= RequestParameters.maxBodyBytes {
             inviteBody(context)
         }

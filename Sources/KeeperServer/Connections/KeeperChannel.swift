@@ -27,7 +27,7 @@ struct KeeperChannel: HTTPChannelHandler {
     private static let readSize = 4096
 
     let responder: Responder
-    let reads: ReadResponder
+    let reads: ReadResponder?
     let connections: ConnectionTable
     let settings: ExchangeHandler.Settings
     let tls: ServerTLS?

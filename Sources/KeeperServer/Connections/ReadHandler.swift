@@ -13,11 +13,12 @@ final class ReadHandler: ChannelInboundHandler {
     typealias OutboundOut = HTTPServerResponsePart
 
     private let connection: Connection
-    private let reads: ReadResponder
+    /// Nil at a port that serves no tokens.
+    private let reads: ReadResponder?
     /// The current request if it is a read, which is held back from the router.
     private var pending: ReadResponder.PendingRead?
 
-    init(for connection: Connection, reads: ReadResponder) {
+    init(for connection: Connection, reads: ReadResponder?) {
         self.connection = connection
         self.reads = reads
     }
@@ -25,7 +26,7 @@ final class ReadHandler: ChannelInboundHandler {
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         switch unwrapInboundIn(data) {
         case .head(let request):
-            pending = reads.begin(request)
+            pending = reads?.begin(request)
             if pending == nil {
                 passOn(.head(request.head), context)
             }
@@ -40,7 +41,7 @@ final class ReadHandler: ChannelInboundHandler {
     }
 
     private func answer(_ read: ReadResponder.PendingRead, _ context: ChannelHandlerContext) {
-        if let response = reads.respond(to: read, on: connection) {
+        if let response = reads?.respond(to: read, on: connection) {
             response.write { context.write(wrapOutboundOut($0), promise: nil) }
             context.flush()
         } else {

@@ -44,6 +44,9 @@ struct RootResponder: HTTPResponder {
         } catch let failure as Failure {
             log.note(failure, from: requester.address)
             return Response(failure, to: request)
+        } catch let error as HTTPError where error.status == .notFound {
+            // This happens only at `node.public`, whose router has no gateway behind it.
+            return Response(Failure(.notFound, .unknownPath(suggestion: nil)), to: request)
         } catch {
             // A caller that has gone away makes handlers fail too. That is not our fault, and nobody needs an answer.
             guard channel.isActive else { throw error }

@@ -1,3 +1,4 @@
+import Basics
 import Hummingbird
 import KeeperConfiguration
 import KeeperCore
@@ -23,6 +24,9 @@ struct RouteContext: RequestContext {
         requester = source.requester
         query = source.query
     }
+
+    /// The app or client that stands for `{name}` in the route's path.
+    var name: String { (parameters.get("name") ?? "").printable(limit: 200) }
 
     func requireClient() throws(Failure) -> Client {
         guard let client else { throw .keyMissing }

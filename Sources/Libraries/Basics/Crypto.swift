@@ -1,6 +1,6 @@
 import CCrypto
 
-/// Hashes, HMAC and AES-GCM from OpenSSL 3's libcrypto, which libcurl needs anyway.
+/// Hashes, HMAC and AES from OpenSSL 3's libcrypto, which libcurl needs anyway.
 package enum Crypto {
     private static let sha1Size = 20
     private static let sha256Size = 32
@@ -166,5 +166,41 @@ extension Crypto {
         var written: Int32 = 0
         require(unsafe EVP_CipherUpdate(cipher, nil, &written, context, Int32(context.utf8.count)) == 1)
         return unsafe cipher
+    }
+}
+
+// MARK: AES-CBC
+
+extension Crypto {
+    /// The size of an AES block, and so of an initialization vector.
+    package static let blockSize = 16
+
+    /// Encrypts whole blocks with AES-256-CBC, and adds no padding.
+    ///
+    /// CBC does not notice changes to the ciphertext, so use it only where a protocol demands it.
+    package static func encryptCBC(_ blocks: [UInt8], key: [UInt8], iv: [UInt8]) -> [UInt8] {
+        runCBC(to: .encrypt, blocks, key: key, iv: iv)
+    }
+
+    /// Undoes `encryptCBC`, or returns nil if the ciphertext is not made of whole blocks.
+    package static func decryptCBC(_ ciphertext: [UInt8], key: [UInt8], iv: [UInt8]) -> [UInt8]? {
+        guard ciphertext.count.isMultiple(of: blockSize) else { return nil }
+        return runCBC(to: .decrypt, ciphertext, key: key, iv: iv)
+    }
+
+    private static func runCBC(to direction: Direction, _ input: [UInt8], key: [UInt8], iv: [UInt8]) -> [UInt8] {
+        precondition(key.count == keySize && iv.count == blockSize, "AES-256-CBC needs a 32-byte key and a 16-byte IV")
+        precondition(input.count.isMultiple(of: blockSize), "CBC without padding needs whole blocks")
+        var output = [UInt8](repeating: 0, count: input.count)
+        var written: Int32 = 0
+
+        // SAFETY: The cipher lives until we return. Without padding, it writes as many bytes as it reads.
+        let cipher = unsafe EVP_CIPHER_CTX_new()
+        require(unsafe cipher != nil)
+        defer { unsafe EVP_CIPHER_CTX_free(cipher) }
+        require(unsafe EVP_CipherInit_ex(cipher, EVP_aes_256_cbc(), nil, key, iv, direction.rawValue) == 1)
+        require(unsafe EVP_CIPHER_CTX_set_padding(cipher, 0) == 1)
+        require(unsafe EVP_CipherUpdate(cipher, &output, &written, input, Int32(input.count)) == 1)
+        return output
     }
 }

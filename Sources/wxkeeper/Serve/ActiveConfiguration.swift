@@ -87,6 +87,7 @@ final class ActiveConfiguration: Sendable {
         do {
             switch certificates {
             case .server(let identity): try server.renewTLS(identity)
+            case .publicServer(let identity): try server.renewPublicTLS(identity)
             case .redis(let settings, _): try redisStore?.renewTLS(settings)
             }
         } catch {

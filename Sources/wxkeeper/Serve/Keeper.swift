@@ -55,7 +55,11 @@ struct Keeper {
             configuration,
             provider: node,
             traffic: traffic,
-            limits: ConnectionLimits(usesTLS: configuration.node.tls != nil, descriptors: descriptorLimit),
+            limits: ConnectionLimits(
+                usesTLS: configuration.node.tls != nil,
+                hasPublicPort: configuration.node.publicAddress != nil,
+                descriptors: descriptorLimit
+            ),
             formerSecret: stores.formerSecret,
             logger: logger
         )

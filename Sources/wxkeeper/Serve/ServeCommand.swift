@@ -90,6 +90,7 @@ struct ServeCommand: AsyncParsableCommand {
     private func serve(_ configuration: Configuration, logger: Logger) async throws {
         // A node that cannot serve must not take the lease or replace a token first.
         if let failure = configuration.node.listen.bindFailure() { throw failure }
+        if let failure = configuration.node.publicAddress?.bindFailure() { throw failure }
 
         let defaultClients = try DefaultClients(for: configuration, hasFile: config.file != nil)
 

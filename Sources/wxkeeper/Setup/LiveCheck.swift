@@ -17,9 +17,12 @@ struct LiveCheck {
 
     /// Prints one line for each check, and returns the failures among them.
     func run() async -> [CommandError] {
+        let node = configuration.node
         var failures: [CommandError] = []
-        if let failure = await report("node.listen", checkPort) {
-            failures.append(failure)
+        for (key, address) in [("node.listen", node.listen), ("node.public", node.publicAddress)] {
+            if let address, let failure = await report(key, { try await checkPort(at: address) }) {
+                failures.append(failure)
+            }
         }
 
         if let cluster = configuration.cluster {
@@ -47,11 +50,10 @@ struct LiveCheck {
 
     // MARK: The node
 
-    private func checkPort() async throws -> Localized {
-        let node = configuration.node
-        guard let failure = node.listen.bindFailure() else { return CheckPhrase.addressFree(node.listen) }
+    private func checkPort(at address: HostPort) async throws -> Localized {
+        guard let failure = address.bindFailure() else { return CheckPhrase.addressFree(address) }
         guard await isNodeRunning() else { throw failure }
-        return CheckPhrase.alreadyRunning(node.id, on: node.listen)
+        return CheckPhrase.alreadyRunning(configuration.node.id, on: address)
     }
 
     /// Whether the program that has the port is a node with this name.

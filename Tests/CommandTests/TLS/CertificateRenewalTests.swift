@@ -48,6 +48,32 @@ import WeChatSimulator
         }
     }
 
+    @Test func thePublicPortRenewsItsOwnCertificateAndEndsWithTheNode() async throws {
+        try await Machine.with { machine in
+            for name in ["old", "new"] {
+                _ = try await Certificate.make(in: machine.sandbox, as: name)
+            }
+            try await machine.mountCertificate("old")
+            let outside = "127.0.0.1:\(try machine.sandbox.port())"
+            let yaml = """
+                node:
+                  listen: \(machine.address)
+                  public: \(outside)
+                  public-tls: { certificate: tls/tls.crt, key: tls/tls.key }
+                apps: [{ appid: \(appid), secret: { value: \(appSecret) } }]
+                """
+            try machine.sandbox.write(yaml, to: "a.yaml")
+            let process = try await machine.start()
+            try await machine.waitUntil("curl -s --cacert old.pem https://\(outside)/livez", prints: "alive")
+
+            try await machine.mountCertificate("new")
+
+            try await machine.waitUntil("curl -s --cacert new.pem https://\(outside)/livez", prints: "alive")
+            process.send(.terminate)
+            #expect(try await process.ended() == .exited(0))
+        }
+    }
+
     @Test func aHalfRenewedPairIsReportedAndTakenOnceItIsWhole() async throws {
         try await TLSNode.with { node in
             try await node.makeCertificate("new")

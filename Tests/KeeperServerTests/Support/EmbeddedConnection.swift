@@ -43,7 +43,7 @@ final class EmbeddedConnection {
         channel.connect(to: try SocketAddress(ipAddress: "127.0.0.1", port: 1), promise: nil)
         connection = Connection(channel)
         try channel.pipeline.syncOperations.addHandler(socket)
-        try server.makeChannel { _, _, _ in }.addHandlers(for: connection)
+        try server.mainPort.makeChannel { _, _, _ in }.addHandlers(for: connection)
         try channel.pipeline.syncOperations.addHandler(router)
     }
 

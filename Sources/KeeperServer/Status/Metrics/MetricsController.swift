@@ -8,6 +8,7 @@ import KeeperCore
 import KeeperHTTP
 import KeeperNode
 import KeeperTraffic
+import WeChatCallbacks
 import WeChatGateway
 
 /// Answers Prometheus.
@@ -26,6 +27,7 @@ struct MetricsController: Sendable {
     let tokens: Tokens
     let gateway: Gateway
     let recorder: TrafficRecorder
+    let callbacks: CallbackReceiver
     let connections: ConnectionTable
     let log: RequestLog
     let tls: ServerTLS?
@@ -64,6 +66,7 @@ struct MetricsController: Sendable {
             by: "from",
             ["calls": losses.calls, "usage": losses.usage]
         )
+        metrics.add("callbacks_total", "Requests to callback URLs.", by: "outcome", callbacks.counts)
         metrics.add("connections", "Open connections.", connections.count)
         metrics.add("certificate_left_seconds", "Time until node.tls expires.", certificateSecondsLeft)
         return metrics.text

@@ -8,12 +8,14 @@ import RedisClient
 /// Two values are equal if the files had the same certificates and keys, whatever their dates and inodes were.
 enum LoadedCertificates: Equatable {
     case server(TLSIdentity)
+    case publicServer(TLSIdentity)
     /// Without a file, the system's authorities are trusted.
     case redis(TLSClientSettings, authoritiesFile: String?)
 
     var role: CertificateRole {
         switch self {
         case .server: .server
+        case .publicServer: .publicServer
         case .redis: .redis
         }
     }
@@ -21,7 +23,7 @@ enum LoadedCertificates: Equatable {
     /// The certificate that we show; Redis need not ask for one.
     var identity: TLSIdentity? {
         switch self {
-        case .server(let identity): identity
+        case .server(let identity), .publicServer(let identity): identity
         case .redis(let settings, _): settings.identity
         }
     }
@@ -34,6 +36,9 @@ enum LoadedCertificates: Equatable {
         switch self {
         case .server(let identity):
             return .server(try Self.readIdentity(from: identity.files))
+
+        case .publicServer(let identity):
+            return .publicServer(try Self.readIdentity(from: identity.files))
 
         case .redis(var settings, let authoritiesFile):
             if let files = settings.identity?.files {
@@ -85,6 +90,9 @@ extension Configuration {
         var certificates: [CertificateRole: LoadedCertificates] = [:]
         if let identity = node.tls {
             certificates[.server] = .server(identity)
+        }
+        if let identity = node.publicTLS {
+            certificates[.publicServer] = .publicServer(identity)
         }
         if let cluster, let settings = cluster.redis.tls {
             certificates[.redis] = .redis(settings, authoritiesFile: cluster.redisCA)

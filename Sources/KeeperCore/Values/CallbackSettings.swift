@@ -1,0 +1,14 @@
+package import Basics
+
+/// What WeChat's console has been told about an app's callback URL.
+package struct CallbackSettings: Equatable, Sendable {
+    /// WeChat's `Token`, with which it signs.
+    package var token: Secret
+    /// The `EncodingAESKey`, 43 characters of Base64; nil in plain mode.
+    package var aesKey: Secret?
+
+    package init(token: Secret, aesKey: Secret?) {
+        self.token = token
+        self.aesKey = aesKey
+    }
+}

@@ -1,0 +1,145 @@
+import Basics
+import Dispatch
+import FoundationEssentials
+import HTTPTypes
+package import HummingbirdCore
+import KeeperConfiguration
+import KeeperCore
+package import KeeperHTTP
+import KeeperMessages
+import Logging
+import Synchronization
+
+/// Answers WeChat at `/callback/APPID`, the one path that strangers must be able to reach.
+///
+/// Whatever is wrong with the signature or the seal, the caller gets the same 403. The log has the reason, and never any
+/// content.
+package final class CallbackReceiver: Sendable {
+    /// WeChat names no limit. Its messages have a few kilobytes, and compatible mode sends each more than twice.
+    private static let maxBodyBytes = 256 << 10
+    private static let checked = "checked"
+    private static let accepted = "accepted"
+    private static let busy = "busy"
+
+    private let log: RequestLog
+    /// Bounds the memory of the bodies that are larger than any connection may hold. Usual pushes need no slot, so
+    /// strangers who take them all keep none of those out.
+    private let largeBodySlots = Slots(total: 64, perHolder: 8)
+    /// Strangers can have us parse a body, and that must not hold up the threads on which all other routes run.
+    private let queue = DispatchQueue(label: "callbacks")
+    private let currentCounts: Mutex<[String: Int]>
+
+    package init(log: RequestLog) {
+        self.log = log
+        // These start at zero, or Prometheus's `increase` would miss the first of each.
+        let outcomes = [Self.checked, Self.accepted, Self.busy] + CallbackRefusal.allCases.map(\.rawValue)
+        currentCounts = Mutex(Dictionary(uniqueKeysWithValues: outcomes.map { ($0, 0) }))
+    }
+
+    /// How many requests have come since the start, by their outcome.
+    package var counts: [String: Int] { currentCounts.withLock { $0 } }
+
+    /// Answers the check of the URL, which WeChat and WeCom make when somebody saves it in their console.
+    package func answerCheck(
+        _ request: Request,
+        for appid: String,
+        query: RequestParameters,
+        from requester: Requester
+    ) -> Response {
+        let app = requester.directory.app(id: appid)
+        do throws(CallbackRefusal) {
+            let answer = try Self.verifier(for: app).answer(toCheck: query)
+            count(Self.checked)
+            note(.callbackURLChecked, about: app, from: requester)
+            return Self.text(answer)
+        } catch {
+            return refuse(request, because: error, app: app, from: requester)
+        }
+    }
+
+    /// Answers a push. An app has no subscribers, so a genuine one is acknowledged and goes nowhere.
+    ///
+    /// - Throws: 413 or 415 for a body that cannot be read, and 503 while too many large ones are arriving.
+    package func answerPush(
+        _ request: Request,
+        for appid: String,
+        query: RequestParameters,
+        from requester: Requester
+    ) async throws(Failure) -> Response {
+        let slot = try slotIfLarge(request, from: requester)
+        defer { extendLifetime(slot) }
+        requester.connection.inviteBody()
+        let body = try await request.collectBody(maxBytes: Self.maxBodyBytes)
+
+        let app = requester.directory.app(id: appid)
+        do throws(CallbackRefusal) {
+            _ = try await message(inPush: body, query: query, for: app)
+            count(Self.accepted)
+            return Self.text(Array("success".utf8))
+        } catch {
+            return refuse(request, because: error, app: app, from: requester)
+        }
+    }
+
+    private func message(
+        inPush body: [UInt8],
+        query: RequestParameters,
+        for app: App?
+    ) async throws(CallbackRefusal) -> [UInt8] {
+        let verifier = try Self.verifier(for: app)
+        let now = Int(Date.now.timeIntervalSince1970)
+        let result = await withCheckedContinuation { continuation in
+            queue.async {
+                let result = Result { () throws(CallbackRefusal) in
+                    try verifier.message(inPush: body, query: query, unixSeconds: now)
+                }
+                continuation.resume(returning: result)
+            }
+        }
+        return try result.get()
+    }
+
+    private static func verifier(for app: App?) throws(CallbackRefusal) -> CallbackVerifier {
+        guard let verifier = app.flatMap(CallbackVerifier.init(for:)) else { throw .unknownApp }
+        return verifier
+    }
+
+    /// A body in chunks does not announce its size, and so counts as large.
+    private func slotIfLarge(_ request: Request, from requester: Requester) throws(Failure) -> Slots.Slot? {
+        let announcedBytes = request.headers[.contentLength].flatMap { Int($0) } ?? .max
+        guard announcedBytes > RequestParameters.maxBodyBytes else { return nil }
+        guard let slot = largeBodySlots.take(for: requester.address.description) else {
+            count(Self.busy)
+            throw Failure(.serviceUnavailable, .callbacksBusy, retryAfter: .seconds(1))
+        }
+        return slot
+    }
+
+    private static func text(_ bytes: [UInt8]) -> Response {
+        Response(bytes, type: "text/plain; charset=utf-8")
+    }
+
+    // MARK: Telling the operator
+
+    private func refuse(
+        _ request: Request,
+        because refusal: CallbackRefusal,
+        app: App?,
+        from requester: Requester
+    ) -> Response {
+        count(refusal.rawValue)
+        note(refusal.message, about: app, from: requester)
+        return Response(Failure(.forbidden, .callbackRefused), to: request)
+    }
+
+    private func count(_ outcome: String) {
+        currentCounts.withLock { $0[outcome, default: 0] += 1 }
+    }
+
+    /// Logs each kind of message at most once a minute for each app that takes callbacks, and for all others together.
+    private func note(_ message: Message, about app: App?, from requester: Requester) {
+        var metadata: Logger.Metadata = ["address": "\(requester.address)"]
+        metadata["app.id"] = app.map { "\($0.id)" }
+        log.warn(message, client: app?.callback == nil ? nil : app?.id.rawValue, metadata: metadata)
+    }
+}
