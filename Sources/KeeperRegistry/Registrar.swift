@@ -89,7 +89,9 @@ package final class Registrar: Sendable {
 
     package var state: State { latestState.withLock { $0 } }
 
-    /// Runs until the task is cancelled; call it once. A change is in force when `apply` returns.
+    /// Runs until the task is cancelled; call it once.
+    ///
+    /// A change is in force when `apply` returns.
     package func run(apply: @escaping @Sendable (Update) async -> Void) async {
         guard var replica = unstartedReplica.withLock({ $0.take() }) else { return }
         replica.apply = apply

@@ -15,18 +15,21 @@ import Synchronization
 /// Whatever is wrong with the signature or the seal, the caller gets the same 403. The log has the reason, and never any
 /// content.
 package final class CallbackReceiver: Sendable {
-    /// WeChat names no limit. Its messages have a few kilobytes, and compatible mode sends each more than twice.
+    /// WeChat names no limit; its messages have a few kilobytes, and compatible mode sends each more than twice.
     private static let maxBodyBytes = 256 << 10
     private static let checked = "checked"
     private static let accepted = "accepted"
     private static let busy = "busy"
 
     private let log: RequestLog
-    /// Bounds the memory of the bodies that are larger than any connection may hold. Usual pushes need no slot, so
-    /// strangers who take them all keep none of those out.
+    /// Bounds the memory of the bodies that are larger than any connection may hold.
+    ///
+    /// Usual pushes need no such slot, so strangers who take them all keep none of those out.
     private let largeBodySlots = Slots(total: 64, perHolder: 8)
     /// Strangers can have us parse a body, and that must not hold up the threads on which all other routes run.
     private let queue = DispatchQueue(label: "callbacks")
+    /// Bounds that queue, in which a push stays even after its connection has closed.
+    private let queueSlots = Slots(total: 1024, perHolder: 256)
     private let currentCounts: Mutex<[String: Int]>
 
     package init(log: RequestLog) {
@@ -57,20 +60,22 @@ package final class CallbackReceiver: Sendable {
         }
     }
 
-    /// Answers a push. An app has no subscribers, so a genuine one is acknowledged and goes nowhere.
+    /// Answers a push; an app has no subscribers, so a genuine one is acknowledged and goes nowhere.
     ///
-    /// - Throws: 413 or 415 for a body that cannot be read, and 503 while too many large ones are arriving.
+    /// - Throws: 413 or 415 for a body that cannot be read, and 503 while too many are arriving.
     package func answerPush(
         _ request: Request,
         for appid: String,
         query: RequestParameters,
         from requester: Requester
     ) async throws(Failure) -> Response {
-        let slot = try slotIfLarge(request, from: requester)
-        defer { extendLifetime(slot) }
+        let bodySlot = Self.isLarge(request) ? try takeSlot(of: largeBodySlots, for: requester) : nil
+        defer { extendLifetime(bodySlot) }
         requester.connection.inviteBody()
         let body = try await request.collectBody(maxBytes: Self.maxBodyBytes)
 
+        let queueSlot = try takeSlot(of: queueSlots, for: requester)
+        defer { extendLifetime(queueSlot) }
         let app = requester.directory.app(id: appid)
         do throws(CallbackRefusal) {
             _ = try await message(inPush: body, query: query, for: app)
@@ -105,10 +110,13 @@ package final class CallbackReceiver: Sendable {
     }
 
     /// A body in chunks does not announce its size, and so counts as large.
-    private func slotIfLarge(_ request: Request, from requester: Requester) throws(Failure) -> Slots.Slot? {
+    private static func isLarge(_ request: Request) -> Bool {
         let announcedBytes = request.headers[.contentLength].flatMap { Int($0) } ?? .max
-        guard announcedBytes > RequestParameters.maxBodyBytes else { return nil }
-        guard let slot = largeBodySlots.take(for: requester.address.description) else {
+        return announcedBytes > RequestParameters.maxBodyBytes
+    }
+
+    private func takeSlot(of slots: Slots, for requester: Requester) throws(Failure) -> Slots.Slot {
+        guard let slot = slots.take(for: requester.address.description) else {
             count(Self.busy)
             throw Failure(.serviceUnavailable, .callbacksBusy, retryAfter: .seconds(1))
         }

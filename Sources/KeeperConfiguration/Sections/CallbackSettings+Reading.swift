@@ -7,7 +7,7 @@ extension CallbackSettings {
     private static let minTokenLength = 3
     private static let aesKeyLength = 43
 
-    /// The words of `mode`, as WeChat's console offers them. We read only the sealed part of a compatible push.
+    /// The words of `mode`, as WeChat's console offers them; we read only the sealed part of a compatible push.
     private enum Mode: String, CaseIterable {
         case safe, compatible, plain
     }

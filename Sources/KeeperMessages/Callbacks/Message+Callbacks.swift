@@ -11,7 +11,7 @@ extension Message {
     package static let callbacksBusy = Message(
         code: "callback.busy",
         severity: .info,
-        summary: Localized(en: "too many large callbacks are arriving at once", zh: "同时到达的大体积回调过多")
+        summary: Localized(en: "too many callbacks are arriving at once", zh: "同时到达的回调过多")
     )
 
     // MARK: For the log

@@ -26,7 +26,9 @@ struct LoginController: Sendable {
         return response
     }
 
-    /// `POST /logout`: has the browser forget the cookie. A copy of it works until it expires or its key ends.
+    /// `POST /logout`: has the browser forget the cookie.
+    ///
+    /// A copy of it works until it expires or its key ends.
     func logOut(_ request: Request, context: RouteContext) throws(Failure) -> Response {
         try refuseOtherSites(request)
         var response = Response(json: [String: String]())

@@ -76,8 +76,8 @@ package final class RegistryFile: Sendable {
             if inherited.isEmpty {
                 inherited = try recordsOfSingleNode()
             }
-            return inherited.isEmpty
-                ? Contents(laterCopy: laterCopy()) : Contents(records: inherited, needsSaving: true)
+            if inherited.isEmpty { return Contents(laterCopy: laterCopy()) }
+            return Contents(records: inherited, needsSaving: true)
         }
         if let records = Self.records(in: sealed, under: seal) {
             return Contents(records: records, laterCopy: laterCopy())

@@ -23,7 +23,7 @@ struct CallbackCipher {
     private let key: [UInt8]
     private var iv: [UInt8] { Array(key.prefix(Crypto.blockSize)) }
 
-    /// Nil unless the key is 43 characters of Base64. The two bits that are left over at its end may be anything.
+    /// Nil unless the key is 43 characters of Base64; the two bits that are left over at its end may be anything.
     init?(aesKey: Secret) {
         guard let key = Data(base64Encoded: aesKey.reveal() + "="), key.count == Self.keySize else { return nil }
         self.key = Array(key)

@@ -16,8 +16,9 @@ enum Envelope {
         return XMLReader.text(ofChild: "Encrypt", in: document)?.trimmed
     }
 
-    /// In compatible mode the body also has whatever a user has typed, and XML allows no control characters. The
-    /// ciphertext is ASCII, so we lose nothing by replacing all else.
+    /// In compatible mode the body also has whatever a user has typed, and XML allows no control characters.
+    ///
+    /// The ciphertext is ASCII, so we lose nothing by replacing all else.
     private static func harmless(_ byte: UInt8) -> UInt8 {
         byte.isVisible || whiteSpace.contains(byte) ? byte : UInt8(ascii: "_")
     }

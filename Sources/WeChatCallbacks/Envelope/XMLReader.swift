@@ -5,7 +5,7 @@ import CExpat
 ///
 /// A DOCTYPE ends the parsing, so no entity can be declared, and none is ever expanded or fetched.
 @safe final class XMLReader {
-    /// Expat allocates for each open element. WeChat's deepest messages have about ten levels.
+    /// Expat allocates for each open element, and WeChat's deepest messages have about ten levels.
     private static let maxDepth = 64
     /// Each new name costs expat a microsecond, and a body has room for tens of thousands.
     private static let maxElements = 5000
