@@ -86,7 +86,14 @@ package final class NodeService: Sendable {
         alarms = AlarmMonitor(table: table, directory: directory, clock: clock, sender: alarmSender, logger: logger)
 
         let weChat = WeChatAPI(WeChatRoute(configuration))
-        changes = ChangeMaker(registrar: registrar, weChat: weChat, peers: peers, table: table, inbox: inbox)
+        changes = ChangeMaker(
+            registrar: registrar,
+            weChat: weChat,
+            peers: peers,
+            table: table,
+            inbox: inbox,
+            clock: clock
+        )
         let performer = ActionPerformer(
             store: store,
             weChat: weChat,
@@ -138,8 +145,12 @@ package final class NodeService: Sendable {
 
     /// Returns once the node knows what the store holds, or after `timeout`.
     package func waitForFirstRead(within timeout: Duration) async {
-        await withTimeout(timeout) {
+        let state = await withTimeout(timeout) {
             await self.inbox.send(.woke, until: { $0.state.confirmedAt != nil })
+        }
+        // Until that read, the other nodes did not know of this one, and so told it of no change.
+        if state != nil {
+            await registrar.synchronize()
         }
     }
 

@@ -99,13 +99,18 @@ package final class Registrar: Sendable {
         await withDiscardingTaskGroup { group in
             group.addTask {
                 while await Task.pause(for: Self.pollPeriod) {
-                    await self.inTurn { await $0.synchronize() }
+                    await self.synchronize()
                 }
             }
             for await job in jobs.stream {
                 await job(&replica)
             }
         }
+    }
+
+    /// Takes over the changes that the store has by now.
+    package func synchronize() async {
+        await inTurn { await $0.synchronize() }
     }
 
     /// Replaces the apps and clients of the file.

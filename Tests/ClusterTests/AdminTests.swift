@@ -70,6 +70,24 @@ import WeChatSimulator
         }
     }
 
+    @Test func aNodeThatHasJustStartedIsNotOverlooked() async throws {
+        try await withCluster { cluster in
+            let newcomer = cluster.nodes[2]
+            for round in 1...5 {
+                try await newcomer.stop()
+                try await eventually("the node is off the list") {
+                    try await !cluster.admin(0).get("/status").text.contains(newcomer.http.url)
+                }
+                try await newcomer.start()
+
+                let path = "/admin/clients/shop\(round)"
+                let key = try #require(try await cluster.admin(0).send("PUT", path, json: #"{"apps":"all"}"#)["key"])
+
+                #expect(try await newcomer.http.using(key: key).get("/token?appid=\(stable)").status == 200)
+            }
+        }
+    }
+
     @Test func aNodeThatRunsWithoutRedisIsListedAsPending() async throws {
         try await withCluster {
             $0.hasRelays = true

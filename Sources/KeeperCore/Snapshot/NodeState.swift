@@ -43,6 +43,12 @@ package struct NodeState: Sendable {
     /// Whether the store answers, and refuses nothing that the tokens need.
     package var isStoreWorking: Bool { isStoreReachable && storeRefusal == nil }
 
+    /// Whether the store has answered a tick that was sent at this moment or later.
+    package func isConfirmed(since moment: Instant) -> Bool {
+        guard let confirmedAt else { return false }
+        return confirmedAt >= moment
+    }
+
     /// From this moment on, answers say `stale`.
     package var staleAt: Instant {
         guard let confirmedAt else { return .origin }

@@ -16,12 +16,14 @@ package struct ChangeReceipt: Sendable {
 struct ChangeMaker: Sendable {
     private static let weChatTimeout = Duration.seconds(5)
     private static let peerTimeout = Duration.seconds(2)
+    private static let tickTimeout = Duration.seconds(1)
 
     let registrar: Registrar
     let weChat: WeChatAPI
     let peers: PeerClient
     let table: ReadTable
     let inbox: LoopInbox
+    let clock: NodeClock
 
     func make(_ request: ChangeRequest) async throws(ChangeRefusal) -> ChangeReceipt {
         if case .putApp = request.action {
@@ -66,7 +68,7 @@ struct ChangeMaker: Sendable {
     /// The entries of a change reach a node together, so it is enough to ask for one.
     private func peersLacking(_ change: Change) async -> [NodeName] {
         guard let header = change.entries.last?.header else { return [] }
-        let node = table.node
+        let node = await stateAfterNextTick()
         return await withTaskGroup(of: NodeName?.self) { group in
             for other in node.members where other.member.name != node.me.name {
                 group.addTask {
@@ -81,6 +83,17 @@ struct ChangeMaker: Sendable {
             }
             return pending.sorted()
         }
+    }
+
+    /// The last tick may not have listed a node that has just started.
+    ///
+    /// One that the next tick does not list either will read the change before it listens.
+    private func stateAfterNextTick() async -> NodeState {
+        let start = clock.now
+        let state = await withTimeout(Self.tickTimeout) {
+            await inbox.send(.hinted, until: { $0.state.isConfirmed(since: start) })
+        }
+        return state ?? table.node
     }
 
     /// A node that is missing in the store may be cut off from that alone, and still accept a revoked key.
