@@ -110,7 +110,9 @@ let package = Package(
                 "Basics", "Certificates", "KeeperCore", "KeeperMessages", "RedisClient", "Threads", .grdb, .logging,
                 .nioCore, .nioPosix,
             ],
-            resources: [.embedInCode("Redis/scripts.lua"), .embedInCode("Traffic/traffic.lua")],
+            resources: [
+                .embedInCode("Redis/scripts.lua"), .embedInCode("Traffic/traffic.lua"), .embedInCode("Inbox/inbox.lua"),
+            ],
             swiftSettings: settings
         ),
         .target(
@@ -152,8 +154,8 @@ let package = Package(
         .target(
             name: "WeChatCallbacks",
             dependencies: [
-                "Basics", "CExpat", "KeeperConfiguration", "KeeperCore", "KeeperHTTP", "KeeperMessages", .httpTypes,
-                .hummingbirdCore, .logging,
+                "Basics", "CExpat", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperHTTP", "KeeperMessages",
+                "KeeperStore", "Threads", .httpTypes, .hummingbirdCore, .logging,
             ],
             swiftSettings: settings
         ),
@@ -189,6 +191,8 @@ let package = Package(
                 .embedInCode("Page/Views/clientForms.js"),
                 .embedInCode("Page/Views/newKey.js"),
                 .embedInCode("Page/Views/calls.js"),
+                .embedInCode("Page/Views/callbacks.js"),
+                .embedInCode("Page/Views/callbackForms.js"),
                 .embedInCode("Page/Views/nodes.js"),
                 .embedInCode("Page/main.js"),
             ],
@@ -199,7 +203,8 @@ let package = Package(
             dependencies: [
                 "Basics", "Certificates", "CLinux", "CurlClient", "KeeperConfiguration", "KeeperCore",
                 "KeeperMessages", "KeeperNode", "KeeperRegistry", "KeeperServer", "KeeperStore", "KeeperTraffic",
-                "RedisClient", "WeChatAPI", .argumentParser, .logging, .nioCore, .serviceLifecycle, .unixSignals,
+                "RedisClient", "Threads", "WeChatAPI", "WeChatCallbacks", .argumentParser, .logging, .nioCore,
+                .serviceLifecycle, .unixSignals,
             ],
             swiftSettings: settings,
             plugins: ["CommitPlugin"]
@@ -210,7 +215,8 @@ let package = Package(
         .target(
             name: "WeChatSimulator",
             dependencies: [
-                "Basics", "Certificates", "KeeperCore", .httpTypes, .hummingbirdCore, .logging, .nioCore, .nioPosix,
+                "Basics", "Certificates", "CurlClient", "KeeperCore", .httpTypes, .hummingbirdCore, .logging, .nioCore,
+                .nioPosix,
                 .nioSSL, .serviceLifecycle,
             ],
             path: "Sources/Lab/WeChatSimulator",
@@ -317,7 +323,9 @@ let package = Package(
         ),
         .testTarget(
             name: "WeChatCallbacksTests",
-            dependencies: ["Basics", "KeeperCore", "KeeperHTTP", "WeChatCallbacks"],
+            dependencies: [
+                "Basics", "KeeperConfiguration", "KeeperCore", "KeeperHTTP", "KeeperStore", "WeChatCallbacks",
+            ],
             swiftSettings: settings
         ),
         .testTarget(

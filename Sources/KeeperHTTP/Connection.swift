@@ -32,6 +32,7 @@ package final class Connection: Sendable {
     package let peerAddress: IPAddress
     private let currentUsage: Mutex<Usage>
     private let standing = Mutex(Standing.evictable)
+    private let isInputClosed = Atomic(false)
 
     package init(_ channel: any Channel) {
         self.channel = channel
@@ -40,6 +41,9 @@ package final class Connection: Sendable {
     }
 
     package var usage: Usage { currentUsage.withLock { $0 } }
+
+    /// Whether the caller has closed its side, and so most likely waits for no response.
+    package var hasHungUp: Bool { isInputClosed.load(ordering: .relaxed) || !channel.isActive }
 
     package var isKeptOpen: Bool {
         standing.withLock { standing in
@@ -83,6 +87,10 @@ package final class Connection: Sendable {
     /// Asks a caller that has sent `Expect: 100-continue` for its body; only small bodies are invited without this.
     package func inviteBody() {
         channel.triggerUserOutboundEvent(ContinueEvent(), promise: nil)
+    }
+
+    package func noteInputClosed() {
+        isInputClosed.store(true, ordering: .relaxed)
     }
 
     func noteUse(by client: Client) {

@@ -53,3 +53,7 @@ extension CredentialID: Localizable {
 extension NodeName: Localizable {
     package func text(in language: Language) -> String { rawValue.text(in: language) }
 }
+
+extension Subscriber.ID: Localizable {
+    package func text(in language: Language) -> String { description.text(in: language) }
+}

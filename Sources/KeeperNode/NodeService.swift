@@ -193,6 +193,11 @@ package final class NodeService: Sendable {
         shellAlarms.setTrafficAlarms(shared: shared, own: own)
     }
 
+    /// The same for the alarms about callbacks.
+    package func setCallbackAlarms(shared: [CallbackAlarm], own: [CallbackAlarm]) {
+        shellAlarms.setCallbackAlarms(shared: shared, own: own)
+    }
+
     // MARK: Details
 
     private static func makeNode(_ configuration: Configuration, secret: ClusterSecret) -> Node {

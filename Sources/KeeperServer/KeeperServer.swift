@@ -10,7 +10,7 @@ package import Logging
 import NIOCore
 import NIOPosix
 import WeChatAPI
-import WeChatCallbacks
+package import WeChatCallbacks
 import WeChatGateway
 
 /// A node's HTTP interface: for callers, SDKs, operators and other nodes on one port, and for WeChat's
@@ -20,6 +20,8 @@ import WeChatGateway
 package final class KeeperServer: Sendable {
     /// How long a shutdown goes on after the last call, for the responses that are still on their way.
     private static let quietTime = Duration.seconds(2)
+    /// The public port's own thread, so that the connections and handshakes of strangers never queue in front of a read.
+    private static let publicEventLoops = MultiThreadedEventLoopGroup(numberOfThreads: 1)
 
     let directory: CurrentDirectory
     let connections: ConnectionTable
@@ -41,6 +43,7 @@ package final class KeeperServer: Sendable {
         _ configuration: Configuration,
         provider: any Provider,
         traffic: Traffic,
+        broker: EventBroker,
         limits: ConnectionLimits = ConnectionLimits(),
         formerSecret: Secret? = nil,
         logger: Logger
@@ -68,7 +71,7 @@ package final class KeeperServer: Sendable {
             log: log,
             recorder: traffic.recorder
         )
-        let callbacks = CallbackReceiver(log: log)
+        let callbacks = CallbackReceiver(broker: broker, log: log)
         routes = Routes(
             tokens: TokenController(tokens: tokens, limiter: limiter),
             signatures: SignatureController(tokens: tokens),
@@ -82,6 +85,7 @@ package final class KeeperServer: Sendable {
                 gateway: gateway,
                 recorder: traffic.recorder,
                 callbacks: callbacks,
+                broker: broker,
                 connections: connections,
                 log: log,
                 tls: tls,
@@ -91,6 +95,8 @@ package final class KeeperServer: Sendable {
             admin: AdminController(provider: provider, traffic: traffic, renderQueue: renderQueue),
             login: LoginController(sessions: sessions),
             callbacks: CallbackController(receiver: callbacks),
+            events: EventsController(broker: broker, provider: provider),
+            inbox: InboxController(broker: broker, renderQueue: renderQueue, logger: logger),
             peers: PeerController(provider: provider, logger: logger)
         )
 
@@ -164,16 +170,8 @@ package final class KeeperServer: Sendable {
             group.addTask {
                 try await self.mainPort.run(on: MultiThreadedEventLoopGroup.singleton, onListening: onListening)
             }
-            group.addTask { try await self.runPublicPort() }
+            group.addTask { try await self.publicPort?.run(on: Self.publicEventLoops) { _ in } }
         }
-    }
-
-    /// It has a thread of its own, so that the connections and handshakes of strangers never queue in front of a read.
-    private func runPublicPort() async throws {
-        guard let publicPort else { return }
-        let eventLoops = MultiThreadedEventLoopGroup(numberOfThreads: 1)
-        defer { eventLoops.shutdownGracefully { _ in } }
-        try await publicPort.run(on: eventLoops) { _ in }
     }
 
     /// Returns when a shutdown has waited enough: shortly after the last gateway call, or else after `gatewayDrain`.

@@ -11,7 +11,7 @@ struct Routes: Sendable {
     /// WeChat has nothing below these, so a path there that has no route is a misspelling of ours.
     static let reservedPrefixes = [
         "/token/", "/ticket/", "/jssdk/", "/status/", "/history/", "/calls/", "/usage/", "/metrics/", "/operate/",
-        "/admin/", "/callback/", "/internal/",
+        "/admin/", "/callback/", "/events/", "/inbox/", "/internal/",
     ]
 
     /// The only ones at `node.public`.
@@ -32,6 +32,8 @@ struct Routes: Sendable {
         admin: AdminController,
         login: LoginController,
         callbacks: CallbackController,
+        events: EventsController,
+        inbox: InboxController,
         peers: PeerController
     ) {
         self.dropIn = dropIn
@@ -101,6 +103,11 @@ struct Routes: Sendable {
 
             Route(.get, "/callback/{name}", for: .anyone, use: callbacks.check),
             Route(.post, "/callback/{name}", for: .anyone, use: callbacks.push),
+            Route(.get, "/events", for: .client(.listen), parameters: ["appid", "wait", "push"], use: events.fetch),
+            Route(.post, "/events/ack", for: .client(.listen), use: events.acknowledge),
+            Route(.get, "/inbox", for: observer, use: inbox.show),
+            Route(.post, "/operate/events/retry", for: .client(.operate), use: inbox.retry),
+            Route(.post, "/operate/events/discard", for: .client(.operate), use: inbox.discard),
 
             Route(.post, PeerResponder.path, for: .peer, use: peers.answer),
         ]

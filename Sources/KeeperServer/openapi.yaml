@@ -24,6 +24,7 @@ tags:
       WeChat's paths for user login; the secret is the key of a client with the right `login`. The node puts the
       AppSecret in and sends the call once. Errors come with HTTP 200, unless the code may have been used.
   - { name: callbacks, description: For WeChat's servers; needs their signature instead of a key. }
+  - { name: events, description: For subscribers that fetch; needs the right `listen`. }
   - { name: health, description: For load balancers and supervisors; needs no key and names no app. }
   - { name: observation, description: Needs the right `observe`. }
   - { name: operation, description: Needs the right `operate`. }
@@ -239,11 +240,108 @@ paths:
         default: { $ref: "#/components/responses/Failure" }
     post:
       operationId: receivePush
-      summary: A push from WeChat or WeCom, which is acknowledged and not passed on
+      summary: A push from WeChat or WeCom, which is stored before it is answered
+      description: "403: it is not genuine. 503, after six seconds: it could not be stored, or not be answered."
       tags: [callbacks]
       security: []
       responses:
-        "200": { description: The word `success`., content: { text/plain: { schema: { type: string } } } }
+        "200":
+          description: The word `success`, or a subscriber's reply, sealed for WeChat.
+          content: { text/plain: { schema: { type: string } }, text/xml: {}, application/json: {} }
+        default: { $ref: "#/components/responses/Failure" }
+  /events:
+    get:
+      operationId: fetchEvents
+      summary: Up to 100 of the events that wait for this client
+      description: What is not acknowledged comes again after 60 seconds. 503 while Redis is away.
+      tags: [events]
+      parameters:
+        - $ref: "#/components/parameters/appid"
+        - name: wait
+          in: query
+          description: How many seconds to wait for the first event.
+          schema: { type: integer, minimum: 0, maximum: 50, default: 0 }
+        - name: push
+          in: query
+          description: Adds the request with which WeChat would push each event, under the subscriber's keys.
+          schema: { type: boolean, default: false }
+      responses:
+        "200":
+          description: New events in their order, then those that come again.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [events]
+                properties:
+                  events: { type: array, items: { $ref: "#/components/schemas/FetchedEvent" } }
+        default: { $ref: "#/components/responses/Failure" }
+  /events/ack:
+    post:
+      operationId: acknowledgeEvents
+      summary: Say that events are done; an id that is not waiting is ignored
+      tags: [events]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [ids]
+              properties:
+                appid: { $ref: "#/components/schemas/AppID" }
+                ids: { type: array, maxItems: 400, items: { type: string } }
+      responses:
+        "200":
+          description: They will not come again.
+          content: { application/json: { schema: { type: object, properties: { errcode: { const: 0 } } } } }
+        default: { $ref: "#/components/responses/Failure" }
+  /inbox:
+    get:
+      operationId: getInbox
+      summary: Each subscriber's backlog and last error, and the last 100 events without their content
+      tags: [observation]
+      responses:
+        "200":
+          description: At most a second old, unless there is an `error`.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [bytes, max_bytes, spooled, subscribers, subscriber_count, recent]
+                properties:
+                  bytes: { type: integer }
+                  max_bytes: { type: integer }
+                  spooled: { type: integer, description: How much of the backlog waits on this node's disk for Redis. }
+                  error: { type: string, description: Why the inbox cannot be read. }
+                  subscriber_count: { type: integer }
+                  subscribers:
+                    type: array
+                    description: The 1 000 with the largest backlog.
+                    items: { $ref: "#/components/schemas/Backlog" }
+                  recent: { type: array, items: { $ref: "#/components/schemas/CallbackEvent" } }
+        default: { $ref: "#/components/responses/Failure" }
+  /operate/events/retry:
+    post:
+      operationId: retryEvents
+      summary: Make a subscriber's waiting events due at once
+      tags: [operation]
+      requestBody: { $ref: "#/components/requestBodies/Subscriber" }
+      responses:
+        "200":
+          description: About how many there are.
+          content: { application/json: { schema: { type: object, properties: { due: { type: integer } } } } }
+        default: { $ref: "#/components/responses/Failure" }
+  /operate/events/discard:
+    post:
+      operationId: discardEvents
+      summary: Drop all of a subscriber's waiting events
+      tags: [operation]
+      requestBody: { $ref: "#/components/requestBodies/Subscriber" }
+      responses:
+        "200":
+          description: How many there were.
+          content: { application/json: { schema: { type: object, properties: { discarded: { type: integer } } } } }
         default: { $ref: "#/components/responses/Failure" }
 
   /livez:
@@ -654,6 +752,15 @@ components:
       in: query
       description: Go ahead although no admin would be left, or WeChat cannot be asked about the secret.
       schema: { type: boolean, default: false }
+  requestBodies:
+    Subscriber:
+      required: true
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [subscriber]
+            properties: { appid: { $ref: "#/components/schemas/AppID" }, subscriber: { type: string } }
   responses:
     Refusal:
       description: |
@@ -840,7 +947,7 @@ components:
       description: The keys of a client in the configuration file, without `key`.
       properties:
         apps: { oneOf: [{ const: all }, $ref: "#/components/schemas/Names"] }
-        can: { type: [array, "null"], items: { enum: [read, refresh, login, call, observe, operate, admin] } }
+        can: { type: [array, "null"], items: { enum: [read, refresh, login, call, listen, observe, operate, admin] } }
         calls: { $ref: "#/components/schemas/Names" }
         from: { $ref: "#/components/schemas/Names" }
         limits: { type: [object, "null"], additionalProperties: { type: [string, "null"], examples: [100/s] } }
@@ -880,11 +987,58 @@ components:
         publish: { $ref: "#/components/schemas/Names" }
         callback:
           type: [object, "null"]
-          description: An answer has only `mode`.
+          description: An answer has no `token` and no `aes-key`.
           properties:
             token: { type: [string, "null"], writeOnly: true }
             aes-key: { type: [string, "null"], writeOnly: true }
             mode: { enum: [safe, compatible, plain, null] }
+            subscribers:
+              type: [array, "null"]
+              description: Replaces the list. A bare name stands for the present subscriber with that `id`.
+              items: { anyOf: [$ref: "#/components/schemas/Subscriber", type: string] }
+    Subscriber:
+      type: object
+      required: [id]
+      properties:
+        id: { type: string }
+        url: { type: string, description: An answer leaves its query out. }
+        client: { type: string }
+        replies: { enum: [true, false, "true", "false", only] }
+        types: { type: array, items: { type: string } }
+        token: { type: string, writeOnly: true }
+        aes-key: { type: string, writeOnly: true }
+        mode: { enum: [safe, plain], writeOnly: true }
+    Backlog:
+      allOf: [$ref: "#/components/schemas/Subscriber"]
+      required: [appid, backlog, lost]
+      properties:
+        appid: { type: string }
+        name: { type: string, description: The app's. }
+        removed: { type: boolean, description: "It is no longer configured, but events still wait for it." }
+        problem: { type: string, description: Why its client cannot fetch. }
+        backlog: { type: integer }
+        oldest_at: { type: string, format: date-time }
+        lost: { type: integer }
+        lost_at: { type: string, format: date-time }
+        last_error:
+          type: object
+          properties: { at: { type: string, format: date-time }, summary: { type: string }, advice: { type: string } }
+    FetchedEvent:
+      allOf: [$ref: "#/components/schemas/CallbackEvent"]
+      required: [message]
+      properties:
+        message: { type: string, description: "The XML or JSON as WeChat wrote it, decrypted." }
+        push:
+          type: object
+          properties: { query: { type: string }, content_type: { type: string }, body: { type: string } }
+    CallbackEvent:
+      type: object
+      required: [id, appid, type, received_at]
+      properties:
+        id: { type: string, description: The same at every subscriber and in every delivery. }
+        appid: { type: string }
+        type: { type: string, description: "`Event`, or else `MsgType`.", examples: [text, subscribe] }
+        received_at: { type: string, format: date-time }
     App:
       allOf: [$ref: "#/components/schemas/Origin", $ref: "#/components/schemas/AppSettings"]
       required: [appid, kind, tickets]

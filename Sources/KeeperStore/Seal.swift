@@ -26,6 +26,16 @@ package struct Seal: Sendable {
         return try? JSONDecoder().decode(Value.self, from: json)
     }
 
+    /// The bytes sealed, in base64.
+    package func sealAsText(_ bytes: [UInt8], for purpose: String) -> String {
+        seal(bytes: bytes, for: purpose).base64EncodedString()
+    }
+
+    /// The bytes in `text`; nil unless a node of this cluster sealed them for this purpose.
+    package func openBytes(in text: String, for purpose: String) -> [UInt8]? {
+        Data(base64Encoded: text).flatMap { Crypto.open($0, key: key, context: purpose) }
+    }
+
     func seal(bytes: some Sequence<UInt8>, for purpose: String) -> Data {
         Data(Crypto.seal(bytes, key: key, context: purpose))
     }

@@ -25,6 +25,7 @@ struct Wxkeeper: AsyncParsableCommand {
             TokenCommand.self,
             TicketCommand.self,
             RefreshCommand.self,
+            ListenCommand.self,
             StepDownCommand.self,
             AlarmCommand.self,
             ReleaseCommand.self,

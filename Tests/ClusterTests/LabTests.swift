@@ -66,6 +66,7 @@ import WeChatSimulator
             #expect(output.contains(/orders .* 45009/))
             #expect(output.contains(/campaign .*template\/send +[\d,]{3,}/))
             #expect(output.contains("10.0.3.22"))
+            #expect(output.contains("echo: hello"))
             try await demo.waitFor("has ended")
 
             #expect(try await isAnyProcessMentioning(sandbox.path))

@@ -20,6 +20,32 @@ import WeChatSimulator
         }
     }
 
+    @Test func subscribersComeAndGoAndTheOthersKeepTheirKeys() async throws {
+        let keys = SimulatedKeys(token: "theProgramsToken", aesKey: nil, receiver: "wxnew")
+        try await SimulatedSubscriber.run(keys: keys, behavior: SimulatedSubscriber.echo) { program in
+            try await Machine.with { machine in
+                machine.wechat.put(SimulatedApp(id: "wxnew", secret: appSecret))
+                try machine.configure()
+                try await machine.serve()
+                let subscribe = "wxkeeper app subscribe wxnew"
+                for command in [
+                    "echo \(appSecret) | wxkeeper app add wxnew",
+                    "echo theToken | wxkeeper app set-callback wxnew --token-file - --mode plain",
+                    "echo \(keys.token) | \(subscribe) bot --to \(program.url) --replies true --token-file -",
+                    "\(subscribe) worker --client worker --types text",
+                    "wxkeeper app unsubscribe wxnew worker",
+                ] {
+                    try await machine.run(command).checked()
+                }
+
+                let push = "CALLBACK_TOKEN=theToken wxkeeper-lab push http://\(machine.address)/callback/wxnew hello"
+                #expect(try await machine.run(push).checked().contains("echo: hello"))
+                #expect(try await machine.run("wxkeeper app unsubscribe wxnew worker").errors.contains("no subscriber"))
+                #expect(try await machine.run("wxkeeper listen wxnew --to \(program.url)").errors.contains("HTTP 403"))
+            }
+        }
+    }
+
     @Test func aClientIsChangedRotatedAndRevoked() async throws {
         try await Machine.with { machine in
             try machine.configure()

@@ -58,7 +58,10 @@ import Testing
         (app("callback: { token: { value: abc } }"), "aes-key"),
         (app("callback: { token: { value: abc }, aes-key: { env: S } }"), "43 letters and digits"),
         (app("callback: { token: { value: abc }, mode: plain, aes-key: { env: S } }"), "only with mode: safe"),
-        (app("callback: { token: { value: abc }, mode: plain, subscribers: [{ id: a }] }"), "passes no callbacks on"),
+        (
+            app("callback: { token: { value: abc }, mode: plain, subscribers: [{ id: a }] }"),
+            "unless the subscriber has a client"
+        ),
         (app("tickets: [agent_config]"), "jsapi, wx_card"),
         (app("js-domains: ['https://a.cn']"), "without https://"),
         (app("base-url: 'http://172.32.0.1'"), "private"),

@@ -19,6 +19,7 @@ extension SDKTests {
                     "ADMIN_KEY": plan.adminKey,
                     "OBSERVER_KEY": plan.key,
                     "REDIS_PORT": String(cluster.redis.port),
+                    "LAB": try Program.find("wxkeeper-lab"),
                     "HOME": cluster.sandbox.path,
                 ],
                 within: .seconds(400)

@@ -1,6 +1,7 @@
 import KeeperCore
 import TestSupport
 import Testing
+import WeChatSimulator
 
 extension SDKTests {
     /// The checks are in `callbacks.py`.
@@ -21,6 +22,49 @@ extension SDKTests {
                 environment: ["CALLBACK_TOKEN": token, "CALLBACK_AES_KEY": aesKey, "CORPID": "ww1"]
             )
             try checks.checked()
+        }
+    }
+
+    /// The programs are in `subscribers.py`.
+    @Test func wechatpyAndWeRoBotReceiveUnderKeysOfTheirOwnAndTheirRepliesOpenAtWeChat() async throws {
+        try await Sandbox.with { sandbox in
+            let port = try sandbox.port()
+            let programKeys = SimulatedKeys(receiver: "")
+            let programs = try await sandbox.start(
+                SDKPaths.python,
+                [SDKPaths.programs + "/subscribers.py", "\(port)"],
+                environment: ["TOKEN": programKeys.token, "AES_KEY": programKeys.aesKey ?? ""]
+            )
+            try await programs.waitFor("listening")
+
+            var keys = SimulatedKeys(receiver: "")
+            func app(_ id: String, _ type: TokenType = .stable) -> LabApp {
+                let subscriber = "{ id: a, url: 'http://127.0.0.1:\(port)/\(id)', replies: true, \(programKeys.yaml) }"
+                return LabApp(
+                    id,
+                    type,
+                    corporation: "ww1",
+                    settings: "callback: { \(keys.yaml), subscribers: [\(subscriber)] }"
+                )
+            }
+            var plan = ClusterPlan()
+            plan.nodes = 1
+            plan.apps = [app("wxshop"), app("notifier", .wecom), app("wxrobot")]
+
+            try await Cluster.with(plan) { cluster in
+                for (appid, sdk) in ["wxshop": "wechatpy", "notifier": "wechatpy", "wxrobot": "WeRoBot"] {
+                    let isWeCom = appid == "notifier"
+                    keys.receiver = isWeCom ? "ww1" : appid
+                    let pusher = SimulatedPusher(url: "\(cluster.front.url)/callback/\(appid)", keys: keys)
+
+                    let answer = try await pusher.push(SimulatedPusher.text("你好"), .init { $0.isWeCom = isWeCom })
+
+                    guard case .reply(let reply) = answer else {
+                        throw LabError("\(appid): \(answer)\n\(programs.output)")
+                    }
+                    #expect(reply.callbackField("Content") == "\(sdk): 你好")
+                }
+            }
         }
     }
 }

@@ -15,9 +15,9 @@ import Testing
     }
 
     @Test func `a reply is signed as a push is`() {
-        let parts = ["AAAAA", "1713424427", "415670741", Vector.reply.ciphertext]
+        let parts = ["1713424427", "415670741", Vector.reply.ciphertext]
 
-        #expect(CallbackVerifier.signature(of: parts) == "1b9339964ed2e271e7c7b6ff2b0ef902fc94dea1")
+        #expect(CallbackKeys(token: "AAAAA").signature(of: parts) == "1b9339964ed2e271e7c7b6ff2b0ef902fc94dea1")
     }
 
     @Test(arguments: [

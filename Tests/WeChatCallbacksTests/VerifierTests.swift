@@ -90,7 +90,7 @@ private struct Push {
         let cipher = try #require(CallbackCipher(aesKey: Secret(Vector.weComKey)))
         let message = Array("<xml><Content>confidential</Content></xml>".utf8)
         let ciphertext = cipher.seal(message, for: Push.weCom.receiver, random: Array("0123456789abcdef".utf8))
-        let signature = CallbackVerifier.signature(of: [Push.weCom.token, "1", "2", ciphertext])
+        let signature = CallbackKeys(token: Push.weCom.token).signature(of: ["1", "2", ciphertext])
         let replay = Push.weCom.with { $0.query = "timestamp=1&nonce=2&msg_signature=\(signature)" }
 
         #expect(throws: CallbackRefusal.malformed) { try replay.answer(toCheckWith: ciphertext) }

@@ -62,6 +62,12 @@ tests:
       - { series: 'wxkeeper_alarms{job="quota-used-up",kind="quota-used-up"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="calls-failing",kind="calls-failing"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="calls-unrecorded",kind="calls-unrecorded"}', values: '0x3 1x60' }
+      - { series: 'wxkeeper_alarms{job="events-waiting",kind="events-waiting"}', values: '0x3 1x60' }
+      - { series: 'wxkeeper_alarms{job="events-lost",kind="events-lost"}', values: '0x3 1x60' }
+      - { series: 'wxkeeper_alarms{job="inbox-filling",kind="inbox-filling"}', values: '0x3 1x60' }
+      - { series: 'wxkeeper_alarms{job="inbox-failing",kind="inbox-failing"}', values: '0x3 1x60' }
+      - { series: 'wxkeeper_alarms{job="pushes-refused",kind="pushes-refused"}', values: '0x3 1x60' }
+      - { series: 'wxkeeper_alarms{job="pushes-unanswered",kind="pushes-unanswered"}', values: '0x3 1x60' }
     promql_expr_test:
       - { expr: 'count(ALERTS)', eval_time: 45s, exp_samples: [] }
       # Faults that may pass by themselves are still pending.
@@ -72,6 +78,8 @@ tests:
           - { labels: '{job="clients-differ"}', value: 1 }
           - { labels: '{job="quota-used-up"}', value: 1 }
           - { labels: '{job="calls-unrecorded"}', value: 1 }
+          - { labels: '{job="inbox-failing"}', value: 1 }
+          - { labels: '{job="pushes-refused"}', value: 1 }
           - { labels: '{job="renewal-failing"}', value: 1 }
           - { labels: '{job="certificate-expiring"}', value: 1 }
           - { labels: '{job="certificate-unusable"}', value: 1 }
@@ -113,6 +121,12 @@ tests:
           - { labels: '{alertname="WxkeeperQuotaUsedUp",job="quota-used-up",severity="critical"}', value: 1 }
           - { labels: '{alertname="WxkeeperCallsFailing",job="calls-failing",severity="critical"}', value: 1 }
           - { labels: '{alertname="WxkeeperCallsUnrecorded",job="calls-unrecorded",severity="warning"}', value: 1 }
+          - { labels: '{alertname="WxkeeperEventsWaiting",job="events-waiting",severity="warning"}', value: 1 }
+          - { labels: '{alertname="WxkeeperEventsLost",job="events-lost",severity="critical"}', value: 1 }
+          - { labels: '{alertname="WxkeeperInboxFilling",job="inbox-filling",severity="warning"}', value: 1 }
+          - { labels: '{alertname="WxkeeperInboxFailing",job="inbox-failing",severity="critical"}', value: 1 }
+          - { labels: '{alertname="WxkeeperPushesRefused",job="pushes-refused",severity="warning"}', value: 1 }
+          - { labels: '{alertname="WxkeeperPushesUnanswered",job="pushes-unanswered",severity="warning"}', value: 1 }
     alert_rule_test:
       - alertname: WxkeeperNoToken
         eval_time: 8m

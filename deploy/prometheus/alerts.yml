@@ -276,3 +276,53 @@ groups:
           summary: 'The node at {{ $labels.instance }} cannot record its calls'
           description: Calls are served, but the call log and the usage lack them. Its status page says why.
           runbook: docs/calls.md#where-it-is-kept
+
+      - alert: WxkeeperEventsWaiting
+        expr: sum by (namespace, job) (wxkeeper_alarms{kind="events-waiting"}) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: 'Subscribers whose events have waited five minutes: {{ $value }}'
+          description: The status page names them, with the last error.
+          runbook: docs/callbacks.md#when-something-is-wrong
+
+      - alert: WxkeeperEventsLost
+        expr: sum by (namespace, job) (wxkeeper_alarms{kind="events-lost"}) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: 'Subscribers that have lost events in the last hour: {{ $value }}'
+          description: The inbox was full, or the events had waited three days.
+          runbook: docs/callbacks.md#when-something-is-wrong
+
+      - alert: WxkeeperInboxFilling
+        expr: sum by (namespace, job) (wxkeeper_alarms{kind="inbox-filling"}) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: 'The inbox for callbacks is more than half full'
+          description: Once it is full, the subscriber with the largest backlog loses its oldest events.
+          runbook: docs/callbacks.md#when-something-is-wrong
+
+      - alert: WxkeeperInboxFailing
+        expr: sum by (namespace, job) (wxkeeper_alarms{kind="inbox-failing"}) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'Nodes that cannot use the inbox for callbacks: {{ $value }}'
+          description: The status page says why, and whether events wait on the disk meanwhile.
+          runbook: docs/callbacks.md#when-something-is-wrong
+
+      - alert: WxkeeperPushesRefused
+        expr: sum by (namespace, job) (wxkeeper_alarms{kind="pushes-refused"}) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Pushes from WeChat keep being refused'
+          description: The keys may differ from those in WeChat's console. The status page names the app.
+          runbook: docs/callbacks.md#when-something-is-wrong
+
+      - alert: WxkeeperPushesUnanswered
+        expr: sum by (namespace, job) (wxkeeper_alarms{kind="pushes-unanswered"}) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: 'A subscriber that alone may reply to WeChat has failed'
+          description: Such pushes are not queued for it. The status page names it, with the error.
+          runbook: docs/callbacks.md#when-something-is-wrong

@@ -7,6 +7,7 @@
 #   servers     All that no other group has: tests with sockets, a Redis or a single node.
 #   sdks        Programs in other languages against a cluster. Needs WXKEEPER_SDKS, see install-sdks.sh.
 #   cluster     Clusters of real processes, and the drills.
+#   callbacks   Clusters that take pushes; they expect no duplicate, so nothing may be starved into failing.
 #
 # The groups take turns, because tests that only compute would starve those that wait for a server with a deadline.
 set -euo pipefail
@@ -15,6 +16,7 @@ cd "$(dirname "$0")/../.."
 computing='^(KeeperCore|KeeperConfiguration|ClusterSimulation|Tidy)Tests\.'
 sdks='^SDKTests\.'
 cluster='^ClusterTests\.'
+callbacks='^ClusterTests\.(SubscriberTests|CallbackFailoverTests)'
 export SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=16
 
 # Output is flushed line by line, so that it shows where a group hangs. Swift may block SIGTERM, hence SIGKILL.
@@ -27,9 +29,10 @@ for group in "$@"; do
     computing) swift_test --filter "$computing" ;;
     servers) swift_test --skip "$computing" --skip "$sdks" --skip "$cluster" ;;
     sdks) swift_test --filter "$sdks" ;;
-    cluster) swift_test --filter "$cluster" ;;
+    cluster) swift_test --filter "$cluster" --skip "$callbacks" ;;
+    callbacks) swift_test --no-parallel --filter "$callbacks" ;;
     *)
-        echo "unknown group $group: use computing, servers, sdks or cluster" >&2
+        echo "unknown group $group: use computing, servers, sdks, cluster or callbacks" >&2
         exit 64
         ;;
     esac

@@ -1,3 +1,4 @@
+import Basics
 package import KeeperCore
 import KeeperMessages
 
@@ -11,6 +12,7 @@ extension Setting {
     /// - Parameter patch: what has made these settings.
     package func check(asApp id: AppID, after patch: Setting, in directory: Directory) throws(ConfigurationError) {
         let section = section(named: id.rawValue, in: "appid")
+        section.reader.subscriberNetworks = directory.configuration.node.subscriberNetworks
         for other in directory.configuration.apps where other.id != id {
             for mirror in other.mirrors {
                 section.reader.uniqueValues[.init(text: mirror.name, group: .mirrorKeys)] = "apps[\(other.id)].publish"

@@ -17,7 +17,13 @@ package enum Setting: Equatable, Sendable, CustomReflectable {
     }
 
     /// Applies a JSON merge patch (RFC 7396): keys that it leaves out keep their values, and null removes a key.
+    ///
+    /// A list replaces the previous one. But subscribers have secrets that nobody can read back, so a bare name in a
+    /// list stands for the previous item with that `id`.
     package func patched(with patch: Setting) -> Setting {
+        if case .list(let items) = patch, case .list(let previousItems) = self {
+            return .list(items.map { item in previousItems.first { $0.members["id"] == item } ?? item })
+        }
         guard case .mapping(let changes) = patch else { return patch }
 
         var members = members

@@ -31,6 +31,8 @@ package final class Directory: Sendable {
     private static let maxKeyBytes = 2048
 
     package let configuration: Configuration
+    /// Those of all apps, in the order of the configuration.
+    package let subscribers: [Subscriber]
     private let holdersByDigest: [[UInt8]: KeyHolder]
     private let clientsByID: [String: Client]
     private let appIndicesByID: [String: Int]
@@ -64,6 +66,7 @@ package final class Directory: Sendable {
         }
 
         self.configuration = configuration
+        subscribers = configuration.apps.flatMap { $0.callback?.subscribers ?? [] }
         self.holdersByDigest = holdersByDigest
         self.clientsByID = clientsByID
         self.networksByRight = networksByRight
@@ -109,6 +112,10 @@ package final class Directory: Sendable {
             return apps.count == 1 ? apps.first : nil
         }
         return configuration.apps.count == 1 ? configuration.apps[0].id : nil
+    }
+
+    package func subscriber(_ id: Subscriber.ID) -> Subscriber? {
+        app(id: id.app.rawValue)?.callback?.subscribers.first { $0.id == id }
     }
 
     // MARK: Clients

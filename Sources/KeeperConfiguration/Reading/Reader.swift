@@ -1,11 +1,14 @@
+import Basics
 import KeeperMessages
 
 /// One pass over a configuration: its input, what has been asked for, and the problems found so far.
 final class Reader {
     /// A value that may appear only once in its group.
     struct UniqueValue: Hashable {
-        enum Group {
+        enum Group: Hashable {
             case apps, mirrorKeys, clients, clientKeys
+            case subscribers(of: String)
+            case subscribedClients(of: String)
         }
 
         let text: String
@@ -25,6 +28,8 @@ final class Reader {
 
     /// Whether the values were sent to the API, and so must not be able to name a file or a variable.
     var isFromAPI = false
+    /// Where the URLs of subscribers must lead; nil for anywhere.
+    var subscriberNetworks: [Network]?
 
     var mistakes: [Problem] = []
     var warnings: [Problem] = []

@@ -68,6 +68,14 @@ extension Value {
         }
     }
 
+    /// Reads a size such as `256MB`, and returns it in bytes.
+    func size(megabytes range: ClosedRange<Int>) -> Int? {
+        read(.megabytes(in: range)) { text in
+            guard text.hasSuffix("MB"), let count = Int(text.dropLast(2)), range.contains(count) else { return nil }
+            return count << 20
+        }
+    }
+
     /// Reads a date such as `2027-01-31`, and returns the Unix second at which that day ends in UTC.
     func endOfDay() -> Int? {
         read(.date) { day in

@@ -73,7 +73,7 @@ extension App {
         jsDomains = section.key("js-domains").list(mayBeEmpty: false).compactMap(Self.jsDomain)
         takesSecretAsKey = section.key("drop-in").word(of: ["appsecret"]) != nil
         mirrors = MirrorKey.all(in: section.key("publish"), of: id, isWeCom: isWeCom, hasRedis: hasRedis)
-        callback = CallbackSettings(section.key("callback"), isWeCom: isWeCom)
+        callback = CallbackSettings(section.key("callback"), of: self)
     }
 
     static func displayName(_ value: Value) -> String? {

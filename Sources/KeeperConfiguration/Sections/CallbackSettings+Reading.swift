@@ -4,22 +4,22 @@ import KeeperMessages
 
 extension CallbackSettings {
     /// The shortest `Token` that WeChat's console accepts.
-    private static let minTokenLength = 3
+    static let minTokenLength = 3
     private static let aesKeyLength = 43
 
     /// The words of `mode`, as WeChat's console offers them; we read only the sealed part of a compatible push.
-    private enum Mode: String, CaseIterable {
+    enum Mode: String, CaseIterable {
         case safe, compatible, plain
     }
 
     /// Reads an app's `callback`; nil if it is left out or wrong.
-    init?(_ section: Value, isWeCom: Bool) {
+    init?(_ section: Value, of app: App) {
         // A blank `callback:` is a mistake, not a way to turn callbacks off.
         let isOn = section.isPresent
         let token = section.key("token").required(if: isOn).secret(minLength: Self.minTokenLength)
 
         let mode = section.key("mode")
-        let isPlain = mode.choice(of: isWeCom ? [.safe] : Mode.allCases) == .plain
+        let isPlain = mode.choice(of: app.kind == .wecom ? [.safe] : Mode.allCases) == .plain
         var aesKey: Secret?
         if isPlain {
             mode.warn(.plainCallbacks)
@@ -28,16 +28,12 @@ extension CallbackSettings {
             aesKey = Self.aesKey(section.key("aes-key").required(if: isOn))
         }
 
-        let subscribers = section.key("subscribers")
-        if !subscribers.list().isEmpty {
-            subscribers.reject(allowed: .noSubscribers)
-        }
-
-        guard let token, isPlain || aesKey != nil else { return nil }
-        self.init(token: token, aesKey: aesKey)
+        self.init(token: token ?? Secret(""), aesKey: aesKey)
+        subscribers = Subscriber.all(in: section.key("subscribers"), of: app, inheriting: self)
+        guard token != nil, isPlain || aesKey != nil else { return nil }
     }
 
-    private static func aesKey(_ value: Value) -> Secret? {
+    static func aesKey(_ value: Value) -> Secret? {
         guard let key = value.secret(minLength: 1) else { return nil }
         let bytes = key.reveal().utf8
         let isBase64 = bytes.allSatisfy { $0.isAlphanumeric || "+/".utf8.contains($0) }

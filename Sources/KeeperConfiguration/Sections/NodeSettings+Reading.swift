@@ -7,6 +7,7 @@ import RedisClient
 
 extension NodeSettings {
     private static let hostName = ProcessInfo.processInfo.hostName
+    private static let defaultInboxSize = 256 << 20
 
     /// Reads `node`; `cluster` is nil for a single node.
     init(_ section: Value, cluster: ClusterSettings?) {
@@ -23,6 +24,9 @@ extension NodeSettings {
         publicTLS = section.key("public-tls").serverTLS(privateAuthorities: [])
         peersCA = authorities?.path
         trustedProxies = section.key("trusted-proxies").networks()
+        let networks = section.key("subscriber-networks")
+        subscriberNetworks = networks.isGiven ? networks.networks() : Network.allPrivate
+        inboxSize = section.key("inbox-size").size(megabytes: 1...65_536) ?? Self.defaultInboxSize
         state = Self.state(section.key("state", or: "WXKEEPER_STATE"), isEssential: cluster == nil)
 
         if !section.key("public").isGiven {

@@ -5,7 +5,7 @@ package import KeeperCore
 package struct Client: Sendable, Equatable {
     /// The words of `can`, which `docs/keys.md` explains.
     package enum Right: String, Sendable, CaseIterable {
-        case read, refresh, login, call, observe, operate
+        case read, refresh, login, call, listen, observe, operate
         /// It includes all others, since an admin can give itself any.
         case admin
     }

@@ -24,6 +24,10 @@ package struct NodeSettings: Sendable, Equatable {
     package var peersCA: String?
     /// The load balancers whose `X-Forwarded-For` is trusted.
     package var trustedProxies: [Network]
+    /// Where the URL of a subscriber must lead if it is sent to the API.
+    package var subscriberNetworks: [Network]
+    /// How many bytes the waiting events and the marks for duplicates may take.
+    package var inboxSize: Int
     /// The folder for the node's copy of the registry, and for a single node's tokens; it may not exist yet.
     package var state: String
 

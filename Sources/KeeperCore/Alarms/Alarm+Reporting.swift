@@ -5,16 +5,16 @@ extension Alarm {
     package var isUrgent: Bool {
         switch kind {
         case .stopped, .addressRefused, .reloadFailed, .certificateExpiring, .certificateExpired, .externalRotation,
-            .foreignWriting:
+            .foreignWriting, .eventsLost:
             true
-        case .callsFailing:
+        case .callsFailing, .eventsWaiting:
             // It has waited five minutes already.
             true
         case .quotaUsedUp:
             isAboutDailyQuota
         case .callsUnrecorded, .notReady, .storeUnreachable, .storeRefuses, .stateFile, .noLeader, .noToken,
             .classicExpiring, .nameContested, .clientsDiffer, .appsDiffer, .nodeMissing, .failing, .certificateUnusable,
-            .webhookFailing, .registry:
+            .webhookFailing, .registry, .inboxFailing, .inboxFilling, .pushesRefused, .pushesUnanswered:
             false
         }
     }
@@ -30,11 +30,11 @@ extension Alarm {
     package var needsLogLine: Bool {
         switch kind {
         case .appsDiffer, .clientsDiffer, .nameContested, .foreignWriting, .nodeMissing, .addressRefused, .quotaUsedUp,
-            .callsFailing, .registry:
+            .callsFailing, .registry, .inboxFailing, .inboxFilling, .eventsLost, .eventsWaiting, .pushesUnanswered:
             true
         case .notReady, .storeUnreachable, .storeRefuses, .stateFile, .noLeader, .noToken, .classicExpiring, .stopped,
             .failing, .externalRotation, .callsUnrecorded, .reloadFailed, .certificateExpiring, .certificateExpired,
-            .certificateUnusable, .webhookFailing:
+            .certificateUnusable, .webhookFailing, .pushesRefused:
             false
         }
     }
@@ -51,7 +51,7 @@ extension Alarm {
         case .notReady, .storeRefuses, .stateFile, .foreignWriting, .noLeader, .certificateExpiring,
             .certificateExpired, .certificateUnusable, .nameContested, .differs, .moreDifferences, .nodeMissing,
             .classicExpiring, .addressRefused, .externalRotation, .webhookFailing, .quotaUsedUp, .callsFailing,
-            .callsUnrecorded, .registry:
+            .callsUnrecorded, .registry, .callbacks:
             false
         }
     }
@@ -70,7 +70,7 @@ extension Alarm {
             return errcode != sent.failure?.errcode
         case .quotaUsedUp:
             return isAboutDailyQuota && !sent.isAboutDailyQuota
-        case .callsFailing, .callsUnrecorded:
+        case .callsFailing, .callsUnrecorded, .callbacks:
             return false
         case .noToken:
             // A new cause comes with an alarm of its own.

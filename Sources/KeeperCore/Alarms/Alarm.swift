@@ -54,6 +54,8 @@ package enum Alarm: Hashable, Codable, Sendable {
     /// The store refuses the call log and the usage.
     case callsUnrecorded(NodeName, StoreError)
 
+    case callbacks(CallbackAlarm)
+
     /// The names that monitoring sees, the gravest first.
     package enum Kind: String, Codable, Sendable, CaseIterable {
         case notReady = "not-ready"
@@ -72,8 +74,14 @@ package enum Alarm: Hashable, Codable, Sendable {
         case appsDiffer = "apps-differ"
         case stopped
         case addressRefused = "address-refused"
+        case inboxFailing = "inbox-failing"
+        case eventsLost = "events-lost"
+        case pushesRefused = "pushes-refused"
+        case pushesUnanswered = "pushes-unanswered"
         case quotaUsedUp = "quota-used-up"
         case callsFailing = "calls-failing"
+        case inboxFilling = "inbox-filling"
+        case eventsWaiting = "events-waiting"
         case externalRotation = "external-rotation"
         case nodeMissing = "node-missing"
         case failing
@@ -110,6 +118,7 @@ package enum Alarm: Hashable, Codable, Sendable {
         case .quotaUsedUp: .quotaUsedUp
         case .callsFailing: .callsFailing
         case .callsUnrecorded: .callsUnrecorded
+        case .callbacks(let alarm): alarm.kind
         }
     }
 
@@ -123,7 +132,7 @@ package enum Alarm: Hashable, Codable, Sendable {
             CredentialID(calls.app)
         case .callsUnrecorded, .notReady, .storeUnreachable, .storeRefuses, .stateFile, .foreignWriting, .noLeader,
             .reloadFailed, .registry, .nameContested, .differs, .moreDifferences, .nodeMissing, .certificateExpiring,
-            .certificateExpired, .certificateUnusable, .webhookFailing:
+            .certificateExpired, .certificateUnusable, .webhookFailing, .callbacks:
             nil
         }
     }
@@ -136,7 +145,7 @@ package enum Alarm: Hashable, Codable, Sendable {
         case .notReady, .storeUnreachable, .storeRefuses, .stateFile, .foreignWriting, .noLeader, .reloadFailed,
             .registry, .nameContested, .differs, .moreDifferences, .nodeMissing, .certificateExpiring,
             .certificateExpired, .certificateUnusable, .webhookFailing, .classicExpiring, .externalRotation,
-            .quotaUsedUp, .callsFailing, .callsUnrecorded:
+            .quotaUsedUp, .callsFailing, .callsUnrecorded, .callbacks:
             nil
         }
     }
@@ -151,7 +160,7 @@ package enum Alarm: Hashable, Codable, Sendable {
         case .notReady, .storeUnreachable, .storeRefuses, .stateFile, .foreignWriting, .noLeader, .reloadFailed,
             .registry, .nameContested, .differs, .moreDifferences, .nodeMissing, .certificateExpiring,
             .certificateExpired, .certificateUnusable, .webhookFailing, .classicExpiring, .externalRotation,
-            .quotaUsedUp, .callsFailing, .callsUnrecorded:
+            .quotaUsedUp, .callsFailing, .callsUnrecorded, .callbacks:
             self
         }
     }

@@ -49,6 +49,8 @@ extension Alarm {
             AlarmSubject(kind: kind, credentialID: credentialID, name: calls.path)
         case .callsUnrecorded:
             AlarmSubject(kind: kind)
+        case .callbacks(let alarm):
+            AlarmSubject(kind: kind, name: alarm.topic)
         case .noToken, .classicExpiring, .addressRefused, .externalRotation, .callsFailing:
             AlarmSubject(kind: kind, credentialID: credentialID)
         }

@@ -6,9 +6,12 @@ package struct CallbackSettings: Equatable, Sendable {
     package var token: Secret
     /// The `EncodingAESKey`, 43 characters of Base64; nil in plain mode.
     package var aesKey: Secret?
+    /// At most one of them replies.
+    package var subscribers: [Subscriber]
 
-    package init(token: Secret, aesKey: Secret?) {
+    package init(token: Secret, aesKey: Secret?, subscribers: [Subscriber] = []) {
         self.token = token
         self.aesKey = aesKey
+        self.subscribers = subscribers
     }
 }

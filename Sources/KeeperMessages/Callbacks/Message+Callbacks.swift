@@ -1,3 +1,5 @@
+package import KeeperCore
+
 extension Message {
     // MARK: For the caller
 
@@ -14,7 +16,166 @@ extension Message {
         summary: Localized(en: "too many callbacks are arriving at once", zh: "同时到达的回调过多")
     )
 
+    package static let callbackUnanswered = Message(
+        code: "callback.unanswered",
+        severity: .info,
+        summary: Localized(en: "the callback could not be handled", zh: "回调未能处理")
+    )
+
+    // MARK: For subscribers and operators
+
+    package static func notSubscribed(client: String, to app: AppID) -> Message {
+        Message(
+            code: "not-subscribed",
+            severity: .info,
+            summary: Localized(
+                en: "client \(client) is not a subscriber of \(app)",
+                zh: "客户端 \(client) 没有订阅 \(app) 的回调"
+            ),
+            advice: Localized(
+                en: "add { id: \(client), client: \(client) } to the app's callback.subscribers",
+                zh: "请在该应用的 callback.subscribers 里加上 { id: \(client), client: \(client) }"
+            )
+        )
+    }
+
+    package static func clientCannotListen(_ client: String) -> Localized {
+        Localized(
+            en: "there is no client \(client) that has this app and the listen permission",
+            zh: "客户端 \(client) 不存在，或者没有该应用的 listen 权限"
+        )
+    }
+
+    package static let tooManyFetches = Message(
+        code: "too-many-fetches",
+        severity: .info,
+        summary: Localized(en: "too many requests are waiting for events", zh: "同时等待事件的请求过多"),
+        advice: Localized(en: "one request for each app is enough", zh: "每个应用保持一个请求即可")
+    )
+
+    package static func subscriberUnknown(of app: AppID) -> Message {
+        Message(
+            code: "subscriber-unknown",
+            severity: .info,
+            summary: Localized(en: "\(app) has no subscriber with this id", zh: "\(app) 没有这个订阅方"),
+            advice: Localized(en: "GET /inbox lists the subscribers", zh: "可以用 GET /inbox 查看所有订阅方")
+        )
+    }
+
+    package static func acknowledgementMalformed(maxCount: Int) -> Message {
+        Message(
+            code: "bad-acknowledgement",
+            severity: .info,
+            summary: Localized(en: "the body is not a list of events", zh: "请求体不是事件 id 列表"),
+            advice: Localized(
+                en: #"send {"appid": "…", "ids": ["…"]} with up to \#(maxCount) ids from GET /events"#,
+                zh: #"请发送 {"appid": "…", "ids": ["…"]}，id 取自 GET /events，最多 \#(maxCount) 个"#
+            )
+        )
+    }
+
+    package static func inboxUnavailable(because error: StoreError) -> Message {
+        let cause = inboxCause(error)
+        return Message(
+            code: "inbox-unavailable",
+            severity: .warning,
+            summary: Localized(en: "cannot use the inbox: \(cause)", zh: "无法使用收件箱：\(cause)"),
+            cause: cause
+        )
+    }
+
+    static func inboxCause(_ error: StoreError) -> Message {
+        let reasonsOfSetup: [StoreRefusal.RedisReason?] = [.noPermission, .commandUnavailable, .tooOld]
+        guard reasonsOfSetup.contains(error.refusal?.redisReason) else { return trafficCause(error) }
+        return Message(
+            code: "inbox-store",
+            severity: .warning,
+            summary: Localized(en: "Redis lacks or forbids a command for streams", zh: "Redis 不支持或禁用了 Stream 命令"),
+            advice: Localized(
+                en: "use Redis 6.2 or later, and allow all commands of the ACL line in docs/redis.md",
+                zh: "请使用 Redis 6.2 或更高版本，并按 docs/zh/redis.md 里的 ACL 开放命令"
+            )
+        )
+    }
+
+    // MARK: For check --live
+
+    package static let redisForgetsEvents = Message(
+        code: "redis-forgets-events",
+        severity: .warning,
+        summary: Localized(
+            en: "Redis has no append-only file, so a crash of it loses the waiting events since its last snapshot",
+            zh: "Redis 没有开启 AOF，一旦宕机，上次快照之后收到且尚未投递的事件都会丢失"
+        ),
+        advice: Localized(en: "set appendonly yes on every server", zh: "请在每台 Redis 上设置 appendonly yes")
+    )
+
+    package static let redisKeepsEvents = Message(
+        code: "redis-keeps-events",
+        severity: .info,
+        summary: Localized(
+            en:
+                "Redis has an append-only file; with appendfsync everysec, a power cut loses up to 2 s of events",
+            zh: "Redis 已开启 AOF；appendfsync 为 everysec 时，断电最多丢失两秒的事件"
+        )
+    )
+
     // MARK: For the log
+
+    package static func deliveryFailed(to subscriber: Subscriber.ID, because failure: DeliveryFailure) -> Message {
+        let cause = failure.message
+        return Message(
+            code: "callback.delivery-failed",
+            severity: .warning,
+            summary: Localized(
+                en: "could not deliver an event to \(subscriber): \(cause)",
+                zh: "事件未能投递给 \(subscriber)：\(cause)"
+            ),
+            cause: cause
+        )
+    }
+
+    package static func replyUnusable(from subscriber: Subscriber.ID) -> Message {
+        Message(
+            code: "callback.reply-unusable",
+            severity: .warning,
+            summary: Localized(
+                en:
+                    "dropped the reply of \(subscriber): it is too long, not XML or JSON, or cannot be decrypted",
+                zh: "\(subscriber) 的回复没有转给微信：内容过长、不是 XML 或 JSON，或者无法解密"
+            ),
+            advice: Localized(
+                en: "give the subscriber the token and the aes-key that its program has",
+                zh: "请确认该订阅方的 token 和 aes-key 与程序里的一致"
+            )
+        )
+    }
+
+    package static func eventsLeftInSpool(count: Int) -> Message {
+        Message(
+            code: "callback.left-on-disk",
+            severity: .critical,
+            summary: Localized(
+                en: "stopping with events on this node's disk that Redis has not taken (\(count))",
+                zh: "节点即将退出，但磁盘上还有 \(count) 个事件没有转存到 Redis"
+            ),
+            advice: Localized(
+                en: "start the node again with the same node.state, or they are lost",
+                zh: "请使用同一个 node.state 目录重新启动该节点，否则这些事件会丢失"
+            )
+        )
+    }
+
+    package static func eventsDiscarded(count: Int, of subscriber: Subscriber.ID, by client: String) -> Message {
+        Message(
+            code: "callback.discarded",
+            severity: .info,
+            summary: Localized(
+                en: "\(client) discarded the waiting events of \(subscriber) (\(count))",
+                zh: "\(client) 丢弃了 \(subscriber) 积压的 \(count) 个事件"
+            )
+        )
+    }
 
     package static let callbackURLChecked = Message(
         code: "callback.checked",
@@ -22,7 +183,7 @@ extension Message {
         summary: Localized(en: "answered WeChat's check of the callback URL", zh: "已响应微信对回调 URL 的验证")
     )
 
-    package static let callbackForUnknownApp = Message(
+    fileprivate static let callbackForUnknownApp = Message(
         code: "callback.unknown-app",
         severity: .warning,
         summary: Localized(
@@ -35,7 +196,7 @@ extension Message {
         )
     )
 
-    package static let callbackMalformed = Message(
+    fileprivate static let callbackMalformed = Message(
         code: "callback.malformed",
         severity: .warning,
         summary: Localized(en: "refused a callback that does not have WeChat's form", zh: "拒绝了一次回调：格式与微信的请求不符"),
@@ -45,7 +206,7 @@ extension Message {
         )
     )
 
-    package static let callbackSignatureWrong = Message(
+    fileprivate static let callbackSignatureWrong = Message(
         code: "callback.wrong-signature",
         severity: .warning,
         summary: Localized(en: "refused a callback with a wrong signature", zh: "拒绝了一次回调：签名错误"),
@@ -55,7 +216,7 @@ extension Message {
         )
     )
 
-    package static let callbackNotSealed = Message(
+    fileprivate static let callbackNotSealed = Message(
         code: "callback.not-sealed",
         severity: .warning,
         summary: Localized(
@@ -65,7 +226,20 @@ extension Message {
         advice: Localized(en: "choose safe mode in WeChat's console", zh: "请在微信后台把消息加密方式改为安全模式")
     )
 
-    package static let callbackKeyWrong = Message(
+    fileprivate static let callbackKeyMissing = Message(
+        code: "callback.no-key",
+        severity: .warning,
+        summary: Localized(
+            en: "refused a callback that is encrypted, although the app has mode: plain",
+            zh: "拒绝了一次回调：消息已加密，但应用配置的是 mode: plain"
+        ),
+        advice: Localized(
+            en: "replace the mode with the EncodingAESKey from WeChat's console, as callback.aes-key",
+            zh: "请去掉 mode: plain，并把微信后台的 EncodingAESKey 填到 callback.aes-key"
+        )
+    )
+
+    fileprivate static let callbackKeyWrong = Message(
         code: "callback.wrong-key",
         severity: .warning,
         summary: Localized(
@@ -78,7 +252,7 @@ extension Message {
         )
     )
 
-    package static let callbackReceiverWrong = Message(
+    fileprivate static let callbackReceiverWrong = Message(
         code: "callback.wrong-receiver",
         severity: .warning,
         summary: Localized(en: "refused a callback that is meant for another account", zh: "拒绝了一次回调：消息属于另一个账号"),
@@ -88,7 +262,7 @@ extension Message {
         )
     )
 
-    package static let callbackTimeWrong = Message(
+    fileprivate static let callbackTimeWrong = Message(
         code: "callback.wrong-time",
         severity: .warning,
         summary: Localized(
@@ -100,4 +274,33 @@ extension Message {
             zh: "请检查本机时间；如果时间准确，说明有人在重放截获的推送"
         )
     )
+
+    fileprivate static let callbackSignatureReused = Message(
+        code: "callback.reused-signature",
+        severity: .warning,
+        summary: Localized(
+            en: "refused a callback that has the signature of another message",
+            zh: "拒绝了一次回调：它冒用了另一条消息的签名"
+        ),
+        advice: Localized(
+            en: "somebody who has seen a push is forging others; choose safe mode in WeChat's console and here",
+            zh: "有人截获了推送并在伪造消息，请把微信后台和本服务都改为安全模式"
+        )
+    )
+}
+
+extension CallbackRefusal {
+    package var message: Message {
+        switch self {
+        case .unknownApp: .callbackForUnknownApp
+        case .malformed: .callbackMalformed
+        case .wrongSignature: .callbackSignatureWrong
+        case .notSealed: .callbackNotSealed
+        case .noKey: .callbackKeyMissing
+        case .wrongKey: .callbackKeyWrong
+        case .wrongReceiver: .callbackReceiverWrong
+        case .wrongTime: .callbackTimeWrong
+        case .reusedSignature: .callbackSignatureReused
+        }
+    }
 }

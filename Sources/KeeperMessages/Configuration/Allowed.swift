@@ -278,8 +278,22 @@ extension Allowed {
 
     package static let portOfItsOwn = Allowed(en: "a port of its own", zh: "单独的端口")
 
-    package static let noSubscribers = Allowed(
-        en: "an empty list, because this version passes no callbacks on",
-        zh: "空列表（当前版本还不能转发回调）"
+    package static let subscriberURL = Allowed(
+        en: "an http:// or https:// URL, unless the subscriber has a client instead",
+        zh: "http:// 或 https:// 开头的 URL；也可以改填 client"
     )
+
+    package static let addressInSubscriberNetworks = Allowed(
+        en: "a URL with an IP address in node.subscriber-networks; only the file may name other hosts",
+        zh: "主机为 node.subscriber-networks 范围内 IP 地址的 URL；其他主机只能写在配置文件里"
+    )
+
+    package static let oneThatReplies = Allowed(en: "one subscriber that replies", zh: "最多一个订阅方负责回复")
+
+    package static func megabytes(in range: ClosedRange<Int>) -> Allowed {
+        Allowed(
+            en: "a size from \(range.lowerBound)MB to \(range.upperBound)MB",
+            zh: "\(range.lowerBound)MB 到 \(range.upperBound)MB 之间的大小"
+        )
+    }
 }

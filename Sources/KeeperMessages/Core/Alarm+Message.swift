@@ -144,6 +144,8 @@ extension Alarm {
             .callsFailing(calls, percent: percent)
         case .callsUnrecorded(let node, let error):
             .callsUnrecorded(on: node, because: error)
+        case .callbacks(let alarm):
+            alarm.message
         }
     }
 }

@@ -117,8 +117,8 @@ extension Message {
         )
     }
 
-    /// The usual words for a store's errors are about tokens, and its limits for traffic are lower.
-    private static func trafficCause(_ error: StoreError) -> Message {
+    /// The usual words for a store's errors are about tokens, and its limits for traffic and events are lower.
+    static func trafficCause(_ error: StoreError) -> Message {
         let summary: Localized
         let advice: Localized
         switch error {

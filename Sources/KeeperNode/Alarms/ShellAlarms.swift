@@ -2,7 +2,7 @@ import KeeperConfiguration
 import KeeperCore
 import Synchronization
 
-/// The alarms about what the core does not see: gateway calls, reloads, certificates and the webhook.
+/// The alarms about what the core does not see: gateway calls, callbacks, reloads, certificates and the webhook.
 final class ShellAlarms: Sendable {
     /// WeChat refused this node's address in an app's last call through the gateway.
     private struct AddressRefusal {
@@ -22,6 +22,8 @@ final class ShellAlarms: Sendable {
         var certificateAlarms: [CertificateRole: [Alarm]] = [:]
         var sharedTraffic: [Alarm] = []
         var ownTraffic: [Alarm] = []
+        var sharedCallbacks: [Alarm] = []
+        var ownCallbacks: [Alarm] = []
     }
 
     private let state = Mutex(State())
@@ -35,19 +37,21 @@ final class ShellAlarms: Sendable {
 
     var all: [Alarm] {
         let refusals = currentRefusals.sorted { $0.app < $1.app }
-        return refusals.map(\.alarm) + nodeAlarms + withoutRemovedApps(state.withLock { $0.ownTraffic })
+        return refusals.map(\.alarm) + nodeAlarms
+            + withoutRemovedApps(state.withLock { $0.ownTraffic + $0.ownCallbacks })
     }
 
-    /// The alarms about calls that every node knows of; they are not among `all`, because only the leader sends them.
-    var sharedTraffic: [Alarm] { withoutRemovedApps(state.withLock { $0.sharedTraffic }) }
+    /// The alarms about calls and callbacks that every node knows of; only the leader sends them, so `all` lacks them.
+    var shared: [Alarm] { withoutRemovedApps(state.withLock { $0.sharedTraffic + $0.sharedCallbacks }) }
 
-    /// The alarms that every heartbeat carries: those about the node, and only the first app's refusal.
+    /// The alarms that every heartbeat carries: those about the node, and only the first about an app.
     ///
     /// Ten thousand apps may have one.
     var forHeartbeat: [Alarm] {
         let unrecorded = state.withLock { $0.ownTraffic }.filter { $0.kind == .callsUnrecorded }
-        guard let first = currentRefusals.min(by: { $0.app < $1.app }) else { return nodeAlarms + unrecorded }
-        return [first.alarm] + nodeAlarms + unrecorded
+        let others = nodeAlarms + unrecorded + state.withLock { $0.ownCallbacks }.prefix(1)
+        guard let first = currentRefusals.min(by: { $0.app < $1.app }) else { return others }
+        return [first.alarm] + others
     }
 
     /// Raises an alarm for a day at most; nil clears it.
@@ -83,6 +87,13 @@ final class ShellAlarms: Sendable {
         state.withLock { state in
             state.sharedTraffic = shared
             state.ownTraffic = own
+        }
+    }
+
+    func setCallbackAlarms(shared: [CallbackAlarm], own: [CallbackAlarm]) {
+        state.withLock { state in
+            state.sharedCallbacks = shared.map(Alarm.callbacks)
+            state.ownCallbacks = own.map(Alarm.callbacks)
         }
     }
 

@@ -46,8 +46,17 @@ extension App {
         facts += mirrors.map(\.fact)
         if let callback {
             facts.append("callback \(callback.token.reveal()) \(callback.aesKey?.reveal() ?? "plain")")
+            facts += callback.subscribers.map(\.fact)
         }
         return facts
+    }
+}
+
+extension Subscriber {
+    fileprivate var fact: String {
+        let destination = url?.text ?? client ?? ""
+        let keys = "\(token.reveal()) \(aesKey?.reveal() ?? "plain")"
+        return "subscriber \(id.name) \(destination) \(replies.rawValue) \(keys) \(types.sorted())"
     }
 }
 

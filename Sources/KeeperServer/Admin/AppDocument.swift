@@ -1,3 +1,4 @@
+import Basics
 import KeeperConfiguration
 import KeeperCore
 package import KeeperRegistry
@@ -7,6 +8,22 @@ package struct AppDocument: Codable, Sendable {
     /// The body of `GET /admin/apps`.
     package struct List: Codable, Sendable {
         package var apps: [AppDocument]
+    }
+
+    /// An app's `callback` without its secrets.
+    package struct Callback: Codable, Sendable {
+        /// `safe` or `plain`.
+        package var mode: String
+        package var subscribers: [SubscriberSettings]
+    }
+
+    /// A subscriber without its secrets, and without the query of its URL.
+    package struct SubscriberSettings: Codable, Sendable {
+        package var id: String
+        package var url: String?
+        package var client: String?
+        package var replies: String
+        package var types: [String]?
     }
 
     package var appid: String
@@ -26,8 +43,7 @@ package struct AppDocument: Codable, Sendable {
     package var dropIn: String?
     /// The names of the presets, and of the Redis keys that belong to none.
     package var publish: [String]?
-    /// Only `mode`, which is `safe` or `plain`; the other keys are secrets.
-    package var callback: [String: String]?
+    package var callback: Callback?
 
     /// Only in the answer to a change: the living nodes that have not confirmed it.
     package var pending: [String]?
@@ -54,6 +70,21 @@ package struct AppDocument: Codable, Sendable {
         jsDomains = app.jsDomains.isEmpty ? nil : app.jsDomains
         dropIn = app.takesSecretAsKey ? "appsecret" : nil
         publish = app.mirrors.isEmpty ? nil : MirrorKey.names(of: app)
-        callback = app.callback.map { ["mode": $0.aesKey == nil ? "plain" : "safe"] }
+        callback = app.callback.map { settings in
+            Callback(
+                mode: settings.aesKey == nil ? "plain" : "safe",
+                subscribers: settings.subscribers.map(SubscriberSettings.init)
+            )
+        }
+    }
+}
+
+extension AppDocument.SubscriberSettings {
+    fileprivate init(_ subscriber: Subscriber) {
+        id = subscriber.id.name
+        url = subscriber.url?.description
+        client = subscriber.client
+        replies = subscriber.replies.rawValue
+        types = subscriber.types.isEmpty ? nil : subscriber.types
     }
 }

@@ -271,6 +271,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
         case is ChannelShouldQuiesceEvent:
             if state.quiesce() { close() }
         case ChannelEvent.inputClosed:
+            connection.noteInputClosed()
             if state.inputClosed() { close() }
         case ChannelEvent.outputClosed:
             // If the router knew, a late response would make it close a connection that has to linger.

@@ -48,6 +48,8 @@ enum EmbeddedFiles {
         PackageResources.clientForms_js,
         PackageResources.newKey_js,
         PackageResources.calls_js,
+        PackageResources.callbacks_js,
+        PackageResources.callbackForms_js,
         PackageResources.nodes_js,
         PackageResources.main_js,
     ]

@@ -33,6 +33,7 @@ function views() {
       icon: "M8 11a3 3 0 1 1-6 0a3 3 0 0 1 6 0M7.2 8.8L14 2M11.5 4.5l2 2",
     },
     { name: "calls", title: t("Calls", "调用记录"), list: callsView, icon: "M2 5h12l-3-3M14 11H2l3 3" },
+    { name: "callbacks", title: t("Callbacks", "回调"), list: callbacksView, icon: "M2 9v5h12V9M8 2v8M5 7l3 3l3-3" },
     { name: "nodes", title: t("Nodes", "节点"), list: nodesView, icon: "M2 2h12v5H2zM2 9h12v5H2zM5 4.5h0M5 11.5h0" },
   ];
 }

@@ -18,15 +18,15 @@ package struct SQLiteTrafficStore: TrafficStore {
         CREATE TABLE IF NOT EXISTS sightings (id TEXT PRIMARY KEY, text TEXT NOT NULL, written_at REAL NOT NULL);
         """
 
-    private let database: ExpendableDatabase
+    private let database: NodeDatabase
 
     /// Makes a store that opens its file with the first command; the folder must exist by then.
     package init(folder: String) {
-        self.init(folder: folder, minFreeBytes: ExpendableDatabase.minFreeBytes)
+        self.init(folder: folder, minFreeBytes: NodeDatabase.minFreeBytes)
     }
 
     init(folder: String, minFreeBytes: Int) {
-        database = ExpendableDatabase(
+        database = NodeDatabase(
             name: "traffic.sqlite",
             in: folder,
             schema: Self.schema,

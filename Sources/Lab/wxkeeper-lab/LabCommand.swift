@@ -9,7 +9,7 @@ struct LabCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "wxkeeper-lab",
         abstract: "Try wxkeeper out, and try to break it. Nothing here calls the real WeChat.",
-        subcommands: [DemoCommand.self, SimulateCommand.self, DrillCommand.self, WorldsCommand.self]
+        subcommands: [DemoCommand.self, SimulateCommand.self, PushCommand.self, DrillCommand.self, WorldsCommand.self]
     )
 }
 

@@ -1,7 +1,7 @@
 import Basics
 import CExpat
 
-/// Reads one child of an XML document's root, with expat.
+/// Reads some children of an XML document's root, with expat.
 ///
 /// A DOCTYPE ends the parsing, so no entity can be declared, and none is ever expanded or fetched.
 @safe final class XMLReader {
@@ -12,24 +12,24 @@ import CExpat
     private static let childDepth = 2
 
     private let parser: XML_Parser
-    private let wantedName: String
+    private let wantedNames: [String]
     private var depth = 0
     private var elementCount = 0
-    private var isInWantedChild = false
-    /// Nil until the child has begun.
-    private var text: [UInt8]?
+    /// The wanted child that is being read.
+    private var currentName: String?
+    private var texts: [String: [UInt8]] = [:]
 
-    /// The text of the first child with this name; nil if there is none, or the document is not well-formed UTF-8.
-    static func text(ofChild name: String, in document: [UInt8]) -> String? {
-        guard let reader = XMLReader(childName: name), reader.parse(document) else { return nil }
-        return reader.text.map { String(utf8: $0) }
+    /// The text of the first child with each of these names; nil if the document is not well-formed UTF-8.
+    static func texts(ofChildren names: [String], in document: [UInt8]) -> [String: String]? {
+        guard let reader = XMLReader(childNames: names), reader.parse(document) else { return nil }
+        return reader.texts.mapValues { String(utf8: $0) }
     }
 
-    private init?(childName: String) {
+    private init?(childNames: [String]) {
         // SAFETY: Expat copies the name of the encoding, which overrides any that the document declares.
         guard let parser = unsafe XML_ParserCreate("UTF-8") else { return nil }
         unsafe self.parser = parser
-        wantedName = childName
+        wantedNames = childNames
     }
 
     deinit {
@@ -74,22 +74,22 @@ import CExpat
         if depth > Self.maxDepth || elementCount > Self.maxElements {
             stop()
         }
-        if depth == Self.childDepth, text == nil, name.hasSameBytes(as: wantedName) {
-            isInWantedChild = true
-            text = []
+        if depth == Self.childDepth, wantedNames.contains(where: name.hasSameBytes), texts[name] == nil {
+            currentName = name
+            texts[name] = []
         }
     }
 
     private func endElement() {
         if depth == Self.childDepth {
-            isInWantedChild = false
+            currentName = nil
         }
         depth -= 1
     }
 
     private func add(_ characters: [UInt8]) {
-        guard isInWantedChild else { return }
-        text?.append(contentsOf: characters)
+        guard let currentName else { return }
+        texts[currentName]?.append(contentsOf: characters)
     }
 
     private func stop() {

@@ -12,15 +12,18 @@ struct AppCommand: ParsableCommand {
             en: "List, add, change and remove apps, for the whole cluster.",
             zh: "查看、添加、修改和删除应用，对整个集群生效。"
         ).translated,
-        subcommands: [List.self, Add.self, Change.self, SetSecret.self, Remove.self]
+        subcommands: [
+            List.self, Add.self, Change.self, SetSecret.self, SetCallback.self, Subscribe.self, Unsubscribe.self,
+            Remove.self,
+        ]
     )
 
-    private static let appidHelp = ArgumentHelp(
+    static let appidHelp = ArgumentHelp(
         en: "The appid; for WeCom, a name of your choice.",
         zh: "AppID；企业微信应用填自己起的名称。"
     )
 
-    private static func path(of appid: String) -> String {
+    static func path(of appid: String) -> String {
         "/admin/apps/\(appid.percentEncoded())"
     }
 

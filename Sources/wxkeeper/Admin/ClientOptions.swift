@@ -13,8 +13,9 @@ struct ClientOptions: ParsableArguments {
     @Option(
         parsing: .upToNextOption,
         help: ArgumentHelp(
-            en: "Its rights: read, refresh, login, call, observe, operate, admin. A new client gets read,refresh.",
-            zh: "权限：read、refresh、login、call、observe、operate、admin。新客户端默认为 read,refresh。"
+            en:
+                "read, refresh, login, call, listen, observe, operate, admin. A new client gets read,refresh.",
+            zh: "权限：read、refresh、login、call、listen、observe、operate、admin。新客户端默认为 read,refresh。"
         )
     )
     var can: [String] = []

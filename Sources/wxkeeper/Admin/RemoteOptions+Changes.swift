@@ -12,8 +12,15 @@ extension RemoteOptions {
     enum Precondition {
         case isNew
         case exists
+        case hasVersion(String)
 
-        fileprivate var header: String { self == .isNew ? "If-None-Match" : "If-Match" }
+        fileprivate var header: [String: String] {
+            switch self {
+            case .isNew: ["If-None-Match": "*"]
+            case .exists: ["If-Match": "*"]
+            case .hasVersion(let version): ["If-Match": "\"\(version)\""]
+            }
+        }
     }
 
     func put(
@@ -28,7 +35,7 @@ extension RemoteOptions {
             path,
             query: query,
             body: JSON.encode(settings),
-            adding: [precondition.header: "*"]
+            adding: precondition.header
         )
     }
 

@@ -27,13 +27,13 @@ struct RemoteOptions: ParsableArguments {
     @OptionGroup var output: OutputOption
 
     /// Sends a GET; parameters that are nil are left out.
+    /// - Parameter wait: how long the node may hold the request on purpose.
     func get(
         _ path: String,
         query: KeyValuePairs<String, String?> = [:],
-        needsKey: Bool = true
-    ) async throws
-        -> CurlResponse
-    {
+        needsKey: Bool = true,
+        waiting wait: Duration = .zero
+    ) async throws -> CurlResponse {
         let node = try nodeURL()
         var parameters: [(name: String, value: String)] = []
         for case (let name, let value?) in query {
@@ -45,7 +45,7 @@ struct RemoteOptions: ParsableArguments {
             headers: try headers(for: node, path: path, needsKey: needsKey),
             caFile: caFile
         )
-        return try await send(request, to: node, timeout: Self.getTimeout)
+        return try await send(request, to: node, timeout: Self.getTimeout + wait)
     }
 
     /// Posts a JSON object.

@@ -10,6 +10,7 @@ import KeeperStore
 import KeeperTraffic
 import Logging
 import ServiceLifecycle
+import WeChatCallbacks
 
 /// A whole node: the only place that wires the store, the loop around the core and the HTTP server together.
 struct Keeper {
@@ -21,6 +22,7 @@ struct Keeper {
     private let node: NodeService
     private let server: KeeperServer
     private let traffic: Traffic
+    private let broker: EventBroker
     private let activeConfiguration: ActiveConfiguration
     private let reloader: Reloader
     /// Nil if the system does not allow it.
@@ -50,11 +52,19 @@ struct Keeper {
         let version = Wxkeeper.configuration.version
         node = NodeService(registrar: registrar, store: stores.tokens, secret: secret, version: version, logger: logger)
         traffic = Traffic(configuration, store: stores.traffic, secret: secret, logsCalls: logsCalls, logger: logger)
+        broker = EventBroker(
+            directory: node.directory,
+            inbox: stores.inbox,
+            spool: stores.spool,
+            secret: secret,
+            logger: logger
+        )
 
         server = try KeeperServer(
             configuration,
             provider: node,
             traffic: traffic,
+            broker: broker,
             limits: ConnectionLimits(
                 usesTLS: configuration.node.tls != nil,
                 hasPublicPort: configuration.node.publicAddress != nil,
@@ -100,7 +110,7 @@ struct Keeper {
         // serves, and its loop runs until the last request has been answered and recorded.
         var members = [essential(NodeRunner(node: node)), background(TrafficRunner(traffic: traffic, node: node))]
         members += backgroundServices.map(background)
-        members += [essential(listener), essential(handover)]
+        members += [essential(BrokerRunner(broker: broker, node: node)), essential(listener), essential(handover)]
 
         let group = ServiceGroup(configuration: ServiceGroupConfiguration(services: members, logger: logger))
         try await group.run()

@@ -8,6 +8,9 @@ import Logging
 struct Stores {
     let tokens: any Store
     let traffic: any TrafficStore
+    let inbox: any Inbox
+    /// For what `inbox` cannot take; nil on a single node.
+    let spool: (any Inbox)?
     let registryCopy: RegistryFile
     /// Nil on a single node.
     let registryLog: RegistryLog?
@@ -33,6 +36,8 @@ struct Stores {
         tokens = store
         redis = store
         traffic = RedisTrafficStore(beside: store)
+        inbox = RedisInbox(beside: store, maxBytes: node.inboxSize)
+        spool = SQLiteInbox(folder: node.state, owner: "\(cluster.name)@\(node.id)", maxBytes: node.inboxSize)
         secret = cluster.secret
         formerSecret = FileStore.secret(in: node.state)
 
@@ -53,6 +58,8 @@ struct Stores {
         tokens = store
         redis = nil
         traffic = SQLiteTrafficStore(folder: folder)
+        inbox = SQLiteInbox(folder: folder, maxBytes: node.inboxSize)
+        spool = nil
         secret = store.secret
         formerSecret = nil
 

@@ -80,9 +80,14 @@ struct LiveCheck {
 
     private func checkRedis(_ cluster: ClusterSettings) async throws -> Localized {
         let hasMirrors = configuration.apps.contains { !$0.mirrors.isEmpty }
-        let redis = try await RedisInspection(cluster, hasMirrors: hasMirrors)
+        let hasSubscribers = configuration.apps.contains { $0.callback?.subscribers.isEmpty == false }
+        let redis = try await RedisInspection(cluster, hasMirrors: hasMirrors, hasSubscribers: hasSubscribers)
         for warning in redis.warnings {
             Console.warn(warning.sentence(in: .user))
+        }
+        if let persistence = redis.persistence {
+            let report = persistence.severity == .info ? Console.error : Console.warn
+            report(persistence.sentence(in: .user))
         }
 
         let conflict = CheckPhrase.otherSecret(cluster: cluster.name)

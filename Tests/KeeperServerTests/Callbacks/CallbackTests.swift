@@ -82,6 +82,17 @@ import Testing
         }
     }
 
+    @Test func `a push that cannot be stored is not answered while WeChat waits`() async throws {
+        let yaml = Self.configuration().replacing("subscribers: []", with: "subscribers: [{ id: a, client: root }]")
+        try await TestServer.with(yaml) { node in
+            let start = ContinuousClock.now
+            let reply = try await push(to: node)
+
+            #expect(reply.status == 503)
+            #expect(.now - start > .seconds(5))
+        }
+    }
+
     @Test func `a body beyond the limit is refused unread`() async throws {
         try await TestServer.with(Self.configuration()) { node in
             let reply = try await node.send(http("POST /callback/wx1", ["Content-Length: 600000"]))
@@ -126,7 +137,7 @@ import Testing
         let cipher = try #require(CallbackCipher(aesKey: Secret(aesKey)))
         let ciphertext = cipher.seal(Array(message.utf8), for: receiver, random: Crypto.randomBytes(16))
         let timestamp = Int(Date.now.timeIntervalSince1970) - age
-        let signature = CallbackVerifier.signature(of: [token, "\(timestamp)", "1", ciphertext])
+        let signature = Crypto.sha1([token, "\(timestamp)", "1", ciphertext].sorted().joined().utf8).hex
         let target = "/callback/\(appid)?timestamp=\(timestamp)&nonce=1&msg_signature=\(signature)"
         return try await node.post(target, "<xml><Encrypt>\(ciphertext)</Encrypt></xml>")
     }

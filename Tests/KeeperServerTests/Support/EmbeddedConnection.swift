@@ -5,6 +5,7 @@ import NIOCore
 import NIOEmbedded
 import NIOHTTP1
 import TestSupport
+import WeChatCallbacks
 
 @testable import KeeperServer
 
@@ -24,9 +25,14 @@ final class EmbeddedConnection {
     static func withServer(_ yaml: String = TestConfiguration.standard, _ body: (KeeperServer) throws -> Void) throws {
         let configuration = try Configuration(yaml: yaml)
         let provider = FakeProvider(configuration)
-        try body(
-            KeeperServer(configuration, provider: provider, traffic: Traffic(configuration), logger: LogBook().logger)
+        let server = try KeeperServer(
+            configuration,
+            provider: provider,
+            traffic: Traffic(configuration),
+            broker: EventBroker(directory: provider.directory),
+            logger: LogBook().logger
         )
+        try body(server)
     }
 
     static func with<Value>(_ server: KeeperServer, _ body: (EmbeddedConnection) throws -> Value) throws -> Value {

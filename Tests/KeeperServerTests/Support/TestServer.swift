@@ -4,6 +4,7 @@ import KeeperTraffic
 import Logging
 import ServiceLifecycle
 import TestSupport
+import WeChatCallbacks
 
 @testable import KeeperServer
 
@@ -39,6 +40,7 @@ struct TestServer: Sendable {
             configuration,
             provider: provider,
             traffic: Traffic(configuration, folder: stateFolder, log: log),
+            broker: EventBroker(directory: provider.directory),
             limits: limits,
             logger: log.logger
         )

@@ -280,15 +280,51 @@ def adds_an_app_changes_its_secret_and_removes_it(operator):
     operator.confirm()
     operator.sees("#history", operator.word("changed the secret", "AppSecret"))
 
+    subscribes_and_discards_the_backlog(operator, appid)
     operator.press("Remove", "删除")
     operator.confirm()
     assert read_status(ADMIN_KEY, appid) == 404
 
 
+def subscribes_and_discards_the_backlog(operator, appid):
+    keys = {"CALLBACK_TOKEN": "aToken", "CALLBACK_AES_KEY": "k" * 43}
+    operator.press("Set keys", "设置密钥")
+    operator.fill("#field-token", keys["CALLBACK_TOKEN"])
+    operator.fill("#field-aes-key", keys["CALLBACK_AES_KEY"])
+    operator.confirm()
+
+    operator.press("Add subscriber", "添加订阅方")
+    operator.fill("#field-id", "crm")
+    operator.fill("#field-url", "http://169.254.169.254/")
+    operator.submit()
+    operator.sees("[data-name=url] .mistakes", "subscriber-networks")
+    operator.check_fit()
+    operator.fill("#field-url", "http://127.0.0.1:1/wechat")
+    operator.confirm()
+
+    push = [os.environ["LAB"], "push", f"{NODES[-1]}/callback/{appid}", "confidential"]
+    subprocess.run(push, env={**os.environ, **keys}, check=True)
+    operator.open("callbacks")
+    operator.sees("#subscribers", operator.word("Cannot connect", "无法连接订阅方"))
+    operator.sees("#events", "text")
+    assert "confidential" not in operator.page.content()
+    operator.check_fit()
+    operator.press("Retry now", "立即重试")
+    operator.confirm()
+    operator.press("Discard", "清空积压")
+    operator.confirm()
+    expect(operator.page.locator("#subscribers .badge.well")).to_be_visible()
+
+    operator.use(operator.page.locator(f"#subscribers a[href='#/apps/{appid}']"))
+    operator.press("Unsubscribe", "取消订阅")
+    operator.confirm()
+    expect(operator.page.locator("#callback tbody tr")).to_have_count(0)
+
+
 def sees_every_view_fit_at_every_width(operator):
     page = operator.page
     own_size = page.viewport_size
-    for view in ("overview", "apps", "apps/wxshop", "clients", "clients/shop", "calls", "nodes"):
+    for view in ("overview", "apps", "apps/wxshop", "clients", "clients/shop", "calls", "callbacks", "nodes"):
         page.goto(f"{operator.url}#/{view}")
         page.wait_for_selector(f"nav [aria-current][href='#/{view.split('/')[0]}']")
         expect(page.locator("[aria-busy]")).to_have_count(0)

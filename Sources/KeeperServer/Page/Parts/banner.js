@@ -1,6 +1,7 @@
 // What is wrong and what to do about it, on top of every view.
 
 const TRAFFIC_CONCERNS = ["quota-used-up", "calls-failing"];
+const INBOX_CONCERNS = ["events-waiting", "events-lost", "pushes-unanswered", "inbox-filling", "inbox-failing"];
 const WRONG_SECRET_ERRCODES = [40001, 40125];
 
 /** Gravest first, and never empty. */
@@ -48,9 +49,11 @@ function stateOfTokens() {
 function concernDetails(concern) {
   const { apps = [], app_count: count = 0, advice } = concern;
   const unlisted = count - apps.length;
+  const isAboutInbox = INBOX_CONCERNS.includes(concern.code) && route.view !== "callbacks";
   return [
     apps.map(app => affectedApp(app, concern)),
     unlisted > 0 && element("p", link(href("apps"), t(`…and ${unlisted} more.`, `另有 ${unlisted} 个应用。`))),
+    isAboutInbox && element("p", element("a.button", { href: href("callbacks") }, t("Subscribers", "查看订阅方"))),
     advice && remedy(advice),
   ];
 }

@@ -119,6 +119,7 @@ function appView(appid) {
     header,
     usageCard({ appid }),
     card("tokens", "Token", null, loaded(listing, data => tokenTable(data.apps, appid))),
+    app && callbackCard(app),
     element(
       "div.columns",
       card("settings", t("Settings", "配置"), null, loaded(settings, appFacts)),

@@ -103,7 +103,7 @@ function clientSettings(values) {
   const can = values.getAll("can");
   const chosenApps = typedList(values.getAll("apps").join(" ")) ?? [];
   const apps = values.get("scope") === "all" ? "all" : chosenApps;
-  const needsApp = can.some(right => ["read", "refresh", "call", "login"].includes(right));
+  const needsApp = can.some(right => ["read", "refresh", "call", "login", "listen"].includes(right));
   if (needsApp && apps.length === 0) {
     throw mistakeIn("apps", t("These rights need at least one app.", "所选权限至少需要一个应用。"));
   }

@@ -12,6 +12,7 @@ function clientRights() {
     ["read", "read", t("Get tokens and tickets", "读取 token 和 ticket")],
     ["refresh", "refresh", t("Report a refused token", "上报失效的 token")],
     ["call", "call", t("Call WeChat through the gateway", "通过网关调用微信接口")],
+    ["listen", "listen", t("Fetch the events it subscribes to", "拉取订阅的回调事件")],
     ["login", "login", t("Log users in", "小程序和网页的用户登录")],
     ["observe", "observe", t("See this console and the metrics", "查看控制台和监控指标")],
     ["operate", "operate", t("Force a refresh, switch the leader", "强制刷新、切换 leader")],

@@ -7,6 +7,7 @@ import KeeperConfiguration
 import KeeperCore
 import KeeperHTTP
 import KeeperNode
+import KeeperStore
 import KeeperTraffic
 import WeChatCallbacks
 import WeChatGateway
@@ -22,12 +23,14 @@ struct MetricsController: Sendable {
 
     private static let contentType = "text/plain; version=0.0.4; charset=utf-8"
     private static let maxUnhealthyCredentials = 100
+    private static let maxSubscribers = 200
 
     let provider: any Provider
     let tokens: Tokens
     let gateway: Gateway
     let recorder: TrafficRecorder
     let callbacks: CallbackReceiver
+    let broker: EventBroker
     let connections: ConnectionTable
     let log: RequestLog
     let tls: ServerTLS?
@@ -66,7 +69,7 @@ struct MetricsController: Sendable {
             by: "from",
             ["calls": losses.calls, "usage": losses.usage]
         )
-        metrics.add("callbacks_total", "Requests to callback URLs.", by: "outcome", callbacks.counts)
+        addCallbackMetrics(to: &metrics, directory: directory)
         metrics.add("connections", "Open connections.", connections.count)
         metrics.add("certificate_left_seconds", "Time until node.tls expires.", certificateSecondsLeft)
         return metrics.text
@@ -99,6 +102,30 @@ struct MetricsController: Sendable {
         metrics.add("app_info", "Always 1; names the apps of gateway calls.", samples: names)
 
         metrics.add("gateway_calls_in_flight", "Calls being passed on right now.", gateway.callsInFlight)
+    }
+
+    /// The inbox is the cluster's, so every node reports the same of it, and adds only its own spool.
+    private func addCallbackMetrics(to metrics: inout MetricsText, directory: Directory) {
+        metrics.add("callbacks_total", "Requests to callback URLs.", by: "outcome", callbacks.counts)
+        metrics.add("deliveries_total", "Tries to post an event to a subscriber.", by: "outcome", broker.deliveryCounts)
+
+        let overview = broker.overview
+        metrics.add("inbox_bytes", "What waiting events and the marks for duplicates take.", overview.inbox.bytes)
+        metrics.add("inbox_limit_bytes", "The size at which events are dropped.", overview.inbox.maxBytes)
+
+        let queues = directory.subscribers.map { (id: $0.id, queue: overview.queue(of: $0.id)) }
+        let largest = queues.sorted { $0.queue.backlog > $1.queue.backlog }.prefix(Self.maxSubscribers)
+        func samples(of value: (InboxReport.Queue) -> Int) -> [MetricsText.Sample] {
+            largest.map { MetricsText.Sample(["app": $0.id.app.rawValue, "subscriber": $0.id.name], value($0.queue)) }
+        }
+        let ages = samples { queue in queue.oldest.map { Int(Date.now.timeIntervalSince($0)) } ?? 0 }
+        metrics.add("events_waiting", "Events that a subscriber has not got yet.", samples: samples(of: \.backlog))
+        metrics.add("events_oldest_seconds", "How long the first of them has waited.", samples: ages)
+        metrics.add(
+            "events_lost_total",
+            "Events dropped at the limit or for their age.",
+            samples: samples(of: \.lostCount)
+        )
     }
 
     /// Negative once the certificate has expired; nil without TLS.

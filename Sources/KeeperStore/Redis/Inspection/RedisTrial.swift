@@ -1,4 +1,5 @@
 import Basics
+import FoundationEssentials
 import KeeperCore
 import Logging
 import RedisClient
@@ -13,10 +14,12 @@ struct RedisTrial {
 
     private static let member = Member(name: NodeName("check"), incarnation: 1, address: "")
     private static let recordID = CredentialID(AppID("check"))
+    private static let subscriber = Subscriber.ID(app: AppID("check"), name: "check")
 
     /// A session on scratch keys.
     let session: RedisSession
     let traffic: RedisTrafficStore
+    let inbox: RedisInbox
 
     /// The scripts on the cluster's real keys, for reading only.
     private let clusterScripts: Scripts
@@ -32,6 +35,7 @@ struct RedisTrial {
             logger: TopicLogger(silentLogger)
         )
         traffic = RedisTrafficStore(beside: session)
+        inbox = RedisInbox(beside: session, maxBytes: 1 << 20)
         clusterScripts = Scripts(cluster: cluster, secret: secret)
         self.timeout = timeout
     }
@@ -107,6 +111,22 @@ struct RedisTrial {
         }
     }
 
+    /// Takes an event through a failed delivery to its end; returns why that has failed, if it has.
+    func tryInbox() async -> StoreError? {
+        let subscriber = Self.subscriber
+        let event = StoredEvent(id: String(repeating: "0", count: 32), receivedAt: .now, sealedMessage: "check")
+        do {
+            _ = try await inbox.add([Arrival(event, for: [subscriber], mark: event.id)])
+            _ = try await inbox.claim(.byThisNode, from: subscriber, limit: 2)
+            try await inbox.settle([Settlement(event.id, of: subscriber, .failed(.timedOut, retryAfter: .zero))])
+            _ = try await inbox.report()
+            try await inbox.expire(receivedBefore: .now + 1)
+            return nil
+        } catch {
+            return error
+        }
+    }
+
     func runMirror() async throws(RedisError) {
         let mirror = TokenMirror(token: Token("check"), timeLeft: .seconds(60), keys: [MirrorKey(mirrorKey, .token)])
         try await session.mirror([mirror], before: deadline)
@@ -144,8 +164,9 @@ struct RedisTrial {
     /// If that is denied, it tries `DEL` so as to leave nothing behind, and throws all the same.
     func removeKeys() async throws(RedisError) {
         let trafficKeys = traffic.usageKeys(day: 0) + [traffic.key(of: .failed), traffic.sightingsKey(id: "check")]
-        let scratchKeys =
-            keys.shared + [keys.record(Self.recordID), keys.history(.terms), keys.registry, mirrorKey] + trafficKeys
+        let inboxKeys = inbox.sharedKeys + inbox.keys(of: Self.subscriber)
+        let ownKeys = keys.shared + [keys.record(Self.recordID), keys.history(.terms), keys.registry, mirrorKey]
+        let scratchKeys = ownKeys + trafficKeys + inboxKeys
 
         // This also runs after a failure, so it has the client's short time limit instead of a second long one.
         let link = session.master.mainLink

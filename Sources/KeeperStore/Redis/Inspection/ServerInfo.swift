@@ -25,6 +25,12 @@ struct ServerInfo {
         return fields["redis_version"]
     }
 
+    /// What a crash would cost of the waiting events; nil if the server does not tell.
+    var persistence: Message? {
+        guard let isEnabled = fields["aof_enabled"] else { return nil }
+        return isEnabled == "1" ? .redisKeepsEvents : .redisForgetsEvents
+    }
+
     /// The most important thing to change; nil if all is well.
     func warning(hasMirrors: Bool) -> Message? {
         let policy = fields["maxmemory_policy"] ?? ""

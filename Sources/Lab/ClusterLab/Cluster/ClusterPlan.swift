@@ -8,6 +8,8 @@ package struct ClusterPlan: Sendable {
 
     /// The number of nodes, from 1 to 9, which are called a, b, c and so on.
     package var nodes = 3
+    /// If this is true, the one node has no `cluster`, and keeps all on its disk.
+    package var isSingleNode = false
     /// If this is false, the caller starts the nodes, perhaps after changing their files.
     package var startsNodes = true
     /// More arguments for `wxkeeper serve`.
@@ -116,13 +118,16 @@ extension ClusterPlan {
         // A node that stops has to go on serving until the balancers' health checks have noticed.
         let drain = balancers.isEmpty ? "0s" : "3s"
 
-        return """
+        let cluster = """
             cluster:
               name: lab
               redis: \(addresses.redisURL)
               secret: { value: "\(clusterSecret)" }
               lease: { ttl: 3s }
               \(redisTLS)
+            """
+        return """
+            \(isSingleNode ? "" : cluster)
             node:
               id: \(name)
               listen: 127.0.0.1:\(addresses.port)

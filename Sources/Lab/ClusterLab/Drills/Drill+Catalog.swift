@@ -7,6 +7,7 @@ extension Drill {
     package static let all: [Drill] = [
         stopLeader, stepDown, killLeader, loseLeader, killLeaderInCall, pauseLeader, cutLeader, cutLeaderFromWeChat,
         redisDown, redisAway, redisEmpty, redisRestore, redisFailover, wechatDown, stampede, rollingRestart,
+        callbacks,
     ]
 
     // MARK: The leader fails
@@ -212,6 +213,41 @@ extension Drill {
         }
         try await recorder.timeTakeover(after: Localized(en: "Sentinel names a new master", zh: "哨兵选出了新的主节点")) {
             try await cluster.waitForHeartbeat(in: master)
+        }
+    }
+
+    // MARK: Callbacks
+
+    private static let callbacks = Drill(
+        name: "callbacks",
+        summary: Localized(
+            en: "WeChat keeps pushing while the subscribers are away, the leader is killed and Redis fails over.",
+            zh: "微信持续推送，期间订阅方下线、leader 被杀、Redis 主从切换。"
+        ),
+        rotations: 1,
+        hasSentinel: true
+    ) { cluster, recorder in
+        try await CallbackLoad.with(cluster) { load in
+            async let pushing: Void = load.push(1000, perSecond: 50)
+            try await Task.sleep(for: .seconds(2))
+            recorder.note(Localized(en: "all subscribers go down", zh: "所有订阅方下线"))
+            await load.leave()
+            try await recorder.unseatLeader(Localized(en: "SIGKILL", zh: "被 SIGKILL 杀掉")) { await $0.kill() }
+            recorder.note(Localized(en: "Redis master: SIGKILL", zh: "杀掉 Redis 主节点"))
+            await cluster.redis.stop()
+            try await pushing
+
+            recorder.note(Localized(en: "the subscribers are back", zh: "订阅方恢复"))
+            try await load.comeBack()
+            try await load.waitForEveryEvent()
+            let count = load.acknowledgedCount
+            guard count > 0 else { throw LabError("no push was acknowledged") }
+            recorder.note(
+                Localized(
+                    en: "each has all \(count) acknowledged events; duplicates: \(load.duplicateCount)",
+                    zh: "已确认的 \(count) 个事件全部送达每个订阅方，重复 \(load.duplicateCount) 次"
+                )
+            )
         }
     }
 

@@ -1,12 +1,44 @@
 import HummingbirdCore
 import Logging
 import NIOCore
+import NIOPosix
 import NIOSSL
+import ServiceLifecycle
 
 /// Hummingbird's HTTP/1 channel, optionally behind TLS.
 struct SimulatorChannel: HTTPChannelHandler {
     let tls: NIOSSLContext?
     let responder: Responder
+
+    /// Serves while `body` runs, which gets the port.
+    ///
+    /// It runs Hummingbird's server without its `Application`, because faults need to reach the channel.
+    func serve<Result>(host: String, port: Int, while body: (Int) async throws -> Result) async throws -> Result {
+        let (ports, continuation) = AsyncThrowingStream.makeStream(of: Int.self)
+        let server = try HTTPServerBuilder { _ in self }.buildServer(
+            configuration: ServerConfiguration(address: .hostname(host, port: port), backlog: 4096),
+            eventLoopGroup: MultiThreadedEventLoopGroup.singleton,
+            logger: Logger(label: "simulator") { _ in SwiftLogNoOpLogHandler() },
+            responder: responder,
+            onServerRunning: { continuation.yield($0.localAddress?.port ?? port) }
+        )
+
+        return try await withThrowingTaskGroup(of: Void.self) { group in
+            group.addTask {
+                do {
+                    try await server.run()
+                } catch {
+                    continuation.finish(throwing: error)
+                }
+            }
+            defer { group.cancelAll() }
+
+            for try await port in ports {
+                return try await body(port)
+            }
+            throw CancellationError()
+        }
+    }
 
     func setup(channel: any Channel, logger: Logger) -> EventLoopFuture<HTTP1Channel.Value> {
         if let tls {

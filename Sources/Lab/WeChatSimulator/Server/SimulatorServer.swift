@@ -4,11 +4,9 @@ import Glibc
 import HTTPTypes
 import HummingbirdCore
 package import KeeperCore
-import Logging
 import NIOCore
 import NIOPosix
 import NIOSSL
-import ServiceLifecycle
 import Synchronization
 
 /// The simulated WeChat on a socket, with its control API under `/simulator/`.
@@ -69,8 +67,12 @@ package final class SimulatorServer: Sendable {
         }
         let simulator = SimulatorServer(core, host: host, latency: latency, tls: context)
 
-        return try await simulator.serve(on: port) {
-            try await body(simulator)
+        let channel = SimulatorChannel(tls: context) { request, writer, channel in
+            try await simulator.respond(to: request, with: writer, on: channel)
+        }
+        return try await channel.serve(host: host, port: port) { boundPort in
+            simulator.boundPort.store(boundPort, ordering: .relaxed)
+            return try await body(simulator)
         }
     }
 
@@ -186,44 +188,6 @@ package final class SimulatorServer: Sendable {
     /// Calls that already hang go on hanging.
     package func clearFaults() {
         core.withLock { $0.faults.entries = [] }
-    }
-
-    // MARK: Listening
-
-    /// Runs Hummingbird's server without its `Application`, because faults need to reach the channel.
-    private func serve<Result>(on port: Int, while body: () async throws -> Result) async throws -> Result {
-        let (listening, continuation) = AsyncThrowingStream.makeStream(of: Void.self)
-        let builder = HTTPServerBuilder { responder in
-            SimulatorChannel(tls: self.tls, responder: responder)
-        }
-        let server = try builder.buildServer(
-            configuration: ServerConfiguration(address: .hostname(host, port: port), backlog: 4096),
-            eventLoopGroup: MultiThreadedEventLoopGroup.singleton,
-            logger: Logger(label: "simulator") { _ in SwiftLogNoOpLogHandler() },
-            responder: { request, writer, channel in
-                try await self.respond(to: request, with: writer, on: channel)
-            },
-            onServerRunning: { listener in
-                self.boundPort.store(listener.localAddress?.port ?? port, ordering: .relaxed)
-                continuation.yield()
-            }
-        )
-
-        return try await withThrowingTaskGroup(of: Void.self) { group in
-            group.addTask {
-                do {
-                    try await server.run()
-                } catch {
-                    continuation.finish(throwing: error)
-                }
-            }
-            defer { group.cancelAll() }
-
-            for try await _ in listening {
-                return try await body()
-            }
-            throw CancellationError()
-        }
     }
 
     // MARK: Responding

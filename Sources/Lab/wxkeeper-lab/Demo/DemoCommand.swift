@@ -36,28 +36,34 @@ struct DemoCommand: AsyncParsableCommand {
         try requirePrograms(["haproxy"])
 
         show(Localized(en: "Starting the cluster, which takes about ten seconds…", zh: "正在启动集群，大约需要 10 秒……"))
-        let traffic = DemoTraffic()
         _ = try await untilInterrupted {
-            try await Cluster.with(plan(tokenLifetime: tokenLifetime, clients: traffic.clientsYAML)) { cluster in
-                for node in cluster.nodes {
-                    try writeProcessID(of: node, in: cluster.sandbox)
-                }
-                try await DemoPast.record(in: cluster)
-                let players = try await traffic.setStage(in: cluster)
-                show(try DemoGreeting(cluster: cluster, lifetime: lifetime))
-
-                async let playing: Void = traffic.play(players, in: cluster)
-                try await cluster.nodes.concurrentMap { try await supervise($0, in: cluster.sandbox) }
-                try await playing
-            }
+            try await DemoBot.run { try await runCluster(tokenLifetime: tokenLifetime, bot: $0) }
         }
     }
 
-    private var apps: [LabApp] {
+    private func runCluster(tokenLifetime: Duration, bot: DemoBot) async throws {
+        let traffic = DemoTraffic()
+        let plan = plan(tokenLifetime: tokenLifetime, apps: apps(with: bot), clients: traffic.clientsYAML)
+        try await Cluster.with(plan) { cluster in
+            for node in cluster.nodes {
+                try writeProcessID(of: node, in: cluster.sandbox)
+            }
+            try await DemoPast.record(in: cluster)
+            let players = try await traffic.setStage(in: cluster)
+            show(try DemoGreeting(cluster: cluster, bot: bot, lifetime: lifetime))
+
+            async let playing: Void = traffic.play(players, in: cluster)
+            async let chatting: Void = bot.playUsers(of: cluster)
+            try await cluster.nodes.concurrentMap { try await supervise($0, in: cluster.sandbox) }
+            _ = try await (playing, chatting)
+        }
+    }
+
+    private func apps(with bot: DemoBot) -> [LabApp] {
         var newsletter = LabApp(
             DemoProgram.newsletterApp,
             .classic,
-            settings: name(en: "Newsletter", zh: "公众号") + ", tickets: [jsapi]"
+            settings: name(en: "Newsletter", zh: "公众号") + ", tickets: [jsapi], \(bot.yaml)"
         )
         newsletter.simulated.callsPerDay = [DemoProgram.templateMessage.path: DemoTraffic.quotaLeft]
         newsletter.simulated.unsubscribedUsers = [DemoProgram.unsubscribedUser]
@@ -74,7 +80,7 @@ struct DemoCommand: AsyncParsableCommand {
         "name: " + Localized(en: en, zh: zh).text(in: language)
     }
 
-    private func plan(tokenLifetime: Duration, clients: [String]) -> ClusterPlan {
+    private func plan(tokenLifetime: Duration, apps: [LabApp], clients: [String]) -> ClusterPlan {
         var plan = ClusterPlan()
         plan.nodes = nodes
         plan.apps = apps

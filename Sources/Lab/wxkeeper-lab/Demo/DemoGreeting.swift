@@ -8,12 +8,14 @@ import WeChatSimulator
 /// A test runs the lines that are indented by four spaces as a shell script.
 struct DemoGreeting: Localizable {
     private let cluster: Cluster
+    private let bot: DemoBot
     /// The lifetime of a token, as the user wrote it.
     private let lifetime: String
     /// Where the `wxkeeper` of this build is, which need not be on the visitor's `PATH`.
     private let programFolder: String
 
-    init(cluster: Cluster, lifetime: String) throws {
+    init(cluster: Cluster, bot: DemoBot, lifetime: String) throws {
+        self.bot = bot
         self.cluster = cluster
         self.lifetime = lifetime
         programFolder = URL(filePath: try Program.find("wxkeeper")).deletingLastPathComponent().path
@@ -26,7 +28,7 @@ struct DemoGreeting: Localizable {
         )
         let steps = [
             introduction, staging, prepareShell, findCulprit, findOldKey, addClient, readToken, reportToken,
-            sendMessage, killLeader, goodbye,
+            sendMessage, writeToBot, killLeader, goodbye,
         ]
         let paragraphs = steps.map { $0.text(in: language) }
         return "\n" + paragraphs.joined(separator: "\n\n") + "\n"
@@ -136,6 +138,16 @@ struct DemoGreeting: Localizable {
                   '\#(front)/cgi-bin/message/custom/send?from_appid=\#(app)' \
                   -d '{"touser":"OPENID","msgtype":"text","text":{"content":"hello"}}'
                 """#
+        )
+    }
+
+    private var writeToBot: Localized {
+        step(
+            Localized(en: "Play WeChat: push a user's message, and get the bot's reply.", zh: "模拟微信推送一条用户消息，收到机器人的回复"),
+            commands: """
+                export CALLBACK_TOKEN=\(bot.accountKeys.token) CALLBACK_AES_KEY=\(bot.accountKeys.aesKey ?? "")
+                wxkeeper-lab push \(bot.callbackURL(in: cluster)) hello
+                """
         )
     }
 

@@ -17,10 +17,15 @@ import Synchronization
 package final class CallbackReceiver: Sendable {
     /// WeChat names no limit; its messages have a few kilobytes, and compatible mode sends each more than twice.
     private static let maxBodyBytes = 256 << 10
-    private static let checked = "checked"
-    private static let accepted = "accepted"
-    private static let busy = "busy"
+    /// WeChat hangs up after five seconds and tries again, which it may not do after an error.
+    private static let silence = Duration.seconds(6)
 
+    /// The labels of the metric, beside those of `CallbackRefusal`.
+    private enum Outcome: String, CaseIterable {
+        case checked, accepted, duplicate, unanswered, busy
+    }
+
+    private let broker: EventBroker
     private let log: RequestLog
     /// Bounds the memory of the bodies that are larger than any connection may hold.
     ///
@@ -32,10 +37,11 @@ package final class CallbackReceiver: Sendable {
     private let queueSlots = Slots(total: 1024, perHolder: 256)
     private let currentCounts: Mutex<[String: Int]>
 
-    package init(log: RequestLog) {
+    package init(broker: EventBroker, log: RequestLog) {
+        self.broker = broker
         self.log = log
         // These start at zero, or Prometheus's `increase` would miss the first of each.
-        let outcomes = [Self.checked, Self.accepted, Self.busy] + CallbackRefusal.allCases.map(\.rawValue)
+        let outcomes = Outcome.allCases.map(\.rawValue) + CallbackRefusal.allCases.map(\.rawValue)
         currentCounts = Mutex(Dictionary(uniqueKeysWithValues: outcomes.map { ($0, 0) }))
     }
 
@@ -52,7 +58,7 @@ package final class CallbackReceiver: Sendable {
         let app = requester.directory.app(id: appid)
         do throws(CallbackRefusal) {
             let answer = try Self.verifier(for: app).answer(toCheck: query)
-            count(Self.checked)
+            count(Outcome.checked)
             note(.callbackURLChecked, about: app, from: requester)
             return Self.text(answer)
         } catch {
@@ -60,48 +66,74 @@ package final class CallbackReceiver: Sendable {
         }
     }
 
-    /// Answers a push; an app has no subscribers, so a genuine one is acknowledged and goes nowhere.
+    /// Answers a push once it is stored: with the reply of a subscriber, or else with `success`.
     ///
-    /// - Throws: 413 or 415 for a body that cannot be read, and 503 while too many are arriving.
+    /// - Throws: 413 or 415 for a body that cannot be read, and 503 while too many are arriving. A push that must not be
+    ///   acknowledged gets 503 too, but only after WeChat has stopped waiting.
     package func answerPush(
         _ request: Request,
         for appid: String,
         query: RequestParameters,
         from requester: Requester
     ) async throws(Failure) -> Response {
+        let start = ContinuousClock.now
         let bodySlot = Self.isLarge(request) ? try takeSlot(of: largeBodySlots, for: requester) : nil
         defer { extendLifetime(bodySlot) }
         requester.connection.inviteBody()
         let body = try await request.collectBody(maxBytes: Self.maxBodyBytes)
 
-        let queueSlot = try takeSlot(of: queueSlots, for: requester)
-        defer { extendLifetime(queueSlot) }
         let app = requester.directory.app(id: appid)
-        do throws(CallbackRefusal) {
-            _ = try await message(inPush: body, query: query, for: app)
-            count(Self.accepted)
-            return Self.text(Array("success".utf8))
-        } catch {
-            return refuse(request, because: error, app: app, from: requester)
+        let push: IncomingPush
+        switch try await verify(body, query: query, for: app, from: requester) {
+        case .success(let verified): push = verified
+        case .failure(let refusal): return refusePush(request, because: refusal, app: app, from: requester)
+        }
+
+        try requester.connection.keepOpen()
+        switch await broker.accept(push, arrivedAt: start) {
+        case .accepted(let reply):
+            count(Outcome.accepted)
+            broker.note(nil, ofPushFor: push.app.id)
+            return Self.response(with: reply, to: push)
+        case .duplicate:
+            count(Outcome.duplicate)
+            return Self.response(with: .nothing, to: push)
+        case .reusedSignature:
+            return refusePush(request, because: .reusedSignature, app: app, from: requester)
+        case .unanswered:
+            count(Outcome.unanswered)
+            try? await Task.sleep(until: start + Self.silence)
+            throw Failure(.serviceUnavailable, .callbackUnanswered)
         }
     }
 
-    private func message(
-        inPush body: [UInt8],
+    private func verify(
+        _ body: [UInt8],
         query: RequestParameters,
-        for app: App?
-    ) async throws(CallbackRefusal) -> [UInt8] {
-        let verifier = try Self.verifier(for: app)
+        for app: App?,
+        from requester: Requester
+    ) async throws(Failure) -> Result<IncomingPush, CallbackRefusal> {
+        guard let app, let verifier = CallbackVerifier(for: app) else { return .failure(.unknownApp) }
+        let slot = try takeSlot(of: queueSlots, for: requester)
+        defer { extendLifetime(slot) }
+
         let now = Int(Date.now.timeIntervalSince1970)
-        let result = await withCheckedContinuation { continuation in
+        return await withCheckedContinuation { continuation in
             queue.async {
                 let result = Result { () throws(CallbackRefusal) in
-                    try verifier.message(inPush: body, query: query, unixSeconds: now)
+                    let message = try verifier.message(inPush: body, query: query, unixSeconds: now)
+                    return IncomingPush(message, for: app, keys: verifier.keys, query: query)
                 }
                 continuation.resume(returning: result)
             }
         }
-        return try result.get()
+    }
+
+    private static func response(with reply: PassiveReply, to push: IncomingPush) -> Response {
+        guard case .message(let message) = reply else { return text(Array("success".utf8)) }
+        let format = push.head.format
+        let body = PassiveReply.body(with: message, as: format, keys: push.keys, stamp: .fresh())
+        return Response(body, type: "\(format.contentType); charset=utf-8")
     }
 
     private static func verifier(for app: App?) throws(CallbackRefusal) -> CallbackVerifier {
@@ -117,7 +149,7 @@ package final class CallbackReceiver: Sendable {
 
     private func takeSlot(of slots: Slots, for requester: Requester) throws(Failure) -> Slots.Slot {
         guard let slot = slots.take(for: requester.address.description) else {
-            count(Self.busy)
+            count(Outcome.busy)
             throw Failure(.serviceUnavailable, .callbacksBusy, retryAfter: .seconds(1))
         }
         return slot
@@ -129,19 +161,32 @@ package final class CallbackReceiver: Sendable {
 
     // MARK: Telling the operator
 
+    private func refusePush(
+        _ request: Request,
+        because refusal: CallbackRefusal,
+        app: App?,
+        from requester: Requester
+    ) -> Response {
+        if let app {
+            broker.note(refusal, ofPushFor: app.id)
+        }
+        return refuse(request, because: refusal, app: app, from: requester)
+    }
+
     private func refuse(
         _ request: Request,
         because refusal: CallbackRefusal,
         app: App?,
         from requester: Requester
     ) -> Response {
-        count(refusal.rawValue)
+        count(refusal)
         note(refusal.message, about: app, from: requester)
         return Response(Failure(.forbidden, .callbackRefused), to: request)
     }
 
-    private func count(_ outcome: String) {
-        currentCounts.withLock { $0[outcome, default: 0] += 1 }
+    private func count(_ outcome: some RawRepresentable<String>) {
+        let label = outcome.rawValue
+        currentCounts.withLock { $0[label, default: 0] += 1 }
     }
 
     /// Logs each kind of message at most once a minute for each app that takes callbacks, and for all others together.

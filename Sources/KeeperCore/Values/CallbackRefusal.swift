@@ -1,9 +1,7 @@
-import KeeperMessages
-
 /// Why a request to a callback URL was refused; the operator is told, and the caller never.
 ///
 /// The raw values are labels of a metric.
-enum CallbackRefusal: String, Error, CaseIterable {
+package enum CallbackRefusal: String, Error, CaseIterable, Codable, Sendable {
     /// There is no such app, or it has no `callback`.
     case unknownApp = "unknown-app"
     /// It lacks a parameter or an envelope.
@@ -13,19 +11,11 @@ enum CallbackRefusal: String, Error, CaseIterable {
     // The following were signed with the app's token.
 
     case notSealed = "not-sealed"
+    /// It is in safe mode, and the app in plain mode.
+    case noKey = "no-key"
     case wrongKey = "wrong-key"
     case wrongReceiver = "wrong-receiver"
     case wrongTime = "wrong-time"
-
-    var message: Message {
-        switch self {
-        case .unknownApp: .callbackForUnknownApp
-        case .malformed: .callbackMalformed
-        case .wrongSignature: .callbackSignatureWrong
-        case .notSealed: .callbackNotSealed
-        case .wrongKey: .callbackKeyWrong
-        case .wrongReceiver: .callbackReceiverWrong
-        case .wrongTime: .callbackTimeWrong
-        }
-    }
+    /// In plain mode, its signature has come with another body before.
+    case reusedSignature = "reused-signature"
 }

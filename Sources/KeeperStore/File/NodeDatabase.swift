@@ -8,19 +8,27 @@ import NIOPosix
 import Synchronization
 import Threads
 
-/// An SQLite file for what a node can do without, and which must never get in the way of its tokens.
+/// An SQLite file in a node's state folder, which must never get in the way of its tokens.
 ///
-/// It is opened on demand, and again after any error. A damaged file is deleted and begun anew. Nothing is written
-/// while the disk is nearly full, and nobody waits longer than `TrafficLimits.timeout` for a disk that hangs.
-final class ExpendableDatabase: Sendable {
+/// It is opened on demand, and again after any error. A damaged file is set aside and begun anew. Nothing is added
+/// while the disk is nearly full, and nobody waits longer than three seconds for a disk that hangs.
+final class NodeDatabase: Sendable {
+    enum Write {
+        /// A power cut may undo it, but cannot damage the file.
+        case addition
+        /// It is on the disk when the call returns.
+        case durableAddition
+        /// Like `addition`, but it needs no room, and so also runs while the disk is nearly full.
+        case removal
+    }
+
+    private static let timeout = Duration.seconds(3)
     /// Twice what the state file of the largest installation needs in order to be rewritten.
     static let minFreeBytes = 128 << 20
     /// A disk that hangs would otherwise collect commands without end.
-    private static let maxWaitingCommands = 100
-    /// A power cut may cost the last seconds, but cannot damage the file; and no command waits for `fsync`.
+    private static let maxWaitingCommands = 2000
     private static let settings = """
         PRAGMA journal_mode = WAL;
-        PRAGMA synchronous = NORMAL;
         PRAGMA journal_size_limit = 4194304;
         PRAGMA cache_size = -512;
         """
@@ -39,14 +47,18 @@ final class ExpendableDatabase: Sendable {
     private let queue = DispatchQueue(label: "sqlite")
     private let state = Mutex(State.unopened)
     private let waitingCount = Atomic(0)
+    private let lastDamage = Mutex<Date?>(nil)
 
-    /// - Parameter schema: statements that create whatever is missing.
+    /// - Parameter schema: statements that create whatever is missing; they run whenever the file is opened.
     init(name: String, in folder: String, schema: String, minFreeBytes: Int) {
         self.folder = folder
         self.schema = schema
         self.minFreeBytes = minFreeBytes
         path = "\(folder)/\(name)"
     }
+
+    /// When the file was last set aside.
+    var damagedAt: Date? { lastDamage.withLock { $0 } }
 
     func read<Value: Sendable>(_ body: @escaping @Sendable (Database) throws -> Value) async throws(StoreError) -> Value
     {
@@ -55,11 +67,17 @@ final class ExpendableDatabase: Sendable {
 
     /// Runs `body` in a transaction.
     func write<Value: Sendable>(
+        _ kind: Write = .addition,
         _ body: @escaping @Sendable (Database) throws -> Value
     ) async throws(StoreError) -> Value {
         try await perform {
-            try self.requireRoom()
-            return try self.connection().write(body)
+            let connection = try self.connection()
+            if kind != .removal {
+                try self.requireRoom()
+            }
+            let level = kind == .durableAddition ? "FULL" : "NORMAL"
+            try connection.inDatabase { try $0.execute(sql: "PRAGMA synchronous = \(level)") }
+            return try connection.write(body)
         }
     }
 
@@ -77,7 +95,7 @@ final class ExpendableDatabase: Sendable {
             promise.succeed(Result(catching: work).mapError(self.recover))
             self.waitingCount.subtract(1, ordering: .relaxed)
         }
-        guard let outcome = await promise.futureResult.value(before: .now + TrafficLimits.timeout) else {
+        guard let outcome = await promise.futureResult.value(before: .now + Self.timeout) else {
             throw .timedOut
         }
         return try outcome.get()
@@ -131,10 +149,12 @@ final class ExpendableDatabase: Sendable {
         // Any other error is a value of the wrong type.
         let code = (error as? DatabaseError)?.resultCode ?? .SQLITE_CORRUPT
         if code == .SQLITE_CORRUPT || code == .SQLITE_NOTADB {
+            lastDamage.withLock { $0 = .now }
             for suffix in ["", "-wal", "-shm"] {
-                try? FileManager.default.removeItem(atPath: path + suffix)
+                try? FileManager.default.removeItem(atPath: path + ".damaged" + suffix)
+                try? FileManager.default.moveItem(atPath: path + suffix, toPath: path + ".damaged" + suffix)
             }
-            return .rejected(.systemError(Excerpt("\(path) was damaged, and has been deleted")))
+            return .rejected(.systemError(Excerpt("\(path) was damaged, and has been begun anew")))
         }
         return .file(path, code: code == .SQLITE_FULL ? ENOSPC : EIO)
     }

@@ -1,0 +1,61 @@
+import KeeperCore
+
+extension DeliveryFailure {
+    package var message: Message {
+        Message(code: "delivery-failed", severity: .warning, summary: summary, advice: advice)
+    }
+
+    private var summary: Localized {
+        switch self {
+        case .status(let status):
+            Localized(en: "it answers with HTTP \(status)", zh: "订阅方返回 HTTP \(status)")
+        case .hostUnknown:
+            Localized(en: "its host name does not resolve", zh: "订阅方的域名无法解析")
+        case .noConnection:
+            Localized(en: "cannot connect to it", zh: "无法连接订阅方")
+        case .tls:
+            Localized(en: "the TLS handshake fails", zh: "TLS 握手失败")
+        case .timedOut:
+            Localized(en: "it does not answer within 60 s", zh: "订阅方 60 秒内没有响应")
+        case .broken:
+            Localized(en: "the connection breaks before its answer", zh: "订阅方还没响应，连接就断开了")
+        case .unusableReply:
+            Localized(en: "its reply is not XML or JSON, or cannot be decrypted", zh: "订阅方的回复不是 XML 或 JSON，或者无法解密")
+        case .busy:
+            Localized(en: "too many deliveries are under way", zh: "正在进行的投递过多")
+        case .unreadable:
+            Localized(en: "an event was stored under another cluster.secret", zh: "有事件是用另一个 cluster.secret 保存的")
+        }
+    }
+
+    private var advice: Localized {
+        switch self {
+        case .status(300..<400):
+            Localized(en: "give the final URL, because redirects are not followed", zh: "投递不会跟随重定向，请填写最终的 URL")
+        case .status(400), .status(401), .status(403), .unusableReply:
+            Localized(
+                en: "give the subscriber the token and the aes-key that its program has",
+                zh: "请确认该订阅方的 token 和 aes-key 与程序里的一致"
+            )
+        case .status, .timedOut, .broken:
+            Localized(en: "look at the program's log, and check the subscriber's url", zh: "请查看该程序的日志，并核对订阅方的 url")
+        case .hostUnknown, .noConnection:
+            Localized(
+                en: "start the program; if it is running, check that every node can reach the subscriber's url",
+                zh: "请启动该程序；如果它正在运行，请确认每个节点都能访问订阅方的 url"
+            )
+        case .tls:
+            Localized(
+                en: "give the program a certificate that the nodes' system trusts",
+                zh: "请为该程序配置节点系统信任的证书"
+            )
+        case .busy:
+            Localized(en: "find the subscribers that answer slowly", zh: "请排查响应慢的订阅方")
+        case .unreadable:
+            Localized(
+                en: "set cluster.previous-secret to the old secret, or discard the events",
+                zh: "请把 cluster.previous-secret 设为旧密钥，或者丢弃这些事件"
+            )
+        }
+    }
+}

@@ -1,0 +1,94 @@
+import Basics
+import HTTPTypes
+import HummingbirdCore
+import KeeperConfiguration
+import KeeperCore
+import KeeperHTTP
+import KeeperMessages
+import KeeperNode
+import WeChatCallbacks
+
+/// The routes of subscribers that fetch their events.
+struct EventsController: Sendable {
+    /// Load balancers often end a request that has been silent for a minute.
+    private static let maxWaitSeconds = 50
+    /// A node that is about to stop lets callers go, but not so fast that they spin.
+    private static let maxWaitWhileDraining = Duration.seconds(1)
+    private static let maxAcknowledgedCount = 400
+    private static let maxIDBytes = 64
+
+    let broker: EventBroker
+    let provider: any Provider
+    /// An answer may have a few megabytes, and holds its slot until the caller has read it.
+    private let fetchSlots = Slots(total: 256, perHolder: 64)
+
+    init(broker: EventBroker, provider: any Provider) {
+        self.broker = broker
+        self.provider = provider
+    }
+
+    /// `GET /events`.
+    func fetch(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+        let app = try context.app(named: context.query["appid"])
+        let subscriber = try subscriber(of: app, context: context)
+        let withPushes = try context.query.flag("push")
+        let wait = try Self.wait(in: context.query)
+        // The answer to HEAD has no body, so the events would only be kept from their subscriber.
+        guard request.method == .get else { return Response(json: EventsDocument([], of: app.id)) }
+
+        guard let slot = fetchSlots.take(for: try context.requireClient().id) else {
+            throw Failure(.tooManyRequests, .tooManyFetches, retryAfter: .seconds(1))
+        }
+        let connection = context.requester.connection
+        try connection.keepOpen(holding: slot)
+
+        let start = ContinuousClock.now
+        do {
+            let events = try await broker.fetch(for: subscriber, of: app, withPushes: withPushes) {
+                let limit = provider.isDraining ? min(wait, Self.maxWaitWhileDraining) : wait
+                // A change may have revoked the key or ended the subscription, which the next request will find out.
+                let isDirectoryCurrent = provider.directory.value === context.requester.directory
+                return .now < start + limit && isDirectoryCurrent && !connection.hasHungUp
+            }
+            return Response(json: EventsDocument(events, of: app.id))
+        } catch {
+            throw .inboxUnavailable(error)
+        }
+    }
+
+    /// `POST /events/ack`.
+    func acknowledge(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+        let body = try await request.collectBody(maxBytes: RequestParameters.maxBodyBytes)
+        guard let acknowledgement = try? JSON.decode(EventsDocument.Acknowledgement.self, from: body),
+            acknowledgement.ids.count <= Self.maxAcknowledgedCount,
+            acknowledgement.ids.allSatisfy({ $0.isName(limit: Self.maxIDBytes) })
+        else { throw Failure(.badRequest, .acknowledgementMalformed(maxCount: Self.maxAcknowledgedCount)) }
+        let subscriber = try subscriber(of: context.app(named: acknowledgement.appid), context: context)
+
+        do {
+            try await broker.acknowledge(acknowledgement.ids, for: subscriber.id)
+        } catch {
+            throw .inboxUnavailable(error)
+        }
+        return Response(json: ["errcode": 0])
+    }
+
+    private func subscriber(of app: App, context: RouteContext) throws(Failure) -> Subscriber {
+        let client = try context.requireClient()
+        guard let subscriber = app.callback?.subscribers.first(where: { $0.client == client.id }) else {
+            throw client.refusal(.notSubscribed(client: client.id, to: app.id))
+        }
+        return subscriber
+    }
+
+    private static func wait(in query: RequestParameters) throws(Failure) -> Duration {
+        guard query["wait"] != "0" else { return .zero }
+        return .seconds(try query.number("wait", max: maxWaitSeconds) ?? 0)
+    }
+}
+
+extension Failure {
+    static func inboxUnavailable(_ error: StoreError) -> Failure {
+        Failure(.serviceUnavailable, .inboxUnavailable(because: error), retryAfter: .seconds(1))
+    }
+}

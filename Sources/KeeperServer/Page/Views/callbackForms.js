@@ -1,0 +1,116 @@
+// An app's callback: its keys and its subscribers.
+
+function callbackCard(app) {
+  const isChangeable = app.source === "api" && canChange();
+  const controls = element(
+    "div.actions",
+    app.callback && element("a.button", { href: href("callbacks") }, t("View backlog", "查看积压")),
+    isChangeable && button(t("Set keys", "设置密钥"), () => showSetCallback(app)),
+    isChangeable && app.callback && button(t("Add subscriber", "添加订阅方"), () => showAddSubscriber(app)),
+  );
+  if (!app.callback) {
+    return card("callback", t("Callback", "回调"), controls, empty(t("No callback is configured.", "未配置回调。")));
+  }
+
+  const { mode, subscribers } = app.callback;
+  const settings = facts(
+    [t("Callback path", "回调路径"), code(`/callback/${app.appid}`)],
+    [t("Mode", "加密方式"), mode === "plain" ? t("Plain", "明文模式") : t("Safe", "安全模式")],
+  );
+  const removeButton = row => button(t("Unsubscribe", "取消订阅"), () => showRemoveSubscriber(app, row.id), "risky");
+  const list = subscribers.length > 0 && table(subscribers, row => row.id, [
+    { title: t("Subscriber", "订阅方"), cell: subscriberCell, style: "wide" },
+    { cell: row => isChangeable && removeButton(row), style: "figure" },
+  ]);
+  return card("callback", t("Callback", "回调"), controls, settings, list);
+}
+
+function callbackKeyFields(hint) {
+  const secret = { type: "password", autocomplete: "new-password" };
+  return [textField("token", "Token", hint, secret), textField("aes-key", "EncodingAESKey", hint, secret)];
+}
+
+/** The fields that were filled in. */
+function typedFields(values, ...names) {
+  return Object.fromEntries(names.map(name => [name, values.get(name).trim()]).filter(([, text]) => text));
+}
+
+/** Changes the app's `callback`, unless somebody else has changed the app since it was shown. */
+async function putCallback(app, callback, title) {
+  try {
+    const { pending } = await request("PUT", adminPath("apps", app.appid), { callback }, { "If-Match": app.version });
+    showOutcome(title, t("This takes effect with the next push.", "从下一条推送开始生效。"), pending);
+  } catch (error) {
+    // The fields have the names of the innermost keys.
+    for (const problem of error.answer?.problems ?? []) {
+      problem.key = problem.key?.replace(/^callback\.(subscribers\[\d+\]\.)?/, "");
+    }
+    throw error;
+  }
+}
+
+function showSetCallback(app) {
+  function submit(values) {
+    const keys = typedFields(values, "token", "aes-key");
+    const mode = keys["aes-key"] ? { mode: null } : {};
+    return putCallback(app, { ...keys, ...mode }, t("The keys are set", "密钥已保存"));
+  }
+  showForm({
+    title: t(`Callback keys of ${appLabel(app)}`, `${appLabel(app)} 的回调密钥`),
+    verb: t("Save", "保存"),
+    content: callbackKeyFields(t("As in WeChat's console. It is never shown again.", "与微信后台一致，保存后不再显示。")),
+    submit,
+  });
+}
+
+function showAddSubscriber(app) {
+  const ids = app.callback.subscribers.map(subscriber => subscriber.id);
+  const ways = [["url", t("Post to its URL", "推送到 URL")], ["client", t("It fetches them", "主动拉取")]];
+  const replies = [
+    ["false", t("No", "不回复")],
+    ["true", t("Yes", "回复"), t("If it is late, WeChat gets success", "超时则向微信返回 success")],
+    ["only", t("Reply only", "仅透传回复"), t("No queue; it sees every attempt", "不排队，每次重试都转发")],
+  ];
+
+  function onChange(form) {
+    const hasURL = form.elements.way.value === "url";
+    showField(form, "url", hasURL);
+    showField(form, "replies", hasURL);
+    showField(form, "client", !hasURL);
+  }
+  function submit(values) {
+    const destination = values.get("way") === "url" ? ["url", "replies"] : ["client"];
+    const subscriber = typedFields(values, "id", "token", "aes-key", ...destination);
+    subscriber.types = typedList(values.get("types")) ?? undefined;
+    return putCallback(app, { subscribers: [...ids, subscriber] }, t("The subscriber is added", "订阅方已添加"));
+  }
+  showForm({
+    title: t(`Add a subscriber to ${appLabel(app)}`, `为 ${appLabel(app)} 添加订阅方`),
+    verb: t("Add subscriber", "添加"),
+    content: [
+      textField("id", t("Name", "名称")),
+      choiceField("radio", "way", t("How it gets events", "接收方式"), ways, ["url"]),
+      textField("url", "URL", t("With an IP address, as in http://10.0.0.21/wechat", "请用 IP 地址，如 http://10.0.0.21/wechat")),
+      choiceField("radio", "replies", t("Does it reply to WeChat?", "是否回复微信"), replies, ["false"]),
+      textField("client", t("Client", "客户端"), t("It needs the listen permission.", "需要有 listen 权限。")),
+      textField("types", t("Types (optional)", "类型（选填）"), t("Such as text, subscribe", "如 text、subscribe")),
+      callbackKeyFields(t("Optional: the program's own. By default, the app's.", "选填。填写程序中配置的值，留空则沿用应用的配置。")),
+    ],
+    onChange,
+    submit,
+  });
+}
+
+function showRemoveSubscriber(app, id) {
+  const others = app.callback.subscribers.map(subscriber => subscriber.id).filter(other => other !== id);
+  showForm({
+    title: t(`Unsubscribe ${id}?`, `取消 ${id} 的订阅？`),
+    verb: t("Unsubscribe", "取消订阅"),
+    isDangerous: true,
+    content: element("p", t(
+      "It gets no more events. Those that are waiting are kept for three days, in case you add it again.",
+      "它将不再收到事件。已积压的事件保留三天，重新添加后会继续投递。",
+    )),
+    submit: () => putCallback(app, { subscribers: others }, t("The subscriber is removed", "订阅方已删除")),
+  });
+}

@@ -1,0 +1,122 @@
+// Who gets WeChat's callbacks and how far behind each is, and the last events without their content.
+
+const LATE_MS = 5 * MINUTE_MS;
+const RECENT_EVENT_COUNT = 20;
+
+function callbacksView() {
+  const inbox = resource("inbox", "inbox", 1900);
+  const subtitle = t("WeChat's pushes are stored first, then passed on.", "微信的推送先保存，再投递给各订阅方。");
+  return [
+    viewHeader(t("Callbacks", "回调"), subtitle),
+    card("subscribers", t("Subscribers", "订阅方"), inboxUsage(inbox.data), loaded(inbox, subscriberTable)),
+    card("events", t("Recent events", "最近的事件"), null, loaded(inbox, recentEventTable)),
+  ];
+}
+
+function inboxUsage(inbox) {
+  if (!inbox?.max_bytes) return null;
+  const megabytes = Math.round(inbox.max_bytes / 2 ** 20);
+  const share = percent(inbox.bytes, inbox.max_bytes);
+  return small(t(`The inbox uses ${share} of ${megabytes} MB`, `收件箱已用 ${share}，共 ${megabytes} MB`));
+}
+
+function subscriberTable({ subscribers, error, spooled }) {
+  if (subscribers.length === 0) {
+    return empty(t(
+      "There are no subscribers, so pushes are acknowledged and dropped. Add one to an app.",
+      "还没有订阅方，收到的推送应答后即丢弃。可以在应用里添加。",
+    ));
+  }
+  const { shown, footer } = paginate(subscribers);
+  const columns = [
+    { title: t("Subscriber", "订阅方"), cell: subscriberCell, style: "wide" },
+    { title: t("App", "应用"), cell: row => link(href("apps", row.appid), row.name ?? row.appid) },
+    { title: t("Backlog", "积压"), cell: backlogCell },
+    { title: t("Oldest event", "最早的事件"), cell: row => row.oldest_at ? ago(row.oldest_at) : "–" },
+    { title: t("Last error", "最近的错误"), cell: lastErrorCell },
+    { cell: row => !error && backlogButtons(row), style: "wide" },
+  ];
+  const spoolNote = t(
+    `Events on the disk of node ${status.node.name}: ${number(spooled)}. Other nodes may have more.`,
+    `有 ${spooled} 个事件暂存在节点 ${status.node.name} 的磁盘上，其他节点上可能还有。`,
+  );
+  return [
+    error && notice("attention", prose(error)),
+    spooled > 0 && notice("attention", spoolNote),
+    table(shown, row => `${row.appid}/${row.id}`, columns),
+    footer,
+  ];
+}
+
+function subscriberCell({ id, url, client, replies, types = [], removed }) {
+  if (removed) return [element("b", id), " ", badge("", t("removed", "已删除"))];
+  const role = { true: t("replies", "负责回复"), only: t("reply only", "仅透传回复") }[replies];
+  const place = url ? code(url) : [t("Fetched by ", "拉取方："), link(href("clients", client), client)];
+  const filter = types.length > 0 && small(enumerate(types));
+  return [element("b", id), " ", role && badge("accent", role), small(place), filter];
+}
+
+function backlogCell({ backlog, oldest_at: oldestAt, lost }) {
+  const isLate = now() - new Date(oldestAt) >= LATE_MS;
+  const losses = lost > 0 && small(element("b.failed", t(`${number(lost)} lost`, `已丢失 ${lost} 个`)));
+  if (backlog === 0) return [badge("well", t("None", "无")), losses];
+  return [badge(isLate ? "bad" : "attention", number(backlog)), losses];
+}
+
+/** The advice is of use only while events are waiting. */
+function lastErrorCell({ last_error: error, backlog, problem }) {
+  if (problem) return element("span.failed", prose(problem));
+  if (!error) return "–";
+  return [prose(error.summary), small(ago(error.at)), backlog > 0 && small(prose(error.advice))];
+}
+
+function backlogButtons(row) {
+  return canOperate() && row.backlog > 0 && element(
+    "div.actions",
+    !row.removed && button(t("Retry now", "立即重试"), () => showRetryEvents(row)),
+    button(t("Discard", "清空积压"), () => showDiscardEvents(row), "risky"),
+  );
+}
+
+function recentEventTable({ recent }) {
+  if (recent.length === 0) return empty(t("No event has arrived yet.", "还没有收到事件。"));
+  return table(recent.slice(0, RECENT_EVENT_COUNT), event => `${event.id} ${event.received_at}`, [
+    { title: t("Event", "事件"), cell: event => [element("b", event.type), small("id ", code(event.id))], style: "wide" },
+    { title: t("App", "应用"), cell: event => appLink(event.appid) },
+    { title: t("Time", "时间"), cell: event => clock(event.received_at) },
+  ]);
+}
+
+function showRetryEvents({ appid, id }) {
+  async function submit() {
+    await request("POST", "operate/events/retry", { appid, subscriber: id });
+    showOutcome(t("Retry scheduled", "已安排重试"), t("Watch the backlog go down.", "请留意积压数量是否下降。"));
+  }
+  showForm({
+    title: t(`Retry the events of ${id} now?`, `立即重试 ${id} 积压的事件？`),
+    verb: t("Retry now", "立即重试"),
+    content: element("p", t(
+      "Events that it has fetched and not yet acknowledged come again too.",
+      "已经取走但尚未确认的事件也会再次投递。",
+    )),
+    submit,
+  });
+}
+
+function showDiscardEvents({ appid, id }) {
+  async function submit() {
+    const { discarded } = await request("POST", "operate/events/discard", { appid, subscriber: id });
+    const text = t(`Events discarded: ${number(discarded)}.`, `共丢弃 ${discarded} 个事件。`);
+    showOutcome(t("The backlog is gone", "积压已清空"), text);
+  }
+  showForm({
+    title: t(`Discard all waiting events of ${id}?`, `丢弃 ${id} 积压的全部事件？`),
+    verb: t("Discard", "清空积压"),
+    isDangerous: true,
+    content: element("p", t(
+      "WeChat does not send them again. Other subscribers keep theirs.",
+      "微信不会再次推送这些事件。其他订阅方不受影响。",
+    )),
+    submit,
+  });
+}

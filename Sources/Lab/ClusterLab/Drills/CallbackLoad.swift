@@ -1,0 +1,199 @@
+import Basics
+import CurlClient
+import Synchronization
+package import WeChatSimulator
+
+/// WeChat's pushes to an app of its own, and four subscribers that keep what they get.
+///
+/// `bot` has a URL and replies, `crm` has a URL, `worker` fetches from `/events`, and `laptop` runs `wxkeeper listen`.
+/// All go through the cluster's front.
+package final class CallbackLoad: Sendable {
+    private struct Fetched: Decodable {
+        struct Event: Decodable {
+            let id: String
+            let message: String
+        }
+
+        let events: [Event]
+    }
+
+    private struct State {
+        var pushCount = 0
+        var acknowledged: Set<String> = []
+        var replyCount = 0
+        var fetched: [String] = []
+        var isAway = false
+        var listener: Child?
+        var laptopKey = ""
+    }
+
+    package static let app = "wxcallbacks"
+
+    private let cluster: Cluster
+    private let keys = SimulatedKeys(receiver: app)
+    private let bot: SimulatedSubscriber
+    private let crm: SimulatedSubscriber
+    private let laptop: SimulatedSubscriber
+    private let state = Mutex(State())
+
+    /// Adds the app and its subscribers to the running cluster, which costs one token, and runs `body`.
+    package static func with(_ cluster: Cluster, _ body: (CallbackLoad) async throws -> Void) async throws {
+        try await SimulatedSubscriber.run(keys: SimulatedKeys(receiver: app)) { bot in
+            try await SimulatedSubscriber.run(keys: SimulatedKeys(receiver: app)) { crm in
+                try await SimulatedSubscriber.run(keys: SimulatedKeys(receiver: app)) { laptop in
+                    try await CallbackLoad(cluster: cluster, bot: bot, crm: crm, laptop: laptop).run(body)
+                }
+            }
+        }
+    }
+
+    private init(cluster: Cluster, bot: SimulatedSubscriber, crm: SimulatedSubscriber, laptop: SimulatedSubscriber) {
+        self.cluster = cluster
+        self.bot = bot
+        self.crm = crm
+        self.laptop = laptop
+    }
+
+    /// How many pushes WeChat takes for delivered.
+    package var acknowledgedCount: Int { state.withLock { $0.acknowledged.count } }
+
+    /// How many of the bot's replies have opened at WeChat.
+    package var replyCount: Int { state.withLock { $0.replyCount } }
+
+    /// How many deliveries were not the first of their event, at all subscribers together.
+    package var duplicateCount: Int { messagesBySubscriber.values.map { $0.count - Set($0).count }.reduce(0, +) }
+
+    /// Pushes different messages, all from one sender in one second, and returns when each is answered or given up.
+    package func push(_ count: Int, perSecond: Int, _ manner: SimulatedPusher.Manner = .init()) async throws {
+        let front = cluster.front
+        let pusher = SimulatedPusher(url: "\(front.url)/callback/\(Self.app)", keys: keys, caFile: front.caFile)
+        let start = ContinuousClock.now
+        try await (0..<count).concurrentMap(limit: 200) { index in
+            try await Task.sleep(until: start + .seconds(index) / perSecond)
+            let number = self.state.withLock { state in
+                state.pushCount += 1
+                return state.pushCount
+            }
+            let message = SimulatedPusher.text("message \(number)")
+            self.note(try await pusher.push(message, manner), to: message)
+        }
+    }
+
+    /// Takes all subscribers down.
+    package func leave() async {
+        state.withLock { $0.isAway = true }
+        bot.behave { _ in .hangUp }
+        crm.behave { _ in .status(502) }
+        await state.withLock { $0.listener }?.kill()
+    }
+
+    /// Brings all subscribers up.
+    package func comeBack() async throws {
+        bot.behave(SimulatedSubscriber.echo)
+        crm.behave { _ in .success }
+        let trust = cluster.front.caFile.map { ["--ca-file", $0] } ?? []
+        let listener = try await cluster.sandbox.start(
+            "wxkeeper",
+            ["listen", Self.app, "--to", laptop.url] + trust,
+            environment: ["WXKEEPER_URL": cluster.front.url, "WXKEEPER_KEY": state.withLock { $0.laptopKey }]
+        )
+        state.withLock { state in
+            state.isAway = false
+            state.listener = listener
+        }
+    }
+
+    /// Has an operator press "retry now" for every subscriber, so that no claim has to run out.
+    package func hurry() async throws {
+        for subscriber in messagesBySubscriber.keys {
+            try await cluster.front.post("/operate/events/retry", ["appid": Self.app, "subscriber": subscriber])
+        }
+    }
+
+    /// Throws unless every acknowledged event reaches every subscriber in time.
+    package func waitForEveryEvent(within timeout: Duration = .seconds(60)) async throws {
+        var missing: [String: Int] = [:]
+        try await eventually("no event is missing: \(missing)", within: timeout, every: .milliseconds(500)) {
+            let acknowledged = state.withLock { $0.acknowledged }
+            missing = messagesBySubscriber.mapValues { acknowledged.subtracting($0).count }
+            return missing.values.allSatisfy { $0 == 0 }
+        }
+    }
+
+    private var messagesBySubscriber: [String: [String]] {
+        ["bot": bot.messages, "crm": crm.messages, "laptop": laptop.messages, "worker": state.withLock { $0.fetched }]
+    }
+
+    private func note(_ answer: SimulatedPusher.Answer, to message: String) {
+        state.withLock { state in
+            if answer.isAcknowledged {
+                state.acknowledged.insert(message)
+            }
+            if case .reply = answer {
+                state.replyCount += 1
+            }
+        }
+    }
+
+    private func run(_ body: (CallbackLoad) async throws -> Void) async throws {
+        try await addApp()
+        let worker = cluster.front.using(key: try await addClient("worker"))
+        let laptopKey = try await addClient("laptop")
+        state.withLock { $0.laptopKey = laptopKey }
+        try await comeBack()
+
+        try await withThrowingDiscardingTaskGroup { group in
+            group.addTask { await self.keepFetching(as: worker) }
+            defer { group.cancelAll() }
+            try await body(self)
+        }
+        await leave()
+    }
+
+    private func keepFetching(as worker: LabClient) async {
+        while !Task.isCancelled {
+            guard !state.withLock({ $0.isAway }), let response = try? await worker.get("/events?wait=1"),
+                let events = try? JSON.decode(Fetched.self, from: response.body).events
+            else {
+                try? await Task.sleep(for: .milliseconds(200))
+                continue
+            }
+            state.withLock { $0.fetched += events.map(\.message) }
+            _ = try? await worker.send(
+                "POST",
+                "/events/ack",
+                json: String(utf8: JSON.encode(["ids": events.map(\.id)]))
+            )
+        }
+    }
+
+    private func addApp() async throws {
+        func fields(_ keys: SimulatedKeys) -> String {
+            #""token":"\#(keys.token)","aes-key":"\#(keys.aesKey ?? "")""#
+        }
+        let secret = Crypto.randomBytes(16).hex
+        cluster.wechat.put(SimulatedApp(id: Self.app, secret: secret))
+        let settings = """
+            {"secret":"\(secret)","callback":{\(fields(keys)),"subscribers":[
+              {"id":"bot","url":"\(bot.url)","replies":true,\(fields(bot.keys))},
+              {"id":"crm","url":"\(crm.url)",\(fields(crm.keys))},
+              {"id":"worker","client":"worker"},
+              {"id":"laptop","client":"laptop",\(fields(laptop.keys))}]}}
+            """
+        try await put("/admin/apps/\(Self.app)", settings)
+        try await cluster.token(of: Self.app)
+    }
+
+    private func addClient(_ id: String) async throws -> String {
+        try await put("/admin/clients/\(id)", #"{"apps":["\#(Self.app)"],"can":["listen"]}"#)["key"] ?? ""
+    }
+
+    @discardableResult
+    private func put(_ path: String, _ json: String) async throws -> CurlResponse {
+        let response = try await cluster.front.using(key: cluster.plan.adminKey).send("PUT", path, json: json)
+        guard response.status == 200 else {
+            throw LabError("PUT \(path) got HTTP \(response.status): \(response.text)")
+        }
+        return response
+    }
+}

@@ -1,0 +1,175 @@
+import Basics
+import CurlClient
+import FoundationEssentials
+import Synchronization
+
+/// Pushes messages to a callback URL as WeChat does: it waits five seconds, and tries again only after silence.
+///
+/// Where the documentation and programs' reports differ or say nothing, a `Manner` chooses.
+package final class SimulatedPusher: Sendable {
+    package struct Manner: Sendable {
+        /// The documentation says three retries, and programs count three attempts.
+        package var attempts = 3
+        /// Whether a retry has a new timestamp, nonce and ciphertext.
+        package var sealsAfresh = true
+        /// Whether the first attempt is sent twice at once, as when a retry overlaps it at another node.
+        package var overlaps = false
+        /// Whether the envelope also has the message's fields in the clear.
+        package var isCompatible = false
+        package var isWeCom = false
+        /// After so many failed pushes in a row, it pushes nothing for a minute (MarkFail); the real number is unknown.
+        package var failuresBeforePause: Int?
+        package var flaw: Flaw?
+
+        package init(_ change: (inout Manner) -> Void = { _ in }) {
+            change(&self)
+        }
+    }
+
+    /// What WeChat would never send.
+    package enum Flaw: String, CaseIterable, Sendable {
+        case unsealed
+        case wrongToken = "wrong-token"
+        case wrongReceiver = "wrong-receiver"
+        case lengthBeyondBuffer = "wrong-length"
+        case doctype
+        case fiveHoursOld = "old"
+    }
+
+    package enum Answer: Equatable, Sendable {
+        case success
+        /// The reply's message, opened.
+        case reply(String)
+        /// The push counts as delivered, but the user sees an error.
+        case unusableReply
+        case status(Int)
+        /// No attempt was answered, or pushing is paused.
+        case silence
+
+        package var isAcknowledged: Bool {
+            switch self {
+            case .success, .reply, .unusableReply: true
+            case .status, .silence: false
+            }
+        }
+    }
+
+    private struct Failures {
+        var count = 0
+        var pausedUntil = ContinuousClock.now
+    }
+
+    private static let curl = CurlClient(keepsConnections: true)
+    private static let timeout = Duration.seconds(5)
+
+    private let url: String
+    private let keys: SimulatedKeys
+    private let caFile: String?
+    private let failures = Mutex(Failures())
+
+    package init(url: String, keys: SimulatedKeys, caFile: String? = nil) {
+        self.url = url
+        self.keys = keys
+        self.caFile = caFile
+    }
+
+    /// A user's text message; two with the same sender and time differ in nothing but their text.
+    package static func text(_ content: String, from sender: String = "user", at time: Int = 1_800_000_000) -> String {
+        """
+        <xml><ToUserName><![CDATA[gh_account]]></ToUserName><FromUserName><![CDATA[\(sender)]]></FromUserName>\
+        <CreateTime>\(time)</CreateTime><MsgType><![CDATA[text]]></MsgType><Content><![CDATA[\(content)]]></Content>\
+        <MsgId>\(24_567_890_123_456_789 + time)</MsgId></xml>
+        """
+    }
+
+    /// An event such as `subscribe`.
+    package static func event(_ name: String, from sender: String = "user", at time: Int = 1_800_000_000) -> String {
+        """
+        <xml><ToUserName><![CDATA[gh_account]]></ToUserName><FromUserName><![CDATA[\(sender)]]></FromUserName>\
+        <CreateTime>\(time)</CreateTime><MsgType><![CDATA[event]]></MsgType><Event><![CDATA[\(name)]]></Event></xml>
+        """
+    }
+
+    /// Pushes a message in XML or JSON; throws only if the URL is malformed.
+    @discardableResult
+    package func push(_ message: String, _ manner: Manner = Manner()) async throws -> Answer {
+        guard failures.withLock({ $0.pausedUntil <= .now }) else { return .silence }
+
+        let first = try request(for: message, manner)
+        async let overlapping = manner.overlaps ? send(try request(for: message, manner)) : .silence
+        var answer = await send(first)
+        for _ in 1..<max(manner.attempts, 1) where answer == .silence {
+            answer = await send(manner.sealsAfresh ? try request(for: message, manner) : first)
+        }
+
+        // The user sees the reply to any attempt.
+        let other = try await overlapping
+        if case .reply = other {
+            answer = other
+        } else if !answer.isAcknowledged, other.isAcknowledged {
+            answer = other
+        }
+        count(answer, pausingAfter: manner.failuresBeforePause)
+        return answer
+    }
+
+    private func count(_ answer: Answer, pausingAfter limit: Int?) {
+        failures.withLock { failures in
+            failures.count = answer.isAcknowledged ? 0 : failures.count + 1
+            if failures.count == limit {
+                failures = Failures(pausedUntil: .now + .seconds(60))
+            }
+        }
+    }
+
+    /// A connection that fails takes the five seconds too.
+    private func send(_ request: CurlRequest) async -> Answer {
+        let deadline = ContinuousClock.now + Self.timeout
+        guard let response = try? await Self.curl.send(request, before: deadline) else {
+            try? await Task.sleep(until: deadline)
+            return .silence
+        }
+        guard response.status == 200 else { return .status(response.status) }
+        if ["", "success"].contains(response.text) { return .success }
+        guard keys.aesKey != nil else { return .reply(response.text) }
+        return keys.openReply(response.text).map(Answer.reply) ?? .unusableReply
+    }
+
+    private func request(for message: String, _ manner: Manner) throws -> CurlRequest {
+        var keys = keys
+        var time = Int(Date.now.timeIntervalSince1970)
+        switch manner.flaw {
+        case .unsealed: keys.aesKey = nil
+        case .wrongToken: keys.token += "x"
+        case .wrongReceiver: keys.receiver += "x"
+        case .fiveHoursOld: time -= 5 * 3600
+        case .lengthBeyondBuffer, .doctype, nil: break
+        }
+
+        let nonce = "\(Int32.random(in: 1 ... .max))"
+        var query = [(name: "timestamp", value: "\(time)"), (name: "nonce", value: nonce)]
+        if !manner.isWeCom {
+            query.append(("signature", keys.signature("\(time)", nonce)))
+        }
+        var body = message
+        if keys.aesKey != nil {
+            let text = keys.seal(message, claimedLength: manner.flaw == .lengthBeyondBuffer ? 1 << 30 : nil)
+            query += manner.isWeCom ? [] : [("encrypt_type", "aes")]
+            query.append(("msg_signature", keys.signature("\(time)", nonce, text)))
+            body = Self.envelope(around: text, for: message, manner)
+        }
+
+        let headers = ["Content-Type": "text/xml", "User-Agent": "Mozilla/4.0"]
+        let target = try HTTPURL(url).appending(query: query)
+        return CurlRequest(target, method: "POST", headers: headers, body: Array(body.utf8), caFile: caFile)
+    }
+
+    private static func envelope(around text: String, for message: String, _ manner: Manner) -> String {
+        if message.hasPrefix("{") { return #"{"ToUserName":"gh_account","Encrypt":"\#(text)"}"# }
+
+        let prolog = manner.flaw == .doctype ? "<!DOCTYPE xml [<!ENTITY e SYSTEM 'file:///etc/passwd'>]>" : ""
+        let opening =
+            manner.isCompatible ? message.dropLast("</xml>".count) : "<xml><ToUserName>gh_account</ToUserName>"
+        return "\(prolog)\(opening)<Encrypt><![CDATA[\(text)]]></Encrypt></xml>"
+    }
+}

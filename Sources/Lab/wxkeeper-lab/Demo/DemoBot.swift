@@ -1,0 +1,40 @@
+import ClusterLab
+import FoundationEssentials
+import WeChatSimulator
+
+/// The demo's callbacks: made-up users write to the Official Account, and a bot with keys of its own answers.
+struct DemoBot: Sendable {
+    /// What WeChat's console would have.
+    let accountKeys = SimulatedKeys(receiver: DemoProgram.newsletterApp)
+    private let subscriber: SimulatedSubscriber
+
+    /// Runs `body` while the bot listens.
+    static func run(_ body: (DemoBot) async throws -> Void) async throws {
+        let keys = SimulatedKeys(receiver: DemoProgram.newsletterApp)
+        try await SimulatedSubscriber.run(keys: keys, behavior: SimulatedSubscriber.echo) { subscriber in
+            try await body(DemoBot(subscriber: subscriber))
+        }
+    }
+
+    /// The app's `callback`.
+    var yaml: String {
+        let bot = "{ id: bot, url: '\(subscriber.url)', replies: true, \(subscriber.keys.yaml) }"
+        return "callback: { \(accountKeys.yaml), subscribers: [\(bot)] }"
+    }
+
+    func callbackURL(in cluster: Cluster) -> String {
+        "\(cluster.front.url)/callback/\(accountKeys.receiver)"
+    }
+
+    /// Pushes something every few seconds until the task is cancelled.
+    func playUsers(of cluster: Cluster) async throws {
+        let pusher = SimulatedPusher(url: callbackURL(in: cluster), keys: accountKeys)
+        while true {
+            let time = Int(Date.now.timeIntervalSince1970)
+            let message =
+                Bool.random() ? SimulatedPusher.text("hello", at: time) : SimulatedPusher.event("subscribe", at: time)
+            try await pusher.push(message)
+            try await Task.sleep(for: .seconds(Double.random(in: 3...9)))
+        }
+    }
+}

@@ -1,0 +1,50 @@
+import ArgumentParser
+import ClusterLab
+import FoundationEssentials
+import WeChatSimulator
+
+struct PushCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "push",
+        abstract: "Push a user's message to a callback URL as WeChat would, and print the answer.",
+        discussion: "The keys come from CALLBACK_TOKEN and CALLBACK_AES_KEY. Without the second, the push is plain."
+    )
+
+    @Argument(help: "The callback URL.")
+    var url: String
+
+    @Argument(help: "What the user writes.")
+    var text: String
+
+    @Option(help: "Push to a WeCom application of this corporation.")
+    var corpid: String?
+
+    @Flag(help: "Send the push twice at once.")
+    var overlap = false
+
+    @Option(help: "Spoil the push.")
+    var flaw: SimulatedPusher.Flaw?
+
+    func run() async throws {
+        let environment = ProcessInfo.processInfo.environment
+        guard let token = environment["CALLBACK_TOKEN"] else { throw ValidationError("CALLBACK_TOKEN is not set") }
+        let appid = String(url.split(separator: "/").last ?? "")
+        let keys = SimulatedKeys(token: token, aesKey: environment["CALLBACK_AES_KEY"], receiver: corpid ?? appid)
+        let manner = SimulatedPusher.Manner {
+            $0.isWeCom = corpid != nil
+            $0.overlaps = overlap
+            $0.flaw = flaw
+        }
+
+        let message = SimulatedPusher.text(text, at: Int(Date.now.timeIntervalSince1970))
+        switch try await SimulatedPusher(url: url, keys: keys).push(message, manner) {
+        case .success: print("success")
+        case .reply(let reply): print(reply)
+        case .unusableReply: throw LabError("the reply does not open")
+        case .status(let status): throw LabError("HTTP \(status)")
+        case .silence: throw LabError("none of three attempts was answered within five seconds")
+        }
+    }
+}
+
+extension SimulatedPusher.Flaw: ExpressibleByArgument {}

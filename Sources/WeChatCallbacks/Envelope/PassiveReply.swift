@@ -1,0 +1,70 @@
+import Basics
+
+/// What a program answers to a push.
+enum PassiveReply: Equatable {
+    /// An empty body or `success`.
+    case nothing
+    /// XML or JSON, byte for byte as the program wrote it.
+    case message([UInt8])
+
+    private struct SealedJSON: Encodable {
+        let ciphertext: String
+        let signature: String
+        let timestamp: Int?
+        let nonce: String
+
+        enum CodingKeys: String, CodingKey {
+            case ciphertext = "Encrypt"
+            case signature = "MsgSignature"
+            case timestamp = "TimeStamp"
+            case nonce = "Nonce"
+        }
+    }
+
+    /// Reads a subscriber's answer, sealed or not; nil if WeChat would show the user an error for it.
+    init?(body: [UInt8], keys: CallbackKeys) {
+        let fields = Envelope.fields(["Encrypt", "MsgSignature", "TimeStamp", "Nonce"], in: body)
+        var message = body
+        if let ciphertext = fields["Encrypt"] {
+            let signed = [fields["TimeStamp", default: ""], fields["Nonce", default: ""], ciphertext]
+            do {
+                try keys.check(fields["MsgSignature", default: ""], of: signed)
+                message = try keys.open(ciphertext)
+            } catch {
+                return nil
+            }
+        }
+
+        if Envelope.isWellFormed(message) {
+            self = .message(message)
+        } else if ["", "success"].contains(where: String(utf8: message).trimmed.hasSameBytes) {
+            self = .nothing
+        } else {
+            return nil
+        }
+    }
+
+    /// The body that takes a reply's message to WeChat, in the format of its push.
+    static func body(
+        with message: [UInt8],
+        as format: Envelope.Format,
+        keys: CallbackKeys,
+        stamp: CallbackKeys.Stamp
+    ) -> [UInt8] {
+        guard let (ciphertext, signature) = keys.seal(message, stamp: stamp) else { return message }
+
+        switch format {
+        case .json:
+            let timestamp = Int(stamp.timestamp)
+            return JSON.encode(
+                SealedJSON(ciphertext: ciphertext, signature: signature, timestamp: timestamp, nonce: stamp.nonce)
+            )
+        case .xml:
+            let xml = """
+                <xml><Encrypt><![CDATA[\(ciphertext)]]></Encrypt><MsgSignature><![CDATA[\(signature)]]></MsgSignature>\
+                <TimeStamp>\(stamp.timestamp)</TimeStamp><Nonce><![CDATA[\(stamp.nonce)]]></Nonce></xml>
+                """
+            return Array(xml.utf8)
+        }
+    }
+}

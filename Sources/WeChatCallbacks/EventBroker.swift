@@ -1,0 +1,339 @@
+package import Basics
+package import FoundationEssentials
+package import KeeperConfiguration
+package import KeeperCore
+import KeeperHTTP
+import KeeperMessages
+package import KeeperStore
+package import Logging
+import Synchronization
+import Threads
+
+/// Takes WeChat's pushes to the subscribers: stored first, and delivered at least once.
+///
+/// Any node stores pushes and serves the subscribers that fetch. The node that has stored a push asks the subscriber
+/// that replies. All other deliveries are the leader's, so that they keep their order. While Redis fails, each node
+/// stores in a spool of its own and delivers from there.
+package final class EventBroker: Sendable {
+    /// What the broker needs to know of its node.
+    package struct Role: Sendable {
+        /// Whether it falls to this node to deliver from the inbox.
+        let isDelivering: Bool
+        /// Whether Redis works for the tokens; if not, there is an alarm about that already.
+        let isStoreWorking: Bool
+
+        package init(isDelivering: Bool, isStoreWorking: Bool) {
+            self.isDelivering = isDelivering
+            self.isStoreWorking = isStoreWorking
+        }
+    }
+
+    /// An event for a subscriber that fetches.
+    package struct FetchedEvent: Sendable {
+        package let id: String
+        package let receivedAt: Date
+        package let type: String
+        package let message: [UInt8]
+        /// Only if that was asked for.
+        package let push: OutgoingPush?
+    }
+
+    enum Acceptance {
+        case accepted(PassiveReply)
+        case duplicate
+        case reusedSignature
+        /// It could not be stored, or the only subscriber that may answer has failed.
+        case unanswered
+    }
+
+    private typealias Job = @Sendable () async -> Void
+
+    package static let maxFetchCount = 100
+    /// WeChat waits five seconds, and the reply has to travel.
+    private static let replyTimeout = Duration.milliseconds(4500)
+    private static let watchPeriod = Duration.seconds(1)
+
+    private let node: NodeName
+    private let logger: Logger
+    private let directory: CurrentDirectory
+    private let seal: EventSeal
+    private let intake: Intake
+    private let arrivals: Batcher<Arrival, Intake.Receipt?>
+    private let sender: PushSender
+    private let courier: Courier
+    /// Nil on a single node.
+    private let spoolCourier: Courier?
+    /// Requests for a reply, which go on after WeChat has had its answer.
+    private let jobs = AsyncStream<Job>.makeStream()
+    /// Bounds the jobs; without a slot, an event waits in its queue like any other, and WeChat gets no reply.
+    private let jobSlots = Slots(total: 512, perHolder: 128)
+    private let refusals = Mutex(RefusalWatch())
+    private let latestOverview = Mutex(InboxOverview())
+
+    /// Prepares a broker; it stores at once, and does all else once it runs.
+    /// - Parameter spool: nil on a single node.
+    package init(directory: CurrentDirectory, inbox: any Inbox, spool: (any Inbox)?, secret: Secret, logger: Logger) {
+        let configuration = directory.value.configuration
+        let previousSecret = configuration.cluster?.previousSecret
+        let seal = EventSeal(secret: secret, previousSecret: previousSecret, cluster: configuration.clusterName)
+        let intake = Intake(inbox: inbox, spool: spool, seal: seal)
+        let sender = PushSender(log: RequestLog(logger))
+
+        self.directory = directory
+        self.seal = seal
+        self.intake = intake
+        self.sender = sender
+        self.logger = logger
+        node = configuration.node.id
+        arrivals = Batcher { await intake.store($0) }
+        courier = Courier(inbox: inbox, directory: directory, seal: seal, sender: sender)
+        spoolCourier = spool.map { Courier(inbox: $0, directory: directory, seal: seal, sender: sender) }
+    }
+
+    /// Delivers and watches until the task is cancelled, and then closes the inbox; call it once.
+    ///
+    /// While no app has a subscriber, it touches neither Redis nor the disk.
+    /// - Parameter onAlarms: gets those that every node knows of, and those that this node has to send itself.
+    package func run(
+        role: @escaping @Sendable () -> Role,
+        onAlarms: @escaping @Sendable (_ shared: [CallbackAlarm], _ own: [CallbackAlarm]) -> Void
+    ) async {
+        await withDiscardingTaskGroup { group in
+            group.addTask {
+                await self.courier.run(isWatching: { self.isInUse }, isOnDuty: { role().isDelivering })
+            }
+            group.addTask {
+                await self.spoolCourier?.run(
+                    isWatching: { self.intake.isSpooling },
+                    isOnDuty: { self.intake.isSpooling }
+                )
+            }
+            group.addTask { await self.recoverRegularly() }
+            group.addTask { await self.watch(role: role, onAlarms: onAlarms) }
+            for await job in jobs.stream {
+                group.addTask { await job() }
+            }
+        }
+        for inbox in inboxes {
+            await inbox.close()
+        }
+    }
+
+    /// Prepares for the end of `run`: empties the spool if Redis takes it, and lets the deliveries under way end.
+    ///
+    /// A delivery that takes longer than `timeout` is cut off, and made again later.
+    package func finish(within timeout: Duration) async {
+        courier.stop()
+        spoolCourier?.stop()
+        guard isInUse else { return }
+
+        await withTimeout(timeout) {
+            await self.intake.recover()
+            while !self.sender.isIdle, await Task.pause(for: Lane.pollPeriod) {}
+        }
+        let spool = try? await spoolCourier?.inbox.report()
+        if let count = spool?.backlog, count > 0 {
+            logger.log(.eventsLeftInSpool(count: count))
+        }
+    }
+
+    /// What the last subscriber has left behind still has to expire.
+    private var isInUse: Bool { !directory.value.subscribers.isEmpty || overview.inbox.bytes > 0 }
+
+    private var inboxes: [any Inbox] { [courier, spoolCourier].compactMap { $0?.inbox } }
+
+    private func courier(forSpool isSpool: Bool) -> Courier {
+        guard isSpool, let spoolCourier else { return courier }
+        return spoolCourier
+    }
+
+    // MARK: Pushes
+
+    /// Stores a push, and asks the subscriber that replies.
+    func accept(_ push: IncomingPush, arrivedAt start: ContinuousClock.Instant) async -> Acceptance {
+        guard push.app.callback?.subscribers.isEmpty == false else { return .accepted(.nothing) }
+
+        let slot = push.replier.flatMap { jobSlots.take(for: $0.id.description) }
+        var arrival = seal.arrival(of: push, at: .now)
+        arrival.replier = slot == nil ? nil : push.replier?.id
+
+        // A push that is for no queue, and whose signature covers it, is stored only to be listed on the page.
+        let receipt = await arrivals.submit(arrival)
+        let mustBeStored = !push.queued.isEmpty || push.plainSignature != nil
+        if receipt == nil, mustBeStored { return .unanswered }
+        if receipt?.outcome == .reusedSignature { return .reusedSignature }
+
+        let courier = courier(forSpool: receipt?.isSpooled == true)
+        let request = ReplyRequest(push: push, event: arrival.event, courier: courier, slot: slot)
+        if push.replier?.replies == .only {
+            let reply = await ask(request, until: start + PushSender.timeout)
+            return reply.map(Acceptance.accepted) ?? .unanswered
+        }
+        if receipt?.outcome == .claimed {
+            return .accepted(await ask(request, until: start + Self.replyTimeout) ?? .nothing)
+        }
+        return receipt?.outcome == .duplicate ? .duplicate : .accepted(.nothing)
+    }
+
+    /// Pass nil for a genuine push.
+    func note(_ refusal: CallbackRefusal?, ofPushFor app: AppID) {
+        refusals.withLock { watch in
+            guard let refusal else { return watch.noteGenuinePush(for: app) }
+            watch.noteRefusal(refusal, of: app, at: .now)
+        }
+    }
+
+    private struct ReplyRequest {
+        let push: IncomingPush
+        let event: StoredEvent
+        /// That of the inbox in which the event is.
+        let courier: Courier
+        /// Nil if the replier has too many requests under way.
+        let slot: Slots.Slot?
+    }
+
+    /// Nil if the subscriber fails or is late; the delivery then goes on, so that a slow one gets the event only once.
+    private func ask(_ request: ReplyRequest, until deadline: ContinuousClock.Instant) async -> PassiveReply? {
+        guard let replier = request.push.replier else { return nil }
+        guard let slot = request.slot else {
+            await request.courier.settle(request.event, of: replier.id, failure: .busy)
+            return nil
+        }
+
+        let (replies, caller) = AsyncStream<PassiveReply>.makeStream()
+        jobs.continuation.yield { [sender] in
+            defer { extendLifetime(slot) }
+            let push = request.push
+            let result = await sender.send(push.message, eventID: request.event.id, to: replier, of: push.app)
+            if case .success(let reply) = result {
+                caller.yield(reply)
+            }
+            caller.finish()
+            await request.courier.settle(request.event, of: replier.id, failure: result.failure)
+        }
+        return await withTimeout(deadline - .now) { await replies.first { _ in true } }
+    }
+
+    // MARK: Subscribers that fetch
+
+    /// Claims events for a minute; while there are none, it looks again for as long as `keepsWaiting`.
+    package func fetch(
+        for subscriber: Subscriber,
+        of app: App,
+        withPushes: Bool,
+        keepsWaiting: () -> Bool
+    ) async throws(StoreError) -> [FetchedEvent] {
+        var claimed = try await courier.claim(.byClient, from: subscriber.id, limit: Self.maxFetchCount)
+        while claimed.isEmpty, await Task.pause(for: Lane.pollPeriod), keepsWaiting() {
+            guard courier.hasEvents(for: subscriber.id) else { continue }
+            claimed = try await courier.claim(.byClient, from: subscriber.id, limit: Self.maxFetchCount)
+        }
+
+        let keys = CallbackKeys(for: subscriber, of: app)
+        var events: [FetchedEvent] = []
+        for event in claimed {
+            guard let message = seal.message(in: event, of: app.id) else {
+                await courier.settle(event, of: subscriber.id, failure: .unreadable)
+                continue
+            }
+            let push = withPushes ? OutgoingPush(message, keys: keys, stamp: .fresh()) : nil
+            let type = MessageHead(of: message).type
+            events.append(
+                FetchedEvent(id: event.id, receivedAt: event.receivedAt, type: type, message: message, push: push)
+            )
+        }
+        return events
+    }
+
+    /// Removes events from a subscriber's queue; ids that are not in it are ignored.
+    package func acknowledge(_ ids: [String], for subscriber: Subscriber.ID) async throws(StoreError) {
+        try await courier.inbox.settle(ids.map { Settlement($0, of: subscriber, .done) })
+    }
+
+    // MARK: Operators
+
+    /// How many tries this node has made, by their outcome.
+    package var deliveryCounts: [String: Int] { sender.counts }
+
+    /// At most a second old.
+    package var overview: InboxOverview { latestOverview.withLock { $0 } }
+
+    /// The last hundred events, newest first; from the spool if the inbox cannot be read.
+    package func recentEvents() async -> [EventNote] {
+        guard isInUse else { return [] }
+        let notes = try? await courier(forSpool: intake.isSpooling).inbox.recentNotes()
+        return notes?.compactMap(seal.note) ?? []
+    }
+
+    /// Makes a subscriber's events due: those in this node's spool, and then those in the inbox.
+    package func retryNow(_ subscriber: Subscriber.ID) async throws(StoreError) {
+        try? await spoolCourier?.inbox.retryNow(subscriber)
+        try await courier.inbox.retryNow(subscriber)
+    }
+
+    /// Drops a subscriber's events from the inbox and from this node's spool, and returns how many.
+    package func discard(_ subscriber: Subscriber.ID) async throws(StoreError) -> Int {
+        let count = try await courier.inbox.discard(subscriber)
+        let spooledCount = try? await spoolCourier?.inbox.discard(subscriber)
+        await refreshOverview()
+        return count + (spooledCount ?? 0)
+    }
+
+    // MARK: Background work
+
+    private func recoverRegularly() async {
+        while await Task.pause(for: Self.watchPeriod) {
+            if isInUse {
+                await intake.recover()
+            }
+        }
+    }
+
+    private func watch(role: () -> Role, onAlarms: ([CallbackAlarm], [CallbackAlarm]) -> Void) async {
+        while await Task.pause(for: Self.watchPeriod) {
+            let refusalAlarms = refusals.withLock { $0.alarms(on: node, at: .now) }
+            guard isInUse else {
+                onAlarms([], refusalAlarms)
+                continue
+            }
+
+            let cutoff = Date.now - Lane.maxAge.inSeconds
+            try? await spoolCourier?.inbox.expire(receivedBefore: cutoff)
+            if role().isDelivering {
+                try? await courier.inbox.expire(receivedBefore: cutoff)
+            }
+            await refreshOverview()
+
+            let inboxAlarms = overview.inbox.alarms(on: node, in: directory.value, at: .now)
+            let spoolAlarms = overview.spool.alarms(on: node, in: directory.value, at: .now)
+            onAlarms(inboxAlarms, storeAlarms(isStoreWorking: role().isStoreWorking) + spoolAlarms + refusalAlarms)
+        }
+    }
+
+    private func refreshOverview() async {
+        var overview = overview
+        do {
+            overview.inbox = try await courier.inbox.report()
+            overview.inboxError = nil
+        } catch {
+            overview.inboxError = error
+        }
+        if let report = try? await spoolCourier?.inbox.report() {
+            overview.spool = report
+        }
+        latestOverview.withLock { $0 = overview }
+    }
+
+    private func storeAlarms(isStoreWorking: Bool) -> [CallbackAlarm] {
+        let health = intake.health
+        if let error = health.spoolError {
+            return [
+                health.inboxError == nil ? .spoolFailing(node, error) : .inboxFailing(node, error, isSpooling: false)
+            ]
+        }
+        let isSingleNode = spoolCourier == nil
+        guard isStoreWorking || isSingleNode else { return [] }
+        guard let error = health.inboxError ?? courier.claimError ?? overview.inboxError else { return [] }
+        return [.inboxFailing(node, error, isSpooling: intake.isSpooling)]
+    }
+}

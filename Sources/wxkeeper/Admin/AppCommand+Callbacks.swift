@@ -1,0 +1,127 @@
+import ArgumentParser
+import Basics
+import CurlClient
+import KeeperConfiguration
+import KeeperMessages
+import KeeperServer
+
+extension AppCommand {
+    /// The keys of a callback; they are never arguments, which other users could see.
+    struct CallbackKeyOptions: ParsableArguments {
+        @Option(help: ArgumentHelp(en: "The file with the Token.", zh: "存放 Token 的文件。"))
+        var tokenFile: String?
+
+        @Option(help: ArgumentHelp(en: "The file with the EncodingAESKey.", zh: "存放 EncodingAESKey 的文件。"))
+        var aesKeyFile: String?
+
+        @Option(help: ArgumentHelp(en: "safe or plain.", zh: "safe（安全模式）或 plain（明文模式）。"))
+        var mode: String?
+
+        /// The settings for which an option was given.
+        func read() throws -> [String: Setting] {
+            let token = try tokenFile.map { try Secret(file: $0, source: "--token-file") }
+            let aesKey = try aesKeyFile.map { try Secret(file: $0, source: "--aes-key-file") }
+            let words = ["token": token?.reveal(), "aes-key": aesKey?.reveal(), "mode": mode]
+            return words.compactMapValues { $0.map(Setting.text) }
+        }
+    }
+
+    struct SetCallback: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: Localized(
+                en: "Set the keys with which WeChat pushes to an app; its subscribers stay.",
+                zh: "设置应用接收微信推送所用的密钥；订阅方保持不变。"
+            ).translated
+        )
+
+        @Argument(help: appidHelp) var appid: String
+        @OptionGroup var keys: CallbackKeyOptions
+        @OptionGroup var node: RemoteOptions
+
+        func run() async throws {
+            var callback = try keys.read()
+            guard !callback.isEmpty else { throw CommandError(.usage, AdminPhrase.nothingToSet) }
+            // A key and plain mode exclude each other, so the one that is given replaces the other.
+            if keys.mode == "plain", keys.aesKeyFile == nil {
+                callback["aes-key"] = .null
+            } else if keys.mode == nil, keys.aesKeyFile != nil {
+                callback["mode"] = .null
+            }
+            let response = try await node.put(path(of: appid), ["callback": .mapping(callback)], onlyIf: .exists)
+            try node.printChange(response) { (_: AppDocument) in AdminPhrase.changedApp(appid).translated }
+        }
+    }
+
+    struct Subscribe: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: Localized(
+                en: "Give a program an app's callbacks, or replace its subscription.",
+                zh: "让一个程序接收应用的回调；同名订阅方会被替换。"
+            ).translated
+        )
+
+        @Argument(help: appidHelp) var appid: String
+        @Argument(help: subscriberHelp) var id: String
+
+        @Option(help: ArgumentHelp(en: "The program's callback URL.", zh: "程序的回调 URL。", valueName: "url"))
+        var to: String?
+
+        @Option(help: ArgumentHelp(en: "Or the client that fetches the events.", zh: "或者主动拉取事件的客户端。"))
+        var client: String?
+
+        @Option(help: ArgumentHelp(en: "true or only, if WeChat is to get its replies.", zh: "由它回复微信时填 true 或 only。"))
+        var replies: String?
+
+        @Option(parsing: .upToNextOption, help: ArgumentHelp(en: "Only these types.", zh: "只接收这些类型。"))
+        var types: [String] = []
+
+        @OptionGroup var keys: CallbackKeyOptions
+        @OptionGroup var node: RemoteOptions
+
+        func run() async throws {
+            let words = ["id": id, "url": to, "client": client, "replies": replies]
+            var subscriber = words.compactMapValues { $0.map(Setting.text) }.merging(try keys.read()) { $1 }
+            subscriber["types"] = Setting(optionValues: types)
+            try await replaceSubscriber(id, of: appid, with: .mapping(subscriber), at: node)
+        }
+    }
+
+    struct Unsubscribe: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: Localized(en: "Remove a subscriber.", zh: "删除订阅方。").translated
+        )
+
+        @Argument(help: appidHelp) var appid: String
+        @Argument(help: subscriberHelp) var id: String
+        @OptionGroup var node: RemoteOptions
+
+        func run() async throws {
+            try await replaceSubscriber(id, of: appid, with: nil, at: node)
+        }
+    }
+
+    private static let subscriberHelp = ArgumentHelp(en: "The subscriber's name.", zh: "订阅方的名称。")
+
+    /// Names the other subscribers, which keeps them as they are; fails if somebody changes the app meanwhile.
+    private static func replaceSubscriber(
+        _ id: String,
+        of appid: String,
+        with replacement: Setting?,
+        at node: RemoteOptions
+    ) async throws {
+        let app: AppDocument = try node.body(of: await node.get(path(of: appid)))
+        let ids = app.callback?.subscribers.map(\.id) ?? []
+        guard replacement != nil || ids.contains(id) else {
+            throw CommandError(.failed, AdminPhrase.noSubscriber(id, of: appid))
+        }
+
+        let subscribers = ids.filter { $0 != id }.map(Setting.text) + [replacement].compactMap(\.self)
+        let patch = ["callback": Setting.mapping(["subscribers": .list(subscribers)])]
+        let response = try await node.put(
+            path(of: appid),
+            patch,
+            onlyIf: app.version.map { .hasVersion($0) } ?? .exists
+        )
+        try node.printChange(response) { (_: AppDocument) in AdminPhrase.changedApp(appid).translated }
+    }
+}

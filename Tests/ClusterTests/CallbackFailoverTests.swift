@@ -1,0 +1,115 @@
+import TestSupport
+import Testing
+import WeChatSimulator
+
+/// A long run has 10 000 pushes and longer outages; it prints times, and judges none, since its WeChat is a debug build.
+@Suite(.serialized) struct CallbackFailoverTests {
+    private let count = isLongRun ? 10_000 : 150
+    private let perSecond = isLongRun ? 50 : 15
+    private let patience = Duration.seconds(isLongRun ? 600 : 90)
+    private let absence = Duration.seconds(isLongRun ? 60 : 5)
+
+    @Test func withNothingFailingThereIsNoDuplicateAlthoughWeChatRepeatsEachPush() async throws {
+        try await withLoad { _, load in
+            try await load.push(count, perSecond: perSecond, .init { $0.overlaps = true })
+
+            try await load.waitForEveryEvent(within: patience)
+            #expect(load.acknowledgedCount == count)
+            #expect(load.replyCount == count)
+            #expect(load.duplicateCount == 0)
+        }
+    }
+
+    @Test func everyAcknowledgedEventOutlastsTheLeaderTheMasterAndItsSubscribers() async throws {
+        try await withLoad {
+            $0.hasSentinel = true
+        } do: { cluster, load in
+            try await push(
+                load,
+                whileAway: {
+                    await (try cluster.leader()).kill()
+                    try await Task.sleep(for: .seconds(2))
+                    await cluster.redis.stop()
+                }
+            )
+        }
+    }
+
+    /// The old master goes on taking writes for a moment, and a replica goes on confirming them.
+    @Test func noEventIsLostInAFailoverThatAnOperatorOrders() async throws {
+        try await withLoad {
+            $0.hasSentinel = true
+        } do: { cluster, load in
+            try await push(
+                load,
+                whileAway: {
+                    try await eventually("Sentinel fails over", every: .milliseconds(500)) {
+                        try await cluster.sentinel?.sentinels[0].run("SENTINEL", "FAILOVER", SentinelSet.name) == "OK"
+                    }
+                }
+            )
+        }
+    }
+
+    @Test func aSingleNodeLosesNoEventWhenItIsKilled() async throws {
+        try await withLoad {
+            $0.nodes = 1
+            $0.isSingleNode = true
+            $0.balancers = []
+        } do: { cluster, load in
+            try await push(
+                load,
+                whileAway: {
+                    await cluster.nodes[0].kill()
+                    try await cluster.recover()
+                }
+            )
+        }
+    }
+
+    @Test func pushesAreAcknowledgedWhileRedisIsAwayAndReachEverybodyOnceItIsBack() async throws {
+        try await withLoad { cluster, load in
+            let seconds = isLongRun ? 300 : 5
+            await cluster.redis.stop()
+            try await load.push(seconds * 20, perSecond: 20)
+            #expect(load.acknowledgedCount == seconds * 20)
+            #expect(load.replyCount == seconds * 20)
+
+            try await cluster.redis.start()
+            try await load.waitForEveryEvent(within: patience)
+            #expect(load.duplicateCount == 0)
+        }
+    }
+
+    /// Pushes while the subscribers are away and `fault` strikes, and expects all that was acknowledged to arrive.
+    private func push(_ load: CallbackLoad, whileAway fault: () async throws -> Void) async throws {
+        async let pushing: Void = load.push(count, perSecond: perSecond)
+        try await eventually("pushes arrive") { load.acknowledgedCount > count / 10 }
+        await load.leave()
+        let returnTime = ContinuousClock.now + absence
+        try await fault()
+        try await Task.sleep(until: returnTime)
+        try await load.comeBack()
+        try await pushing
+
+        if !isLongRun {
+            try await load.hurry()
+        }
+        try await load.waitForEveryEvent(within: patience)
+        #expect(load.acknowledgedCount > count * 9 / 10)
+        let wait = ContinuousClock.now - returnTime
+        print("acknowledged \(load.acknowledgedCount), duplicates \(load.duplicateCount), complete after \(wait)")
+    }
+
+    private func withLoad(
+        _ change: (inout ClusterPlan) -> Void = { _ in },
+        do body: (Cluster, CallbackLoad) async throws -> Void
+    ) async throws {
+        var plan = ClusterPlan()
+        plan.balancers = [.haproxy]
+        change(&plan)
+        try await Cluster.with(plan) { cluster in
+            try await CallbackLoad.with(cluster) { try await body(cluster, $0) }
+        }
+    }
+}

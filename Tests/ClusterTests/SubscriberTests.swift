@@ -1,0 +1,245 @@
+import Basics
+import CurlClient
+import Synchronization
+import TestSupport
+import Testing
+import WeChatSimulator
+
+/// One app with one subscriber that has a URL, and the client `worker`, which fetches.
+private struct Stage {
+    static let workerKey = "the-key-of-the-worker"
+
+    let cluster: Cluster
+    let program: SimulatedSubscriber
+    let keys: SimulatedKeys
+
+    static func with(
+        _ settings: String = "",
+        nodes: Int = 1,
+        isPlain: Bool = false,
+        behavior: @escaping SimulatedSubscriber.Behavior = SimulatedSubscriber.echo,
+        _ body: (Stage) async throws -> Void
+    ) async throws {
+        var keys = SimulatedKeys(receiver: stable)
+        keys.aesKey = isPlain ? nil : keys.aesKey
+        try await SimulatedSubscriber.run(keys: SimulatedKeys(receiver: stable), behavior: behavior) { program in
+            let subscriber = "{ id: program, url: '\(program.url)', \(program.keys.yaml), \(settings) }"
+            let callback = "callback: { \(keys.yaml), subscribers: [\(subscriber), { id: worker, client: worker }] }"
+            try await withCluster {
+                $0.nodes = nodes
+                $0.apps = [LabApp(stable, settings: callback)]
+                $0.clients = ["{ id: worker, key: { value: \(workerKey) }, apps: all, can: [listen] }"]
+            } do: { cluster in
+                try await body(Stage(cluster: cluster, program: program, keys: keys))
+                #expect(!cluster.sandbox.output.contains("confidential"))
+            }
+        }
+    }
+
+    var worker: LabClient { cluster.front.using(key: Self.workerKey) }
+
+    @discardableResult
+    func push(
+        _ message: String,
+        at node: Int = 0,
+        _ manner: SimulatedPusher.Manner = .init()
+    ) async throws -> SimulatedPusher.Answer {
+        try await SimulatedPusher(url: "\(cluster.nodes[node].http.url)/callback/\(stable)", keys: keys).push(
+            message,
+            manner
+        )
+    }
+
+    func waitForDeliveries(_ count: Int) async throws {
+        try await eventually("the program has \(count) events") { program.deliveries.count >= count }
+    }
+
+    func waitUntilProgramHasNoBacklog() async throws {
+        try await eventually(cluster.front, shows: #""backlog":0,"id":"program""#, at: "/inbox")
+    }
+}
+
+private let hello = SimulatedPusher.text("confidential")
+
+@Suite(.serialized) struct SubscriberTests {
+    @Test(arguments: [
+        hello, #"{"ToUserName":"gh_1","MsgType":"text","Content":"\u4f60", "MsgId":24567890123456789012}"#,
+    ])
+    func theBytesArriveUnchangedAndTheReplyOpensAtWeChat(message: String) async throws {
+        try await Stage.with("replies: true") { stage in
+            let answer = try await stage.push(message)
+
+            #expect(stage.program.messages == [message])
+            guard case .reply(let reply) = answer else { throw LabError("\(answer)") }
+            #expect(reply.contains("echo: "))
+            let fetched = try await stage.worker.get("/events")
+            #expect(fetched.text.contains(try #require(stage.program.deliveries[0].eventID)))
+
+            try await stage.cluster.redis.run("SAVE")
+            let dump = "\(stage.cluster.sandbox.path)/\(stage.cluster.redis.port).rdb"
+            #expect(try await Finished(running: "grep", ["-c", "MsgType", dump]).output == "0\n")
+        }
+    }
+
+    @Test func eventsKeepTheirOrderFromAnyNodeAndRepeatsAreDropped() async throws {
+        try await Stage.with("types: [text]", nodes: 3) { stage in
+            let messages = (1...60).map { SimulatedPusher.text("\($0)") }
+            try await stage.push(SimulatedPusher.event("subscribe"))
+            for (index, message) in messages.enumerated() {
+                try await stage.push(message, at: index % 3)
+                #expect(try await stage.push(message, at: (index + 1) % 3) == .success)
+            }
+
+            try await stage.waitForDeliveries(messages.count)
+            #expect(stage.program.messages == messages)
+        }
+    }
+
+    @Test func aSlowBotGetsTheEventOnceAndWeChatGetsSuccessInTime() async throws {
+        try await Stage.with("replies: true") { message in
+            try? await Task.sleep(for: .seconds(7))
+            return await SimulatedSubscriber.echo(message)
+        } _: { stage in
+            // On a busy machine the half second that is left may not do, and then the next attempt gets the answer.
+            #expect(try await stage.push(hello, .init { $0.attempts = isLongRun ? 1 : 3 }) == .success)
+
+            try await stage.waitForDeliveries(1)
+            try await stage.waitUntilProgramHasNoBacklog()
+            #expect(stage.program.messages == [hello])
+        }
+    }
+
+    @Test func aSubscriberThatAloneRepliesSeesEveryAttemptAndNobodyAnswersForIt() async throws {
+        let attempts = Mutex(0)
+        try await Stage.with("replies: only") { message in
+            let attempt = attempts.withLock { count in
+                count += 1
+                return count
+            }
+            return attempt == 1 ? .body("fail") : await SimulatedSubscriber.echo(message)
+        } _: { stage in
+            guard case .reply = try await stage.push(hello) else { throw LabError("no reply") }
+
+            #expect(attempts.withLock { $0 } == 2)
+            #expect(try await stage.worker.get("/events").text.ranges(of: "confidential").count == 1)
+            try await eventually(stage.cluster.front, shows: "pushes-unanswered")
+        }
+    }
+
+    @Test(arguments: [false, true])
+    func aReplyThatWeChatCouldNotUseIsNotPassedOn(isOversized: Bool) async throws {
+        let body = isOversized ? "<xml>\(String(repeating: "x", count: 300_000))</xml>" : "<br>Warning"
+        try await Stage.with("replies: true") { _ in
+            .body(body)
+        } _: { stage in
+            #expect(try await stage.push(hello) == .success)
+            try await eventually("the log says why") {
+                stage.cluster.sandbox.output.contains("callback.reply-unusable")
+            }
+        }
+    }
+
+    @Test func aRefusedEventHoldsUpNoOtherAndCanBeSeenAndDiscarded() async throws {
+        try await Stage.with { message in
+            message == hello ? .status(302) : .success
+        } _: { stage in
+            let front = stage.cluster.front
+            try await stage.push(hello)
+            try await stage.push(SimulatedPusher.event("subscribe"))
+
+            try await stage.waitForDeliveries(1)
+            try await eventually(front, shows: "redirects are not followed", at: "/inbox")
+            try await eventually(
+                front,
+                shows: #"events_waiting{app="wxstable",subscriber="program"} 1"#,
+                at: "/metrics"
+            )
+            #expect(try await !front.get("/inbox").text.contains("confidential"))
+            #expect(try await front.post("/operate/events/discard", ["subscriber": "program"])["discarded"] == "1")
+            #expect(try await stage.worker.get("/events").text.contains("confidential"))
+        }
+    }
+
+    @Test func theBacklogOfASubscriberThatIsRemovedCanStillBeSeenAndDiscarded() async throws {
+        try await Stage.with { stage in
+            let node = stage.cluster.nodes[0]
+            try await stage.push(hello)
+            try node.configure(replacing: "{ id: worker, client: worker }", with: "{ id: other, client: nobody }")
+            try await Finished(running: "wxkeeper", ["reload", "--config", node.file]).checked()
+
+            try await eventually(node.http, shows: #""removed":true"#, at: "/inbox")
+            try await eventually(node.http, shows: "there is no client nobody", at: "/inbox")
+            let discarded = try await node.http.post(
+                "/operate/events/discard",
+                ["appid": stable, "subscriber": "worker"]
+            )
+            #expect(discarded["discarded"] == "1")
+        }
+    }
+
+    @Test func aNodeThatStopsBeforeRedisIsBackSaysWhatItStillHasAndDeliversItLater() async throws {
+        try await Stage.with { stage in
+            let node = stage.cluster.nodes[0]
+            await stage.cluster.redis.stop()
+            try await stage.push(hello)
+            try await stage.waitForDeliveries(1)
+            try await node.stop()
+            #expect(node.log.contains("callback.left-on-disk"))
+
+            try await stage.cluster.redis.start()
+            try await node.start()
+            try await eventually(stage.worker, shows: "confidential", at: "/events")
+        }
+    }
+
+    @Test func aFetchWaitsForTheFirstEventWhichComesAgainUntilItIsAcknowledged() async throws {
+        try await Stage.with { stage in
+            let front = stage.cluster.front
+            // A caller that has given up must not be handed the event.
+            _ = try? await stage.worker.get("/events?wait=30", timeout: .milliseconds(500))
+            try await stage.push(hello)
+            try await stage.waitForDeliveries(1)
+            #expect(try await stage.worker.get("/events?wait=5").text.contains("confidential"))
+
+            async let waiting = stage.worker.get("/events?wait=30")
+            try await front.post("/operate/events/retry", ["subscriber": "worker"])
+            let id = try #require(try await waiting.text.firstMatch(of: /"id":"(\w+)"/)?.1)
+
+            try await stage.worker.send("POST", "/events/ack", json: #"{"appid":"\#(stable)","ids":["\#(id)"]}"#)
+            try await front.post("/operate/events/retry", ["subscriber": "worker"])
+            #expect(try await stage.worker.get("/events").text == #"{"events":[]}"#)
+            #expect(try await front.get("/events").status == 403)
+            #expect(try await stage.cluster.admin(0).get("/events").status == 403)
+        }
+    }
+
+    @Test func everyFlawIsRefusedAndTheyBecomeAnAlarmUntilAGenuinePushComes() async throws {
+        try await Stage.with { stage in
+            for flaw in SimulatedPusher.Flaw.allCases {
+                #expect(try await stage.push(hello, .init { $0.flaw = flaw }) == .status(403), "\(flaw)")
+            }
+            try await eventually(stage.cluster.front, shows: "pushes-refused")
+
+            #expect(try await stage.push(hello, .init { $0.isCompatible = true }) == .success)
+            try await eventually(stage.cluster.front, shows: #""level":"well""#)
+        }
+    }
+
+    @Test func inPlainModeACapturedSignatureCarriesNoOtherMessage() async throws {
+        try await Stage.with(nodes: 2, isPlain: true) { stage in
+            let time = try await Finished(running: "date", ["+%s"]).checked().trimmed
+            let signature = Crypto.sha1([stage.keys.token, time, "1"].sorted().joined().utf8).hex
+            let target = "/callback/\(stable)?timestamp=\(time)&nonce=1&signature=\(signature)"
+
+            #expect(try await stage.cluster.nodes[0].http.send("POST", target, json: hello).status == 200)
+            #expect(try await stage.cluster.nodes[1].http.send("POST", target, json: hello).status == 200)
+            #expect(try await stage.cluster.nodes[1].http.send("POST", target, json: "<xml/>").status == 403)
+
+            // The console has been switched to safe mode.
+            var keys = SimulatedKeys(receiver: stable)
+            keys.token = stage.keys.token
+            let pusher = SimulatedPusher(url: "\(stage.cluster.front.url)/callback/\(stable)", keys: keys)
+            #expect(try await pusher.push(hello) == .status(403))
+        }
+    }
+}
