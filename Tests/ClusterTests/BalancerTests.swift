@@ -48,6 +48,27 @@ import WeChatSimulator
         }
     }
 
+    @Test func aReadWaitsForNodesThatAreAllTooSlowForTheirHealthChecks() async throws {
+        try await withCluster {
+            $0.balancers = [.haproxy]
+            $0.isPatient = false
+        } do: { cluster in
+            for node in cluster.nodes {
+                node.send(.suspend)
+            }
+            try await eventually("HAProxy gives every node up") {
+                let log = cluster.sandbox.output
+                return cluster.nodes.allSatisfy { log.contains("Server alive/\($0.name) is DOWN") }
+            }
+
+            async let response = cluster.front.get("/token?appid=\(stable)")
+            // Nothing shows that the read has arrived; a refusal would come at once.
+            try await Task.sleep(for: .milliseconds(500))
+            try await cluster.recover()
+            #expect(try await response.status == 200)
+        }
+    }
+
     /// curl itself resends a request if a connection that it has used before closes without an answer.
     @Test(arguments: Balancer.allCases, ["GET", "POST"])
     func callIsNotRepeatedWhenItsNodeDies(balancer: Balancer, method: String) async throws {

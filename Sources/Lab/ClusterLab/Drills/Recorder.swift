@@ -150,10 +150,23 @@ package final class Recorder: Sendable {
         let client = client(inRound: number / apps.count)
 
         let start = now
-        let token = await client.token(of: app, timeout: timeout)
-        let isDead = token.map { !cluster.wechat.isAlive($0) } ?? false
+        let outcome = await readToken(of: app, with: client)
+        var isDead = false
+        if case .token(let token) = outcome {
+            isDead = !cluster.wechat.isAlive(token)
+        }
         recording.withLock {
-            $0.reads.append(Recording.Read(app: app, start: start, end: now, token: token, isDead: isDead))
+            $0.reads.append(Recording.Read(app: app, start: start, end: now, outcome: outcome, isDead: isDead))
+        }
+    }
+
+    private func readToken(of app: String, with client: LabClient) async -> Recording.Read.Outcome {
+        do {
+            let response = try await client.get("/token?appid=\(app)", timeout: timeout)
+            guard let token = response["access_token"] else { return .failure(reason: "HTTP \(response.status)") }
+            return .token(token)
+        } catch {
+            return .failure(reason: "\(error)")
         }
     }
 

@@ -6,15 +6,25 @@ package import KeeperMessages
 /// Times count from the start of the load.
 package struct Recording: Sendable {
     struct Read {
+        enum Outcome {
+            case token(String)
+            /// The reason is a status such as `HTTP 503`, or libcurl's error.
+            case failure(reason: String)
+        }
+
         let app: String
         let start: Duration
         let end: Duration
-        /// Nil if the read failed.
-        let token: String?
+        let outcome: Outcome
         /// Whether WeChat no longer accepted the token when the read ended.
         let isDead: Bool
 
         var hasFailed: Bool { token == nil }
+
+        var token: String? {
+            guard case .token(let token) = outcome else { return nil }
+            return token
+        }
     }
 
     /// What a node answered when it was asked whether it leads.
@@ -99,11 +109,11 @@ package struct Recording: Sendable {
         if reads.isEmpty {
             violations.append(Localized(en: "nothing was read", zh: "没有发出任何读取"))
         }
-        if failedReads > 0 {
+        if case .failure(let reason) = reads.first(where: \.hasFailed)?.outcome {
             violations.append(
                 Localized(
-                    en: "\(failedReads) of \(reads.count) reads failed",
-                    zh: "\(reads.count) 次读取中有 \(failedReads) 次失败"
+                    en: "\(failedReads) of \(reads.count) reads failed, the first with \(verbatim: reason)",
+                    zh: "\(reads.count) 次读取中有 \(failedReads) 次失败，第一次的原因：\(verbatim: reason)"
                 )
             )
         }
