@@ -1,14 +1,16 @@
 #!/usr/bin/env python3
 """Measures callbacks on one node, alone and with Redis: callbacks.py PROGRAM
 
-It plays WeChat and a subscriber that replies, and needs redis-server and python3-cryptography. A run takes about three
-minutes, and exits with 1 if a push fails. docs/performance.md explains the figures.
+It plays WeChat and a subscriber that replies, and needs redis-server and python3-cryptography. A run takes about five
+minutes, and exits with 1 if a push or a read fails. docs/performance.md explains the figures.
 """
 
 import asyncio
 import base64
+import concurrent.futures
 import contextlib
 import hashlib
+import http.client
 import itertools
 import os
 import re
@@ -26,6 +28,9 @@ KEY = os.urandom(32)
 RATE = 500
 BACKLOG = 100_000
 CONNECTIONS = 64
+READER_KEY = os.urandom(16).hex()
+FLOOD_SECONDS = 5
+CONTENTS = ["1", "我的订单到哪里了？", "Where is my order?", "收到的商品和图片不一样，请帮我处理一下。" * 10]
 
 numbers = itertools.count()
 
@@ -41,12 +46,25 @@ def seal(message):
 
 
 def message(kind):
+    number = next(numbers)
+    content = CONTENTS[number % len(CONTENTS)]
     return (
         "<xml><ToUserName><![CDATA[gh_97417a04a28d]]></ToUserName>"
         "<FromUserName><![CDATA[o9AgO5Kd5ggOC-bXrbNODIiE3bGY]]></FromUserName><CreateTime>1800000000</CreateTime>"
-        f"<MsgType><![CDATA[{kind}]]></MsgType><Content><![CDATA[Where is my order?]]></Content>"
-        f"<MsgId>{24567890123456789 + next(numbers)}</MsgId></xml>"
+        f"<MsgType><![CDATA[{kind}]]></MsgType><Content><![CDATA[{content}]]></Content>"
+        f"<MsgId>{24567890123456789 + number}</MsgId></xml>"
     ).encode()
+
+
+def make_request(body, timestamp, signature):
+    target = f"/callback/{APPID}?timestamp={timestamp}&nonce=1&msg_signature={signature}"
+    return f"POST {target} HTTP/1.1\r\nHost: a\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode()
+
+
+def forgeries(elements):
+    """An endless row of pushes that a node has to parse before it can tell that their signature is wrong."""
+    body = "<xml>" + "<Content>some text to be skipped over</Content>" * elements + "<Encrypt>AAAA</Encrypt></xml>"
+    return itertools.repeat(make_request(body, int(time.time()), "0" * 40))
 
 
 def make_pushes(count, kind):
@@ -54,9 +72,7 @@ def make_pushes(count, kind):
     pushes = []
     for _ in range(count):
         text, timestamp, signature = seal(message(kind))
-        body = f"<xml><Encrypt><![CDATA[{text}]]></Encrypt></xml>"
-        target = f"/callback/{APPID}?timestamp={timestamp}&nonce=1&msg_signature={signature}"
-        pushes.append(f"POST {target} HTTP/1.1\r\nHost: a\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode())
+        pushes.append(make_request(f"<xml><Encrypt><![CDATA[{text}]]></Encrypt></xml>", timestamp, signature))
     return pushes
 
 
@@ -80,7 +96,7 @@ async def answer(reader, writer):
             writer.write(f"HTTP/1.1 200 OK\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode())
 
 
-async def send(port, pushes, expected, rate=None):
+async def send(port, pushes, expected, rate=None, connections=CONNECTIONS):
     """Returns the pushes per second, and the sorted delays. With a rate, a delay counts from when the push was due."""
     start = time.perf_counter()
     queue = enumerate(pushes)
@@ -98,8 +114,45 @@ async def send(port, pushes, expected, rate=None):
             delays.append(time.perf_counter() - due)
         writer.close()
 
-    await asyncio.gather(*(keep_sending() for _ in range(CONNECTIONS)))
-    return len(pushes) / (time.perf_counter() - start), sorted(delays)
+    await asyncio.gather(*(keep_sending() for _ in range(connections)))
+    return len(delays) / (time.perf_counter() - start), sorted(delays)
+
+
+def read_tokens(port):
+    """Returns the sorted delays of about 200 reads a second. It fails if one does, or if the node stops leading."""
+    connection = http.client.HTTPConnection("127.0.0.1", port, timeout=10)
+
+    def get(target):
+        connection.request("GET", target, headers={"Authorization": f"Bearer {READER_KEY}"})
+        response = connection.getresponse()
+        body = response.read()
+        if response.status != 200:
+            raise RuntimeError(f"{target} got {response.status}: {body}")
+
+    end = time.perf_counter() + FLOOD_SECONDS
+    delays = []
+    while (start := time.perf_counter()) < end:
+        get(f"/token?appid={APPID}")
+        delays.append(time.perf_counter() - start)
+        get("/leader")
+        time.sleep(0.005)
+    return sorted(delays)
+
+
+async def flood(title, port, flooded_port, pushes, expected, connections=CONNECTIONS):
+    """The reader has a process of its own, or it would wait for this one's event loop."""
+    with concurrent.futures.ProcessPoolExecutor(1) as pool:
+        reading = pool.submit(read_tokens, port)
+        pushes_meanwhile = itertools.takewhile(lambda _: not reading.done(), pushes)
+        speed, _ = await send(flooded_port, pushes_meanwhile, expected, connections=connections)
+        delays = await asyncio.wrap_future(reading)
+    median, p99 = (percentile(delays, rank) for rank in (50, 99))
+    print(f"  a read {title} ({speed:.0f} a second): p50 {median:.1f} ms, p99 {p99:.1f} ms")
+
+
+def percentile(delays, rank):
+    """In milliseconds."""
+    return delays[len(delays) * rank // 100] * 1000
 
 
 def free_port():
@@ -127,10 +180,11 @@ def megabytes(process):
 
 async def measure(title, cluster, own_port, folder):
     port = free_port()
+    public_port = free_port()
     with open(f"{folder}/{port}.yaml", "w") as file:
         file.write(f"""
 {cluster}
-node: {{ id: a, listen: "127.0.0.1:{port}", state: state-{port} }}
+node: {{ id: a, listen: "127.0.0.1:{port}", public: "127.0.0.1:{public_port}", state: state-{port} }}
 wechat: {{ base-url: "http://127.0.0.1:{own_port}" }}
 apps:
   - appid: {APPID}
@@ -141,7 +195,9 @@ apps:
       subscribers:
         - {{ id: bot, url: "http://127.0.0.1:{own_port}/", replies: true, types: [text] }}
         - {{ id: absent, client: absent, types: [image] }}
-clients: [{{ id: absent, key: {{ value: "{os.urandom(16).hex()}" }}, apps: all, can: [listen] }}]
+clients:
+  - {{ id: absent, key: {{ value: "{os.urandom(16).hex()}" }}, apps: all, can: [listen] }}
+  - {{ id: reader, key: {{ value: "{READER_KEY}" }}, apps: all, can: [read] }}
 """)
 
     async with serving(port, sys.argv[1], "serve", "--config", file.name) as node:
@@ -149,13 +205,19 @@ clients: [{{ id: absent, key: {{ value: "{os.urandom(16).hex()}" }}, apps: all, 
         await send(port, make_pushes(2 * RATE, "text"), b"Encrypt", RATE)
         _, direct = await send(own_port, make_pushes(10 * RATE, "text"), b"Encrypt", RATE)
         _, through = await send(port, make_pushes(10 * RATE, "text"), b"Encrypt", RATE)
-        for percentile in (50, 99):
-            index = len(direct) * percentile // 100
-            added = (through[index] - direct[index]) * 1000
-            print(f"  added to a reply at {RATE} a second, p{percentile}: {added:.1f} ms")
+        for rank in (50, 99):
+            added = percentile(through, rank) - percentile(direct, rank)
+            print(f"  added to a reply at {RATE} a second, p{rank}: {added:.1f} ms")
 
         speed, _ = await send(port, make_pushes(20_000, "text"), b"Encrypt")
         print(f"  pushes a second, each with a reply: {speed:.0f}")
+
+        await flood("without pushes", port, port, [], b"")
+        for name, flooded in (("node.public", public_port), ("node.listen", port)):
+            await flood(f"beside true pushes to {name}", port, flooded, make_pushes(20_000, "text"), b"Encrypt")
+            await flood(f"beside forged pushes to {name}", port, flooded, forgeries(1), b"403")
+            # A node takes eight large bodies at once from one address.
+            await flood(f"beside forged pushes of 230 KB to {name}", port, flooded, forgeries(4900), b"403", 7)
 
         pushes = make_pushes(BACKLOG, "image")
         before = megabytes(node)
