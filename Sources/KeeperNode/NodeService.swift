@@ -143,7 +143,9 @@ package final class NodeService: Sendable {
         }
     }
 
-    /// Returns once the node knows what the store holds, or after `timeout`.
+    /// Returns once the node knows what the store holds, or if the store has not answered within `timeout`.
+    ///
+    /// After that answer it reads the apps and clients, which has a time limit of its own.
     package func waitForFirstRead(within timeout: Duration) async {
         let state = await withTimeout(timeout) {
             await self.inbox.send(.woke, until: { $0.state.confirmedAt != nil })

@@ -49,8 +49,6 @@ package final class EventBroker: Sendable {
     private typealias Job = @Sendable () async -> Void
 
     package static let maxFetchCount = 100
-    /// WeChat waits five seconds, and the reply has to travel.
-    private static let replyTimeout = Duration.milliseconds(4500)
     private static let watchPeriod = Duration.seconds(1)
 
     private let node: NodeName
@@ -157,30 +155,34 @@ package final class EventBroker: Sendable {
         var arrival = seal.arrival(of: push, at: .now)
         arrival.replier = slot == nil ? nil : push.replier?.id
 
-        // A push that is for no queue, and whose signature covers it, is stored only to be listed on the page.
         let receipt = await arrivals.submit(arrival)
-        let mustBeStored = !push.queued.isEmpty || push.plainSignature != nil
-        if receipt == nil, mustBeStored { return .unanswered }
-        if receipt?.outcome == .reusedSignature { return .reusedSignature }
-
         let courier = courier(forSpool: receipt?.isSpooled == true)
         let request = ReplyRequest(push: push, event: arrival.event, courier: courier, slot: slot)
-        if push.replier?.replies == .only {
-            let reply = await ask(request, until: start + PushSender.timeout)
+
+        switch PushVerdict(for: push, storedAs: receipt?.outcome) {
+        case .silence:
+            return .unanswered
+        case .reusedSignature:
+            return .reusedSignature
+        case .duplicate:
+            return .duplicate
+        case .success:
+            return .accepted(.nothing)
+        case .replyIfInTime(let replier):
+            let reply = await ask(replier, request, until: start + PushVerdict.replyTimeout)
+            return .accepted(reply ?? .nothing)
+        case .replyOnly(let replier):
+            let reply = await ask(replier, request, until: start + PushSender.timeout)
             return reply.map(Acceptance.accepted) ?? .unanswered
         }
-        if receipt?.outcome == .claimed {
-            return .accepted(await ask(request, until: start + Self.replyTimeout) ?? .nothing)
-        }
-        return receipt?.outcome == .duplicate ? .duplicate : .accepted(.nothing)
     }
 
-    /// Pass nil for a genuine push.
-    func note(_ refusal: CallbackRefusal?, ofPushFor app: AppID) {
-        refusals.withLock { watch in
-            guard let refusal else { return watch.noteGenuinePush(for: app) }
-            watch.noteRefusal(refusal, of: app, at: .now)
-        }
+    func noteGenuinePush(for app: AppID) {
+        refusals.withLock { $0.noteGenuinePush(for: app) }
+    }
+
+    func noteRefusal(_ refusal: CallbackRefusal, of app: AppID) {
+        refusals.withLock { $0.noteRefusal(refusal, of: app, at: .now) }
     }
 
     private struct ReplyRequest {
@@ -193,8 +195,11 @@ package final class EventBroker: Sendable {
     }
 
     /// Nil if the subscriber fails or is late; the delivery then goes on, so that a slow one gets the event only once.
-    private func ask(_ request: ReplyRequest, until deadline: ContinuousClock.Instant) async -> PassiveReply? {
-        guard let replier = request.push.replier else { return nil }
+    private func ask(
+        _ replier: Subscriber,
+        _ request: ReplyRequest,
+        until deadline: ContinuousClock.Instant
+    ) async -> PassiveReply? {
         guard let slot = request.slot else {
             await request.courier.settle(request.event, of: replier.id, failure: .busy)
             return nil
@@ -203,13 +208,14 @@ package final class EventBroker: Sendable {
         let (replies, caller) = AsyncStream<PassiveReply>.makeStream()
         jobs.continuation.yield { [sender] in
             defer { extendLifetime(slot) }
-            let push = request.push
-            let result = await sender.send(push.message, eventID: request.event.id, to: replier, of: push.app)
-            if case .success(let reply) = result {
-                caller.yield(reply)
+            var failure: DeliveryFailure?
+            do throws(DeliveryFailure) {
+                caller.yield(try await sender.reply(of: replier, to: request.push, eventID: request.event.id))
+            } catch {
+                failure = error
             }
             caller.finish()
-            await request.courier.settle(request.event, of: replier.id, failure: result.failure)
+            await request.courier.settle(request.event, of: replier.id, failure: failure)
         }
         return await withTimeout(deadline - .now) { await replies.first { _ in true } }
     }

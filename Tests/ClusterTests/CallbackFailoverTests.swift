@@ -2,11 +2,11 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-/// A long run has 10 000 pushes and longer outages; it prints times, and judges none, since its WeChat is a debug build.
+/// A long run has 10 000 pushes and outages of minutes, and gives a backlog one minute to arrive.
 @Suite(.serialized) struct CallbackFailoverTests {
     private let count = isLongRun ? 10_000 : 150
     private let perSecond = isLongRun ? 50 : 15
-    private let patience = Duration.seconds(isLongRun ? 600 : 90)
+    private let patience = Duration.seconds(isLongRun ? 60 : 90)
     private let absence = Duration.seconds(isLongRun ? 60 : 5)
 
     @Test func withNothingFailingThereIsNoDuplicateAlthoughWeChatRepeatsEachPush() async throws {
@@ -90,6 +90,10 @@ import WeChatSimulator
         try await fault()
         try await Task.sleep(until: returnTime)
         try await load.comeBack()
+        if isLongRun {
+            try await load.waitForEveryEvent(within: patience)
+            print("the backlog has arrived after \(ContinuousClock.now - returnTime)")
+        }
         try await pushing
 
         if !isLongRun {
@@ -97,8 +101,7 @@ import WeChatSimulator
         }
         try await load.waitForEveryEvent(within: patience)
         #expect(load.acknowledgedCount > count * 9 / 10)
-        let wait = ContinuousClock.now - returnTime
-        print("acknowledged \(load.acknowledgedCount), duplicates \(load.duplicateCount), complete after \(wait)")
+        print("acknowledged \(load.acknowledgedCount), duplicates \(load.duplicateCount)")
     }
 
     private func withLoad(

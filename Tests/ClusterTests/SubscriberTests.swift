@@ -100,8 +100,12 @@ private let hello = SimulatedPusher.text("confidential")
             try? await Task.sleep(for: .seconds(7))
             return await SimulatedSubscriber.echo(message)
         } _: { stage in
-            // On a busy machine the half second that is left may not do, and then the next attempt gets the answer.
-            #expect(try await stage.push(hello, .init { $0.attempts = isLongRun ? 1 : 3 }) == .success)
+            // On a busy machine the half second that is left may not do. A node that waited would pass on the reply.
+            let manner = SimulatedPusher.Manner {
+                $0.attempts = 1
+                $0.timeout = .seconds(isLongRun ? 5 : 30)
+            }
+            #expect(try await stage.push(hello, manner) == .success)
 
             try await stage.waitForDeliveries(1)
             try await stage.waitUntilProgramHasNoBacklog()
@@ -127,15 +131,15 @@ private let hello = SimulatedPusher.text("confidential")
     }
 
     @Test(arguments: [false, true])
-    func aReplyThatWeChatCouldNotUseIsNotPassedOn(isOversized: Bool) async throws {
+    func aReplyThatWeChatCouldNotUseIsDroppedWithAnAlarm(isOversized: Bool) async throws {
         let body = isOversized ? "<xml>\(String(repeating: "x", count: 300_000))</xml>" : "<br>Warning"
         try await Stage.with("replies: true") { _ in
             .body(body)
         } _: { stage in
             #expect(try await stage.push(hello) == .success)
-            try await eventually("the log says why") {
-                stage.cluster.sandbox.output.contains("callback.reply-unusable")
-            }
+            try await eventually(stage.cluster.front, shows: "a user got no reply")
+            try await stage.waitUntilProgramHasNoBacklog()
+            #expect(stage.program.messages == [hello])
         }
     }
 

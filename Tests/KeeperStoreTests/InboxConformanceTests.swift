@@ -67,6 +67,18 @@ extension StoreTests {
         }
 
         @Test(arguments: Backend.all)
+        func `an event can be done although a failure is reported`(backend: Backend) async throws {
+            try await backend.withInbox { inbox, _ in
+                _ = try await inbox.add([arrival(1)])
+                try await inbox.finish(try await inbox.take(), .doneDespite(.unusableReply))
+
+                let queue = try await inbox.report().queues[crm]
+                #expect(queue?.backlog == 0)
+                #expect(queue?.lastFailure == .unusableReply)
+            }
+        }
+
+        @Test(arguments: Backend.all)
         func `retry now ends waits and a client's claims, but not a node's`(backend: Backend) async throws {
             try await backend.withInbox { inbox, _ in
                 _ = try await inbox.add([1, 2, 3].map { arrival($0) })

@@ -323,6 +323,6 @@ groups:
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="pushes-unanswered"}) > 0
         labels: { severity: warning }
         annotations:
-          summary: 'A subscriber that alone may reply to WeChat has failed'
-          description: Such pushes are not queued for it. The status page names it, with the error.
+          summary: 'Users get no reply from a subscriber'
+          description: Its reply was unusable, or it alone may reply and has failed. The status page names it.
           runbook: docs/callbacks.md#when-something-is-wrong

@@ -8,6 +8,8 @@ package enum CallbackAlarm: Hashable, Codable, Sendable {
     case eventsLost(Subscriber.ID, count: Int)
     /// A subscriber with `replies: only` has failed within the last five minutes.
     case pushesUnanswered(Subscriber.ID, DeliveryFailure)
+    /// Within the last five minutes, WeChat got `success` in place of a reply that it could not have used.
+    case replyDropped(Subscriber.ID)
     /// A node has refused several pushes for this app in a row.
     case pushesRefused(AppID, at: NodeName, CallbackRefusal)
     case inboxFilling(percent: Int)
@@ -22,7 +24,7 @@ package enum CallbackAlarm: Hashable, Codable, Sendable {
         switch self {
         case .eventsWaiting: .eventsWaiting
         case .eventsLost, .fileDamaged: .eventsLost
-        case .pushesUnanswered: .pushesUnanswered
+        case .pushesUnanswered, .replyDropped: .pushesUnanswered
         case .pushesRefused: .pushesRefused
         case .inboxFilling: .inboxFilling
         case .inboxFailing, .spoolFailing: .inboxFailing
@@ -32,7 +34,8 @@ package enum CallbackAlarm: Hashable, Codable, Sendable {
     /// The subscriber or the app that it is about.
     var topic: String? {
         switch self {
-        case .eventsWaiting(let id, _, _, _), .eventsLost(let id, _), .pushesUnanswered(let id, _): id.description
+        case .eventsWaiting(let id, _, _, _), .eventsLost(let id, _): id.description
+        case .pushesUnanswered(let id, _), .replyDropped(let id): id.description
         case .pushesRefused(let app, _, _): app.rawValue
         case .inboxFilling, .inboxFailing, .spoolFailing, .fileDamaged: nil
         }

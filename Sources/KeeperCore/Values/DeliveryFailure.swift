@@ -1,4 +1,4 @@
-/// Why a subscriber has not got an event; it holds nothing that the subscriber has written.
+/// What has gone wrong in a delivery to a subscriber; it holds nothing that the subscriber has written.
 package enum DeliveryFailure: Error, Hashable, Codable, Sendable {
     /// The subscriber has answered with a status other than 2xx.
     case status(Int)
@@ -8,8 +8,10 @@ package enum DeliveryFailure: Error, Hashable, Codable, Sendable {
     case timedOut
     /// The connection broke, or the answer was not HTTP.
     case broken
-    /// WeChat could not use the answer of a subscriber with `replies: only`.
+    /// The subscriber has the event, but WeChat could not use its reply.
     case unusableReply
+    /// The subscriber was removed, or turned into one that fetches, after its event had been claimed.
+    case noURL
     /// The node had too many deliveries under way.
     case busy
     /// The event was not sealed with the cluster's secret.

@@ -46,6 +46,16 @@ extension CallbackAlarm {
                 ),
                 cause: failure.message
             )
+        case .replyDropped(let subscriber):
+            Message(
+                code: "pushes-unanswered",
+                severity: .warning,
+                summary: Localized(
+                    en: "a user got no reply from subscriber \(subscriber): \(DeliveryFailure.unusableReply.message)",
+                    zh: "用户没有收到订阅方 \(subscriber) 的回复：\(DeliveryFailure.unusableReply.message)"
+                ),
+                cause: DeliveryFailure.unusableReply.message
+            )
         case .pushesRefused(let app, let node, let refusal):
             Message(
                 code: "pushes-refused",

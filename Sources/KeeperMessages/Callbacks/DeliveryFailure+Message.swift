@@ -20,7 +20,12 @@ extension DeliveryFailure {
         case .broken:
             Localized(en: "the connection breaks before its answer", zh: "订阅方还没响应，连接就断开了")
         case .unusableReply:
-            Localized(en: "its reply is not XML or JSON, or cannot be decrypted", zh: "订阅方的回复不是 XML 或 JSON，或者无法解密")
+            Localized(
+                en: "its reply is too long, is not XML or JSON, or cannot be decrypted",
+                zh: "订阅方的回复过长、不是 XML 或 JSON，或者无法解密"
+            )
+        case .noURL:
+            Localized(en: "it no longer has a url", zh: "该订阅方已不再配置 url")
         case .busy:
             Localized(en: "too many deliveries are under way", zh: "正在进行的投递过多")
         case .unreadable:
@@ -32,7 +37,14 @@ extension DeliveryFailure {
         switch self {
         case .status(300..<400):
             Localized(en: "give the final URL, because redirects are not followed", zh: "投递不会跟随重定向，请填写最终的 URL")
-        case .status(400), .status(401), .status(403), .unusableReply:
+        case .unusableReply:
+            Localized(
+                en: "have the program answer with a message or `success`, and compare its keys with the subscriber's",
+                zh: "请让程序只返回回复消息或 success，并确认它的 token 和 aes-key 与该订阅方的一致"
+            )
+        case .noURL:
+            Localized(en: "fetch its events, or discard them", zh: "请拉取或丢弃它的事件")
+        case .status(400), .status(401), .status(403):
             Localized(
                 en: "give the subscriber the token and the aes-key that its program has",
                 zh: "请确认该订阅方的 token 和 aes-key 与程序里的一致"

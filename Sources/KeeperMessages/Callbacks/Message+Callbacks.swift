@@ -136,18 +136,15 @@ extension Message {
     }
 
     package static func replyUnusable(from subscriber: Subscriber.ID) -> Message {
-        Message(
+        let cause = DeliveryFailure.unusableReply.message
+        return Message(
             code: "callback.reply-unusable",
             severity: .warning,
             summary: Localized(
-                en:
-                    "dropped the reply of \(subscriber): it is too long, not XML or JSON, or cannot be decrypted",
-                zh: "\(subscriber) 的回复没有转给微信：内容过长、不是 XML 或 JSON，或者无法解密"
+                en: "dropped a reply of \(subscriber): \(cause)",
+                zh: "\(subscriber) 的回复没有转给微信：\(cause)"
             ),
-            advice: Localized(
-                en: "give the subscriber the token and the aes-key that its program has",
-                zh: "请确认该订阅方的 token 和 aes-key 与程序里的一致"
-            )
+            cause: cause
         )
     }
 

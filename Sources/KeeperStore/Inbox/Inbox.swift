@@ -100,6 +100,8 @@ package enum Claim: Sendable {
 package struct Settlement: Sendable {
     package enum Outcome: Sendable {
         case done
+        /// The event leaves the queue, and the failure is reported like any other.
+        case doneDespite(DeliveryFailure)
         /// The delay may be two minutes at most.
         case failed(DeliveryFailure, retryAfter: Duration)
     }

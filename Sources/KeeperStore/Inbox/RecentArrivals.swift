@@ -6,7 +6,6 @@
 struct RecentArrivals {
     private struct Entry {
         let arrival: Arrival
-        let connectionID: UInt64?
         let addedAt: ContinuousClock.Instant
 
         var byteCount: Int { arrival.event.sealedMessage.utf8.count + InboxFormat.eventOverhead }
@@ -16,35 +15,49 @@ struct RecentArrivals {
     private static let maxBytes = 4 << 20
     private static let maxTakenAtOnce = 100
 
-    private var entries: ArraySlice<Entry> = []
-    private var byteCount = 0
+    private var connectionID: UInt64?
+    /// What has gone through that connection, oldest first.
+    private var confirmed: ArraySlice<Entry> = []
+    private var confirmedBytes = 0
+    /// What has gone through an earlier one; nothing new is added while there is any, which bounds it.
+    private var doubtful: [Arrival] = []
 
-    /// Removes and returns the oldest of those that went through another connection, without their claims.
-    mutating func takeSome(notAddedThrough id: UInt64) -> [Arrival] {
-        var taken: [Arrival] = []
-        while taken.count < Self.maxTakenAtOnce, let entry = entries.first, entry.connectionID != id {
-            removeOldest()
-            var arrival = entry.arrival
-            arrival.replier = nil
-            taken.append(arrival)
+    /// Removes and returns the oldest of those that have to be added again through this connection, without their claims.
+    ///
+    /// Pass them to `confirm` or to `putBack` afterwards.
+    mutating func takeDoubtful(for id: UInt64) -> [Arrival] {
+        if id != connectionID {
+            connectionID = id
+            doubtful += confirmed.map(\.arrival)
+            confirmed = []
+            confirmedBytes = 0
+        }
+
+        var taken = Array(doubtful.prefix(Self.maxTakenAtOnce))
+        doubtful.removeFirst(taken.count)
+        for index in taken.indices {
+            taken[index].replier = nil
         }
         return taken
     }
 
-    /// Pass nil for `id` to put back what could not be added again.
-    mutating func append(_ arrivals: [Arrival], addedThrough id: UInt64?, at now: ContinuousClock.Instant) {
-        let newEntries = arrivals.map { Entry(arrival: $0, connectionID: id, addedAt: now) }
-        entries.insert(contentsOf: newEntries, at: id == nil ? entries.startIndex : entries.endIndex)
-        byteCount += newEntries.map(\.byteCount).reduce(0, +)
-
-        while let oldest = entries.first {
-            let isSafe = id != nil && oldest.connectionID == id && now - oldest.addedAt > Self.span
-            guard isSafe || byteCount > Self.maxBytes else { return }
-            removeOldest()
-        }
+    mutating func putBack(_ arrivals: [Arrival]) {
+        doubtful.insert(contentsOf: arrivals, at: 0)
     }
 
-    private mutating func removeOldest() {
-        byteCount -= entries.removeFirst().byteCount
+    /// Notes what Redis has taken, and forgets what it has had for long enough.
+    mutating func confirm(_ arrivals: [Arrival], addedThrough id: UInt64, at now: ContinuousClock.Instant) {
+        // The old master may answer after the new one.
+        guard id == connectionID else { return putBack(arrivals) }
+
+        for arrival in arrivals {
+            let entry = Entry(arrival: arrival, addedAt: now)
+            confirmed.append(entry)
+            confirmedBytes += entry.byteCount
+        }
+        while let oldest = confirmed.first, now - oldest.addedAt > Self.span || confirmedBytes > Self.maxBytes {
+            confirmed.removeFirst()
+            confirmedBytes -= oldest.byteCount
+        }
     }
 }

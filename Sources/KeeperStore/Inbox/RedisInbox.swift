@@ -47,19 +47,22 @@ package final class RedisInbox: Inbox {
 
         let outcomes = try await add(arrivals, through: connection)
         let accepted = zip(arrivals, outcomes).filter { $1 != .reusedSignature }.map(\.0)
-        recentArrivals.withLock { $0.append(accepted, addedThrough: connection.id, at: .now) }
+        recentArrivals.withLock { $0.confirm(accepted, addedThrough: connection.id, at: .now) }
         return outcomes
     }
 
     private func addRecentArrivalsAgain(through connection: RedisConnection) async throws(StoreError) {
         while true {
-            let arrivals = recentArrivals.withLock { $0.takeSome(notAddedThrough: connection.id) }
+            let arrivals = recentArrivals.withLock { $0.takeDoubtful(for: connection.id) }
             if arrivals.isEmpty { return }
 
-            var confirmedThrough: UInt64?
-            defer { recentArrivals.withLock { $0.append(arrivals, addedThrough: confirmedThrough, at: .now) } }
-            _ = try await add(arrivals, through: connection)
-            confirmedThrough = connection.id
+            do {
+                _ = try await add(arrivals, through: connection)
+                recentArrivals.withLock { $0.confirm(arrivals, addedThrough: connection.id, at: .now) }
+            } catch {
+                recentArrivals.withLock { $0.putBack(arrivals) }
+                throw error
+            }
         }
     }
 
@@ -136,6 +139,7 @@ package final class RedisInbox: Inbox {
         let event = ["\(settlement.subscriber)", settlement.eventID]
         switch settlement.outcome {
         case .done: return event + ["", ""]
+        case .doneDespite(let failure): return event + [failure.storedText, ""]
         case .failed(let failure, let delay): return event + [failure.storedText, "\(delay.milliseconds)"]
         }
     }

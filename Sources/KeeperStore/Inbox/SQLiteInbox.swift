@@ -215,18 +215,29 @@ package struct SQLiteInbox: Inbox {
     package func settle(_ settlements: [Settlement]) async throws(StoreError) {
         try await database.write(.removal) { db in
             for settlement in settlements {
-                let queue = settlement.subscriber.description
+                let subscriber = settlement.subscriber
                 switch settlement.outcome {
                 case .done:
-                    try db.run("DELETE FROM event WHERE queue = ? AND id = ?", queue, settlement.eventID)
+                    try Self.remove(settlement.eventID, of: subscriber, in: db)
+                case .doneDespite(let failure):
+                    try Self.remove(settlement.eventID, of: subscriber, in: db)
+                    try Self.note(failure, of: subscriber, in: db)
                 case .failed(let failure, let delay):
-                    try Self.hold(settlement.eventID, of: settlement.subscriber, for: delay, isWithNode: false, in: db)
-                    try db.run("INSERT OR IGNORE INTO queue (name) VALUES (?)", queue)
-                    let update = "UPDATE queue SET failure = ?, failedAt = ? WHERE name = ?"
-                    try db.run(update, failure.storedText, Self.now, queue)
+                    try Self.hold(settlement.eventID, of: subscriber, for: delay, isWithNode: false, in: db)
+                    try Self.note(failure, of: subscriber, in: db)
                 }
             }
         }
+    }
+
+    private static func remove(_ id: String, of subscriber: Subscriber.ID, in db: Database) throws {
+        try db.run("DELETE FROM event WHERE queue = ? AND id = ?", subscriber.description, id)
+    }
+
+    private static func note(_ failure: DeliveryFailure, of subscriber: Subscriber.ID, in db: Database) throws {
+        let queue = subscriber.description
+        try db.run("INSERT OR IGNORE INTO queue (name) VALUES (?)", queue)
+        try db.run("UPDATE queue SET failure = ?, failedAt = ? WHERE name = ?", failure.storedText, now, queue)
     }
 
     // MARK: Operating

@@ -323,19 +323,19 @@ function scripts.claim(name, isForClient, duration, limit)
   return events
 end
 
--- Takes four arguments for each settlement; the failure is '' if the subscriber has the event.
+-- Takes four arguments for each settlement; the delay is '' if the subscriber has the event.
 function scripts.settle(...)
   local arguments = { ... }
   for first = 1, #arguments, 4 do
     local name, id, failure, delay = unpack(arguments, first, first + 3)
     local queue = openQueue(name)
     local event = findEvent(queue, id)
-    if failure == '' then
-      if event then removeEvent(queue, event) end
-    else
-      if event then hold(queue, event.entryID, waitingConsumer(queue), tonumber(delay)) end
-      noteTrouble(queue, 'failure', failure, 'failedAt', digits(now))
+    if event and delay == '' then
+      removeEvent(queue, event)
+    elseif event then
+      hold(queue, event.entryID, waitingConsumer(queue), tonumber(delay))
     end
+    if failure ~= '' then noteTrouble(queue, 'failure', failure, 'failedAt', digits(now)) end
   end
   return {}
 end

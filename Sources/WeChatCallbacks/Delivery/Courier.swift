@@ -83,12 +83,14 @@ final class Courier: Sendable {
         }
     }
 
-    /// Ends the claim on an event; without a failure, it leaves the queue.
+    /// Ends the claim on an event, which leaves the queue if the subscriber has it.
     func settle(_ event: StoredEvent, of subscriber: Subscriber.ID, failure: DeliveryFailure?) async {
-        var outcome = Settlement.Outcome.done
-        if let failure {
-            outcome = .failed(failure, retryAfter: Lane.retryDelay(of: event, at: .now))
-        }
+        let outcome: Settlement.Outcome =
+            switch failure {
+            case nil: .done
+            case .unusableReply: .doneDespite(.unusableReply)
+            case let failure?: .failed(failure, retryAfter: Lane.retryDelay(of: event, at: .now))
+            }
         await settlements.submit(Settlement(event.id, of: subscriber, outcome))
     }
 
@@ -146,16 +148,14 @@ final class Courier: Sendable {
     private func deliver(_ event: StoredEvent, to id: Subscriber.ID) async -> DeliveryFailure? {
         let directory = directory.value
         guard let app = directory.app(id: id.app.rawValue), let subscriber = directory.subscriber(id) else {
-            return .noConnection
+            return .noURL
         }
         guard let message = seal.message(in: event, of: app.id) else { return .unreadable }
-        return await sender.send(message, eventID: event.id, to: subscriber, of: app).failure
-    }
-}
-
-extension Result {
-    var failure: Failure? {
-        guard case .failure(let failure) = self else { return nil }
-        return failure
+        do {
+            try await sender.send(message, eventID: event.id, to: subscriber, of: app)
+            return nil
+        } catch {
+            return error
+        }
     }
 }

@@ -27,40 +27,42 @@ final class PushSender: Sendable {
 
     var isIdle: Bool { underWay.load(ordering: .relaxed) == 0 }
 
-    /// Any 2xx is a success, except that a subscriber with `replies: only` must give an answer that WeChat can use.
+    /// Returns the body of the answer, or the start of a long one; any 2xx is a success.
+    @discardableResult
     func send(
         _ message: [UInt8],
         eventID: String,
         to subscriber: Subscriber,
         of app: App
-    ) async -> Result<PassiveReply, DeliveryFailure> {
-        guard let url = subscriber.url else { return .failure(.noConnection) }
+    ) async throws(DeliveryFailure) -> [UInt8] {
+        guard let url = subscriber.url else { throw .noURL }
         let keys = CallbackKeys(for: subscriber, of: app)
         let request = OutgoingPush(message, keys: keys, stamp: .fresh()).request(to: url, eventID: eventID)
 
         do {
-            let reply = try reply(in: await post(request), from: subscriber, keys: keys)
+            let response = try await post(request)
             currentCounts.withLock { $0["delivered", default: 0] += 1 }
-            return .success(reply)
+            return response.body
         } catch {
             currentCounts.withLock { $0["failed", default: 0] += 1 }
             log.warn(.deliveryFailed(to: subscriber.id, because: error), client: subscriber.id.description)
-            return .failure(error)
+            throw error
         }
     }
 
-    private func reply(
-        in response: CurlResponse,
-        from subscriber: Subscriber,
-        keys: CallbackKeys
-    ) throws(DeliveryFailure) -> PassiveReply {
-        if subscriber.replies == .never { return .nothing }
-        if response.body.count <= Self.maxReplyBytes, let reply = PassiveReply(body: response.body, keys: keys) {
-            return reply
+    /// Sends a push, and opens the answer; throws `unusableReply` if WeChat would show the user an error for that.
+    func reply(
+        of replier: Subscriber,
+        to push: IncomingPush,
+        eventID: String
+    ) async throws(DeliveryFailure) -> PassiveReply {
+        let body = try await send(push.message, eventID: eventID, to: replier, of: push.app)
+        let keys = CallbackKeys(for: replier, of: push.app)
+        guard body.count <= Self.maxReplyBytes, let reply = PassiveReply(body: body, keys: keys) else {
+            log.warn(.replyUnusable(from: replier.id), client: replier.id.description)
+            throw .unusableReply
         }
-        if subscriber.replies == .only { throw .unusableReply }
-        log.warn(.replyUnusable(from: subscriber.id), client: subscriber.id.description)
-        return .nothing
+        return reply
     }
 
     private func post(_ request: CurlRequest) async throws(DeliveryFailure) -> CurlResponse {

@@ -48,7 +48,8 @@ enum Envelope {
     }
 
     private static func content(of body: [UInt8]) -> ArraySlice<UInt8> {
-        body.trimmingPrefix(byteOrderMark).drop(while: whiteSpace.contains)
+        let start = body.starts(with: byteOrderMark) ? byteOrderMark.count : 0
+        return body[start...].drop(while: whiteSpace.contains)
     }
 
     /// A message has whatever a user has typed, and XML allows no control characters.

@@ -93,7 +93,7 @@ package final class CallbackReceiver: Sendable {
         switch await broker.accept(push, arrivedAt: start) {
         case .accepted(let reply):
             count(Outcome.accepted)
-            broker.note(nil, ofPushFor: push.app.id)
+            broker.noteGenuinePush(for: push.app.id)
             return Self.response(with: reply, to: push)
         case .duplicate:
             count(Outcome.duplicate)
@@ -168,7 +168,7 @@ package final class CallbackReceiver: Sendable {
         from requester: Requester
     ) -> Response {
         if let app {
-            broker.note(refusal, ofPushFor: app.id)
+            broker.noteRefusal(refusal, of: app.id)
         }
         return refuse(request, because: refusal, app: app, from: requester)
     }

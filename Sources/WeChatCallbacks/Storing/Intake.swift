@@ -48,18 +48,30 @@ final class Intake: Sendable {
     }
 
     /// Tests what may not work, and empties the spool into the inbox; call it every second.
-    ///
-    /// In a cluster the inbox is tested even while all is well, because that is what restores the events of the last
-    /// seconds after a failover.
     func recover() async {
-        // The operator should learn of a disk that takes nothing before the night when Redis fails.
-        if !health.isSpoolTested || health.spoolError != nil {
-            _ = await addToSpool([])
-            currentHealth.withLock { $0.isSpoolTested = true }
+        guard let spool else {
+            if health.inboxError != nil {
+                _ = await addToInbox([])
+            }
+            return
         }
-        guard spool != nil || health.inboxError != nil else { return }
-        guard await addToInbox([]) != nil, let spool else { return }
 
+        await testSpool()
+        // Even while all is well, this is what restores the events of the last seconds after a failover.
+        let isInboxWorking = await addToInbox([]) != nil
+        if isInboxWorking {
+            await empty(spool)
+        }
+    }
+
+    /// The operator should learn of a disk that takes nothing before the night when Redis fails.
+    private func testSpool() async {
+        guard !health.isSpoolTested || health.spoolError != nil else { return }
+        _ = await addToSpool([])
+        currentHealth.withLock { $0.isSpoolTested = true }
+    }
+
+    private func empty(_ spool: any Inbox) async {
         for subscriber in (try? await spool.subscribersWithEvents()) ?? [] {
             try? await spool.retryNow(subscriber)
             while !Task.isCancelled, await moveSomeEvents(of: subscriber, from: spool) {}

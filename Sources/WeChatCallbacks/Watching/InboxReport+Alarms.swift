@@ -49,6 +49,9 @@ extension InboxReport {
         if subscriber.replies == .only, let recentFailure {
             alarms.append(.pushesUnanswered(subscriber.id, recentFailure))
         }
+        if subscriber.replies == .ifInTime, recentFailure == .unusableReply {
+            alarms.append(.replyDropped(subscriber.id))
+        }
         return alarms
     }
 }

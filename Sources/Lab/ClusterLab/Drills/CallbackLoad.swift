@@ -110,11 +110,11 @@ package final class CallbackLoad: Sendable {
         }
     }
 
-    /// Throws unless every acknowledged event reaches every subscriber in time.
+    /// Throws unless every event that has been acknowledged so far reaches every subscriber in time.
     package func waitForEveryEvent(within timeout: Duration = .seconds(60)) async throws {
+        let acknowledged = state.withLock { $0.acknowledged }
         var missing: [String: Int] = [:]
         try await eventually("no event is missing: \(missing)", within: timeout, every: .milliseconds(500)) {
-            let acknowledged = state.withLock { $0.acknowledged }
             missing = messagesBySubscriber.mapValues { acknowledged.subtracting($0).count }
             return missing.values.allSatisfy { $0 == 0 }
         }

@@ -10,6 +10,8 @@ package final class SimulatedPusher: Sendable {
     package struct Manner: Sendable {
         /// The documentation says three retries, and programs count three attempts.
         package var attempts = 3
+        /// How long each attempt waits for its answer.
+        package var timeout = Duration.seconds(5)
         /// Whether a retry has a new timestamp, nonce and ciphertext.
         package var sealsAfresh = true
         /// Whether the first attempt is sent twice at once, as when a retry overlaps it at another node.
@@ -60,7 +62,6 @@ package final class SimulatedPusher: Sendable {
     }
 
     private static let curl = CurlClient(keepsConnections: true)
-    private static let timeout = Duration.seconds(5)
 
     private let url: String
     private let keys: SimulatedKeys
@@ -96,10 +97,10 @@ package final class SimulatedPusher: Sendable {
         guard failures.withLock({ $0.pausedUntil <= .now }) else { return .silence }
 
         let first = try request(for: message, manner)
-        async let overlapping = manner.overlaps ? send(try request(for: message, manner)) : .silence
-        var answer = await send(first)
+        async let overlapping = manner.overlaps ? send(try request(for: message, manner), manner) : .silence
+        var answer = await send(first, manner)
         for _ in 1..<max(manner.attempts, 1) where answer == .silence {
-            answer = await send(manner.sealsAfresh ? try request(for: message, manner) : first)
+            answer = await send(manner.sealsAfresh ? try request(for: message, manner) : first, manner)
         }
 
         // The user sees the reply to any attempt.
@@ -122,9 +123,9 @@ package final class SimulatedPusher: Sendable {
         }
     }
 
-    /// A connection that fails takes the five seconds too.
-    private func send(_ request: CurlRequest) async -> Answer {
-        let deadline = ContinuousClock.now + Self.timeout
+    /// A connection that fails takes the whole timeout too.
+    private func send(_ request: CurlRequest, _ manner: Manner) async -> Answer {
+        let deadline = ContinuousClock.now + manner.timeout
         guard let response = try? await Self.curl.send(request, before: deadline) else {
             try? await Task.sleep(until: deadline)
             return .silence
