@@ -46,7 +46,7 @@ final class ReadTable: Sendable {
     var snapshot: Snapshot {
         var snapshot = latest.withLock { $0 }
         snapshot.shellAlarms = shellAlarms.all
-        snapshot.trafficAlarms = shellAlarms.shared
+        snapshot.sharedAlarms = shellAlarms.shared
         return snapshot
     }
 

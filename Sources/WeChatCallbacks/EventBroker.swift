@@ -63,7 +63,7 @@ package final class EventBroker: Sendable {
     private let spoolCourier: Courier?
     /// Requests for a reply, which go on after WeChat has had its answer.
     private let jobs = AsyncStream<Job>.makeStream()
-    /// Bounds the jobs; without a slot, an event waits in its queue like any other, and WeChat gets no reply.
+    /// Bounds the jobs; without a slot, a push gets no reply.
     private let jobSlots = Slots(total: 512, perHolder: 128)
     private let refusals = Mutex(RefusalWatch())
     private let latestOverview = Mutex(InboxOverview())
@@ -90,7 +90,7 @@ package final class EventBroker: Sendable {
 
     /// Delivers and watches until the task is cancelled, and then closes the inbox; call it once.
     ///
-    /// While no app has a subscriber, it touches neither Redis nor the disk.
+    /// While no app takes callbacks, it touches neither Redis nor the disk.
     /// - Parameter onAlarms: gets those that every node knows of, and those that this node has to send itself.
     package func run(
         role: @escaping @Sendable () -> Role,
@@ -151,6 +151,7 @@ package final class EventBroker: Sendable {
     func accept(_ push: IncomingPush, arrivedAt start: ContinuousClock.Instant) async -> Acceptance {
         guard push.app.callback?.subscribers.isEmpty == false else { return .accepted(.nothing) }
 
+        // Without a slot, the event is not claimed, and so waits in the replier's queue like any other.
         let slot = push.replier.flatMap { jobSlots.take(for: $0.id.description) }
         var arrival = seal.arrival(of: push, at: .now)
         arrival.replier = slot == nil ? nil : push.replier?.id
@@ -169,10 +170,10 @@ package final class EventBroker: Sendable {
         case .success:
             return .accepted(.nothing)
         case .replyIfInTime(let replier):
-            let reply = await ask(replier, request, until: start + PushVerdict.replyTimeout)
+            let reply = await ask(replier, request, until: start + PushVerdict.replyIfInTimeLimit)
             return .accepted(reply ?? .nothing)
         case .replyOnly(let replier):
-            let reply = await ask(replier, request, until: start + PushSender.timeout)
+            let reply = await ask(replier, request, until: start + PushVerdict.replyOnlyLimit)
             return reply.map(Acceptance.accepted) ?? .unanswered
         }
     }
@@ -201,6 +202,7 @@ package final class EventBroker: Sendable {
         until deadline: ContinuousClock.Instant
     ) async -> PassiveReply? {
         guard let slot = request.slot else {
+            // Only a subscriber without a queue is asked without a claim, so this merely notes the failure.
             await request.courier.settle(request.event, of: replier.id, failure: .busy)
             return nil
         }
@@ -210,7 +212,11 @@ package final class EventBroker: Sendable {
             defer { extendLifetime(slot) }
             var failure: DeliveryFailure?
             do throws(DeliveryFailure) {
-                caller.yield(try await sender.reply(of: replier, to: request.push, eventID: request.event.id))
+                let reply = try await sender.reply(of: replier, to: request.push, eventID: request.event.id)
+                caller.yield(reply)
+                // With `replies: only`, a bot may be late on purpose, and answer WeChat's next attempt.
+                let isDropped = replier.replies == .ifInTime && reply != .nothing && .now > deadline
+                failure = isDropped ? .lateReply : nil
             } catch {
                 failure = error
             }
@@ -296,6 +302,12 @@ package final class EventBroker: Sendable {
     }
 
     private func watch(role: () -> Role, onAlarms: ([CallbackAlarm], [CallbackAlarm]) -> Void) async {
+        // The last subscriber may have been removed before this start, and have left events behind.
+        if directory.value.configuration.apps.contains(where: { $0.callback != nil }) {
+            let report = try? await courier.inbox.report()
+            latestOverview.withLock { $0.inbox = report ?? InboxReport() }
+        }
+
         while await Task.pause(for: Self.watchPeriod) {
             let refusalAlarms = refusals.withLock { $0.alarms(on: node, at: .now) }
             guard isInUse else {
@@ -332,14 +344,13 @@ package final class EventBroker: Sendable {
 
     private func storeAlarms(isStoreWorking: Bool) -> [CallbackAlarm] {
         let health = intake.health
-        if let error = health.spoolError {
-            return [
-                health.inboxError == nil ? .spoolFailing(node, error) : .inboxFailing(node, error, isSpooling: false)
-            ]
-        }
-        let isSingleNode = spoolCourier == nil
-        guard isStoreWorking || isSingleNode else { return [] }
-        guard let error = health.inboxError ?? courier.claimError ?? overview.inboxError else { return [] }
-        return [.inboxFailing(node, error, isSpooling: intake.isSpooling)]
+        let trouble = InboxTrouble(
+            addingError: health.inboxError,
+            readingError: courier.claimError ?? overview.inboxError,
+            spoolError: health.spoolError,
+            isInCluster: spoolCourier != nil,
+            isStoreWorking: isStoreWorking
+        )
+        return trouble.alarms(on: node)
     }
 }

@@ -106,6 +106,7 @@ private let hello = SimulatedPusher.text("confidential")
                 $0.timeout = .seconds(isLongRun ? 5 : 30)
             }
             #expect(try await stage.push(hello, manner) == .success)
+            try await eventually(stage.cluster.front, shows: "its reply took more than 4.5 s")
 
             try await stage.waitForDeliveries(1)
             try await stage.waitUntilProgramHasNoBacklog()
@@ -214,6 +215,45 @@ private let hello = SimulatedPusher.text("confidential")
             #expect(try await stage.worker.get("/events").text == #"{"events":[]}"#)
             #expect(try await front.get("/events").status == 403)
             #expect(try await stage.cluster.admin(0).get("/events").status == 403)
+        }
+    }
+
+    @Test func listenDoesNotRepeatAnEventThatItsProgramIsStillWorkingOn() async throws {
+        let arrivals = Mutex<[String]>([])
+        let hangsOnHello: SimulatedSubscriber.Behavior = { message in
+            arrivals.withLock { $0.append(message) }
+            try? await Task.sleep(for: message == hello ? .seconds(15) : .zero)
+            return .success
+        }
+        try await Stage.with { stage in
+            try await SimulatedSubscriber.run(keys: stage.keys, behavior: hangsOnHello) { laptop in
+                let front = stage.cluster.front
+                let environment = ["WXKEEPER_URL": front.url, "WXKEEPER_KEY": Stage.workerKey]
+                let listen = ["listen", stable, "--to", laptop.url]
+                try await stage.cluster.sandbox.start("wxkeeper", listen, environment: environment)
+
+                try await stage.push(hello)
+                try await eventually("the event arrives") { arrivals.withLock { $0 } == [hello] }
+                // This ends the claim, as a minute would.
+                try await front.post("/operate/events/retry", ["subscriber": "worker"])
+
+                try await eventually(front, shows: #""backlog":1,"client":"worker""#, at: "/inbox")
+                try await eventually(front, shows: #""backlog":0,"client":"worker""#, at: "/inbox")
+                #expect(arrivals.withLock { $0 } == [hello])
+            }
+        }
+    }
+
+    @Test func theBacklogOfTheLastSubscriberIsStillShownAfterARestart() async throws {
+        try await Stage.with { stage in
+            let node = stage.cluster.nodes[0]
+            try await stage.push(hello)
+            try await node.stop()
+            let subscribers = try #require(readFile(node.file).firstMatch(of: /subscribers: \[.*\]/))
+            try node.configure(replacing: String(subscribers.output), with: "subscribers: []")
+            try await node.start()
+
+            try await eventually(node.http, shows: #""removed":true"#, at: "/inbox")
         }
     }
 

@@ -64,6 +64,18 @@ import Testing
         #expect(try alarms(for: pay, fail) == [.pushesUnanswered(pay, .timedOut)])
     }
 
+    @Test func `while Redis is away, the inbox is an alarm only if the spool fails too`() {
+        let node = NodeName("a")
+        var trouble = InboxTrouble(addingError: .timedOut, isInCluster: true, isStoreWorking: true)
+        #expect(trouble.alarms(on: node) == [.inboxFailing(node, .timedOut, isSpooling: true)])
+
+        trouble.isStoreWorking = false
+        #expect(trouble.alarms(on: node) == [])
+
+        trouble.spoolError = .timedOut
+        #expect(trouble.alarms(on: node) == [.inboxFailing(node, .timedOut, isSpooling: false)])
+    }
+
     @Test func `refusals are an alarm unless genuine pushes come between them, and for an hour at most`() {
         let node = NodeName("a")
         var watch = RefusalWatch()

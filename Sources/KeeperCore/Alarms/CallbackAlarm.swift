@@ -8,8 +8,8 @@ package enum CallbackAlarm: Hashable, Codable, Sendable {
     case eventsLost(Subscriber.ID, count: Int)
     /// A subscriber with `replies: only` has failed within the last five minutes.
     case pushesUnanswered(Subscriber.ID, DeliveryFailure)
-    /// Within the last five minutes, WeChat got `success` in place of a reply that it could not have used.
-    case replyDropped(Subscriber.ID)
+    /// Within the last five minutes, WeChat got `success` in place of a reply that was late or unusable.
+    case replyDropped(Subscriber.ID, DeliveryFailure)
     /// A node has refused several pushes for this app in a row.
     case pushesRefused(AppID, at: NodeName, CallbackRefusal)
     case inboxFilling(percent: Int)
@@ -35,7 +35,7 @@ package enum CallbackAlarm: Hashable, Codable, Sendable {
     var topic: String? {
         switch self {
         case .eventsWaiting(let id, _, _, _), .eventsLost(let id, _): id.description
-        case .pushesUnanswered(let id, _), .replyDropped(let id): id.description
+        case .pushesUnanswered(let id, _), .replyDropped(let id, _): id.description
         case .pushesRefused(let app, _, _): app.rawValue
         case .inboxFilling, .inboxFailing, .spoolFailing, .fileDamaged: nil
         }

@@ -12,8 +12,8 @@ package struct Snapshot: Sendable {
     package var isSingleNode = false
     /// Alarms about what the core does not see: gateway calls, reloads, certificates and the webhook.
     package var shellAlarms: [Alarm] = []
-    /// Alarms about the calls of the whole cluster, which every node works out alike.
-    package var trafficAlarms: [Alarm] = []
+    /// Alarms about the calls and callbacks of the whole cluster, which every node works out alike.
+    package var sharedAlarms: [Alarm] = []
 
     /// The app of each current and previous token; keyed by fingerprint, so that previous tokens need not be kept.
     private var tokenOwners: [Fingerprint: AppID] = [:]
@@ -210,7 +210,7 @@ package struct Snapshot: Sendable {
                 alarmsByID[id] = alarms
             }
         }
-        return nodeAlarms + alarmsByID.sorted { $0.key < $1.key }.flatMap(\.value) + trafficAlarms
+        return nodeAlarms + alarmsByID.sorted { $0.key < $1.key }.flatMap(\.value) + sharedAlarms
     }
 
     private func storeOrLeaseAlarm(at now: Instant) -> Alarm? {

@@ -10,10 +10,15 @@ package enum DeliveryFailure: Error, Hashable, Codable, Sendable {
     case broken
     /// The subscriber has the event, but WeChat could not use its reply.
     case unusableReply
+    /// The subscriber has the event, but WeChat had its answer before the reply came.
+    case lateReply
     /// The subscriber was removed, or turned into one that fetches, after its event had been claimed.
     case noURL
     /// The node had too many deliveries under way.
     case busy
     /// The event was not sealed with the cluster's secret.
     case unreadable
+
+    /// Whether the event has arrived, and only the reply to it was dropped.
+    package var concernsReply: Bool { self == .unusableReply || self == .lateReply }
 }

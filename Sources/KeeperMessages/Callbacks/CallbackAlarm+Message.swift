@@ -46,22 +46,22 @@ extension CallbackAlarm {
                 ),
                 cause: failure.message
             )
-        case .replyDropped(let subscriber):
+        case .replyDropped(let subscriber, let failure):
             Message(
                 code: "pushes-unanswered",
                 severity: .warning,
                 summary: Localized(
-                    en: "a user got no reply from subscriber \(subscriber): \(DeliveryFailure.unusableReply.message)",
-                    zh: "用户没有收到订阅方 \(subscriber) 的回复：\(DeliveryFailure.unusableReply.message)"
+                    en: "a user got no reply from subscriber \(subscriber): \(failure.message)",
+                    zh: "用户没有收到订阅方 \(subscriber) 的回复：\(failure.message)"
                 ),
-                cause: DeliveryFailure.unusableReply.message
+                cause: failure.message
             )
         case .pushesRefused(let app, let node, let refusal):
             Message(
                 code: "pushes-refused",
                 severity: .warning,
                 summary: Localized(
-                    en: "node \(node) keeps refusing pushes for \(app); it has last \(refusal.message)",
+                    en: "node \(node) keeps refusing pushes for \(app); most recently it \(refusal.message)",
                     zh: "\(app) 的推送在节点 \(node) 上连续校验失败；最近的日志：\(refusal.message)"
                 ),
                 cause: refusal.message
@@ -125,7 +125,7 @@ extension CallbackAlarm {
     )
 
     private static let whileNotSpooling = Localized(
-        en: "meanwhile pushes or deliveries fail, and WeChat gives a push up after three attempts",
+        en: "meanwhile pushes or deliveries fail, and WeChat gives up on a push after three attempts",
         zh: "在此期间推送或投递会失败，而微信推送三次不成功就会放弃"
     )
 }

@@ -24,6 +24,8 @@ extension DeliveryFailure {
                 en: "its reply is too long, is not XML or JSON, or cannot be decrypted",
                 zh: "订阅方的回复过长、不是 XML 或 JSON，或者无法解密"
             )
+        case .lateReply:
+            Localized(en: "its reply took more than 4.5 s", zh: "订阅方的回复超过了 4.5 秒")
         case .noURL:
             Localized(en: "it no longer has a url", zh: "该订阅方已不再配置 url")
         case .busy:
@@ -41,6 +43,11 @@ extension DeliveryFailure {
             Localized(
                 en: "have the program answer with a message or `success`, and compare its keys with the subscriber's",
                 zh: "请让程序只返回回复消息或 success，并确认它的 token 和 aes-key 与该订阅方的一致"
+            )
+        case .lateReply:
+            Localized(
+                en: "make the program faster, or have it answer `success` and send its reply through WeChat's API",
+                zh: "请加快程序的处理速度，或者先返回 success，再通过客服消息等接口发送回复"
             )
         case .noURL:
             Localized(en: "fetch its events, or discard them", zh: "请拉取或丢弃它的事件")

@@ -12,8 +12,12 @@ extension Message {
 
     package static let callbacksBusy = Message(
         code: "callback.busy",
-        severity: .info,
-        summary: Localized(en: "too many callbacks are arriving at once", zh: "同时到达的回调过多")
+        severity: .warning,
+        summary: Localized(en: "too many callbacks are arriving at once", zh: "同时到达的回调过多"),
+        advice: Localized(
+            en: "block the address if it is a stranger's; if it is your proxy's, add it to node.trusted-proxies",
+            zh: "如果来源地址不是微信的，请封禁；如果是自己的反向代理，请把它加入 node.trusted-proxies"
+        )
     )
 
     package static let callbackUnanswered = Message(
@@ -50,7 +54,10 @@ extension Message {
         code: "too-many-fetches",
         severity: .info,
         summary: Localized(en: "too many requests are waiting for events", zh: "同时等待事件的请求过多"),
-        advice: Localized(en: "one request for each app is enough", zh: "每个应用保持一个请求即可")
+        advice: Localized(
+            en: "keep one request open for each app, and 64 at most with one key",
+            zh: "每个应用保持一个请求即可，同一个密钥最多 64 个"
+        )
     )
 
     package static func subscriberUnknown(of app: AppID) -> Message {

@@ -23,7 +23,7 @@ package struct ConnectionLimits: Sendable {
     /// backlog for seconds. One turn can exceed `count` by this many, which the reserved descriptors must cover.
     var acceptsPerTurn: Int { max(1, min(count / 16, Self.maxAcceptsPerTurn)) }
 
-    /// The limits at `node.public`, which gets a fifth of all connections.
+    /// The limits at `node.public`, which gets a quarter as many connections as `node.listen`.
     var forPublicPort: ConnectionLimits {
         var limits = self
         limits.count = max(1, count / 4)

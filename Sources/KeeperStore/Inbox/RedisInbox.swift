@@ -42,8 +42,9 @@ package final class RedisInbox: Inbox {
 
     /// With Sentinel, this throws unless a replica has confirmed the events.
     package func add(_ arrivals: [Arrival]) async throws(StoreError) -> [Arrival.Outcome] {
-        let connection = try await connection(of: addingLink, before: .now + Self.addTimeout)
-        try await addRecentArrivalsAgain(through: connection)
+        let deadline = ContinuousClock.now + Self.addTimeout
+        let connection = try await connection(of: addingLink, before: deadline)
+        try await addRecentArrivalsAgain(through: connection, until: deadline)
 
         let outcomes = try await add(arrivals, through: connection)
         let accepted = zip(arrivals, outcomes).filter { $1 != .reusedSignature }.map(\.0)
@@ -51,7 +52,11 @@ package final class RedisInbox: Inbox {
         return outcomes
     }
 
-    private func addRecentArrivalsAgain(through connection: RedisConnection) async throws(StoreError) {
+    /// Throws rather than go on after `deadline`, since new pushes wait behind this; the next call does the rest.
+    private func addRecentArrivalsAgain(
+        through connection: RedisConnection,
+        until deadline: ContinuousClock.Instant
+    ) async throws(StoreError) {
         while true {
             let arrivals = recentArrivals.withLock { $0.takeDoubtful(for: connection.id) }
             if arrivals.isEmpty { return }
@@ -63,6 +68,7 @@ package final class RedisInbox: Inbox {
                 recentArrivals.withLock { $0.putBack(arrivals) }
                 throw error
             }
+            guard .now < deadline else { throw .timedOut }
         }
     }
 

@@ -88,7 +88,7 @@ final class Courier: Sendable {
         let outcome: Settlement.Outcome =
             switch failure {
             case nil: .done
-            case .unusableReply: .doneDespite(.unusableReply)
+            case let failure? where failure.concernsReply: .doneDespite(failure)
             case let failure?: .failed(failure, retryAfter: Lane.retryDelay(of: event, at: .now))
             }
         await settlements.submit(Settlement(event.id, of: subscriber, outcome))

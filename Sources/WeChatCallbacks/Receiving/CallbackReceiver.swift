@@ -68,8 +68,8 @@ package final class CallbackReceiver: Sendable {
 
     /// Answers a push once it is stored: with the reply of a subscriber, or else with `success`.
     ///
-    /// - Throws: 413 or 415 for a body that cannot be read, and 503 while too many are arriving. A push that must not be
-    ///   acknowledged gets 503 too, but only after WeChat has stopped waiting.
+    /// - Throws: 413 or 415 for a body that cannot be read. A push that cannot be stored, or comes while too many are
+    ///   arriving, gets 503, but only after WeChat has stopped waiting.
     package func answerPush(
         _ request: Request,
         for appid: String,
@@ -77,7 +77,7 @@ package final class CallbackReceiver: Sendable {
         from requester: Requester
     ) async throws(Failure) -> Response {
         let start = ContinuousClock.now
-        let bodySlot = Self.isLarge(request) ? try takeSlot(of: largeBodySlots, for: requester) : nil
+        let bodySlot = Self.isLarge(request) ? try await takeSlot(of: largeBodySlots, for: requester) : nil
         defer { extendLifetime(bodySlot) }
         requester.connection.inviteBody()
         let body = try await request.collectBody(maxBytes: Self.maxBodyBytes)
@@ -114,7 +114,7 @@ package final class CallbackReceiver: Sendable {
         from requester: Requester
     ) async throws(Failure) -> Result<IncomingPush, CallbackRefusal> {
         guard let app, let verifier = CallbackVerifier(for: app) else { return .failure(.unknownApp) }
-        let slot = try takeSlot(of: queueSlots, for: requester)
+        let slot = try await takeSlot(of: queueSlots, for: requester)
         defer { extendLifetime(slot) }
 
         let now = Int(Date.now.timeIntervalSince1970)
@@ -147,10 +147,12 @@ package final class CallbackReceiver: Sendable {
         return announcedBytes > RequestParameters.maxBodyBytes
     }
 
-    private func takeSlot(of slots: Slots, for requester: Requester) throws(Failure) -> Slots.Slot {
+    private func takeSlot(of slots: Slots, for requester: Requester) async throws(Failure) -> Slots.Slot {
         guard let slot = slots.take(for: requester.address.description) else {
             count(Outcome.busy)
-            throw Failure(.serviceUnavailable, .callbacksBusy, retryAfter: .seconds(1))
+            note(.callbacksBusy, about: nil, from: requester)
+            try? await Task.sleep(for: Self.silence)
+            throw Failure(.serviceUnavailable, .callbackUnanswered)
         }
         return slot
     }

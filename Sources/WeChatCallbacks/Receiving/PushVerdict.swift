@@ -14,12 +14,14 @@ enum PushVerdict: Equatable {
     /// The subscriber answers, or nobody.
     case replyOnly(Subscriber)
 
-    /// How long after its arrival a push waits for `replyIfInTime`: WeChat waits five seconds, and the reply has to travel.
-    static let replyTimeout = Duration.milliseconds(4500)
+    /// How long a push waits for `replyIfInTime`: WeChat waits five seconds, and the reply has to travel.
+    static let replyIfInTimeLimit = Duration.milliseconds(4500)
+    /// How long it waits for `replyOnly`: after 17 seconds, the load balancer would send the push to another node.
+    static let replyOnlyLimit = Duration.seconds(15)
 
     /// - Parameter outcome: nil if the push could not be stored.
     init(for push: IncomingPush, storedAs outcome: Arrival.Outcome?) {
-        // A push that is for no queue, and whose signature covers it, is stored only to be listed on the page.
+        // A queue needs the event, and a plain signature has to be remembered. Any other push is only listed on the page.
         let mustBeStored = !push.queued.isEmpty || push.plainSignature != nil
 
         switch (outcome, push.replier) {

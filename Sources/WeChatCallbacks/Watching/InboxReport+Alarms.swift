@@ -49,8 +49,8 @@ extension InboxReport {
         if subscriber.replies == .only, let recentFailure {
             alarms.append(.pushesUnanswered(subscriber.id, recentFailure))
         }
-        if subscriber.replies == .ifInTime, recentFailure == .unusableReply {
-            alarms.append(.replyDropped(subscriber.id))
+        if subscriber.replies == .ifInTime, let recentFailure, recentFailure.concernsReply {
+            alarms.append(.replyDropped(subscriber.id, recentFailure))
         }
         return alarms
     }

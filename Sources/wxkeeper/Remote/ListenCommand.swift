@@ -37,22 +37,25 @@ struct ListenCommand: AsyncParsableCommand {
         var events = try await fetch(waiting: .zero)
         Console.error(ListenPhrase.started(appid: appid, url: "\(target)").translated)
 
-        let delivered = DeliveredEvents()
+        let open = OpenEvents()
         try await withThrowingDiscardingTaskGroup { group in
-            group.addTask { try await keepAcknowledging(delivered) }
+            group.addTask { try await keepAcknowledging(open) }
             while true {
                 for event in events {
                     guard let request = event.push?.request(to: target, eventID: event.id) else { continue }
+                    open.begin(event.id)
                     let response = try await send(request, with: program)
                     let (end, ending) = AsyncStream<Void>.makeStream()
                     group.addTask {
                         defer { ending.finish() }
                         let status = try? await response.readAll(limit: request.responseLimit).status
-                        try finish(event, status: status, notingIn: delivered)
+                        try finish(event, status: status, notingIn: open)
                     }
                     await withTimeout(Self.patience) { await end.first { _ in true } }
                 }
-                events = try await fetch(waiting: Self.wait)
+                // A slow program outlasts the minute after which the node hands out the same events again.
+                let known = open.ids
+                events = try await fetch(waiting: Self.wait).filter { !known.contains($0.id) }
             }
         }
     }
@@ -81,12 +84,13 @@ struct ListenCommand: AsyncParsableCommand {
     }
 
     /// Prints a line, which has nothing of the event's content; `status` is nil if the program has not answered.
-    private func finish(_ event: EventsDocument.Event, status: Int?, notingIn delivered: DeliveredEvents) throws {
+    private func finish(_ event: EventsDocument.Event, status: Int?, notingIn open: OpenEvents) throws {
         let statusText = status?.description ?? "-"
         var words = [event.receivedAt, event.id, event.type, statusText]
         if let status, (200..<300).contains(status) {
-            delivered.add(event.id)
+            open.noteDelivered(event.id)
         } else {
+            open.end([event.id])
             words.append(ListenPhrase.comesAgain.translated)
         }
 
@@ -95,15 +99,16 @@ struct ListenCommand: AsyncParsableCommand {
     }
 
     /// The node may be far away, so no event waits for the acknowledgement of the one before it.
-    private func keepAcknowledging(_ delivered: DeliveredEvents) async throws {
+    private func keepAcknowledging(_ open: OpenEvents) async throws {
         while true {
-            let ids = delivered.take(upTo: EventBroker.maxFetchCount)
+            let ids = open.delivered(upTo: EventBroker.maxFetchCount)
             if ids.isEmpty {
                 try await Task.sleep(for: .milliseconds(50))
                 continue
             }
             let body = JSON.encode(EventsDocument.Acknowledgement(appid: appid, ids: ids))
             let _: [String: Int] = try await askNode { try await node.change("POST", "/events/ack", body: body) }
+            open.end(ids)
         }
     }
 
@@ -125,19 +130,35 @@ struct ListenCommand: AsyncParsableCommand {
     }
 }
 
-/// The ids of the events that the program has taken, until they are acknowledged.
-private final class DeliveredEvents: Sendable {
-    private let ids = Mutex<[String]>([])
-
-    func add(_ id: String) {
-        ids.withLock { $0.append(id) }
+/// The events that have gone to the program, until they have failed or the node has confirmed their acknowledgement.
+private final class OpenEvents: Sendable {
+    private enum Stage {
+        case underWay, delivered
     }
 
-    func take(upTo limit: Int) -> [String] {
-        ids.withLock { ids in
-            let taken = Array(ids.prefix(limit))
-            ids.removeFirst(taken.count)
-            return taken
+    private let stages = Mutex<[String: Stage]>([:])
+
+    var ids: Set<String> { stages.withLock { Set($0.keys) } }
+
+    func begin(_ id: String) {
+        stages.withLock { $0[id] = .underWay }
+    }
+
+    func noteDelivered(_ id: String) {
+        stages.withLock { $0[id] = .delivered }
+    }
+
+    func delivered(upTo limit: Int) -> [String] {
+        stages.withLock { stages in
+            Array(stages.filter { $0.value == .delivered }.keys.prefix(limit))
+        }
+    }
+
+    func end(_ ids: [String]) {
+        stages.withLock { stages in
+            for id in ids {
+                stages[id] = nil
+            }
         }
     }
 }

@@ -76,7 +76,9 @@ import Testing
                 strangers.append(connection)
             }
 
+            let start = ContinuousClock.now
             #expect(try await node.send(head).status == 503)
+            #expect(.now - start > .seconds(5))
             #expect(try await push(to: node).status == 200)
             extendLifetime(strangers)
         }

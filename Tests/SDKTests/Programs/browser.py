@@ -290,6 +290,12 @@ def subscribes_and_discards_the_backlog(operator, appid):
     keys = {"CALLBACK_TOKEN": "aToken", "CALLBACK_AES_KEY": "k" * 43}
     operator.press("Set keys", "设置密钥")
     operator.fill("#field-token", keys["CALLBACK_TOKEN"])
+    operator.page.check("[name=mode][value=plain]")
+    operator.confirm()
+    operator.sees("#callback", operator.word("Plain", "明文模式"))
+
+    operator.press("Set keys", "设置密钥")
+    operator.page.check("[name=mode][value=safe]")
     operator.fill("#field-aes-key", keys["CALLBACK_AES_KEY"])
     operator.confirm()
 

@@ -30,6 +30,15 @@ function callbackKeyFields(hint) {
   return [textField("token", "Token", hint, secret), textField("aes-key", "EncodingAESKey", hint, secret)];
 }
 
+/** WeCom has no plain mode. */
+function modeField(app, choices, chosen) {
+  return app.kind !== "wecom" && choiceField("radio", "mode", t("Mode", "加密方式"), choices, [chosen]);
+}
+
+function isPlainChosen(form) {
+  return form.elements.mode?.value === "plain";
+}
+
 /** The fields that were filled in. */
 function typedFields(values, ...names) {
   return Object.fromEntries(names.map(name => [name, values.get(name).trim()]).filter(([, text]) => text));
@@ -50,15 +59,24 @@ async function putCallback(app, callback, title) {
 }
 
 function showSetCallback(app) {
+  const modes = [
+    ["safe", t("Safe or compatible", "安全模式或兼容模式")],
+    ["plain", t("Plain", "明文模式"), t("Its signature does not cover the message", "签名不覆盖消息内容，不安全")],
+  ];
+
   function submit(values) {
     const keys = typedFields(values, "token", "aes-key");
-    const mode = keys["aes-key"] ? { mode: null } : {};
+    const mode = values.get("mode") === "plain" ? { mode: "plain", "aes-key": null } : { mode: null };
     return putCallback(app, { ...keys, ...mode }, t("The keys are set", "密钥已保存"));
   }
   showForm({
     title: t(`Callback keys of ${appLabel(app)}`, `${appLabel(app)} 的回调密钥`),
     verb: t("Save", "保存"),
-    content: callbackKeyFields(t("As in WeChat's console. It is never shown again.", "与微信后台一致，保存后不再显示。")),
+    content: [
+      callbackKeyFields(t("As in WeChat's console. It is never shown again.", "与微信后台一致，保存后不再显示。")),
+      modeField(app, modes, app.callback?.mode ?? "safe"),
+    ],
+    onChange: form => showField(form, "aes-key", !isPlainChosen(form)),
     submit,
   });
 }
@@ -71,16 +89,23 @@ function showAddSubscriber(app) {
     ["true", t("Yes", "回复"), t("If it is late, WeChat gets success", "超时则向微信返回 success")],
     ["only", t("Reply only", "仅透传回复"), t("No queue; it sees every attempt", "不排队，每次重试都转发")],
   ];
+  const modes = [
+    ["safe", t("Safe", "安全模式")],
+    ["plain", t("Plain", "明文模式"), t("For a program that does not decrypt", "适用于不解密消息的程序")],
+  ];
 
   function onChange(form) {
     const hasURL = form.elements.way.value === "url";
     showField(form, "url", hasURL);
     showField(form, "replies", hasURL);
     showField(form, "client", !hasURL);
+    showField(form, "aes-key", !isPlainChosen(form));
   }
   function submit(values) {
     const destination = values.get("way") === "url" ? ["url", "replies"] : ["client"];
-    const subscriber = typedFields(values, "id", "token", "aes-key", ...destination);
+    const keys = values.get("mode") === "plain" ? ["token"] : ["token", "aes-key"];
+    const subscriber = typedFields(values, "id", ...keys, ...destination);
+    if (values.has("mode") && values.get("mode") !== app.callback.mode) subscriber.mode = values.get("mode");
     subscriber.types = typedList(values.get("types")) ?? undefined;
     return putCallback(app, { subscribers: [...ids, subscriber] }, t("The subscriber is added", "订阅方已添加"));
   }
@@ -95,6 +120,7 @@ function showAddSubscriber(app) {
       textField("client", t("Client", "客户端"), t("It needs the listen permission.", "需要有 listen 权限。")),
       textField("types", t("Types (optional)", "类型（选填）"), t("Such as text, subscribe", "如 text、subscribe")),
       callbackKeyFields(t("Optional: the program's own. By default, the app's.", "选填。填写程序中配置的值，留空则沿用应用的配置。")),
+      modeField(app, modes, app.callback.mode),
     ],
     onChange,
     submit,

@@ -63,11 +63,12 @@ function backlogCell({ backlog, oldest_at: oldestAt, lost }) {
   return [badge(isLate ? "bad" : "attention", number(backlog)), losses];
 }
 
-/** The advice is of use only while events are waiting. */
+/** The advice is of use only while events are waiting, or the error is recent. */
 function lastErrorCell({ last_error: error, backlog, problem }) {
   if (problem) return element("span.failed", prose(problem));
   if (!error) return "–";
-  return [prose(error.summary), small(ago(error.at)), backlog > 0 && small(prose(error.advice))];
+  const isCurrent = backlog > 0 || now() - new Date(error.at) < LATE_MS;
+  return [prose(error.summary), small(ago(error.at)), isCurrent && small(prose(error.advice))];
 }
 
 function backlogButtons(row) {
@@ -78,8 +79,9 @@ function backlogButtons(row) {
   );
 }
 
-function recentEventTable({ recent }) {
-  if (recent.length === 0) return empty(t("No event has arrived yet.", "还没有收到事件。"));
+function recentEventTable({ recent, error }) {
+  if (recent.length === 0 && error) return empty(t("They cannot be read right now.", "暂时无法读取。"));
+  if (recent.length === 0) return empty(t("No event has been stored yet.", "还没有保存过事件。"));
   return table(recent.slice(0, RECENT_EVENT_COUNT), event => `${event.id} ${event.received_at}`, [
     { title: t("Event", "事件"), cell: event => [element("b", event.type), small("id ", code(event.id))], style: "wide" },
     { title: t("App", "应用"), cell: event => appLink(event.appid) },
