@@ -61,11 +61,14 @@ import WeChatSimulator
                 return cluster.nodes.allSatisfy { log.contains("Server alive/\($0.name) is DOWN") }
             }
 
-            async let response = cluster.front.get("/token?appid=\(stable)")
-            // Nothing shows that the read has arrived; a refusal would come at once.
+            // One read meets each node, and the first node stays frozen.
+            async let tokens = cluster.nodes.concurrentMap { _ in await cluster.front.token(of: stable) }
+            // Nothing shows that the reads have arrived; a refusal would come at once.
             try await Task.sleep(for: .milliseconds(500))
-            try await cluster.recover()
-            #expect(try await response.status == 200)
+            for node in cluster.nodes.dropFirst() {
+                node.send(.resume)
+            }
+            #expect(await !tokens.contains(nil))
         }
     }
 

@@ -87,7 +87,7 @@ package enum Balancer: String, CaseIterable, Sendable {
         if line.contains(":2131") {
             return nodes.map { node in
                 line.replacing(":2131", with: ":\(node.http.port)")
-                    .replacing("server a", with: "server \(node.name)")
+                    .replacing("server a ", with: "server \(node.name) ")
                     .replacing("read/a", with: "read/\(node.name)")
             }
         }
