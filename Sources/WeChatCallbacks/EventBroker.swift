@@ -214,9 +214,11 @@ package final class EventBroker: Sendable {
             do throws(DeliveryFailure) {
                 let reply = try await sender.reply(of: replier, to: request.push, eventID: request.event.id)
                 caller.yield(reply)
-                // With `replies: only`, a bot may be late on purpose, and answer WeChat's next attempt.
-                let isDropped = replier.replies == .ifInTime && reply != .nothing && .now > deadline
-                failure = isDropped ? .lateReply : nil
+                // A late `success` costs nothing if we have said the same in its place.
+                let isMissed = reply != .nothing || replier.replies == .only
+                if isMissed, .now > deadline {
+                    failure = .lateReply
+                }
             } catch {
                 failure = error
             }
@@ -302,16 +304,11 @@ package final class EventBroker: Sendable {
     }
 
     private func watch(role: () -> Role, onAlarms: ([CallbackAlarm], [CallbackAlarm]) -> Void) async {
-        // The last subscriber may have been removed before this start, and have left events behind.
-        if directory.value.configuration.apps.contains(where: { $0.callback != nil }) {
-            let report = try? await courier.inbox.report()
-            latestOverview.withLock { $0.inbox = report ?? InboxReport() }
-        }
-
         while await Task.pause(for: Self.watchPeriod) {
             let refusalAlarms = refusals.withLock { $0.alarms(on: node, at: .now) }
             guard isInUse else {
                 onAlarms([], refusalAlarms)
+                await lookForLeftovers()
                 continue
             }
 
@@ -325,6 +322,15 @@ package final class EventBroker: Sendable {
             let inboxAlarms = overview.inbox.alarms(on: node, in: directory.value, at: .now)
             let spoolAlarms = overview.spool.alarms(on: node, in: directory.value, at: .now)
             onAlarms(inboxAlarms, storeAlarms(isStoreWorking: role().isStoreWorking) + spoolAlarms + refusalAlarms)
+        }
+    }
+
+    /// The last subscriber may have been removed before this process began, and have left events behind.
+    private func lookForLeftovers() async {
+        let hasReport = overview.inbox != InboxReport()
+        guard !hasReport, directory.value.configuration.apps.contains(where: { $0.callback != nil }) else { return }
+        if let report = try? await courier.inbox.report() {
+            latestOverview.withLock { $0.inbox = report }
         }
     }
 

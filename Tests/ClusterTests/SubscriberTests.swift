@@ -106,7 +106,7 @@ private let hello = SimulatedPusher.text("confidential")
                 $0.timeout = .seconds(isLongRun ? 5 : 30)
             }
             #expect(try await stage.push(hello, manner) == .success)
-            try await eventually(stage.cluster.front, shows: "its reply took more than 4.5 s")
+            try await eventually(stage.cluster.front, shows: "its reply came too late")
 
             try await stage.waitForDeliveries(1)
             try await stage.waitUntilProgramHasNoBacklog()
@@ -194,6 +194,21 @@ private let hello = SimulatedPusher.text("confidential")
             try await stage.cluster.redis.start()
             try await node.start()
             try await eventually(stage.worker, shows: "confidential", at: "/events")
+        }
+    }
+
+    @Test func aFetchThatFailedWhileRedisWasAwayLeavesNoAlarmBehind() async throws {
+        try await Stage.with { stage in
+            await stage.cluster.redis.stop()
+            try await stage.push(hello)
+            #expect(try await stage.worker.get("/events").status == 503)
+            try await eventually(stage.cluster.front, shows: #""spooled":1"#, at: "/inbox")
+
+            try await stage.cluster.redis.start()
+            try await eventually(stage.cluster.front, shows: #""spooled":0"#, at: "/inbox")
+            // The alarm needs a second or two to show.
+            try await Task.sleep(for: .seconds(3))
+            try await eventually(stage.cluster.front, shows: #""level":"well""#)
         }
     }
 

@@ -10,7 +10,7 @@ package enum DeliveryFailure: Error, Hashable, Codable, Sendable {
     case broken
     /// The subscriber has the event, but WeChat could not use its reply.
     case unusableReply
-    /// The subscriber has the event, but WeChat had its answer before the reply came.
+    /// The subscriber has the event, but the push had stopped waiting when its reply came.
     case lateReply
     /// The subscriber was removed, or turned into one that fetches, after its event had been claimed.
     case noURL

@@ -25,7 +25,7 @@ extension DeliveryFailure {
                 zh: "订阅方的回复过长、不是 XML 或 JSON，或者无法解密"
             )
         case .lateReply:
-            Localized(en: "its reply took more than 4.5 s", zh: "订阅方的回复超过了 4.5 秒")
+            Localized(en: "its reply came too late for WeChat", zh: "订阅方回复太慢，微信已不再等待")
         case .noURL:
             Localized(en: "it no longer has a url", zh: "该订阅方已不再配置 url")
         case .busy:
@@ -41,13 +41,14 @@ extension DeliveryFailure {
             Localized(en: "give the final URL, because redirects are not followed", zh: "投递不会跟随重定向，请填写最终的 URL")
         case .unusableReply:
             Localized(
-                en: "have the program answer with a message or `success`, and compare its keys with the subscriber's",
+                en:
+                    "have the program answer with a message or with success, and compare its keys with the subscriber's",
                 zh: "请让程序只返回回复消息或 success，并确认它的 token 和 aes-key 与该订阅方的一致"
             )
         case .lateReply:
             Localized(
-                en: "make the program faster, or have it answer `success` and send its reply through WeChat's API",
-                zh: "请加快程序的处理速度，或者先返回 success，再通过客服消息等接口发送回复"
+                en: "have the program reply within four seconds, or answer success and reply through WeChat's API",
+                zh: "请让程序在 4 秒内回复，或者先返回 success，再通过客服消息等接口发送回复"
             )
         case .noURL:
             Localized(en: "fetch its events, or discard them", zh: "请拉取或丢弃它的事件")

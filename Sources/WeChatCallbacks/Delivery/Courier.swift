@@ -39,7 +39,7 @@ final class Courier: Sendable {
         }
     }
 
-    /// Why the last claim has failed; nil once one has worked, or nothing is left to claim.
+    /// Why the inbox has rejected a claim; nil once one has worked, or nothing is left to claim.
     var claimError: StoreError? { state.withLock { $0.claimError } }
 
     /// Whether the subscriber's queue had anything a moment ago.
@@ -78,7 +78,10 @@ final class Courier: Sendable {
             state.withLock { $0.claimError = nil }
             return events
         } catch {
-            state.withLock { $0.claimError = error }
+            // An inbox that is away shows in other ways, and may be back long before the next claim.
+            if case .rejected = error {
+                state.withLock { $0.claimError = error }
+            }
             throw error
         }
     }

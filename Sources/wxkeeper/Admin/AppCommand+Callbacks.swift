@@ -14,7 +14,9 @@ extension AppCommand {
         @Option(help: ArgumentHelp(en: "The file with the EncodingAESKey.", zh: "存放 EncodingAESKey 的文件。"))
         var aesKeyFile: String?
 
-        @Option(help: ArgumentHelp(en: "safe or plain.", zh: "safe（安全模式）或 plain（明文模式）。"))
+        @Option(
+            help: ArgumentHelp(en: "plain, or safe, which covers compatible mode.", zh: "plain（明文）或 safe（安全、兼容模式）。")
+        )
         var mode: String?
 
         /// The settings for which an option was given.

@@ -55,7 +55,9 @@ struct ListenCommand: AsyncParsableCommand {
                 }
                 // A slow program outlasts the minute after which the node hands out the same events again.
                 let known = open.ids
-                events = try await fetch(waiting: Self.wait).filter { !known.contains($0.id) }
+                // One of those may fail meanwhile, so this list must not grow old.
+                let wait = known.isEmpty ? Self.wait : .seconds(1)
+                events = try await fetch(waiting: wait).filter { !known.contains($0.id) }
             }
         }
     }

@@ -105,15 +105,17 @@ function showAddSubscriber(app) {
     const destination = values.get("way") === "url" ? ["url", "replies"] : ["client"];
     const keys = values.get("mode") === "plain" ? ["token"] : ["token", "aes-key"];
     const subscriber = typedFields(values, "id", ...keys, ...destination);
-    if (values.has("mode") && values.get("mode") !== app.callback.mode) subscriber.mode = values.get("mode");
+    // In safe mode, it goes on following an app that is in safe mode too.
+    if ([values.get("mode"), app.callback.mode].includes("plain")) subscriber.mode = values.get("mode");
+    const others = ids.filter(id => id !== subscriber.id);
     subscriber.types = typedList(values.get("types")) ?? undefined;
-    return putCallback(app, { subscribers: [...ids, subscriber] }, t("The subscriber is added", "订阅方已添加"));
+    return putCallback(app, { subscribers: [...others, subscriber] }, t("The subscriber is added", "订阅方已添加"));
   }
   showForm({
     title: t(`Add a subscriber to ${appLabel(app)}`, `为 ${appLabel(app)} 添加订阅方`),
     verb: t("Add subscriber", "添加"),
     content: [
-      textField("id", t("Name", "名称")),
+      textField("id", t("Name", "名称"), t("This replaces a subscriber of the same name.", "同名的订阅方会被替换。")),
       choiceField("radio", "way", t("How it gets events", "接收方式"), ways, ["url"]),
       textField("url", "URL", t("With an IP address, as in http://10.0.0.21/wechat", "请用 IP 地址，如 http://10.0.0.21/wechat")),
       choiceField("radio", "replies", t("Does it reply to WeChat?", "是否回复微信"), replies, ["false"]),
