@@ -14,6 +14,7 @@ import WeChatSimulator
             try await cluster.startNodes()
 
             for front in cluster.fronts {
+                try await eventually("the balancer finds a node") { await front.isOK("/livez") }
                 try await eventually(front, shows: "40125", at: "/token?appid=\(stable)")
                 for path in ["/", "/status", "/history", "/metrics"] {
                     #expect(try await front.get("/token?appid=\(stable)").status == 503)
