@@ -67,6 +67,18 @@ extension StoreTests {
         }
 
         @Test(arguments: Backend.all)
+        func `new events and those that are due again share a claim`(backend: Backend) async throws {
+            try await backend.withInbox { inbox, _ in
+                _ = try await inbox.add((1...3).map { arrival($0) })
+                try await inbox.finish(try await inbox.take(), .failed(.timedOut, retryAfter: .zero))
+                _ = try await inbox.add((11...19).map { arrival($0) })
+
+                #expect(try await inbox.take(limit: 4) == [11, 12, 1, 2])
+                #expect(try await inbox.take(limit: 4) == [13, 14, 3, 15])
+            }
+        }
+
+        @Test(arguments: Backend.all)
         func `an event can be done although a failure is reported`(backend: Backend) async throws {
             try await backend.withInbox { inbox, _ in
                 _ = try await inbox.add([arrival(1)])

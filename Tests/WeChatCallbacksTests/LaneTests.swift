@@ -44,6 +44,15 @@ import Testing
         #expect(lane.room(at: start + 1) == 1)
     }
 
+    @Test func `new events that are claimed with a backlog do not hold it up`() {
+        var lane = Lane()
+        lane.add(events(2) + events(1, age: 60), at: start)
+
+        for _ in 1...3 {
+            #expect(lane.next(at: start) != nil)
+        }
+    }
+
     @Test func `a subscriber that is down gets only so many tries a second`() {
         var lane = Lane()
         var tries = 0

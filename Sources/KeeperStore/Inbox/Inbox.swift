@@ -19,7 +19,10 @@ package protocol Inbox: Sendable {
     /// A node that has claims must call this every second, or the others take it for dead.
     func subscribersWithEvents() async throws(StoreError) -> Set<Subscriber.ID>
 
-    /// Claims up to `limit` events, and about a megabyte: first the new ones in their order, then those due again.
+    /// Claims up to `limit` events, and about a megabyte; the new ones among them are in their order.
+    ///
+    /// New events get the first half of the places, and those that are due again the second, so that neither kind can
+    /// starve the other. Each takes what the other leaves.
     func claim(_ claim: Claim, from subscriber: Subscriber.ID, limit: Int) async throws(StoreError) -> [StoredEvent]
 
     /// Ends claims; an id that is not in the queue is no error.

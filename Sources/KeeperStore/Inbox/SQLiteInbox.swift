@@ -7,7 +7,7 @@ package import KeeperCore
 package struct SQLiteInbox: Inbox {
     /// Times are Unix milliseconds.
     ///
-    /// `due` is 0 for a new event and 1 for one that is due at once, so that ordering by it puts new events first.
+    /// `due` is 0 for a new event and 1 for one that is due at once.
     /// The last statement ends the claims of a process that has died, or that could not settle them.
     private static let schema = """
         CREATE TABLE IF NOT EXISTS event (
@@ -176,29 +176,38 @@ package struct SQLiteInbox: Inbox {
         limit: Int
     ) async throws(StoreError) -> [StoredEvent] {
         try await database.write(.removal) { db in
-            let events = try Self.dueEvents(of: subscriber, limit: limit, in: db)
-            for event in events {
-                try Self.hold(event.id, of: subscriber, for: claim.duration, isWithNode: claim == .byThisNode, in: db)
+            let new = 0...0
+            let dueAgain = 1...max(Self.now, 1)
+            var events: [StoredEvent] = []
+            var byteCount = 0
+            for (due, maxCount) in [(new, (limit + 1) / 2), (dueAgain, limit), (new, limit)] {
+                while events.count < maxCount, byteCount < InboxFormat.maxClaimBytes {
+                    guard let event = try Self.firstEvent(of: subscriber, due: due, in: db) else { break }
+                    let isWithNode = claim == .byThisNode
+                    try Self.hold(event.id, of: subscriber, for: claim.duration, isWithNode: isWithNode, in: db)
+                    events.append(event)
+                    byteCount += event.sealedMessage.utf8.count
+                }
             }
             return events
         }
     }
 
-    private static func dueEvents(of subscriber: Subscriber.ID, limit: Int, in db: Database) throws -> [StoredEvent] {
-        let rows = try Row.fetchCursor(
-            db,
-            sql: "SELECT id, receivedAt, text FROM event WHERE queue = ? AND due <= ? ORDER BY due, position LIMIT ?",
-            arguments: [subscriber.description, now, limit]
+    private static func firstEvent(
+        of subscriber: Subscriber.ID,
+        due: ClosedRange<Int>,
+        in db: Database
+    ) throws -> StoredEvent? {
+        let statement = try db.cachedStatement(
+            sql: "SELECT * FROM event WHERE queue = ? AND due BETWEEN ? AND ? ORDER BY due, position LIMIT 1"
         )
-        var events: [StoredEvent] = []
-        var byteCount = 0
-        while byteCount < InboxFormat.maxClaimBytes, let row = try rows.next() {
-            let receivedAt = try row.date("receivedAt") ?? Date(timeIntervalSince1970: 0)
-            let text: String = try row.decode(forColumn: "text")
-            events.append(StoredEvent(id: try row.decode(forColumn: "id"), receivedAt: receivedAt, sealedMessage: text))
-            byteCount += text.utf8.count
-        }
-        return events
+        let arguments: StatementArguments = [subscriber.description, due.lowerBound, due.upperBound]
+        guard let row = try Row.fetchOne(statement, arguments: arguments) else { return nil }
+        return StoredEvent(
+            id: try row.decode(forColumn: "id"),
+            receivedAt: try row.date("receivedAt") ?? Date(timeIntervalSince1970: 0),
+            sealedMessage: try row.decode(forColumn: "text")
+        )
     }
 
     private static func hold(

@@ -301,13 +301,13 @@ function scripts.claim(name, isForClient, duration, limit)
   ensureGroup(queue)
 
   local consumer = isForClient == '1' and waitingConsumer(queue) or node
-  local events, bytes, stepsLeft = {}, 0, tonumber(limit)
-  for _, source in ipairs({ newEntries, dueEntries }) do
-    local nextEntry = source(queue)
-    while stepsLeft > 0 and bytes < MAX_CLAIM_BYTES do
+  local events, bytes, steps = {}, 0, 0
+
+  local function takeFrom(nextEntry, maxSteps)
+    while steps < maxSteps and bytes < MAX_CLAIM_BYTES do
       local entryID = nextEntry()
       if not entryID then break end
-      stepsLeft = stepsLeft - 1
+      steps = steps + 1
 
       local event = readEvent(queue, entryID, entryID)
       if event and #event.id == 32 and #event.text <= MAX_TEXT_BYTES then
@@ -320,6 +320,10 @@ function scripts.claim(name, isForClient, duration, limit)
       end
     end
   end
+
+  takeFrom(newEntries(queue), tonumber(limit) / 2)
+  takeFrom(dueEntries(queue), tonumber(limit))
+  takeFrom(newEntries(queue), tonumber(limit))
   return events
 end
 

@@ -4,8 +4,9 @@ import KeeperStore
 
 /// Decides when each of one subscriber's events is sent; it has no clock and does no I/O.
 ///
-/// An event waits for the answer to the one before it, which keeps their order. But it stops waiting when that one is
-/// ten seconds old. So a slow answer holds up the others only that long, and a backlog goes out sixteen at a time.
+/// An event waits for the answer to the one before it, which keeps their order. But the events of one claim stop
+/// waiting when the oldest of them is ten seconds old. So a slow answer holds up the others only that long, and a backlog
+/// goes out sixteen at a time, even while new events keep coming.
 struct Lane {
     private struct Predecessor {
         let id: String
@@ -57,7 +58,8 @@ struct Lane {
         hasMore = events.count >= Self.width - sendingCount
         nextPoll = now + Self.pollPeriod.inSeconds
         // Another node's clock may be ahead.
-        unsent += events.map { ($0, min($0.receivedAt, now) + Self.patience.inSeconds) }
+        let oldest = events.map(\.receivedAt).reduce(now, min)
+        unsent += events.map { ($0, oldest + Self.patience.inSeconds) }
     }
 
     /// The event to send now, if any; call `finish` when it has been answered.
