@@ -26,6 +26,12 @@ package final class SimulatedSubscriber: Sendable {
 
     package typealias Behavior = @Sendable (_ message: String) async -> Reaction
 
+    /// A bare closure in a `Mutex` is wrapped in another thunk by every access, and so gets slower and slower.
+    private struct State {
+        var behavior: Behavior
+        var deliveries: [Delivery] = []
+    }
+
     /// Sends every text back to its sender.
     package static let echo: Behavior = { message in
         guard let content = message.callbackField("Content") else { return .success }
@@ -40,8 +46,7 @@ package final class SimulatedSubscriber: Sendable {
 
     package let keys: SimulatedKeys
     private let port = Atomic(0)
-    private let behavior: Mutex<Behavior>
-    private let kept = Mutex<[Delivery]>([])
+    private let state: Mutex<State>
 
     /// Serves on a free port while `body` runs.
     package static func run<Result>(
@@ -61,18 +66,18 @@ package final class SimulatedSubscriber: Sendable {
 
     private init(keys: SimulatedKeys, behavior: @escaping Behavior) {
         self.keys = keys
-        self.behavior = Mutex(behavior)
+        state = Mutex(State(behavior: behavior))
     }
 
     package var url: String { "http://127.0.0.1:\(port.load(ordering: .relaxed))/wechat" }
 
     /// In the order in which it answered them.
-    package var deliveries: [Delivery] { kept.withLock { $0 } }
+    package var deliveries: [Delivery] { state.withLock { $0.deliveries } }
 
     package var messages: [String] { deliveries.map(\.message) }
 
     package func behave(_ behavior: @escaping Behavior) {
-        self.behavior.withLock { $0 = behavior }
+        state.withLock { $0.behavior = behavior }
     }
 
     @concurrent
@@ -85,7 +90,7 @@ package final class SimulatedSubscriber: Sendable {
         var reaction = Reaction.status(403)
         let message = message(in: body, query: request.uri.queryParameters.map { (String($0.key), String($0.value)) })
         if let message {
-            reaction = await behavior.withLock { $0 }(message)
+            reaction = await state.withLock { $0.behavior }(message)
         }
 
         let text: String
@@ -101,7 +106,7 @@ package final class SimulatedSubscriber: Sendable {
         }
 
         let delivery = Delivery(message: message ?? "", eventID: request.headers[HTTPField.Name("X-Wxkeeper-Event")!])
-        kept.withLock { $0.append(delivery) }
+        state.withLock { $0.deliveries.append(delivery) }
         let head = HTTPResponse(status: .ok, headerFields: [.contentLength: "\(text.utf8.count)"])
         var bodyWriter = try await writer.writeHead(head)
         try await bodyWriter.write(ByteBuffer(string: text))
