@@ -1,6 +1,7 @@
 import ArgumentParser
 import Basics
 import CurlClient
+import FoundationEssentials
 import KeeperMessages
 import KeeperServer
 import Synchronization
@@ -20,6 +21,8 @@ struct ListenCommand: AsyncParsableCommand {
     private static let deliveryTimeout = Duration.seconds(60)
     /// How long an event waits for the answer to the one before it.
     private static let patience = Duration.seconds(10)
+    /// How many events of a backlog go to the program at once, as from a node.
+    private static let backlogWidth = 16
     /// The node has refused the key, the app or the request, and would do so again.
     private static let finalStatuses = [400, 401, 403, 404]
 
@@ -41,23 +44,44 @@ struct ListenCommand: AsyncParsableCommand {
         try await withThrowingDiscardingTaskGroup { group in
             group.addTask { try await keepAcknowledging(open) }
             while true {
-                for event in events {
-                    guard let request = event.push?.request(to: target, eventID: event.id) else { continue }
-                    open.begin(event.id)
-                    let response = try await send(request, with: program)
-                    let (end, ending) = AsyncStream<Void>.makeStream()
-                    group.addTask {
-                        defer { ending.finish() }
-                        let status = try? await response.readAll(limit: request.responseLimit).status
-                        try finish(event, status: status, notingIn: open)
+                for round in Self.rounds(of: events) {
+                    var ends: [AsyncStream<Void>] = []
+                    for event in round {
+                        guard let request = event.push?.request(to: target, eventID: event.id) else { continue }
+                        open.begin(event.id)
+                        let response = try await send(request, with: program)
+                        let (end, ending) = AsyncStream<Void>.makeStream()
+                        ends.append(end)
+                        group.addTask {
+                            defer { ending.finish() }
+                            let status = try? await response.readAll(limit: request.responseLimit).status
+                            try finish(event, status: status, notingIn: open)
+                        }
                     }
-                    await withTimeout(Self.patience) { await end.first { _ in true } }
+                    await Self.waitBriefly(for: ends)
                 }
                 // A slow program outlasts the minute after which the node hands out the same events again.
                 let known = open.ids
                 // One of those may fail meanwhile, so this list must not grow old.
                 let wait = known.isEmpty ? Self.wait : .seconds(1)
                 events = try await fetch(waiting: wait).filter { !known.contains($0.id) }
+            }
+        }
+    }
+
+    /// One event at a time, which keeps their order, unless they are part of a large backlog.
+    private static func rounds(of events: [EventsDocument.Event]) -> [ArraySlice<EventsDocument.Event>] {
+        // These times are in UTC, so their texts sort as they do.
+        let lateBefore = (Date.now - patience.inSeconds).rfc3339()
+        let isBehind = events.count > backlogWidth && events.contains { $0.receivedAt < lateBefore }
+        let width = isBehind ? backlogWidth : 1
+        return stride(from: 0, to: events.count, by: width).map { events.dropFirst($0).prefix(width) }
+    }
+
+    private static func waitBriefly(for ends: [AsyncStream<Void>]) async {
+        await withTimeout(patience) {
+            for end in ends {
+                for await _ in end {}
             }
         }
     }
