@@ -60,11 +60,7 @@ struct ListenCommand: AsyncParsableCommand {
                     }
                     await Self.waitBriefly(for: ends)
                 }
-                // A slow program outlasts the minute after which the node hands out the same events again.
-                let known = open.ids
-                // One of those may fail meanwhile, so this list must not grow old.
-                let wait = known.isEmpty ? Self.wait : .seconds(1)
-                events = try await fetch(waiting: wait).filter { !known.contains($0.id) }
+                events = try await fetch(skipping: open.ids)
             }
         }
     }
@@ -98,6 +94,13 @@ struct ListenCommand: AsyncParsableCommand {
         let query: KeyValuePairs<String, String?> = ["appid": appid, "wait": "\(wait.wholeSeconds)", "push": "true"]
         let document: EventsDocument = try await askNode { try await node.get("/events", query: query, waiting: wait) }
         return document.events
+    }
+
+    /// The node hands an event out again after a minute, when a slow program may still be working on it.
+    private func fetch(skipping openIDs: Set<String>) async throws -> [EventsDocument.Event] {
+        // An open event that fails during a long wait would be skipped although it is due.
+        let wait = openIDs.isEmpty ? Self.wait : .seconds(1)
+        return try await fetch(waiting: wait).filter { !openIDs.contains($0.id) }
     }
 
     /// Returns once the request has begun to leave, and so waits while the program is not running.

@@ -105,10 +105,10 @@ function showAddSubscriber(app) {
     const destination = values.get("way") === "url" ? ["url", "replies"] : ["client"];
     const keys = values.get("mode") === "plain" ? ["token"] : ["token", "aes-key"];
     const subscriber = typedFields(values, "id", ...keys, ...destination);
-    // In safe mode, it goes on following an app that is in safe mode too.
+    // Without a `mode`, a subscriber follows its app. That is right only if both are in safe mode.
     if ([values.get("mode"), app.callback.mode].includes("plain")) subscriber.mode = values.get("mode");
-    const others = ids.filter(id => id !== subscriber.id);
     subscriber.types = typedList(values.get("types")) ?? undefined;
+    const others = ids.filter(id => id !== subscriber.id);
     return putCallback(app, { subscribers: [...others, subscriber] }, t("The subscriber is added", "订阅方已添加"));
   }
   showForm({
