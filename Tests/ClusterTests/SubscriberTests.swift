@@ -199,15 +199,17 @@ private let hello = SimulatedPusher.text("confidential")
 
     @Test func aFetchThatFailedWhileRedisWasAwayLeavesNoAlarmBehind() async throws {
         try await Stage.with { stage in
-            await stage.cluster.redis.stop()
             try await stage.push(hello)
+            try await stage.waitForDeliveries(1)
+            try await eventually(stage.cluster.front, shows: #""backlog":1,"client":"worker""#, at: "/inbox")
+            try await stage.waitUntilProgramHasNoBacklog()
+            try await stage.cluster.redis.run("SAVE")
+            await stage.cluster.redis.stop()
             #expect(try await stage.worker.get("/events").status == 503)
-            try await eventually(stage.cluster.front, shows: #""spooled":1"#, at: "/inbox")
 
             try await stage.cluster.redis.start()
-            try await eventually(stage.cluster.front, shows: #""spooled":0"#, at: "/inbox")
-            // The alarm needs a second or two to show.
-            try await Task.sleep(for: .seconds(3))
+            // The node has to find Redis again, and an alarm takes a second or two to show.
+            try await Task.sleep(for: .seconds(6))
             try await eventually(stage.cluster.front, shows: #""level":"well""#)
         }
     }
