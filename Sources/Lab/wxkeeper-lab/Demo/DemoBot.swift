@@ -31,9 +31,10 @@ struct DemoBot: Sendable {
         let pusher = SimulatedPusher(url: callbackURL(in: cluster), keys: accountKeys)
         while true {
             let time = Int(Date.now.timeIntervalSince1970)
-            let message =
-                Bool.random() ? SimulatedPusher.text("hello", at: time) : SimulatedPusher.event("subscribe", at: time)
-            try await pusher.push(message)
+            // From the sender of `wxkeeper-lab push`, the same text in the same second would be a duplicate.
+            let text = SimulatedPusher.text("hello", from: "visitor", at: time)
+            let event = SimulatedPusher.event("subscribe", from: "visitor", at: time)
+            try await pusher.push(Bool.random() ? text : event)
             try await Task.sleep(for: .seconds(Double.random(in: 3...9)))
         }
     }
