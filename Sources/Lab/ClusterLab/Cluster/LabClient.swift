@@ -96,13 +96,15 @@ package struct LabClient: Sendable {
         if !body.isEmpty {
             headers["Content-Type"] = "application/json"
         }
-        let request = try CurlRequest(
+        var request = try CurlRequest(
             HTTPURL(url + target),
             method: method,
             headers: headers,
             body: body,
             caFile: caFile
         )
+        // On a busy machine, a TLS handshake can take most of that time.
+        request.connectTimeout = timeout
         return try await Self.curl.send(request, timeout: timeout)
     }
 }
