@@ -50,6 +50,12 @@ private struct Stage {
         )
     }
 
+    /// Starts `wxkeeper listen` as the client `worker`.
+    func listen(for laptop: SimulatedSubscriber) async throws {
+        let environment = ["WXKEEPER_URL": cluster.front.url, "WXKEEPER_KEY": Self.workerKey]
+        try await cluster.sandbox.start("wxkeeper", ["listen", stable, "--to", laptop.url], environment: environment)
+    }
+
     func waitForDeliveries(_ count: Int) async throws {
         try await eventually("the program has \(count) events") { program.deliveries.count >= count }
     }
@@ -245,9 +251,7 @@ private let hello = SimulatedPusher.text("confidential")
         try await Stage.with { stage in
             try await SimulatedSubscriber.run(keys: stage.keys, behavior: hangsOnHello) { laptop in
                 let front = stage.cluster.front
-                let environment = ["WXKEEPER_URL": front.url, "WXKEEPER_KEY": Stage.workerKey]
-                let listen = ["listen", stable, "--to", laptop.url]
-                try await stage.cluster.sandbox.start("wxkeeper", listen, environment: environment)
+                try await stage.listen(for: laptop)
 
                 try await stage.push(hello)
                 try await eventually("the event arrives") { arrivals.withLock { $0 } == [hello] }
@@ -257,6 +261,33 @@ private let hello = SimulatedPusher.text("confidential")
                 try await eventually(front, shows: #""backlog":1,"client":"worker""#, at: "/inbox")
                 try await eventually(front, shows: #""backlog":0,"client":"worker""#, at: "/inbox")
                 #expect(arrivals.withLock { $0 } == [hello])
+            }
+        }
+    }
+
+    @Test func listenHasSixteenRequestsOpenAtAProgramThatHangs() async throws {
+        let messages = (1...20).map { SimulatedPusher.text("\($0)") }
+        let arrivalCount = Atomic(0)
+        let isHanging = Atomic(true)
+        let hangs: SimulatedSubscriber.Behavior = { _ in
+            arrivalCount.add(1, ordering: .relaxed)
+            try? await eventually("the program goes on") { !isHanging.load(ordering: .relaxed) }
+            return .success
+        }
+        try await Stage.with { stage in
+            try await SimulatedSubscriber.run(keys: stage.keys, behavior: hangs) { laptop in
+                for message in messages {
+                    try await stage.push(message)
+                }
+                try await stage.listen(for: laptop)
+
+                try await eventually("sixteen events arrive") { arrivalCount.load(ordering: .relaxed) >= 16 }
+                // No event says that a seventeenth will not come.
+                try await Task.sleep(for: .milliseconds(500))
+                #expect(arrivalCount.load(ordering: .relaxed) == 16)
+
+                isHanging.store(false, ordering: .relaxed)
+                try await eventually("all are delivered") { laptop.messages.sorted() == messages.sorted() }
             }
         }
     }

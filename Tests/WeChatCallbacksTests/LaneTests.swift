@@ -7,30 +7,11 @@ import Testing
 @Suite struct LaneTests {
     private let start = Date(timeIntervalSince1970: 1_800_000_000)
 
-    private func events(_ count: Int, age: TimeInterval = 0) -> [StoredEvent] {
+    private func events(_ count: Int, age: TimeInterval) -> [StoredEvent] {
         (0..<count).map { StoredEvent(id: "\($0)", receivedAt: start - age, sealedMessage: "") }
     }
 
-    @Test func `an event waits for the answer to the one before it`() {
-        var lane = Lane()
-        lane.add(events(2), at: start)
-
-        #expect(lane.next(at: start)?.id == "0")
-        #expect(lane.next(at: start + 9) == nil)
-        lane.finish("0", isDelivered: true, at: start + 9)
-        #expect(lane.next(at: start + 9)?.id == "1")
-    }
-
-    @Test(arguments: [0, -3600.0])
-    func `it waits ten seconds at most, whatever another node's clock says`(age: TimeInterval) {
-        var lane = Lane()
-        lane.add(events(2, age: age), at: start)
-        _ = lane.next(at: start)
-
-        #expect(lane.next(at: start + 10)?.id == "1")
-    }
-
-    @Test func `a backlog goes out sixteen at a time`() {
+    @Test func `it claims as many events as it can send`() {
         var lane = Lane()
         lane.add(events(lane.room(at: start), age: 60), at: start)
         var count = 0
@@ -42,15 +23,6 @@ import Testing
         #expect(lane.room(at: start) == 0)
         lane.finish("3", isDelivered: true, at: start)
         #expect(lane.room(at: start + 1) == 1)
-    }
-
-    @Test func `new events that are claimed with a backlog do not hold it up`() {
-        var lane = Lane()
-        lane.add(events(2) + events(1, age: 60), at: start)
-
-        for _ in 1...3 {
-            #expect(lane.next(at: start) != nil)
-        }
     }
 
     @Test func `a subscriber that is down gets only so many tries a second`() {

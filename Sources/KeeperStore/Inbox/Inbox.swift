@@ -46,7 +46,7 @@ package protocol Inbox: Sendable {
 }
 
 /// An event as it waits in a queue.
-package struct StoredEvent: Equatable, Sendable {
+package struct StoredEvent: Equatable, Identifiable, Sendable {
     /// 32 hexadecimal digits.
     package let id: String
     /// In whole milliseconds.

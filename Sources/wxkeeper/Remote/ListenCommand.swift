@@ -19,10 +19,8 @@ struct ListenCommand: AsyncParsableCommand {
 
     private static let wait = Duration.seconds(25)
     private static let deliveryTimeout = Duration.seconds(60)
-    /// How long an event waits for the answer to the one before it.
-    private static let patience = Duration.seconds(10)
-    /// How many events of a backlog go to the program at once, as from a node.
-    private static let backlogWidth = 16
+    /// How soon an event that waits for its turn looks again.
+    private static let turnPollPeriod = Duration.milliseconds(5)
     /// The node has refused the key, the app or the request, and would do so again.
     private static let finalStatuses = [400, 401, 403, 404]
 
@@ -44,40 +42,19 @@ struct ListenCommand: AsyncParsableCommand {
         try await withThrowingDiscardingTaskGroup { group in
             group.addTask { try await keepAcknowledging(open) }
             while true {
-                for round in Self.rounds(of: events) {
-                    var ends: [AsyncStream<Void>] = []
-                    for event in round {
-                        guard let request = event.push?.request(to: target, eventID: event.id) else { continue }
-                        open.begin(event.id)
-                        let response = try await send(request, with: program)
-                        let (end, ending) = AsyncStream<Void>.makeStream()
-                        ends.append(end)
-                        group.addTask {
-                            defer { ending.finish() }
-                            let status = try? await response.readAll(limit: request.responseLimit).status
-                            try finish(event, status: status, notingIn: open)
-                        }
+                open.add(events.compactMap { Delivery(of: $0, to: target) })
+                while !open.hasRoom {
+                    guard let delivery = open.next() else {
+                        try await Task.sleep(for: Self.turnPollPeriod)
+                        continue
                     }
-                    await Self.waitBriefly(for: ends)
+                    let response = try await send(delivery.request, with: program)
+                    group.addTask {
+                        let status = try? await response.readAll(limit: delivery.request.responseLimit).status
+                        try finish(delivery.event, status: status, notingIn: open)
+                    }
                 }
-                events = try await fetch(skipping: open.ids)
-            }
-        }
-    }
-
-    /// One event at a time, which keeps their order, unless they are part of a large backlog.
-    private static func rounds(of events: [EventsDocument.Event]) -> [ArraySlice<EventsDocument.Event>] {
-        // These times are in UTC, so their texts sort as they do.
-        let lateBefore = (Date.now - patience.inSeconds).rfc3339()
-        let isBehind = events.count > backlogWidth && events.contains { $0.receivedAt < lateBefore }
-        let width = isBehind ? backlogWidth : 1
-        return stride(from: 0, to: events.count, by: width).map { events.dropFirst($0).prefix(width) }
-    }
-
-    private static func waitBriefly(for ends: [AsyncStream<Void>]) async {
-        await withTimeout(patience) {
-            for end in ends {
-                for await _ in end {}
+                events = try await fetch(skipping: open.sentIDs)
             }
         }
     }
@@ -114,12 +91,12 @@ struct ListenCommand: AsyncParsableCommand {
 
     /// Prints a line, which has nothing of the event's content; `status` is nil if the program has not answered.
     private func finish(_ event: EventsDocument.Event, status: Int?, notingIn open: OpenEvents) throws {
+        let isDelivered = status.map((200..<300).contains) ?? false
+        open.finish(event.id, isDelivered: isDelivered)
+
         let statusText = status?.description ?? "-"
         var words = [event.receivedAt, event.id, event.type, statusText]
-        if let status, (200..<300).contains(status) {
-            open.noteDelivered(event.id)
-        } else {
-            open.end([event.id])
+        if !isDelivered {
             words.append(ListenPhrase.comesAgain.translated)
         }
 
@@ -137,7 +114,7 @@ struct ListenCommand: AsyncParsableCommand {
             }
             let body = JSON.encode(EventsDocument.Acknowledgement(appid: appid, ids: ids))
             let _: [String: Int] = try await askNode { try await node.change("POST", "/events/ack", body: body) }
-            open.end(ids)
+            open.noteAcknowledged(ids)
         }
     }
 
@@ -159,36 +136,66 @@ struct ListenCommand: AsyncParsableCommand {
     }
 }
 
-/// The events that have gone to the program, until they have failed or the node has confirmed their acknowledgement.
+/// An event, and the request that takes it to the program.
+private struct Delivery: Identifiable {
+    let event: EventsDocument.Event
+    let request: CurlRequest
+    let receivedAt: Date
+
+    var id: String { event.id }
+
+    init?(of event: EventsDocument.Event, to url: HTTPURL) {
+        guard let push = event.push, let receivedAt = Date(rfc3339: event.receivedAt) else { return nil }
+        self.event = event
+        self.receivedAt = receivedAt
+        request = push.request(to: url, eventID: event.id)
+    }
+}
+
+/// The events that have been fetched, until they have failed or the node has confirmed their acknowledgement.
 private final class OpenEvents: Sendable {
-    private enum Stage {
-        case underWay, delivered
+    private struct State {
+        var window = SendWindow<Delivery>()
+        var underWay: Set<String> = []
+        var delivered: Set<String> = []
     }
 
-    private let stages = Mutex<[String: Stage]>([:])
+    private let state = Mutex(State())
 
-    var ids: Set<String> { stages.withLock { Set($0.keys) } }
+    /// Those that have gone to the program.
+    var sentIDs: Set<String> { state.withLock { $0.underWay.union($0.delivered) } }
 
-    func begin(_ id: String) {
-        stages.withLock { $0[id] = .underWay }
+    var hasRoom: Bool { state.withLock { $0.window.room > 0 } }
+
+    func add(_ deliveries: [Delivery]) {
+        state.withLock { $0.window.add(deliveries, receivedAt: \.receivedAt, at: .now) }
     }
 
-    func noteDelivered(_ id: String) {
-        stages.withLock { $0[id] = .delivered }
+    /// The one whose turn it is, if any.
+    func next() -> Delivery? {
+        state.withLock { state in
+            guard let delivery = state.window.next(at: .now) else { return nil }
+            state.underWay.insert(delivery.id)
+            return delivery
+        }
+    }
+
+    func finish(_ id: String, isDelivered: Bool) {
+        state.withLock { state in
+            state.window.finish(id)
+            state.underWay.remove(id)
+            if isDelivered {
+                state.delivered.insert(id)
+            }
+        }
     }
 
     func delivered(upTo limit: Int) -> [String] {
-        stages.withLock { stages in
-            Array(stages.filter { $0.value == .delivered }.keys.prefix(limit))
-        }
+        state.withLock { Array($0.delivered.prefix(limit)) }
     }
 
-    func end(_ ids: [String]) {
-        stages.withLock { stages in
-            for id in ids {
-                stages[id] = nil
-            }
-        }
+    func noteAcknowledged(_ ids: [String]) {
+        state.withLock { $0.delivered.subtract(ids) }
     }
 }
 
