@@ -210,15 +210,11 @@ package final class EventBroker: Sendable {
         let (replies, caller) = AsyncStream<PassiveReply>.makeStream()
         jobs.continuation.yield { [sender] in
             defer { extendLifetime(slot) }
-            var failure: DeliveryFailure?
+            let failure: DeliveryFailure?
             do throws(DeliveryFailure) {
                 let reply = try await sender.reply(of: replier, to: request.push, eventID: request.event.id)
                 caller.yield(reply)
-                // A late `success` costs nothing if we have said the same in its place.
-                let isMissed = reply != .nothing || replier.replies == .only
-                if isMissed, .now > deadline {
-                    failure = .lateReply
-                }
+                failure = PushVerdict.failure(of: reply, from: replier, isLate: .now > deadline)
             } catch {
                 failure = error
             }

@@ -16,20 +16,12 @@ import Testing
         percent: Int = 0,
         _ change: (inout InboxReport.Queue) -> Void = { _ in }
     ) throws -> [CallbackAlarm] {
-        let yaml = """
-            apps:
-              - appid: wx1
-                secret: { value: the-secret-of-the-app }
-                callback:
-                  token: { value: AAAAA }
-                  mode: plain
-                  subscribers: [{ id: crm, url: "http://a" }, { id: pay, url: "http://b", replies: only }]
-            """
+        let subscribers = "{ id: crm, url: 'http://a' }, { id: pay, url: 'http://b', replies: only }"
         var report = InboxReport()
         report.maxBytes = 100
         report.bytes = percent
         change(&report.queues[id, default: InboxReport.Queue()])
-        return report.alarms(on: NodeName("a"), in: Directory(try Configuration(yaml: yaml)), at: now)
+        return report.alarms(on: NodeName("a"), in: try Directory(subscribers: subscribers), at: now)
     }
 
     @Test func `an event that has waited five minutes is an alarm, with the last error`() throws {

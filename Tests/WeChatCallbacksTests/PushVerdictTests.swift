@@ -9,16 +9,8 @@ import Testing
 @Suite struct PushVerdictTests {
     /// A push for one subscriber, in safe mode unless `isPlain`.
     private func push(replies: Subscriber.Replies, isPlain: Bool = false) throws -> IncomingPush {
-        let yaml = """
-            apps:
-              - appid: wx1
-                secret: { value: the-secret-of-the-app }
-                callback:
-                  token: { value: AAAAA }
-                  mode: plain
-                  subscribers: [{ id: bot, url: "http://a", replies: \(replies.rawValue) }]
-            """
-        let app = try #require(Directory(try Configuration(yaml: yaml)).app(id: "wx1"))
+        let directory = try Directory(subscribers: "{ id: bot, url: 'http://a', replies: \(replies.rawValue) }")
+        let app = try #require(directory.app(id: "wx1"))
         let keys = CallbackKeys(token: "AAAAA", aesKey: isPlain ? nil : Vector.weChatKey)
         let query = RequestParameters(query: ArraySlice("signature=a".utf8))
         return IncomingPush(Array("<xml/>".utf8), for: app, keys: keys, query: query)
@@ -49,5 +41,16 @@ import Testing
 
         #expect(PushVerdict(for: push, storedAs: .reusedSignature) == .reusedSignature)
         #expect(PushVerdict(for: push, storedAs: nil) == .silence)
+    }
+
+    @Test func `a late reply is a failure, unless it is the success that we have said in its place`() throws {
+        let bot = try #require(try push(replies: .ifInTime).replier)
+        let decider = try #require(try push(replies: .only).replier)
+        let text = PassiveReply.message(Array("<xml/>".utf8))
+
+        #expect(PushVerdict.failure(of: text, from: bot, isLate: false) == nil)
+        #expect(PushVerdict.failure(of: text, from: bot, isLate: true) == .lateReply)
+        #expect(PushVerdict.failure(of: .nothing, from: bot, isLate: true) == nil)
+        #expect(PushVerdict.failure(of: .nothing, from: decider, isLate: true) == .lateReply)
     }
 }

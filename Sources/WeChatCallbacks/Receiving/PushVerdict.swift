@@ -33,4 +33,11 @@ enum PushVerdict: Equatable {
         default: self = .success
         }
     }
+
+    /// What the operator is told about a reply; nil if WeChat has got it, or the same.
+    /// - Parameter isLate: whether the push had stopped waiting for it.
+    static func failure(of reply: PassiveReply, from replier: Subscriber, isLate: Bool) -> DeliveryFailure? {
+        let weSaidTheSame = reply == .nothing && replier.replies == .ifInTime
+        return isLate && !weSaidTheSame ? .lateReply : nil
+    }
 }
