@@ -300,11 +300,14 @@ package final class EventBroker: Sendable {
     }
 
     private func watch(role: () -> Role, onAlarms: ([CallbackAlarm], [CallbackAlarm]) -> Void) async {
+        var hasLookedForLeftovers = false
         while await Task.pause(for: Self.watchPeriod) {
             let refusalAlarms = refusals.withLock { $0.alarms(on: node, at: .now) }
             guard isInUse else {
                 onAlarms([], refusalAlarms)
-                await lookForLeftovers()
+                if !hasLookedForLeftovers {
+                    hasLookedForLeftovers = await lookForLeftovers()
+                }
                 continue
             }
 
@@ -322,12 +325,12 @@ package final class EventBroker: Sendable {
     }
 
     /// The last subscriber may have been removed before this process began, and have left events behind.
-    private func lookForLeftovers() async {
-        let hasReport = overview.inbox != InboxReport()
-        guard !hasReport, directory.value.configuration.apps.contains(where: { $0.callback != nil }) else { return }
-        if let report = try? await courier.inbox.report() {
-            latestOverview.withLock { $0.inbox = report }
-        }
+    /// - Returns: whether it has read the inbox.
+    private func lookForLeftovers() async -> Bool {
+        let takesCallbacks = directory.value.configuration.apps.contains { $0.callback != nil }
+        guard takesCallbacks, let report = try? await courier.inbox.report() else { return false }
+        latestOverview.withLock { $0.inbox = report }
+        return true
     }
 
     private func refreshOverview() async {

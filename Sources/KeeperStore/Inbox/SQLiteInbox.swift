@@ -176,13 +176,11 @@ package struct SQLiteInbox: Inbox {
         limit: Int
     ) async throws(StoreError) -> [StoredEvent] {
         try await database.write(.removal) { db in
-            let new = 0...0
-            let dueAgain = 1...max(Self.now, 1)
             var events: [StoredEvent] = []
             var byteCount = 0
-            for (due, maxCount) in [(new, (limit + 1) / 2), (dueAgain, limit), (new, limit)] {
+            for (kind, maxCount) in [(Claimable.new, (limit + 1) / 2), (.dueAgain, limit), (.new, limit)] {
                 while events.count < maxCount, byteCount < InboxFormat.maxClaimBytes {
-                    guard let event = try Self.firstEvent(of: subscriber, due: due, in: db) else { break }
+                    guard let event = try Self.firstEvent(kind, of: subscriber, in: db) else { break }
                     let isWithNode = claim == .byThisNode
                     try Self.hold(event.id, of: subscriber, for: claim.duration, isWithNode: isWithNode, in: db)
                     events.append(event)
@@ -193,15 +191,21 @@ package struct SQLiteInbox: Inbox {
         }
     }
 
+    /// The events that a claim can take, as conditions in SQL.
+    private enum Claimable: String {
+        case new = "due = 0"
+        case dueAgain = "due BETWEEN 1 AND :now"
+    }
+
     private static func firstEvent(
+        _ kind: Claimable,
         of subscriber: Subscriber.ID,
-        due: ClosedRange<Int>,
         in db: Database
     ) throws -> StoredEvent? {
         let statement = try db.cachedStatement(
-            sql: "SELECT * FROM event WHERE queue = ? AND due BETWEEN ? AND ? ORDER BY due, position LIMIT 1"
+            sql: "SELECT * FROM event WHERE queue = :queue AND \(kind.rawValue) ORDER BY due, position LIMIT 1"
         )
-        let arguments: StatementArguments = [subscriber.description, due.lowerBound, due.upperBound]
+        let arguments: StatementArguments = ["queue": subscriber.description, "now": now]
         guard let row = try Row.fetchOne(statement, arguments: arguments) else { return nil }
         return StoredEvent(
             id: try row.decode(forColumn: "id"),
