@@ -50,6 +50,13 @@ private struct Stage {
         )
     }
 
+    /// Expects each push to be refused; they are enough for an alarm.
+    func pushWithEveryFlaw() async throws {
+        for flaw in SimulatedPusher.Flaw.allCases {
+            #expect(try await push(hello, .init { $0.flaw = flaw }) == .status(403), "\(flaw)")
+        }
+    }
+
     /// Starts `wxkeeper listen` as the client `worker`.
     func listen(for laptop: SimulatedSubscriber) async throws {
         let environment = ["WXKEEPER_URL": cluster.front.url, "WXKEEPER_KEY": Self.workerKey]
@@ -214,9 +221,13 @@ private let hello = SimulatedPusher.text("confidential")
             #expect(try await stage.worker.get("/events").status == 503)
 
             try await stage.cluster.redis.start()
-            // The node has to find Redis again, and an alarm takes a second or two to show.
-            try await Task.sleep(for: .seconds(6))
             try await eventually(stage.cluster.front, shows: #""level":"well""#)
+            // Another alarm shows that the node has looked for trouble since Redis came back.
+            try await stage.pushWithEveryFlaw()
+            try await eventually(stage.cluster.front, shows: "pushes-refused")
+            try await eventually("there is no alarm about the inbox") {
+                try await !stage.cluster.front.get("/status").text.contains("inbox-failing")
+            }
         }
     }
 
@@ -307,9 +318,7 @@ private let hello = SimulatedPusher.text("confidential")
 
     @Test func everyFlawIsRefusedAndTheyBecomeAnAlarmUntilAGenuinePushComes() async throws {
         try await Stage.with { stage in
-            for flaw in SimulatedPusher.Flaw.allCases {
-                #expect(try await stage.push(hello, .init { $0.flaw = flaw }) == .status(403), "\(flaw)")
-            }
+            try await stage.pushWithEveryFlaw()
             try await eventually(stage.cluster.front, shows: "pushes-refused")
 
             #expect(try await stage.push(hello, .init { $0.isCompatible = true }) == .success)
