@@ -42,8 +42,8 @@ struct ListenCommand: AsyncParsableCommand {
         try await withThrowingDiscardingTaskGroup { group in
             group.addTask { try await keepAcknowledging(open) }
             while true {
-                open.add(events.compactMap { Delivery(of: $0, to: target) })
-                while !open.hasRoom {
+                open.add(try events.map { try Delivery(of: $0, to: target) })
+                while !open.needsMore {
                     guard let delivery = open.next() else {
                         try await Task.sleep(for: Self.turnPollPeriod)
                         continue
@@ -75,7 +75,7 @@ struct ListenCommand: AsyncParsableCommand {
 
     /// The node hands an event out again after a minute, when a slow program may still be working on it.
     private func fetch(skipping openIDs: Set<String>) async throws -> [EventsDocument.Event] {
-        // An open event that fails during a long wait would be skipped although it is due.
+        // An open event that fails during a long wait would be skipped although it is due, and stay away for a minute.
         let wait = openIDs.isEmpty ? Self.wait : .seconds(1)
         return try await fetch(waiting: wait).filter { !openIDs.contains($0.id) }
     }
@@ -144,8 +144,10 @@ private struct Delivery: Identifiable {
 
     var id: String { event.id }
 
-    init?(of event: EventsDocument.Event, to url: HTTPURL) {
-        guard let push = event.push, let receivedAt = Date(rfc3339: event.receivedAt) else { return nil }
+    init(of event: EventsDocument.Event, to url: HTTPURL) throws(CommandError) {
+        guard let push = event.push, let receivedAt = Date(rfc3339: event.receivedAt) else {
+            throw CommandError(.failed, RemotePhrase.unexpectedResponse)
+        }
         self.event = event
         self.receivedAt = receivedAt
         request = push.request(to: url, eventID: event.id)
@@ -165,7 +167,8 @@ private final class OpenEvents: Sendable {
     /// Those that have gone to the program.
     var sentIDs: Set<String> { state.withLock { $0.underWay.union($0.delivered) } }
 
-    var hasRoom: Bool { state.withLock { $0.window.room > 0 } }
+    /// Whether all have gone to the program, and it could take another.
+    var needsMore: Bool { state.withLock { $0.window.room > 0 } }
 
     func add(_ deliveries: [Delivery]) {
         state.withLock { $0.window.add(deliveries, receivedAt: \.receivedAt, at: .now) }
