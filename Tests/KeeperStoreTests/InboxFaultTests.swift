@@ -21,6 +21,21 @@ extension StoreTests {
             }
         }
 
+        private func withSentinelInbox(_ body: (RedisInbox, SentinelSet) async throws -> Void) async throws {
+            try await SentinelSet.with { set in
+                let route = RedisRoute.sentinel(
+                    master: SentinelSet.name,
+                    sentinels: set.sentinels.map(\.endpoint),
+                    server: RedisEndpoint(host: "")
+                )
+                try await withStore(route) { store in
+                    let inbox = RedisInbox(beside: store, maxBytes: 1 << 20)
+                    try await body(inbox, set)
+                    await inbox.close()
+                }
+            }
+        }
+
         @Test func `events never take more than half of maxmemory, or leave no room for a token`() async throws {
             try await withInbox(["--maxmemory", "16mb"]) { inbox, server in
                 for batch in 0..<250 {
@@ -71,19 +86,25 @@ extension StoreTests {
         }
 
         @Test func `with Sentinel not even a duplicate is accepted without a replica`() async throws {
-            try await SentinelSet.with { set in
-                let route = RedisRoute.sentinel(
-                    master: SentinelSet.name,
-                    sentinels: set.sentinels.map(\.endpoint),
-                    server: RedisEndpoint(host: "")
-                )
-                try await withStore(route) { store in
-                    let inbox = RedisInbox(beside: store, maxBytes: 1 << 20)
-                    try await eventually("the event is replicated") { (try? await inbox.add([arrival(1)])) != nil }
-                    set.servers[1].freeze()
+            try await withSentinelInbox { inbox, set in
+                try await eventually("the event is replicated") { (try? await inbox.add([arrival(1)])) != nil }
+                set.servers[1].freeze()
 
-                    await #expect(throws: StoreError.self) { try await inbox.add([arrival(1)]) }
-                    await inbox.close()
+                await #expect(throws: StoreError.self) { try await inbox.add([arrival(1)]) }
+            }
+        }
+
+        @Test func `a master that has lost events gets them all back, even while it has no replica`() async throws {
+            try await withSentinelInbox { inbox, set in
+                let arrivals = (1...250).map { arrival($0) }
+                try await eventually("the events are replicated") { (try? await inbox.add(arrivals)) != nil }
+                await set.servers[1].stop()
+                try await set.servers[0].send("FLUSHALL")
+                try await set.servers[0].send(line: "CLIENT KILL TYPE normal")
+
+                try await eventually("the events are back") {
+                    _ = try? await inbox.add([])
+                    return (try? await inbox.report().backlog) == arrivals.count
                 }
             }
         }

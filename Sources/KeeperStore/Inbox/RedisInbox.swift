@@ -46,13 +46,19 @@ package final class RedisInbox: Inbox {
         let connection = try await connection(of: addingLink, before: deadline)
         try await addRecentArrivalsAgain(through: connection, until: deadline)
 
+        let replicaDeadline = ContinuousClock.now + Self.addTimeout
         let outcomes = try await add(arrivals, through: connection)
+        if needsReplica {
+            try await waitForReplica(of: connection, before: replicaDeadline)
+        }
         let accepted = zip(arrivals, outcomes).filter { $1 != .reusedSignature }.map(\.0)
         recentArrivals.withLock { $0.confirm(accepted, addedThrough: connection.id, at: .now) }
         return outcomes
     }
 
     /// Throws rather than go on after `deadline`, since new pushes wait behind this; the next call does the rest.
+    ///
+    /// It waits for no replica, because a new master may have none for a while. The caller's `WAIT` covers these too.
     private func addRecentArrivalsAgain(
         through connection: RedisConnection,
         until deadline: ContinuousClock.Instant
@@ -81,10 +87,6 @@ package final class RedisInbox: Inbox {
         let reply = try await run("add", arguments, through: connection, before: deadline)
         let outcomes = reply.elements.compactMap { Arrival.Outcome(rawValue: $0.text) }
         guard outcomes.count == arrivals.count else { throw .rejected(.redis(.unexpectedReply)) }
-
-        if needsReplica {
-            try await waitForReplica(of: connection, before: deadline)
-        }
         return outcomes
     }
 
