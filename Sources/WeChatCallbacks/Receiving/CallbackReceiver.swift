@@ -35,6 +35,8 @@ package final class CallbackReceiver: Sendable {
     private let queue = DispatchQueue(label: "callbacks")
     /// Bounds that queue, in which a push stays even after its connection has closed.
     private let queueSlots = Slots(total: 1024, perHolder: 256)
+    /// Bounds the pushes that have got neither slot; they too wait out their silence after their connection has closed.
+    private let silenceSlots = Slots(total: 1024, perHolder: 256)
     private let currentCounts: Mutex<[String: Int]>
 
     package init(broker: EventBroker, log: RequestLog) {
@@ -69,7 +71,7 @@ package final class CallbackReceiver: Sendable {
     /// Answers a push once it is stored: with the reply of a subscriber, or else with `success`.
     ///
     /// - Throws: 413 or 415 for a body that cannot be read. A push that cannot be stored, or comes while too many are
-    ///   arriving, gets 503, but only after WeChat has stopped waiting.
+    ///   arriving, gets 503, but only after WeChat has stopped waiting, unless hundreds from its address wait like that.
     package func answerPush(
         _ request: Request,
         for appid: String,
@@ -151,7 +153,10 @@ package final class CallbackReceiver: Sendable {
         guard let slot = slots.take(for: requester.address.description) else {
             count(Outcome.busy)
             note(.callbacksBusy, about: nil, from: requester)
-            try? await Task.sleep(for: Self.silence)
+            if let silenceSlot = silenceSlots.take(for: requester.address.description) {
+                try? await Task.sleep(for: Self.silence)
+                extendLifetime(silenceSlot)
+            }
             throw Failure(.serviceUnavailable, .callbackUnanswered)
         }
         return slot

@@ -24,6 +24,20 @@ import Testing
     private let check =
         "/callback/wx1?timestamp=1714036504&nonce=1514711492&signature=f464b24fc39322e44b38aa78f5edd27bd1441696&echostr=42"
 
+    private let largeHead = http("POST /callback/wx1", ["Content-Length: 100000", "Expect: 100-continue"])
+
+    /// Takes all of this address's slots for large bodies, for as long as the connections live.
+    private func holdBackLargeBodies(from node: TestServer) async throws -> [TestConnection] {
+        var connections: [TestConnection] = []
+        for _ in 0..<8 {
+            let connection = try await node.connect()
+            connection.write(largeHead)
+            #expect(try await connection.reply().status == 100)
+            connections.append(connection)
+        }
+        return connections
+    }
+
     @Test func `the check of the URL gets the echo and nothing else`() async throws {
         try await TestServer.with(Self.configuration()) { node in
             let reply = try await node.get(check)
@@ -67,19 +81,32 @@ import Testing
 
     @Test func `strangers who hold back large bodies keep no usual push out`() async throws {
         try await TestServer.with(Self.configuration()) { node in
-            let head = http("POST /callback/wx1", ["Content-Length: 100000", "Expect: 100-continue"])
-            var strangers: [TestConnection] = []
-            for _ in 0..<8 {
+            let strangers = try await holdBackLargeBodies(from: node)
+
+            let start = ContinuousClock.now
+            #expect(try await node.send(largeHead).status == 503)
+            #expect(.now - start > .seconds(5))
+            #expect(try await push(to: node).status == 200)
+            extendLifetime(strangers)
+        }
+    }
+
+    @Test(.enabled(if: isLongRun))
+    func `only so many pushes are kept waiting in silence`() async throws {
+        try await TestServer.with(Self.configuration()) { node in
+            var strangers = try await holdBackLargeBodies(from: node)
+            for _ in 0..<256 {
                 let connection = try await node.connect()
-                connection.write(head)
-                #expect(try await connection.reply().status == 100)
+                connection.write(largeHead)
                 strangers.append(connection)
+            }
+            try await eventually("they all wait") {
+                try await node.get("/metrics", key: "the-key-of-the-admin").body.contains(#"outcome="busy"} 256"#)
             }
 
             let start = ContinuousClock.now
-            #expect(try await node.send(head).status == 503)
-            #expect(.now - start > .seconds(5))
-            #expect(try await push(to: node).status == 200)
+            #expect(try await node.send(largeHead).status == 503)
+            #expect(.now - start < .seconds(5))
             extendLifetime(strangers)
         }
     }
