@@ -351,11 +351,12 @@ package final class EventBroker: Sendable {
         let health = intake.health
         let trouble = InboxTrouble(
             addingError: health.inboxError,
-            readingError: courier.claimError ?? overview.inboxError,
+            readingError: overview.inboxError,
+            rejectedClaim: courier.rejectedClaim,
             spoolError: health.spoolError,
             isInCluster: spoolCourier != nil,
             isStoreWorking: isStoreWorking
         )
-        return trouble.alarms(on: node)
+        return trouble.alarms(on: node, at: .now)
     }
 }

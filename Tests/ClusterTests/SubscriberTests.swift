@@ -225,7 +225,7 @@ private let hello = SimulatedPusher.text("confidential")
             // Another alarm shows that the node has looked for trouble since Redis came back.
             try await stage.pushWithEveryFlaw()
             try await eventually(stage.cluster.front, shows: "pushes-refused")
-            try await eventually("there is no alarm about the inbox") {
+            try await eventually("there is no alarm about the inbox", within: .seconds(30)) {
                 try await !stage.cluster.front.get("/status").text.contains("inbox-failing")
             }
         }

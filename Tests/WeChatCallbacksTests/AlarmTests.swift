@@ -59,13 +59,26 @@ import Testing
     @Test func `while Redis is away, the inbox is an alarm only if the spool fails too`() {
         let node = NodeName("a")
         var trouble = InboxTrouble(addingError: .timedOut, isInCluster: true, isStoreWorking: true)
-        #expect(trouble.alarms(on: node) == [.inboxFailing(node, .timedOut, isSpooling: true)])
+        #expect(trouble.alarms(on: node, at: now) == [.inboxFailing(node, .timedOut, isSpooling: true)])
 
         trouble.isStoreWorking = false
-        #expect(trouble.alarms(on: node) == [])
+        #expect(trouble.alarms(on: node, at: now) == [])
 
         trouble.spoolError = .timedOut
-        #expect(trouble.alarms(on: node) == [.inboxFailing(node, .timedOut, isSpooling: false)])
+        #expect(trouble.alarms(on: node, at: now) == [.inboxFailing(node, .timedOut, isSpooling: false)])
+    }
+
+    @Test func `a rejected claim is an alarm for a minute`() {
+        let node = NodeName("a")
+        let loading = StoreError.rejected(.redis(.loading))
+        let trouble = InboxTrouble(
+            rejectedClaim: .init(error: loading, at: now),
+            isInCluster: true,
+            isStoreWorking: true
+        )
+
+        #expect(trouble.alarms(on: node, at: now + 59) == [.inboxFailing(node, loading, isSpooling: false)])
+        #expect(trouble.alarms(on: node, at: now + 60) == [])
     }
 
     @Test func `refusals are an alarm unless genuine pushes come between them, and for an hour at most`() {

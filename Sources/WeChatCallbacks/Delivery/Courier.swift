@@ -10,7 +10,7 @@ final class Courier: Sendable {
     private struct State {
         var subscribersWithEvents: Set<Subscriber.ID> = []
         var runningLanes: Set<Subscriber.ID> = []
-        var claimError: StoreError?
+        var rejectedClaim: InboxTrouble.RejectedClaim?
         var isStopping = false
     }
 
@@ -39,8 +39,8 @@ final class Courier: Sendable {
         }
     }
 
-    /// Why the inbox has rejected a claim; nil once one has worked, or nothing is left to claim.
-    var claimError: StoreError? { state.withLock { $0.claimError } }
+    /// The last claim that the inbox has rejected; nil once one has worked, or nothing is left to claim.
+    var rejectedClaim: InboxTrouble.RejectedClaim? { state.withLock { $0.rejectedClaim } }
 
     /// Whether the subscriber's queue had anything a moment ago.
     func hasEvents(for subscriber: Subscriber.ID) -> Bool {
@@ -75,12 +75,12 @@ final class Courier: Sendable {
     func claim(_ claim: Claim, from subscriber: Subscriber.ID, limit: Int) async throws(StoreError) -> [StoredEvent] {
         do {
             let events = try await inbox.claim(claim, from: subscriber, limit: limit)
-            state.withLock { $0.claimError = nil }
+            state.withLock { $0.rejectedClaim = nil }
             return events
         } catch {
             // An inbox that is away shows in other ways, and may be back long before the next claim.
             if case .rejected = error {
-                state.withLock { $0.claimError = error }
+                state.withLock { $0.rejectedClaim = .init(error: error, at: .now) }
             }
             throw error
         }
@@ -101,7 +101,7 @@ final class Courier: Sendable {
         state.withLock { state in
             state.subscribersWithEvents = subscribers
             if subscribers.isEmpty {
-                state.claimError = nil
+                state.rejectedClaim = nil
             }
         }
     }

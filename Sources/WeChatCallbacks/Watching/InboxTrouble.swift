@@ -1,18 +1,28 @@
+import FoundationEssentials
 import KeeperCore
 
 /// Decides what the operator is told when a node's inbox or spool returns errors.
 struct InboxTrouble {
+    struct RejectedClaim {
+        let error: StoreError
+        let at: Date
+    }
+
+    /// How long a rejected claim counts: a Redis that was only loading may get no other from this node for days.
+    private static let rejectionMemory: TimeInterval = 60
+
     /// Why the inbox takes no events.
     var addingError: StoreError?
-    /// Why it hands none out, or cannot say what it has.
+    /// Why it cannot say what it has.
     var readingError: StoreError?
+    var rejectedClaim: RejectedClaim?
     /// Why the spool takes none.
     var spoolError: StoreError?
     var isInCluster: Bool
     /// Whether the store of the tokens works.
     var isStoreWorking: Bool
 
-    func alarms(on node: NodeName) -> [CallbackAlarm] {
+    func alarms(on node: NodeName, at now: Date) -> [CallbackAlarm] {
         if let spoolError {
             let canStore = addingError == nil
             return canStore ? [.spoolFailing(node, spoolError)] : [.inboxFailing(node, spoolError, isSpooling: false)]
@@ -20,7 +30,12 @@ struct InboxTrouble {
 
         // That Redis is away is an alarm of its own.
         let isRedisAway = isInCluster && !isStoreWorking
-        guard !isRedisAway, let error = addingError ?? readingError else { return [] }
+        guard !isRedisAway, let error = addingError ?? claimError(at: now) ?? readingError else { return [] }
         return [.inboxFailing(node, error, isSpooling: isInCluster && addingError != nil)]
+    }
+
+    private func claimError(at now: Date) -> StoreError? {
+        guard let rejectedClaim, now < rejectedClaim.at + Self.rejectionMemory else { return nil }
+        return rejectedClaim.error
     }
 }
