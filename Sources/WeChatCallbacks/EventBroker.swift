@@ -202,7 +202,7 @@ package final class EventBroker: Sendable {
         until deadline: ContinuousClock.Instant
     ) async -> PassiveReply? {
         guard let slot = request.slot else {
-            // Only a subscriber without a queue is asked without a claim, so this merely notes the failure.
+            // Only `replies: only` gets here without a slot. It has no queue, so this merely notes the failure.
             await request.courier.settle(request.event, of: replier.id, failure: .busy)
             return nil
         }

@@ -324,5 +324,5 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Users get no reply from a subscriber'
-          description: Its reply was late or unusable, or it alone may reply and has failed. See the status page.
+          description: A reply was late or unusable, or the subscriber that must answer has failed. See the status page.
           runbook: docs/callbacks.md#when-something-is-wrong

@@ -34,7 +34,7 @@ enum PushVerdict: Equatable {
         }
     }
 
-    /// What the operator is told about a reply; nil if WeChat has got it, or the same.
+    /// What the operator is told about a reply; nil if it came in time, or is the `success` that we sent instead.
     /// - Parameter isLate: whether the push had stopped waiting for it.
     static func failure(of reply: PassiveReply, from replier: Subscriber, isLate: Bool) -> DeliveryFailure? {
         let weSaidTheSame = reply == .nothing && replier.replies == .ifInTime

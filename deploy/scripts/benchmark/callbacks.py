@@ -62,7 +62,7 @@ def make_request(body, timestamp, signature):
 
 
 def forgeries(elements):
-    """An endless row of pushes that a node has to parse before it can tell that their signature is wrong."""
+    """An endless stream of pushes that a node has to parse before it can tell that their signature is wrong."""
     body = "<xml>" + "<Content>some text to be skipped over</Content>" * elements + "<Encrypt>AAAA</Encrypt></xml>"
     return itertools.repeat(make_request(body, int(time.time()), "0" * 40))
 

@@ -105,7 +105,7 @@ function showAddSubscriber(app) {
     const destination = values.get("way") === "url" ? ["url", "replies"] : ["client"];
     const keys = values.get("mode") === "plain" ? ["token"] : ["token", "aes-key"];
     const subscriber = typedFields(values, "id", ...keys, ...destination);
-    // Without a `mode`, a subscriber follows its app. That is right only if both are in safe mode.
+    // A subscriber without a `mode` follows its app, so we save the choice whenever either is in plain mode.
     if ([values.get("mode"), app.callback.mode].includes("plain")) subscriber.mode = values.get("mode");
     subscriber.types = typedList(values.get("types")) ?? undefined;
     const others = ids.filter(id => id !== subscriber.id);

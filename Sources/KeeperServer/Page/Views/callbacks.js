@@ -80,7 +80,7 @@ function backlogButtons(row) {
 }
 
 function recentEventTable({ recent, error }) {
-  if (recent.length === 0 && error) return empty(t("They cannot be read right now.", "暂时无法读取。"));
+  if (recent.length === 0 && error) return empty(t("Recent events cannot be read right now.", "暂时无法读取。"));
   if (recent.length === 0) return empty(t("No event has been stored yet.", "还没有保存过事件。"));
   return table(recent.slice(0, RECENT_EVENT_COUNT), event => `${event.id} ${event.received_at}`, [
     { title: t("Event", "事件"), cell: event => [element("b", event.type), small("id ", code(event.id))], style: "wide" },
