@@ -18,12 +18,26 @@ import WeChatCallbacks
         return window
     }
 
+    /// Sends a backlog in rounds whose events finish together, and returns how many went in each.
+    private func widths(ofRoundsTaking durations: [TimeInterval]) -> [Int] {
+        var window = window(ages: Array(repeating: 60, count: 200))
+        var now = start
+        return durations.map { duration in
+            let sent = Array(AnyIterator { window.next(at: now) })
+            now += duration
+            for event in sent {
+                window.finish(event.id, at: now)
+            }
+            return sent.count
+        }
+    }
+
     @Test func `an event waits for the answer to the one before it`() {
         var window = window(ages: [0, 0])
 
         #expect(window.next(at: start)?.id == 0)
         #expect(window.next(at: start + 9) == nil)
-        window.finish(0)
+        window.finish(0, at: start + 9)
         #expect(window.next(at: start + 9)?.id == 1)
     }
 
@@ -35,15 +49,23 @@ import WeChatCallbacks
         #expect(window.next(at: start + 10)?.id == 1)
     }
 
-    @Test func `a backlog goes out sixteen at a time, however long the answers take`() {
+    @Test func `a backlog goes out sixteen at a time`() {
         var window = window(ages: Array(repeating: 60, count: 100))
         for id in 0..<16 {
             #expect(window.next(at: start)?.id == id)
         }
 
-        #expect(window.next(at: start + 3600) == nil)
-        window.finish(3)
-        #expect(window.next(at: start + 3600)?.id == 16)
+        #expect(window.next(at: start + 30) == nil)
+        window.finish(3, at: start + 30)
+        #expect(window.next(at: start + 30)?.id == 16)
+    }
+
+    @Test func `timeouts after slow answers narrow the window to four, and quick answers widen it again`() {
+        #expect(widths(ofRoundsTaking: [30, 60, 60, 30, 1, 1, 1, 1]) == [16, 16, 4, 4, 4, 8, 16, 16])
+    }
+
+    @Test func `timeouts between quick answers do not narrow it`() {
+        #expect(widths(ofRoundsTaking: [60, 30, 1, 60, 60]) == [16, 16, 16, 16, 16])
     }
 
     @Test func `new events that are claimed with a backlog do not hold it up`() {

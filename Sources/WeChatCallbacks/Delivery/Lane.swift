@@ -52,7 +52,7 @@ struct Lane {
     }
 
     mutating func finish(_ eventID: String, isDelivered: Bool, at now: Date) {
-        window.finish(eventID)
+        window.finish(eventID, at: now)
         guard !isDelivered else { return }
 
         if now >= failuresCountUntil {

@@ -6,27 +6,40 @@ package import FoundationEssentials
 /// An event waits for the answer to the one before it, which keeps their order. But the events of one claim stop
 /// waiting when the oldest of them is ten seconds old. So a slow answer holds up the others only that long, and a backlog
 /// goes out sixteen at a time, even while new events keep coming.
+///
+/// A slow program with one worker cannot answer sixteen before they time out. It would then spend its time on requests
+/// that we have given up, and never catch up. So while its answers are slow, each timeout narrows the window by one;
+/// each quick answer widens it. A program that merely hangs on some events keeps the whole window for the others.
 package struct SendWindow<Event: Identifiable> {
     private struct Predecessor {
         let id: Event.ID
         let lateAt: Date
     }
 
-    /// How many events may wait for their answers at once.
-    let width = 16
+    private let minWidth = 4
+    private let maxWidth = 16
     private let patience = Duration.seconds(10)
+    /// Widening can double the time that an answer takes, which must still be within the timeout.
+    private let quickAnswer = Duration.seconds(20)
+    /// A request that has taken this long has timed out, or nearly.
+    private let timedOut = PushSender.timeout - .seconds(5)
 
+    /// How many events may wait for their answers at once.
+    private(set) var width: Int
     private var unsent: [(event: Event, lateAt: Date)] = []
-    private var sendingCount = 0
+    private var sentAt: [Event.ID: Date] = [:]
     private var predecessor: Predecessor?
+    private var wasLastAnswerSlow = false
 
-    package init() {}
+    package init() {
+        width = maxWidth
+    }
 
     /// Whether every event has been sent and answered.
-    var isEmpty: Bool { unsent.isEmpty && sendingCount == 0 }
+    var isEmpty: Bool { unsent.isEmpty && sentAt.isEmpty }
 
     /// How many more events it could send; zero until it has sent those that it has.
-    package var room: Int { unsent.isEmpty ? width - sendingCount : 0 }
+    package var room: Int { unsent.isEmpty ? width - sentAt.count : 0 }
 
     /// Takes the events of one claim, in their order; they may be more than `room`.
     package mutating func add(_ events: [Event], receivedAt: (Event) -> Date, at now: Date) {
@@ -38,19 +51,29 @@ package struct SendWindow<Event: Identifiable> {
     /// The event to send now, if any; call `finish` when it has been answered, or has failed.
     package mutating func next(at now: Date) -> Event? {
         if let predecessor, now < predecessor.lateAt { return nil }
-        guard !unsent.isEmpty, sendingCount < width else { return nil }
+        guard !unsent.isEmpty, sentAt.count < width else { return nil }
 
         let (event, lateAt) = unsent.removeFirst()
         predecessor = Predecessor(id: event.id, lateAt: lateAt)
-        sendingCount += 1
+        sentAt[event.id] = now
         return event
     }
 
     /// Frees the place of an event that `next` has returned.
-    package mutating func finish(_ id: Event.ID) {
-        sendingCount -= 1
+    package mutating func finish(_ id: Event.ID, at now: Date) {
+        guard let start = sentAt.removeValue(forKey: id) else { return }
         if predecessor?.id == id {
             predecessor = nil
+        }
+
+        let elapsed = Duration.seconds(now.timeIntervalSince(start))
+        if elapsed < quickAnswer {
+            wasLastAnswerSlow = false
+            width = min(width + 1, maxWidth)
+        } else if elapsed < timedOut {
+            wasLastAnswerSlow = true
+        } else if wasLastAnswerSlow {
+            width = max(width - 1, minWidth)
         }
     }
 }
