@@ -18,7 +18,7 @@ import WeChatCallbacks
         return window
     }
 
-    /// Sends a backlog in rounds whose events finish together, and returns how many went in each.
+    /// Sends a backlog in rounds whose events finish together, and returns how many went in each; 60 s is a timeout.
     private func widths(ofRoundsTaking durations: [TimeInterval]) -> [Int] {
         var window = window(ages: Array(repeating: 60, count: 200))
         var now = start
@@ -26,7 +26,7 @@ import WeChatCallbacks
             let sent = Array(AnyIterator { window.next(at: now) })
             now += duration
             for event in sent {
-                window.finish(event.id, at: now)
+                window.finish(event.id, isDelivered: duration < 60, at: now)
             }
             return sent.count
         }
@@ -37,7 +37,7 @@ import WeChatCallbacks
 
         #expect(window.next(at: start)?.id == 0)
         #expect(window.next(at: start + 9) == nil)
-        window.finish(0, at: start + 9)
+        window.finish(0, isDelivered: true, at: start + 9)
         #expect(window.next(at: start + 9)?.id == 1)
     }
 
@@ -56,7 +56,7 @@ import WeChatCallbacks
         }
 
         #expect(window.next(at: start + 30) == nil)
-        window.finish(3, at: start + 30)
+        window.finish(3, isDelivered: true, at: start + 30)
         #expect(window.next(at: start + 30)?.id == 16)
     }
 

@@ -10,6 +10,8 @@ final class Courier: Sendable {
     private struct State {
         var subscribersWithEvents: Set<Subscriber.ID> = []
         var runningLanes: Set<Subscriber.ID> = []
+        /// A lane ends while all its events wait for a retry, and the next one has to go on at the same width.
+        var idleWindows: [Subscriber.ID: SendWindow<StoredEvent>] = [:]
         var rejectedClaim: InboxTrouble.RejectedClaim?
         var isStopping = false
     }
@@ -100,6 +102,7 @@ final class Courier: Sendable {
     private func note(subscribersWithEvents subscribers: Set<Subscriber.ID>) {
         state.withLock { state in
             state.subscribersWithEvents = subscribers
+            state.idleWindows = state.idleWindows.filter { subscribers.contains($0.key) }
             if subscribers.isEmpty {
                 state.rejectedClaim = nil
             }
@@ -108,7 +111,7 @@ final class Courier: Sendable {
 
     /// Returns when nothing is due or under way.
     private func runLane(of id: Subscriber.ID, isOnDuty: () -> Bool) async {
-        var lane = Lane()
+        var lane = Lane(window: state.withLock { $0.idleWindows.removeValue(forKey: id) } ?? SendWindow())
         var isTicking = false
         await withTaskGroup(of: Step.self) { group in
             defer { group.cancelAll() }
@@ -121,7 +124,10 @@ final class Courier: Sendable {
                 while !state.withLock({ $0.isStopping }), let event = lane.next(at: .now) {
                     group.addTask { .answered(event, await self.deliver(event, to: id)) }
                 }
-                if lane.isIdle(at: .now) { return }
+                if lane.isIdle(at: .now) {
+                    state.withLock { $0.idleWindows[id] = lane.window }
+                    return
+                }
 
                 if !isTicking {
                     isTicking = true

@@ -11,12 +11,16 @@ struct Lane {
     /// After so many, the lane pauses for the rest of the second, or it would spin on a subscriber that is down.
     private static let maxFailuresPerSecond = 48
 
-    private var window = SendWindow<StoredEvent>()
+    private(set) var window: SendWindow<StoredEvent>
     private var nextPoll = Date.distantPast
     /// Whether the last claim brought all that it asked for.
     private var hasMore = false
     private var failureCount = 0
     private var failuresCountUntil = Date.distantPast
+
+    init(window: SendWindow<StoredEvent> = SendWindow()) {
+        self.window = window
+    }
 
     /// How long an event waits for its next try: half its age, but one second at least.
     ///
@@ -52,7 +56,7 @@ struct Lane {
     }
 
     mutating func finish(_ eventID: String, isDelivered: Bool, at now: Date) {
-        window.finish(eventID, at: now)
+        window.finish(eventID, isDelivered: isDelivered, at: now)
         guard !isDelivered else { return }
 
         if now >= failuresCountUntil {

@@ -8,9 +8,9 @@ package import FoundationEssentials
 /// goes out sixteen at a time, even while new events keep coming.
 ///
 /// A slow program with one worker cannot answer sixteen before they time out. It would then spend its time on requests
-/// that we have given up, and never catch up. So while its answers are slow, each timeout narrows the window by one;
-/// each quick answer widens it. A program that merely hangs on some events keeps the whole window for the others.
-package struct SendWindow<Event: Identifiable> {
+/// that we have given up on, and never catch up. So while its answers are slow, each slow failure narrows the window by
+/// one; each quick answer widens it. A program that merely hangs on some events keeps the whole window for the others.
+package struct SendWindow<Event: Identifiable & Sendable>: Sendable where Event.ID: Sendable {
     private struct Predecessor {
         let id: Event.ID
         let lateAt: Date
@@ -19,10 +19,8 @@ package struct SendWindow<Event: Identifiable> {
     private let minWidth = 4
     private let maxWidth = 16
     private let patience = Duration.seconds(10)
-    /// Widening can double the time that an answer takes, which must still be within the timeout.
-    private let quickAnswer = Duration.seconds(20)
-    /// A request that has taken this long has timed out, or nearly.
-    private let timedOut = PushSender.timeout - .seconds(5)
+    /// Widening can double the time that an answer takes, which must still be within the timeout of a minute.
+    private let slowAnswer = Duration.seconds(20)
 
     /// How many events may wait for their answers at once.
     private(set) var width: Int
@@ -60,19 +58,19 @@ package struct SendWindow<Event: Identifiable> {
     }
 
     /// Frees the place of an event that `next` has returned.
-    package mutating func finish(_ id: Event.ID, at now: Date) {
+    package mutating func finish(_ id: Event.ID, isDelivered: Bool, at now: Date) {
         guard let start = sentAt.removeValue(forKey: id) else { return }
         if predecessor?.id == id {
             predecessor = nil
         }
 
-        let elapsed = Duration.seconds(now.timeIntervalSince(start))
-        if elapsed < quickAnswer {
-            wasLastAnswerSlow = false
+        let isSlow = now.timeIntervalSince(start) >= slowAnswer.inSeconds
+        if isDelivered {
+            wasLastAnswerSlow = isSlow
+        }
+        if isDelivered, !isSlow {
             width = min(width + 1, maxWidth)
-        } else if elapsed < timedOut {
-            wasLastAnswerSlow = true
-        } else if wasLastAnswerSlow {
+        } else if !isDelivered, isSlow, wasLastAnswerSlow {
             width = max(width - 1, minWidth)
         }
     }

@@ -186,7 +186,7 @@ private final class OpenEvents: Sendable {
 
     func finish(_ id: String, isDelivered: Bool) {
         state.withLock { state in
-            state.window.finish(id, at: .now)
+            state.window.finish(id, isDelivered: isDelivered, at: .now)
             state.underWay.remove(id)
             if isDelivered {
                 state.delivered.insert(id)
