@@ -276,7 +276,7 @@ private let hello = SimulatedPusher.text("confidential")
         }
     }
 
-    @Test func listenHasSixteenRequestsOpenAtAProgramThatHangs() async throws {
+    @Test func listenSendsAtMostSixteenRequestsToAProgramThatHangs() async throws {
         let messages = (1...20).map { SimulatedPusher.text("\($0)") }
         let arrivalCount = Atomic(0)
         let isHanging = Atomic(true)
@@ -293,7 +293,7 @@ private let hello = SimulatedPusher.text("confidential")
                 try await stage.listen(for: laptop)
 
                 try await eventually("sixteen events arrive") { arrivalCount.load(ordering: .relaxed) >= 16 }
-                // No event says that a seventeenth will not come.
+                // There is nothing to wait for, so give a seventeenth time to arrive.
                 try await Task.sleep(for: .milliseconds(500))
                 #expect(arrivalCount.load(ordering: .relaxed) == 16)
 

@@ -22,7 +22,7 @@ package protocol Inbox: Sendable {
     /// Claims up to `limit` events, and about a megabyte; the new ones among them are in their order.
     ///
     /// New events get the first half of the places, and those that are due again the second, so that neither kind can
-    /// starve the other. Each takes what the other leaves. An odd place, even the only one, goes to a new event.
+    /// starve the other. Each takes what the other leaves. If `limit` is odd, new events get the extra place.
     func claim(_ claim: Claim, from subscriber: Subscriber.ID, limit: Int) async throws(StoreError) -> [StoredEvent]
 
     /// Ends claims; an id that is not in the queue is no error.

@@ -35,7 +35,7 @@ package final class CallbackReceiver: Sendable {
     private let queue = DispatchQueue(label: "callbacks")
     /// Bounds that queue, in which a push stays even after its connection has closed.
     private let queueSlots = Slots(total: 1024, perHolder: 256)
-    /// Bounds the pushes that have got neither slot; they too wait out their silence after their connection has closed.
+    /// Bounds the pushes that were refused a slot; each keeps waiting even after its connection has closed.
     private let silenceSlots = Slots(total: 1024, perHolder: 256)
     private let currentCounts: Mutex<[String: Int]>
 
@@ -71,7 +71,7 @@ package final class CallbackReceiver: Sendable {
     /// Answers a push once it is stored: with the reply of a subscriber, or else with `success`.
     ///
     /// - Throws: 413 or 415 for a body that cannot be read. A push that cannot be stored, or comes while too many are
-    ///   arriving, gets 503, but only after WeChat has stopped waiting, unless hundreds from its address wait like that.
+    ///   arriving, gets 503, but only after WeChat has stopped waiting; in a flood, the 503 may come at once.
     package func answerPush(
         _ request: Request,
         for appid: String,

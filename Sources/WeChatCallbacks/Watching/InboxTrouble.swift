@@ -8,7 +8,7 @@ struct InboxTrouble {
         let at: Date
     }
 
-    /// How long a rejected claim counts: a Redis that was only loading may get no other from this node for days.
+    /// How long a rejected claim keeps the alarm up; the next claim, which would clear it, may be days away.
     private static let rejectionMemory: TimeInterval = 60
 
     /// Why the inbox takes no events.

@@ -19,7 +19,7 @@ struct ListenCommand: AsyncParsableCommand {
 
     private static let wait = Duration.seconds(25)
     private static let deliveryTimeout = Duration.seconds(60)
-    /// How soon an event that waits for its turn looks again.
+    /// How often we check whether the next event may be sent.
     private static let turnPollPeriod = Duration.milliseconds(5)
     /// The node has refused the key, the app or the request, and would do so again.
     private static let finalStatuses = [400, 401, 403, 404]
