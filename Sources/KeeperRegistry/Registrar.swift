@@ -56,7 +56,7 @@ package final class Registrar: Sendable {
     /// How long a change may wait for its turn, and for the store to settle.
     private static let commitTimeout = Duration.seconds(8)
     private static let catchUpTimeout = Duration.seconds(2)
-    private static let attemptsAtStart = 3
+    private static let retriesAtStart = 2
     private static let retryPause = Duration.milliseconds(20)
 
     /// `run` moves the replica out of here.
@@ -73,10 +73,13 @@ package final class Registrar: Sendable {
     ///   - log: Nil for a single node.
     package init(file: Configuration, copy: RegistryFile, log: RegistryLog?) async throws(RegistryFile.Unusable) {
         var replica = try Replica(file: file, copy: copy, log: log)
-        // A busy machine can miss a deadline while it starts, and would then accept a revoked key for a moment.
-        for _ in 0..<Self.attemptsAtStart {
+        await replica.synchronize()
+        // A busy machine can fail to connect or to read in time, and would then accept a revoked key for a moment.
+        for _ in 0..<Self.retriesAtStart {
+            if replica.state.storeError == nil { break }
+            // Right after a failure, the link would only repeat its error.
+            _ = await Task.pause(for: Self.pollPeriod)
             await replica.synchronize()
-            if replica.state.storeError != .timedOut { break }
         }
         // The operator should learn of a folder that is not writable before the night when a key has to be revoked.
         if replica.state.directory.configuration.clients.contains(where: { $0.can(.admin) }) {

@@ -76,6 +76,15 @@ extension Registrar.State {
         }
     }
 
+    @Test func `a node that misses a deadline while it connects still starts with every change`() async throws {
+        try await Site.with { site in
+            try await site.run("a") { try await $0.commit(.revoke("filed")) }
+            try await site.redis.run("CLIENT", "PAUSE", "1500")
+
+            #expect(try await !site.run("b").accepts(fileKey))
+        }
+    }
+
     @Test func `an older Redis revives no key, and gets the revocation back`() async throws {
         try await Site.with { site in
             try await site.run("a") { registrar in
@@ -100,8 +109,9 @@ extension Registrar.State {
 
             try await site.run("b") { other in
                 #expect(other.state.accepts(fileKey))
-                try await site.run("a")
-                try await eventually("the revocation arrives") { !other.state.accepts(fileKey) }
+                try await site.run("a") { _ in
+                    try await eventually("the revocation arrives") { !other.state.accepts(fileKey) }
+                }
             }
         }
     }
