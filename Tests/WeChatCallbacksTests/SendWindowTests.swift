@@ -8,6 +8,16 @@ import WeChatCallbacks
         let age: TimeInterval
     }
 
+    private struct Ending {
+        static let quick = Ending(seconds: 1, isDelivered: true)
+        static let slow = Ending(seconds: 30, isDelivered: true)
+        static let refusal = Ending(seconds: 1, isDelivered: false)
+        static let timeout = Ending(seconds: 60, isDelivered: false)
+
+        let seconds: TimeInterval
+        let isDelivered: Bool
+    }
+
     private let start = Date(timeIntervalSince1970: 1_800_000_000)
 
     /// A window with one claim, whose events are numbered from 0.
@@ -18,15 +28,15 @@ import WeChatCallbacks
         return window
     }
 
-    /// Sends a backlog in rounds whose events finish together, and returns how many went in each; 60 s is a timeout.
-    private func widths(ofRoundsTaking durations: [TimeInterval]) -> [Int] {
+    /// Sends a backlog in rounds whose events end together, and returns how many went in each.
+    private func widths(ofRounds rounds: [Ending]) -> [Int] {
         var window = window(ages: Array(repeating: 60, count: 200))
         var now = start
-        return durations.map { duration in
+        return rounds.map { ending in
             let sent = Array(AnyIterator { window.next(at: now) })
-            now += duration
+            now += ending.seconds
             for event in sent {
-                window.finish(event.id, isDelivered: duration < 60, at: now)
+                window.finish(event.id, isDelivered: ending.isDelivered, at: now)
             }
             return sent.count
         }
@@ -60,12 +70,23 @@ import WeChatCallbacks
         #expect(window.next(at: start + 30)?.id == 16)
     }
 
-    @Test func `timeouts after slow answers narrow the window to four, and quick answers widen it again`() {
-        #expect(widths(ofRoundsTaking: [30, 60, 60, 30, 1, 1, 1, 1]) == [16, 16, 4, 4, 4, 8, 16, 16])
+    @Test func `a window full of timeouts narrows to four, and only quick answers widen it again`() {
+        let rounds: [Ending] = [.quick, .refusal, .timeout, .timeout, .slow, .refusal, .quick, .quick, .quick, .quick]
+
+        #expect(widths(ofRounds: rounds) == [16, 16, 16, 4, 4, 4, 4, 8, 16, 16])
     }
 
-    @Test func `timeouts between quick answers do not narrow it`() {
-        #expect(widths(ofRoundsTaking: [60, 30, 1, 60, 60]) == [16, 16, 16, 16, 16])
+    @Test(arguments: [(1.0, 16), (30, 11)])
+    func `a few timeouts narrow it only after a slow answer`(answerSeconds: TimeInterval, room: Int) {
+        var window = window(ages: Array(repeating: 60, count: 6))
+        let sent = Array(AnyIterator { window.next(at: start) })
+
+        window.finish(sent[0].id, isDelivered: true, at: start + answerSeconds)
+        for event in sent.dropFirst() {
+            window.finish(event.id, isDelivered: false, at: start + 60)
+        }
+
+        #expect(window.room == room)
     }
 
     @Test func `new events that are claimed with a backlog do not hold it up`() {

@@ -8,7 +8,7 @@ import Synchronization
 
 /// Posts messages to subscribers as WeChat would; it follows no redirect.
 final class PushSender: Sendable {
-    static let timeout = Duration.seconds(60)
+    private static let timeout = Duration.seconds(60)
     private static let maxReplyBytes = 256 << 10
     private static let maxUnderWay = 1024
 

@@ -8,8 +8,9 @@ package import FoundationEssentials
 /// goes out sixteen at a time, even while new events keep coming.
 ///
 /// A slow program with one worker cannot answer sixteen before they time out. It would then spend its time on requests
-/// that we have given up on, and never catch up. So while its answers are slow, each slow failure narrows the window by
-/// one; each quick answer widens it. A program that merely hangs on some events keeps the whole window for the others.
+/// that we have given up on, and never catch up. So each slow failure narrows the window by one if the window is full,
+/// or the last answer was slow; each quick answer widens it. A program that merely hangs on a few events keeps the whole
+/// window for the others.
 package struct SendWindow<Event: Identifiable & Sendable>: Sendable where Event.ID: Sendable {
     private struct Predecessor {
         let id: Event.ID
@@ -19,7 +20,7 @@ package struct SendWindow<Event: Identifiable & Sendable>: Sendable where Event.
     private let minWidth = 4
     private let maxWidth = 16
     private let patience = Duration.seconds(10)
-    /// Widening can double the time that an answer takes, which must still be within the timeout of a minute.
+    /// A round of quick answers doubles the width, and with it their time, which must stay below the minute's timeout.
     private let slowAnswer = Duration.seconds(20)
 
     /// How many events may wait for their answers at once.
@@ -59,6 +60,7 @@ package struct SendWindow<Event: Identifiable & Sendable>: Sendable where Event.
 
     /// Frees the place of an event that `next` has returned.
     package mutating func finish(_ id: Event.ID, isDelivered: Bool, at now: Date) {
+        let wasFull = sentAt.count >= width
         guard let start = sentAt.removeValue(forKey: id) else { return }
         if predecessor?.id == id {
             predecessor = nil
@@ -67,10 +69,10 @@ package struct SendWindow<Event: Identifiable & Sendable>: Sendable where Event.
         let isSlow = now.timeIntervalSince(start) >= slowAnswer.inSeconds
         if isDelivered {
             wasLastAnswerSlow = isSlow
-        }
-        if isDelivered, !isSlow {
-            width = min(width + 1, maxWidth)
-        } else if !isDelivered, isSlow, wasLastAnswerSlow {
+            if !isSlow {
+                width = min(width + 1, maxWidth)
+            }
+        } else if isSlow, wasFull || wasLastAnswerSlow {
             width = max(width - 1, minWidth)
         }
     }
