@@ -21,8 +21,8 @@ package protocol Inbox: Sendable {
 
     /// Claims up to `limit` events, and about a megabyte; the new ones among them are in their order.
     ///
-    /// New events get the first half of the places, and those that are due again the second, so that neither kind can
-    /// starve the other. Each takes what the other leaves. If `limit` is odd, new events get the extra place.
+    /// New events get the first half of the places, and those that are due again the second, so that both kinds make
+    /// progress. Each takes what the other leaves. The half is rounded up, so with a `limit` of 1, new events come first.
     func claim(_ claim: Claim, from subscriber: Subscriber.ID, limit: Int) async throws(StoreError) -> [StoredEvent]
 
     /// Ends claims; an id that is not in the queue is no error.

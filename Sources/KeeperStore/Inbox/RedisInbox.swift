@@ -46,10 +46,10 @@ package final class RedisInbox: Inbox {
         let connection = try await connection(of: addingLink, before: deadline)
         try await addRecentArrivalsAgain(through: connection, until: deadline)
 
-        let replicaDeadline = ContinuousClock.now + Self.addTimeout
-        let outcomes = try await add(arrivals, through: connection)
+        let addDeadline = ContinuousClock.now + Self.addTimeout
+        let outcomes = try await add(arrivals, through: connection, before: addDeadline)
         if needsReplica {
-            try await waitForReplica(of: connection, before: replicaDeadline)
+            try await waitForReplica(of: connection, before: addDeadline)
         }
         let accepted = zip(arrivals, outcomes).filter { $1 != .reusedSignature }.map(\.0)
         recentArrivals.withLock { $0.confirm(accepted, addedThrough: connection.id, at: .now) }
@@ -68,7 +68,7 @@ package final class RedisInbox: Inbox {
             if arrivals.isEmpty { return }
 
             do {
-                _ = try await add(arrivals, through: connection)
+                _ = try await add(arrivals, through: connection, before: .now + Self.addTimeout)
                 recentArrivals.withLock { $0.confirm(arrivals, addedThrough: connection.id, at: .now) }
             } catch {
                 recentArrivals.withLock { $0.putBack(arrivals) }
@@ -80,9 +80,9 @@ package final class RedisInbox: Inbox {
 
     private func add(
         _ arrivals: [Arrival],
-        through connection: RedisConnection
+        through connection: RedisConnection,
+        before deadline: ContinuousClock.Instant
     ) async throws(StoreError) -> [Arrival.Outcome] {
-        let deadline = ContinuousClock.now + Self.addTimeout
         let arguments = ["\(Claim.byThisNode.duration.milliseconds)"] + arrivals.flatMap(Self.arguments)
         let reply = try await run("add", arguments, through: connection, before: deadline)
         let outcomes = reply.elements.compactMap { Arrival.Outcome(rawValue: $0.text) }
