@@ -3,6 +3,8 @@ import Testing
 import WeChatSimulator
 
 /// A long run has 10 000 pushes and outages of minutes, and gives a backlog one minute to arrive.
+///
+/// On two cores that takes a release build: name its `wxkeeper` in `WXKEEPER_PROGRAM`.
 @Suite(.serialized) struct CallbackFailoverTests {
     private let count = isLongRun ? 10_000 : 150
     private let perSecond = isLongRun ? 50 : 15

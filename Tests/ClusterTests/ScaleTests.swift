@@ -1,6 +1,5 @@
 import Basics
 import CurlClient
-import FoundationEssentials
 import KeeperCore
 import TestSupport
 import Testing
@@ -8,11 +7,9 @@ import WeChatSimulator
 
 /// Measurements, which need a quiet machine and a release build: name its `wxkeeper` in `WXKEEPER_PROGRAM`.
 @Suite(.serialized, .enabled(if: isLongRun)) struct ScaleTests {
-    private let program = ProcessInfo.processInfo.environment["WXKEEPER_PROGRAM"] ?? "wxkeeper"
-
     @Test func newTokenReachesEveryNodeWithinTenMilliseconds() async throws {
         try await Cluster.with(plan(apps: 500)) { cluster in
-            try await cluster.startNodes(program)
+            try await cluster.startNodes()
             try await cluster.recover()
             let leader = try await cluster.leader()
 
@@ -37,7 +34,7 @@ import WeChatSimulator
         try await Cluster.with(plan(apps: appCount)) { cluster in
             cluster.wechat.arm(SimulatedFault(.delay, delayBefore: latency))
             let start = ContinuousClock.now
-            try await cluster.nodes.concurrentMap { try await $0.start(program) }
+            try await cluster.nodes.concurrentMap { try await $0.start() }
             for node in cluster.nodes {
                 try await eventually("every app has a token", within: .seconds(300), every: .milliseconds(250)) {
                     try await node.http.get("/health").text.contains("\"well\":\(appCount)")
@@ -69,7 +66,7 @@ import WeChatSimulator
 
     @Test func aChangeAmongTenThousandAppsAndAThousandClientsTakesUnderASecond() async throws {
         try await Cluster.with(plan(apps: 10_000)) { cluster in
-            try await cluster.nodes.concurrentMap { try await $0.start(program) }
+            try await cluster.nodes.concurrentMap { try await $0.start() }
             try await cluster.token(of: "wx1")
 
             var delays: [Duration] = []
@@ -98,7 +95,7 @@ import WeChatSimulator
 
         try await Cluster.with(plan) { cluster in
             let node = cluster.nodes[0]
-            try await node.start(program)
+            try await node.start()
             try await cluster.token(of: "wx1")
             try await wrk(["-c256", "-d3", node.http.url + "/token?appid=wx1"], key: plan.key)
 

@@ -93,9 +93,9 @@ extension Cluster {
     }
 
     /// Starts all nodes, without waiting for them to be ready.
-    func startNodes(_ program: String = "wxkeeper", environment: [String: String] = [:]) async throws {
+    func startNodes(environment: [String: String] = [:]) async throws {
         for node in nodes {
-            try await node.start(program, environment: environment)
+            try await node.start(environment: environment)
         }
     }
 

@@ -214,7 +214,7 @@ clients:
 
         await flood("without pushes", port, port, [], b"")
         for name, flooded in (("node.public", public_port), ("node.listen", port)):
-            await flood(f"beside true pushes to {name}", port, flooded, make_pushes(20_000, "text"), b"Encrypt")
+            await flood(f"beside genuine pushes to {name}", port, flooded, make_pushes(20_000, "text"), b"Encrypt")
             await flood(f"beside forged pushes to {name}", port, flooded, forgeries(1), b"403")
             # A node takes eight large bodies at once from one address.
             await flood(f"beside forged pushes of 230 KB to {name}", port, flooded, forgeries(4900), b"403", 7)

@@ -12,11 +12,13 @@ package enum Program {
 
     /// Returns the path of a program, or throws if it is not installed.
     ///
-    /// `wxkeeper` is that of the same build.
+    /// `wxkeeper` is that of the same build, unless `WXKEEPER_PROGRAM` has the absolute path of another.
     package static func find(_ name: String) throws -> String {
         let candidates: [String]
         if name.contains("/") {
             candidates = [name]
+        } else if name == "wxkeeper", let path = ProcessInfo.processInfo.environment["WXKEEPER_PROGRAM"] {
+            candidates = [path]
         } else {
             candidates = searchPath.split(separator: ":").map { folder in "\(folder)/\(name)" }
         }
