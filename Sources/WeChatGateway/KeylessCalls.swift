@@ -10,12 +10,14 @@ import KeeperMessages
 /// An SDK whose host was changed sends them here too. We are no open relay, so only the addresses of clients get them
 /// passed on. Everybody else is sent to WeChat, where these calls need nothing of ours.
 struct KeylessCalls: Sendable {
-    private static let rateWindow = Duration.seconds(2)
+    /// For each address. One web server sends these for all its users, so the limit only stops a runaway loop.
+    static let maxCallsPerSecond = 10_000
+    private static let rateWindow = Duration.seconds(1)
 
     let upstream: Upstream
     let slots: Slots
     let log: RequestLog
-    let limiter = AddressLimiter(200, per: rateWindow)
+    let limiter = AddressLimiter(maxCallsPerSecond, per: rateWindow)
 
     func passOn(
         _ request: Request,
@@ -40,7 +42,8 @@ struct KeylessCalls: Sendable {
             return response
         }
         guard limiter.admits(address) else {
-            throw Failure(.tooManyRequests, .keylessRateLimited(address: address), retryAfter: Self.rateWindow)
+            let message = Message.keylessRateLimited(address: address, callsPerSecond: Self.maxCallsPerSecond)
+            throw Failure(.tooManyRequests, message, retryAfter: Self.rateWindow)
         }
 
         requester.attribution.note { $0.client = "" }

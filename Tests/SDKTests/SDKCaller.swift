@@ -19,7 +19,9 @@ struct SDKCaller {
         fileprivate var pauseMilliseconds: Int {
             switch self {
             case .tokens: 500
-            case .messages, .logins: isLongRun ? 0 : 100
+            case .messages: isLongRun ? 0 : 100
+            // All callers share one address. The pause keeps them far below its limit for keyless calls on any machine.
+            case .logins: 100
             }
         }
     }

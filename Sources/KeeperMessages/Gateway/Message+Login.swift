@@ -74,13 +74,13 @@ extension Message {
         )
     }
 
-    package static func keylessRateLimited(address: IPAddress) -> Message {
+    package static func keylessRateLimited(address: IPAddress, callsPerSecond: Int) -> Message {
         Message(
             code: "keyless.rate-limited",
             severity: .warning,
             summary: Localized(
-                en: "\(address) sends more than 100 calls a second without a key",
-                zh: "\(address) 不带密钥的请求超过每秒 100 次"
+                en: "\(address) sends more than \(callsPerSecond) calls a second without a key",
+                zh: "\(address) 不带密钥的请求超过每秒 \(callsPerSecond) 次"
             ),
             advice: Localized(
                 en: "slow down, or send these calls to WeChat directly",

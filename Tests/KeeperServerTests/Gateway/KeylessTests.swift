@@ -113,11 +113,22 @@ import WeChatSimulator
         }
     }
 
+    @Test func `a web server that logs thousands of users in each second is not slowed down`() async throws {
+        try await TestServer.withSimulator(clients: bot) { node, _ in
+            // These open a window that lasts an hour, so that the test does not depend on the machine's speed.
+            let server = try #require(IPAddress("10.0.0.1"))
+            for _ in 1...5000 {
+                _ = node.server.gateway.keylessCalls.limiter.admits(server, at: .now + .seconds(3600))
+            }
+            #expect(try await node.get(userInfo, headers: ["X-Forwarded-For: 10.0.0.1"]).errcode == 40001)
+        }
+    }
+
     @Test func `an address that floods is slowed down, and no other`() async throws {
         try await TestServer.withSimulator(clients: bot) { node, _ in
             // Use up the next hour, so that the test does not depend on the machine's speed.
             let flooder = try #require(IPAddress("10.0.0.1"))
-            for _ in 1...200 {
+            for _ in 1...KeylessCalls.maxCallsPerSecond {
                 _ = node.server.gateway.keylessCalls.limiter.admits(flooder, at: .now + .seconds(3600))
             }
             #expect(try await node.get(userInfo, headers: ["X-Forwarded-For: 10.0.0.1"]).errcode == 45011)
