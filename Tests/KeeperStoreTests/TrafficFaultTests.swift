@@ -24,6 +24,7 @@ extension StoreTests {
                 await #expect(throws: refused(.outOfMemory)) { try await traffic.count(["a"]) }
                 #expect(try await traffic.texts(of: .failed) == ["before"])
                 #expect(try await store.tick().isHeld)
+                #expect(!store.budget.isSuspended)
                 await traffic.close()
             }
         }
@@ -40,6 +41,7 @@ extension StoreTests {
                 }
                 let expected: [String: Int64] = [
                     key("calls:failed"): 30, key("usage:1"): 31, key("usage:1:owners"): 31, key("seen:a"): 90,
+                    key("seen"): 90,
                 ]
                 #expect(days == expected)
             }

@@ -17,6 +17,7 @@ extension ClusterSettings {
         let route = Self.route(url: url.required, tls: section.key("redis-tls"), sentinel: section.key("sentinel"))
         redis = route ?? .address(RedisEndpoint(host: "localhost"))
         redisCA = section.key("redis-tls").key("ca").filePath()
+        redisBudget = section.key("redis-budget").size(megabytes: 1...65_536) ?? Self.defaultRedisBudget
 
         let clusterSecret = needsSecret ? secret.required.secret() : nil
         self.secret = clusterSecret ?? Secret("")

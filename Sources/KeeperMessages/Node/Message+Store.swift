@@ -31,6 +31,22 @@ extension Message {
         )
     }
 
+    package static let redisBudgetSuspended = Message(
+        code: "redis-budget-suspended",
+        severity: .warning,
+        summary: Localized(
+            en: """
+                Redis is out of memory; to make room for tokens, this node deletes the call log and the event queues \
+                there, and writes neither for ten minutes
+                """,
+            zh: "Redis 内存已满。为保证 token 可用，本节点将删除 Redis 中的调用记录和事件队列，并暂停写入 10 分钟"
+        ),
+        advice: Localized(
+            en: "raise maxmemory or lower cluster.redis-budget; if INFO is denied, restart the nodes afterwards",
+            zh: "请调大 maxmemory 或调小 cluster.redis-budget；如果禁用了 INFO，调整后还需要重启节点"
+        )
+    )
+
     package static let redisWithoutInfo = Message(
         code: "redis-no-info",
         severity: .warning,

@@ -124,10 +124,13 @@ extension Message {
         switch error {
         case .rejected(.redis(.outOfMemory, _)):
             summary = Localized(
-                en: "Redis uses over three quarters of its maxmemory",
-                zh: "Redis 内存用量已超过 maxmemory 的四分之三"
+                en: "Redis uses over three quarters of its maxmemory, or was full within the last ten minutes",
+                zh: "Redis 内存用量已超过 maxmemory 的四分之三，或最近 10 分钟内曾经写满"
             )
-            advice = Localized(en: "raise maxmemory, or free some", zh: "请调大 maxmemory，或者清理数据")
+            advice = Localized(
+                en: "raise maxmemory, free some memory, or lower cluster.redis-budget",
+                zh: "请调大 maxmemory、清理数据，或调小 cluster.redis-budget"
+            )
         case .rejected(.redis(.noPermission, _)), .rejected(.redis(.commandUnavailable, _)):
             summary = Localized(en: "Redis forbids a command that the call log needs", zh: "Redis 禁用了调用记录需要的命令")
             advice = Localized(

@@ -10,25 +10,29 @@ import Synchronization
 ///
 /// Its errors still hold Redis's own text, which only `RedisInspection` shows to anybody.
 final class RedisSession: Sendable {
-    /// After these refusals a new connection may succeed: it logs in again, and may lead to the new master.
-    private static let reasonsToReconnect: Set<StoreRefusal.RedisReason> = [
-        .readOnly, .passwordRequired, .tooFewReplicas,
-    ]
-
     let scripts: Scripts
     let master: RedisMaster
+    let budget: CurrentRedisBudget
+    /// For the registry, history, mirrors, `INFO` and other housekeeping.
+    let backgroundLink: RedisLink
 
-    /// For the registry, history, mirrors and `INFO`.
-    private let backgroundLink: RedisLink
     private let subscriptionLink: RedisLink
     /// Nil without Sentinel.
     private let replicaWait: ReplicaWait?
     private let logger: TopicLogger
     private let wasAskedToMirror = Atomic(false)
 
-    init(scripts: Scripts, master: RedisMaster, logger: TopicLogger) {
+    init(
+        scripts: Scripts,
+        route: RedisRoute,
+        lookup: @escaping RedisConnector.Lookup = RedisConnector.systemLookup,
+        budgetBytes: Int = RedisBudget.defaultBytes,
+        logger: TopicLogger
+    ) {
+        let budget = CurrentRedisBudget(configuredBytes: budgetBytes)
+        master = RedisMaster(route: route, probeKey: scripts.keys.probe, lookup: lookup) { budget.noteOutOfMemory() }
+        self.budget = budget
         self.scripts = scripts
-        self.master = master
         self.logger = logger
         backgroundLink = master.makeSideLink()
         subscriptionLink = master.makeSideLink()
@@ -66,15 +70,7 @@ final class RedisSession: Sendable {
         _ script: ScriptCall,
         before deadline: ContinuousClock.Instant
     ) async throws(RedisError) -> ScriptReply {
-        let connection = try await master.mainLink.connection(before: deadline)
-        do {
-            return try await connection.run(script, before: deadline)
-        } catch {
-            if let reason = error.refusalReason, Self.reasonsToReconnect.contains(reason) {
-                connection.retire()
-            }
-            throw error
-        }
+        try await master.mainLink.connection(before: deadline).run(script, before: deadline)
     }
 
     /// Whether a replica has received the open call in time; always true without Sentinel, where none is needed.
@@ -183,11 +179,11 @@ final class RedisSession: Sendable {
         try await connection.subscribe(to: scripts.keys.hintChannel, onMessage: onHint)
     }
 
-    /// What `INFO` says; empty if that command is denied.
-    func serverInfo() async throws(RedisError) -> ServerInfo {
+    /// What `INFO` says in one section, or in the usual ones; empty if that command is denied.
+    func serverInfo(section: String? = nil) async throws(RedisError) -> ServerInfo {
         do {
             let connection = try await backgroundLink.connection()
-            let reply = try await connection.send(["INFO"])
+            let reply = try await connection.send(["INFO", section].compactMap(\.self))
             return ServerInfo(reply.text)
         } catch {
             guard error.isDenial else { throw error }

@@ -36,24 +36,52 @@ package final class RedisStore: Store {
     /// Makes a store that connects with its first command.
     ///
     /// Its keys begin with `wxkeeper:{cluster}:`.
-    package convenience init(cluster: String, route: RedisRoute, secret: Secret, logger: Logger) {
+    /// `budgetBytes` is the upper limit of its `budget`.
+    package convenience init(
+        cluster: String,
+        route: RedisRoute,
+        secret: Secret,
+        budgetBytes: Int = RedisBudget.defaultBytes,
+        logger: Logger
+    ) {
         self.init(
             scripts: Scripts(cluster: cluster, secret: secret),
-            master: RedisMaster(route: route),
+            route: route,
+            lookup: RedisConnector.systemLookup,
+            budgetBytes: budgetBytes,
             logger: logger,
             reviewPeriod: .seconds(60)
         )
     }
 
-    init(scripts: Scripts, master: RedisMaster, logger: Logger, reviewPeriod: Duration) {
+    init(
+        scripts: Scripts,
+        route: RedisRoute,
+        lookup: @escaping RedisConnector.Lookup,
+        budgetBytes: Int,
+        logger: Logger,
+        reviewPeriod: Duration
+    ) {
         self.logger = TopicLogger(logger)
         self.reviewPeriod = reviewPeriod
-        session = RedisSession(scripts: scripts, master: master, logger: self.logger)
+        session = RedisSession(
+            scripts: scripts,
+            route: route,
+            lookup: lookup,
+            budgetBytes: budgetBytes,
+            logger: self.logger
+        )
 
         let (stream, continuation) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
         hints = stream
         hintContinuation = continuation
     }
+
+    /// What the optional features may keep in Redis right now; it is cheap enough to read before every write.
+    ///
+    /// An `OOM` error on any of this store's connections suspends it at once. While `run()` runs, it follows the
+    /// server's `maxmemory` within a second or two.
+    package var budget: RedisBudget { session.budget.value }
 
     /// Uses these certificates from the next connection on, to the server and to every sentinel.
     ///
@@ -109,12 +137,13 @@ package final class RedisStore: Store {
 
     // MARK: Background work
 
-    /// Listens for hints, follows the master, and warns of risky settings.
+    /// Listens for hints, follows the master, keeps the budget, and warns of risky settings.
     package func run() async {
         await withDiscardingTaskGroup { group in
             group.addTask(executorPreference: RedisActor.thread) { await self.keepSubscribed() }
             group.addTask(executorPreference: RedisActor.thread) { await self.followMaster() }
             group.addTask(executorPreference: RedisActor.thread) { await self.reviewServer() }
+            group.addTask(executorPreference: RedisActor.thread) { await self.keepBudget() }
 
             // Commands ignore cancellation, so closing their connections is what lets the tasks above end at once.
             await Task.waitForCancellation()
@@ -162,6 +191,24 @@ package final class RedisStore: Store {
 
             // The first mirror can make the same settings risky, so they are judged in every round.
             logger.log(review?.info.warning(hasMirrors: session.hasMirrors), on: .settings)
+        } while await Task.pause(for: min(reviewPeriod, Self.checkPeriod))
+    }
+
+    /// Follows `maxmemory`, and cuts the call log down when its limit falls, since no write may come that would do so.
+    private func keepBudget() async {
+        let callLog = RedisTrafficStore(beside: session, on: session.backgroundLink)
+        var appliedBytes = session.budget.initialValue.callLogBytes
+        repeat {
+            if let memory = try? await session.serverInfo(section: "memory").memory {
+                session.budget.note(memory)
+            }
+
+            let current = budget
+            logger.log(current.isSuspended ? .redisBudgetSuspended : nil, on: .budget)
+            if current.callLogBytes < appliedBytes {
+                guard (try? await callLog.trim()) != nil else { continue }
+            }
+            appliedBytes = current.callLogBytes
         } while await Task.pause(for: min(reviewPeriod, Self.checkPeriod))
     }
 

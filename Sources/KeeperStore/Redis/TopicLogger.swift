@@ -9,6 +9,7 @@ final class TopicLogger: Sendable {
         case settings
         case subscription
         case replication
+        case budget
     }
 
     private let logger: Logger

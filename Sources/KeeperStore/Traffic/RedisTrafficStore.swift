@@ -1,8 +1,12 @@
 import Basics
+import FoundationEssentials
 package import KeeperCore
 import RedisClient
 
 /// The traffic of a cluster: `traffic.lua` in the cluster's Redis, on a connection of its own.
+///
+/// Every write drops the oldest data beyond `RedisBudget.callLogBytes`. While the budget is suspended, writes fail with
+/// `outOfMemory` and are not sent.
 package struct RedisTrafficStore: TrafficStore {
     private static let script = LuaScript(PackageResources.traffic_lua)
     /// `HSCAN` begins and ends with this cursor.
@@ -10,14 +14,16 @@ package struct RedisTrafficStore: TrafficStore {
 
     private let link: RedisLink
     private let prefix: String
+    private let budget: CurrentRedisBudget
 
     /// Follows the same server as `store`, and works for as long as that is open.
     package init(beside store: RedisStore) {
         self.init(beside: store.session)
     }
 
-    init(beside session: RedisSession) {
-        link = session.master.makeSideLink()
+    init(beside session: RedisSession, on sharedLink: RedisLink? = nil) {
+        link = sharedLink ?? session.master.makeSideLink()
+        budget = session.budget
         prefix = session.scripts.keys.prefix
     }
 
@@ -25,10 +31,15 @@ package struct RedisTrafficStore: TrafficStore {
         await link.close()
     }
 
+    /// Drops what exceeds the budget, which is everything during a suspension; a full Redis allows this.
+    func trim() async throws(StoreError) {
+        try await run("trim", keys: TrafficLog.allCases.map(key(of:)), arguments: [])
+    }
+
     // MARK: Logs
 
     package func append(_ batch: String, count: Int, to log: TrafficLog) async throws(StoreError) {
-        try await run("append", keys: [key(of: log)], arguments: [batch, "\(count)"])
+        try await write("append", keys: [key(of: log)], arguments: [batch, "\(count)"])
     }
 
     package func batches(of log: TrafficLog, from position: Int) async throws(StoreError) -> TrafficLog.Page {
@@ -41,7 +52,7 @@ package struct RedisTrafficStore: TrafficStore {
 
     package func add(_ increments: [UsageRow.Increment], day: Int) async throws(StoreError) -> Set<String> {
         let arguments = increments.flatMap(Self.arguments)
-        let refused = try await run("add", keys: usageKeys(day: day), arguments: arguments)
+        let refused = try await write("add", keys: usageKeys(day: day), arguments: arguments)
         return Set(refused.elements.map(\.text))
     }
 
@@ -76,7 +87,11 @@ package struct RedisTrafficStore: TrafficStore {
 
     package func replace(_ replacements: [SightingsReplacement]) async throws(StoreError) -> Set<String> {
         let keys = replacements.map { sightingsKey(id: $0.id) }
-        let refused = try await run("replace", keys: keys, arguments: replacements.flatMap { [$0.id, $0.old, $0.new] })
+        let refused = try await write(
+            "replace",
+            keys: keys,
+            arguments: replacements.flatMap { [$0.id, $0.old, $0.new] }
+        )
         return Set(refused.elements.map(\.text))
     }
 
@@ -88,17 +103,27 @@ package struct RedisTrafficStore: TrafficStore {
 
     func sightingsKey(id: String) -> String { "\(prefix)seen:\(id)" }
 
+    var sightingsIndexKey: String { "\(prefix)seen" }
+
     private static func number(_ reply: RedisReply) -> Int { Int(reply.integer ?? 0) }
+
+    @discardableResult
+    private func write(_ function: String, keys: [String], arguments: [String]) async throws(StoreError) -> RedisReply {
+        guard !budget.value.isSuspended else { throw .rejected(.redis(.outOfMemory)) }
+        return try await run(function, keys: keys, arguments: arguments)
+    }
 
     @discardableResult
     private func run(_ function: String, keys: [String], arguments: [String]) async throws(StoreError) -> RedisReply {
         let deadline = ContinuousClock.now + TrafficLimits.timeout
         do {
             let connection = try await link.connection(before: deadline)
+            let unixSeconds = Int(Date.now.timeIntervalSince1970)
+            let header = [function, prefix, "\(budget.value.callLogBytes)", "\(unixSeconds)"]
             return try await connection.run(
                 Self.script,
                 keys: keys,
-                arguments: [function] + arguments,
+                arguments: header + arguments,
                 before: deadline
             )
         } catch {

@@ -4,7 +4,7 @@ package import KeeperCore
 ///
 /// It sees only ids, counts and sealed text in Base64, and whoever reads has to distrust all three. Every command runs
 /// at most once and ends within `TrafficLimits.timeout`; after `timedOut` it may have run. A write is refused if it
-/// could take room that tokens need.
+/// could take room that tokens need, and Redis keeps less than is said here if its `RedisBudget` requires that.
 package protocol TrafficStore: Sendable {
     /// Adds a batch of `count` entries, and drops the batches that the last `TrafficLog.capacity` entries do not need.
     func append(_ batch: String, count: Int, to log: TrafficLog) async throws(StoreError)

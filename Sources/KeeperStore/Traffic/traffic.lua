@@ -1,7 +1,10 @@
--- The call log, the usage and the sightings of keys. ARGV[1] names the script to run.
+-- The call log, the usage and the sightings of keys.
 --
 -- TrafficStore.swift says what each script does, and RedisTrafficStore.swift makes the arguments and reads the replies.
 -- As in scripts.lua, anyone may have written to these keys: what no node would have written is deleted or ignored.
+
+local scriptName, prefix, budget, now = ARGV[1], ARGV[2], tonumber(ARGV[3]), tonumber(ARGV[4])
+local args = { unpack(ARGV, 5) }
 
 local DAY = 86400 -- Times are in seconds.
 local LOG_LIFE = 30 * DAY
@@ -13,6 +16,14 @@ local PAGE_ITEMS = 200
 local PAGE_BYTES = 256 * 1024
 local MAX_BATCH_BYTES = 128 * 1024
 local MAX_VALUE_BYTES = 2048
+
+-- The usage and the sightings may take these shares of the budget. The logs divide what those two leave.
+local USAGE_SHARE, SIGHTINGS_SHARE = 3 / 8, 1 / 4
+local LOG_SHARES = { succeeded = 7 / 16, failed = 7 / 16, summaries = 1 / 8 }
+
+-- What Redis needs for a batch or a row besides its text, and at most for all sightings of one key.
+local ENTRY_OVERHEAD = 128
+local SIGHTINGS_BYTES = 1024
 
 -- The rest of maxmemory is left to the tokens.
 local MAX_MEMORY_SHARE = 0.75
@@ -47,23 +58,45 @@ local reads, writes = {}, {}
 
 -- Logs: sorted sets of batches, with their positions as scores ---------------------------------------------------------
 
-function writes.append()
-  local log, batch, count = KEYS[1], ARGV[2], tonumber(ARGV[3])
+-- This member's score is the negated size of the log. Inside the log, the count cannot be lost apart from the batches.
+local SIZE_MEMBER = '#bytes'
+
+-- The last position and the size of a log. One that lacks either is deleted.
+local function checkLog(log)
   checkType(log, 'zset')
   local last = whole(redis.call('ZRANGE', log, -1, -1, 'WITHSCORES')[2])
-  if not last then
-    redis.call('UNLINK', log)
-    last = 0
+  local bytes = whole((redis.call('ZSCORE', log, SIZE_MEMBER) or ''):match('^%-(.*)'))
+  if last and bytes and redis.call('ZCARD', log) <= 2 * LOG_CAPACITY then return last, bytes end
+  redis.call('UNLINK', log)
+  return 0, 0
+end
+
+-- Drops the oldest batches while the log is too large, or the last LOG_CAPACITY entries do not need them.
+local function trimLog(log, maxBytes)
+  local last, bytes = checkLog(log)
+  while maxBytes > 0 do
+    local batch, position = unpack(redis.call('ZRANGEBYSCORE', log, 0, '+inf', 'WITHSCORES', 'LIMIT', 0, 1))
+    if not batch then break end
+    if bytes <= maxBytes and tonumber(position) > last - LOG_CAPACITY then return end
+    bytes = bytes - #batch - ENTRY_OVERHEAD
+    redis.call('ZREM', log, batch)
+    redis.call('ZADD', log, digits(-bytes), SIZE_MEMBER)
   end
-  redis.call('ZADD', log, digits(last + count), batch)
-  redis.call('ZREMRANGEBYSCORE', log, '-inf', digits(last + count - LOG_CAPACITY))
+  redis.call('UNLINK', log)
+end
+
+function writes.append()
+  local log, batch, count = KEYS[1], args[1], tonumber(args[2])
+  local last, bytes = checkLog(log)
+  bytes = bytes + #batch + ENTRY_OVERHEAD
+  redis.call('ZADD', log, digits(last + count), batch, digits(-bytes), SIZE_MEMBER)
   redis.call('EXPIRE', log, LOG_LIFE)
   return {}
 end
 
 -- Returns 1 if there is more, and then a position and a text for each batch.
 function reads.batches()
-  local log, from = KEYS[1], ARGV[2]
+  local log, from = KEYS[1], args[1]
   local step = 10 -- Batches are fetched a few at a time, because all of a page's might be large.
   checkType(log, 'zset')
   local page, bytes = {}, 0
@@ -82,7 +115,7 @@ function reads.batches()
   return { 1, page }
 end
 
--- Usage: a hash of rows for each day, and one that counts each owner's rows --------------------------------------------
+-- Usage: a hash of rows for each day, and one that counts each owner's rows and the day's bytes ------------------------
 
 -- The calls, the failures and the reads with which a row's value begins; zeros if it is not a row.
 local function counts(value)
@@ -90,13 +123,42 @@ local function counts(value)
   return whole(calls) or 0, whole(failed) or 0, whole(readCount) or 0
 end
 
+-- The size of a day. If its count has been lost, we assume the largest rows.
+local function usageBytes(rows, owners)
+  local maxRowBytes = 512
+  return whole(redis.call('HMGET', owners, SIZE_MEMBER)[1]) or redis.call('HLEN', rows) * maxRowBytes
+end
+
+-- Deletes the oldest days, and returns the size of the others.
+local function trimUsage(maxBytes)
+  local today = math.floor(now / DAY)
+  local total, kept = 0, 0
+  -- Beijing's day may be ahead of this one, and the oldest lives for USAGE_LIFE after its last write.
+  for day = today + 1, today - USAGE_LIFE / DAY - 1, -1 do
+    local rows = prefix .. 'usage:' .. day
+    local owners = rows .. ':owners'
+    checkType(rows, 'hash')
+    checkType(owners, 'hash')
+    total = total + usageBytes(rows, owners)
+    if total <= maxBytes then kept = total else redis.call('UNLINK', rows, owners) end
+  end
+  return kept
+end
+
 -- Whether there is room for a new row; if so, it counts as the owner's.
-local function admit(rows, owners, owner, limit)
+-- Owners get only half of the day's bytes, which leaves room for the rows that take their overflow.
+local function admit(rows, owners, owner, limit, rowBytes)
   local free = limit - redis.call('HLEN', rows)
-  if owner == '' then return free > 0 end
-  local owned = whole(redis.call('HMGET', owners, owner)[1]) or 0
-  if owned >= free then return false end
-  redis.call('HSET', owners, owner, owned + 1)
+  local bytes = usageBytes(rows, owners) + rowBytes
+  local maxBytes = budget * USAGE_SHARE
+  if owner == '' then
+    if free <= 0 or bytes > maxBytes then return false end
+  else
+    local owned = whole(redis.call('HMGET', owners, owner)[1]) or 0
+    if owned >= free or bytes > maxBytes / 2 then return false end
+    redis.call('HSET', owners, owner, owned + 1)
+  end
+  redis.call('HSET', owners, SIZE_MEMBER, digits(bytes))
   return true
 end
 
@@ -107,10 +169,10 @@ function writes.add()
   -- If EXPIRE is denied, the script fails here, and not after it has written a day that would stay for ever.
   redis.call('EXPIRE', rows, USAGE_LIFE)
   local refused = {}
-  for index = 2, #ARGV, 7 do
-    local id, label, calls, failed, readCount, owner, limit = unpack(ARGV, index, index + 6)
+  for index = 1, #args, 7 do
+    local id, label, calls, failed, readCount, owner, limit = unpack(args, index, index + 6)
     local value = redis.call('HMGET', rows, id)[1]
-    if value or admit(rows, owners, owner, tonumber(limit)) then
+    if value or admit(rows, owners, owner, tonumber(limit), #id + #label + ENTRY_OVERHEAD) then
       local oldCalls, oldFailed, oldReads = counts(value)
       local fields = { digits(oldCalls + calls), digits(oldFailed + failed), digits(oldReads + readCount), label }
       redis.call('HSET', rows, id, table.concat(fields, ' '))
@@ -125,7 +187,7 @@ end
 
 -- Returns the next cursor, and then an id and a value for each row.
 function reads.usage()
-  local rows, cursor = KEYS[1], ARGV[2]
+  local rows, cursor = KEYS[1], args[1]
   checkType(rows, 'hash')
   local nextCursor, found = unpack(redis.call('HSCAN', rows, cursor, 'COUNT', PAGE_ITEMS))
   local page = {}
@@ -137,6 +199,24 @@ function reads.usage()
 end
 
 -- Sightings: a string for each client key ------------------------------------------------------------------------------
+
+-- The ids by the time of their last write. We may not use SCAN, so this is the only way to find their keys.
+local sightingsIndex = prefix .. 'seen'
+
+-- Deletes the sightings of the keys that have been unused the longest, and returns the size of the others.
+local function trimSightings(maxBytes)
+  local maxDeletions = 20000 -- Bounds the time that this takes.
+  checkType(sightingsIndex, 'zset')
+  redis.call('ZREMRANGEBYSCORE', sightingsIndex, '-inf', digits(now - SIGHTINGS_LIFE))
+  local count, maxCount = redis.call('ZCARD', sightingsIndex), math.floor(maxBytes / SIGHTINGS_BYTES)
+  if count <= maxCount then return count * SIGHTINGS_BYTES end
+
+  for _, id in ipairs(redis.call('ZRANGE', sightingsIndex, 0, math.min(count - maxCount, maxDeletions) - 1)) do
+    redis.call('UNLINK', sightingsIndex .. ':' .. id)
+    redis.call('ZREM', sightingsIndex, id)
+  end
+  return maxCount * SIGHTINGS_BYTES
+end
 
 -- Replies and comparisons both use this, so a node can always replace what it was shown.
 local function readSightings(key)
@@ -155,11 +235,14 @@ function reads.sightings()
 end
 
 function writes.replace()
+  checkType(sightingsIndex, 'zset')
   local refused = {}
   for index, key in ipairs(KEYS) do
-    local id, old, new = unpack(ARGV, 3 * index - 1, 3 * index + 1)
+    local id, old, new = unpack(args, 3 * index - 2, 3 * index)
     if readSightings(key) == old then
       redis.call('SET', key, new, 'EX', SIGHTINGS_LIFE)
+      redis.call('ZADD', sightingsIndex, digits(now), id)
+      redis.call('EXPIRE', sightingsIndex, SIGHTINGS_LIFE)
     else
       refused[#refused + 1] = id
     end
@@ -167,7 +250,22 @@ function writes.replace()
   return refused
 end
 
-local name = ARGV[1]
-if reads[name] then return reads[name]() end
-if isNearlyFull() then return redis.error_reply('OOM the rest of maxmemory is left to the tokens') end
-return writes[name]()
+-- The budget -----------------------------------------------------------------------------------------------------------
+
+-- With a budget of zero this only deletes, which a full Redis allows.
+local function trim()
+  local rest = budget - trimUsage(budget * USAGE_SHARE) - trimSightings(budget * SIGHTINGS_SHARE)
+  for name, share in pairs(LOG_SHARES) do
+    trimLog(prefix .. 'calls:' .. name, rest * share)
+  end
+  return {}
+end
+
+if scriptName == 'trim' then return trim() end
+if reads[scriptName] then return reads[scriptName]() end
+
+-- The code is not OOM, which would suspend the budget.
+if isNearlyFull() then return redis.error_reply('NOROOM the rest of maxmemory is left to the tokens') end
+local result = writes[scriptName]()
+trim()
+return result

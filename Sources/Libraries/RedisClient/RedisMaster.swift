@@ -12,9 +12,21 @@ package struct RedisMaster: Sendable {
 
     private let connector: RedisConnector
     private let sentinels: Sentinels?
+    private let probeKey: String
 
-    package init(route: RedisRoute, lookup: @escaping RedisConnector.Lookup = RedisConnector.systemLookup) {
-        connector = RedisConnector(tls: route.tls, lookup: lookup)
+    /// - Parameters:
+    ///   - route: How to find the server.
+    ///   - probeKey: A key that nobody uses. Side links delete it to find out whether they have reached a replica.
+    ///   - lookup: Resolves host names.
+    ///   - onOutOfMemory: Called whenever the server rejects a command of any link with `OOM`.
+    package init(
+        route: RedisRoute,
+        probeKey: String,
+        lookup: @escaping RedisConnector.Lookup = RedisConnector.systemLookup,
+        onOutOfMemory: @escaping @Sendable () -> Void = {}
+    ) {
+        self.probeKey = probeKey
+        connector = RedisConnector(tls: route.tls, lookup: lookup, onOutOfMemory: onOutOfMemory)
 
         switch route {
         case .address(let server):
@@ -31,9 +43,10 @@ package struct RedisMaster: Sendable {
 
     /// Makes another link, for commands that block or take long, which always leads to the same server as `mainLink`.
     ///
-    /// The caller must close it.
+    /// Like every link, it reconnects after errors such as `READONLY`, and it also leaves a replica that answers its
+    /// reads. So ask it for its connection before each command. The caller must close it.
     package func makeSideLink() -> RedisLink {
-        RedisLink(to: .sameServer(as: mainLink), connector: connector)
+        RedisLink(to: .sameServer(as: mainLink, probeKey: probeKey), connector: connector)
     }
 
     /// Uses these certificates from the next connection on, to the server and to every sentinel.

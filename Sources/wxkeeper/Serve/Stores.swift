@@ -32,7 +32,13 @@ struct Stores {
     }
 
     private init(for node: NodeSettings, in cluster: ClusterSettings, logger: Logger) {
-        let store = RedisStore(cluster: cluster.name, route: cluster.redis, secret: cluster.secret, logger: logger)
+        let store = RedisStore(
+            cluster: cluster.name,
+            route: cluster.redis,
+            secret: cluster.secret,
+            budgetBytes: cluster.redisBudget,
+            logger: logger
+        )
         tokens = store
         redis = store
         traffic = RedisTrafficStore(beside: store)

@@ -10,13 +10,16 @@ import TestSupport
 func withStore(
     _ route: RedisRoute,
     secret: Secret = secret,
+    budgetBytes: Int = RedisBudget.defaultBytes,
     log: LogBook = LogBook(),
     lookup: @escaping RedisConnector.Lookup = RedisConnector.systemLookup,
     _ body: (RedisStore) async throws -> Void
 ) async throws {
     let store = RedisStore(
         scripts: Scripts(cluster: "test", secret: secret),
-        master: RedisMaster(route: route, lookup: lookup),
+        route: route,
+        lookup: lookup,
+        budgetBytes: budgetBytes,
         logger: log.logger,
         reviewPeriod: .milliseconds(100)
     )

@@ -25,6 +25,7 @@ extension StoreRefusal {
         "WAIT cannot be used with": .readOnly,
         "MASTERDOWN ": .readOnly,
         "UNBLOCKED ": .readOnly,
+        "NOROOM ": .outOfMemory,  // From traffic.lua, before Redis is really full.
         "max number of clients": .tooManyClients,
         "DB index": .unknownDatabase,
         "without any password configured": .passwordNotSet,

@@ -31,7 +31,7 @@ struct RedisTrial {
         let silentLogger = Logger(label: "check") { _ in SwiftLogNoOpLogHandler() }
         session = RedisSession(
             scripts: Scripts(cluster: cluster, secret: secret, scratch: scratch),
-            master: RedisMaster(route: route),
+            route: route,
             logger: TopicLogger(silentLogger)
         )
         traffic = RedisTrafficStore(beside: session)
@@ -163,7 +163,8 @@ struct RedisTrial {
     ///
     /// If that is denied, it tries `DEL` so as to leave nothing behind, and throws all the same.
     func removeKeys() async throws(RedisError) {
-        let trafficKeys = traffic.usageKeys(day: 0) + [traffic.key(of: .failed), traffic.sightingsKey(id: "check")]
+        let sightingsKeys = [traffic.sightingsKey(id: "check"), traffic.sightingsIndexKey]
+        let trafficKeys = traffic.usageKeys(day: 0) + [traffic.key(of: .failed)] + sightingsKeys
         let inboxKeys = inbox.sharedKeys + inbox.keys(of: Self.subscriber)
         let ownKeys = keys.shared + [keys.record(Self.recordID), keys.history(.terms), keys.registry, mirrorKey]
         let scratchKeys = ownKeys + trafficKeys + inboxKeys

@@ -31,6 +31,14 @@ struct ServerInfo {
         return isEnabled == "1" ? .redisKeepsEvents : .redisForgetsEvents
     }
 
+    /// Nil if the server does not tell.
+    var memory: RedisBudgetPolicy.Memory? {
+        guard let used = Int(fields["used_memory"] ?? ""), let limit = Int(fields["maxmemory"] ?? "") else {
+            return nil
+        }
+        return RedisBudgetPolicy.Memory(used: used, limit: limit > 0 ? limit : nil)
+    }
+
     /// The most important thing to change; nil if all is well.
     func warning(hasMirrors: Bool) -> Message? {
         let policy = fields["maxmemory_policy"] ?? ""

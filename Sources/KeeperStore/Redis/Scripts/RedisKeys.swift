@@ -9,6 +9,8 @@ struct RedisKeys: Sendable {
     var changes: String { prefix + "changes" }
     var registry: String { prefix + "registry" }
     var hintChannel: String { prefix + "hints" }
+    /// Never written; see `RedisMaster.init`.
+    var probe: String { prefix + "probe" }
 
     /// The keys that every script gets first, in the order in which `scripts.lua` expects them.
     var shared: [String] { [lease, nodes, changes] }

@@ -8,14 +8,16 @@ import Synchronization
 package final class TCPRelay: Sendable {
     package let port: Int
     private let isCutNow = Atomic(false)
+    private let target: Atomic<Int>
     private let channels = Mutex<[ObjectIdentifier: any Channel]>([:])
 
     /// Forwards a port of the sandbox to the port `target` until the sandbox ends.
     package init(to target: Int, in sandbox: Sandbox) async throws {
+        self.target = Atomic(target)
         port = try sandbox.port()
         let listener = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
-            .childChannelInitializer { incoming in self.connect(incoming, to: target) }
+            .childChannelInitializer { incoming in self.connect(incoming) }
             .bind(host: "127.0.0.1", port: port)
             .get()
 
@@ -23,6 +25,11 @@ package final class TCPRelay: Sendable {
             listener.close(promise: nil)
             self.closeConnections()
         }
+    }
+
+    /// Forwards new connections to another port, and leaves the open ones where they are.
+    package func redirect(to port: Int) {
+        target.store(port, ordering: .sequentiallyConsistent)
     }
 
     /// Drops everything until ``heal()``.
@@ -39,10 +46,10 @@ package final class TCPRelay: Sendable {
 
     private var isCut: Bool { isCutNow.load(ordering: .sequentiallyConsistent) }
 
-    private func connect(_ incoming: any Channel, to target: Int) -> EventLoopFuture<Void> {
+    private func connect(_ incoming: any Channel) -> EventLoopFuture<Void> {
         ClientBootstrap(group: incoming.eventLoop)
             .channelInitializer { outgoing in outgoing.pipeline.addHandler(Forwarder(relay: self, to: incoming)) }
-            .connect(host: "127.0.0.1", port: target)
+            .connect(host: "127.0.0.1", port: target.load(ordering: .sequentiallyConsistent))
             .flatMap { outgoing in incoming.pipeline.addHandler(Forwarder(relay: self, to: outgoing)) }
     }
 

@@ -9,6 +9,10 @@ import Threads
     /// The time limit of each step of connecting, and of commands that are given no deadline.
     package nonisolated static let timeout = Duration.seconds(1)
 
+    /// While every connection gets the same error, each is used for this long, so that we do not open one per command.
+    private static let minLifetime = Duration.milliseconds(250)
+    private static let probePeriod = Duration.seconds(2)
+
     /// A random number that tells this connection from all others.
     package nonisolated let id = UInt64.random(in: 0 ... .max)
     package nonisolated let endpoint: RedisEndpoint
@@ -16,18 +20,32 @@ import Threads
     package nonisolated let ipAddress: String
 
     private let handler: NIOLoopBound<RedisChannelHandler>
+    private let onOutOfMemory: @Sendable () -> Void
+    private let openedAt = ContinuousClock.now
+    private var nextProbeAt = ContinuousClock.now
+    /// Whether a reply has shown that this connection leads to the wrong server, or has lost its login.
+    private var needsReconnect = false
     private var isRetired = false
     private var isSubscribed = false
 
-    init(to endpoint: RedisEndpoint, at ipAddress: String, handler: NIOLoopBound<RedisChannelHandler>) {
+    init(
+        to endpoint: RedisEndpoint,
+        at ipAddress: String,
+        handler: NIOLoopBound<RedisChannelHandler>,
+        onOutOfMemory: @escaping @Sendable () -> Void
+    ) {
+        self.onOutOfMemory = onOutOfMemory
         self.endpoint = endpoint
         self.ipAddress = ipAddress
         self.handler = handler
     }
 
     /// Whether new commands should be sent here.
+    ///
+    /// This turns false after an error such as `READONLY` or `NOAUTH`, so that a `RedisLink` opens a new connection.
     package var isUsable: Bool {
-        !isRetired && handler.value.closeReason == nil
+        if needsReconnect, .now >= openedAt + Self.minLifetime { return false }
+        return !isRetired && handler.value.closeReason == nil
     }
 
     /// Sends one command, and throws an error reply as `errorReply`.
@@ -49,9 +67,17 @@ import Threads
     ) async throws(RedisError) -> [RedisReply] {
         guard !commands.isEmpty else { return [] }
 
-        let replies = try handler.value.send(commands, before: deadline)
-        guard let outcome = await replies.value(before: deadline) else { throw .timedOut }
-        return try outcome.get()
+        let pending = try handler.value.send(commands, before: deadline)
+        guard let outcome = await pending.value(before: deadline) else { throw .timedOut }
+
+        let replies = try outcome.get()
+        if replies.contains(where: \.callsForReconnect) {
+            needsReconnect = true
+        }
+        if replies.contains(where: \.isOutOfMemory) {
+            onOutOfMemory()
+        }
+        return replies
     }
 
     /// Subscribes to a channel; doing so again only checks that the connection still works.
@@ -79,6 +105,16 @@ import Threads
     /// Closes the connection at once; commands under way fail with `timedOut`.
     package func close() {
         handler.value.close(because: .closed)
+    }
+
+    /// Finds out whether the server is a replica, unless that was done within `probePeriod`.
+    ///
+    /// A replica answers reads and subscriptions without an error, so we send a write that changes nothing. `ROLE` and
+    /// `INFO` would tell too, but are often denied. A subscribed connection accepts no write, and is not probed again.
+    func probeIfDue(deleting unusedKey: String, before deadline: ContinuousClock.Instant) async throws(RedisError) {
+        guard !isSubscribed, .now >= nextProbeAt else { return }
+        nextProbeAt = .now + Self.probePeriod
+        _ = try await pipeline([["UNLINK", unusedKey]], before: deadline)
     }
 
     /// Authenticates and selects the database, or closes the connection.

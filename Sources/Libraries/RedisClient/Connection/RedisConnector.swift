@@ -29,10 +29,18 @@ package final class RedisConnector: Sendable {
     private static let keepAliveSeconds: SocketOptionValue = 60
 
     let lookup: Lookup
+    private let onOutOfMemory: @Sendable () -> Void
     private let tls: Mutex<TLS?>
 
     /// Makes a connector that uses plain TCP if `tls` is nil.
-    package init(tls settings: TLSClientSettings?, lookup: @escaping Lookup = systemLookup) {
+    ///
+    /// `onOutOfMemory` is called whenever one of its connections gets an `OOM` error.
+    package init(
+        tls settings: TLSClientSettings?,
+        lookup: @escaping Lookup = systemLookup,
+        onOutOfMemory: @escaping @Sendable () -> Void = {}
+    ) {
+        self.onOutOfMemory = onOutOfMemory
         self.lookup = lookup
         tls = Mutex(settings.map { TLS(settings: $0, context: try? TLSClientContext($0)) })
     }
@@ -64,7 +72,7 @@ package final class RedisConnector: Sendable {
         }
 
         let peer = socket.channel.remoteAddress?.ipAddress ?? endpoint.host
-        let connection = RedisConnection(to: endpoint, at: peer, handler: socket.handler)
+        let connection = RedisConnection(to: endpoint, at: peer, handler: socket.handler, onOutOfMemory: onOutOfMemory)
         try await connection.logIn()
         return connection
     }

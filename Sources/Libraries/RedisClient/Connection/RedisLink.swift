@@ -1,14 +1,16 @@
 import NIOCore
 import Threads
 
-/// A connection that is opened on demand, and again after it has ended.
+/// A connection that is opened on demand, and again after it has ended or is no longer usable.
 @RedisActor package final class RedisLink {
     enum Destination {
         case server(RedisEndpoint)
         /// The master that the sentinels name at the time of connecting.
         case master(of: Sentinels)
         /// The same IP address as another link, whose every new connection replaces ours too.
-        case sameServer(as: RedisLink)
+        ///
+        /// A proxy at that address may still lead us to a replica, so the connection is probed with this key.
+        case sameServer(as: RedisLink, probeKey: String)
     }
 
     private typealias Outcome = Result<RedisConnection, RedisError>
@@ -43,6 +45,21 @@ import Threads
     package func connection(
         before deadline: ContinuousClock.Instant = .now + RedisConnection.timeout
     ) async throws(RedisError) -> RedisConnection {
+        let connection = try await openConnection(before: deadline)
+        // A replica is still better than nothing for a read. A later call replaces the connection.
+        if case .sameServer(_, let probeKey) = destination {
+            try await connection.probeIfDue(deleting: probeKey, before: deadline)
+        }
+        return connection
+    }
+
+    /// Closes the link for good.
+    package func close() {
+        isClosed = true
+        current?.close()
+    }
+
+    private func openConnection(before deadline: ContinuousClock.Instant) async throws(RedisError) -> RedisConnection {
         let parentConnection = try await parent?.connection(before: deadline)
         guard !isClosed else { throw .closed }
 
@@ -58,15 +75,9 @@ import Threads
         return try outcome.get()
     }
 
-    /// Closes the link for good.
-    package func close() {
-        isClosed = true
-        current?.close()
-    }
-
     /// The link that this one follows.
     private var parent: RedisLink? {
-        guard case .sameServer(let parent) = destination else { return nil }
+        guard case .sameServer(let parent, _) = destination else { return nil }
         return parent
     }
 
@@ -111,7 +122,7 @@ import Threads
             return try await connector.connect(to: endpoint)
         case .master(let sentinels):
             return try await connector.connect(to: sentinels.master())
-        case .sameServer(let parent):
+        case .sameServer(let parent, _):
             guard let parentConnection = parent.current else { throw .closed }
             return try await connector.connect(to: parentConnection.endpoint, at: parentConnection.ipAddress)
         }
