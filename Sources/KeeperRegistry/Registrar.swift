@@ -18,8 +18,6 @@ package final class Registrar: Sendable {
         package internal(set) var storeError: StoreError?
         /// Why the last attempt to write in `node.state` failed.
         package internal(set) var diskError: StoreError?
-        /// The path of a later copy that the node found at its start, and does not use.
-        package internal(set) var laterCopy: String?
 
         package init(registry: Registry) {
             self.registry = registry

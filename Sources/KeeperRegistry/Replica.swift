@@ -34,7 +34,6 @@ struct Replica: Sendable {
         follower = log.map(LogFollower.init)
         isSaved = !contents.needsSaving
         state = Registrar.State(registry: registry)
-        state.laterCopy = contents.laterCopy
     }
 
     // MARK: Following

@@ -36,7 +36,6 @@ private struct Site {
         let copy = RegistryFile(
             folder: folder ?? "\(sandbox.path)/\(node)",
             cluster: "test",
-            node: NodeName(node),
             secret: secret,
             previousSecret: previous
         )
@@ -239,47 +238,38 @@ extension Registrar.State {
         }
     }
 
-    @Test func `a node that returns under another id finds its copy`() async throws {
-        try await Site.with { site in
-            try await site.run("old-name", folder: site.sandbox.path) { try await $0.commit(.revoke("filed")) }
-            try await site.redis.run("FLUSHALL")
-
-            #expect(try await !site.run("new-name", folder: site.sandbox.path).accepts(fileKey))
-        }
-    }
-
-    @Test func `a copy follows its node into a cluster of another name, or is reported`() async throws {
+    @Test func `a copy follows its node into a cluster of another name only with the previous secret`() async throws {
         try await Site.with { site in
             try await site.run("a") { try await $0.commit(.putClient("shop")) }
 
             func contents(previous: Secret?) throws -> RegistryFile.Contents {
-                let next = Secret("the-next-secret-of-the-cluster")
                 let folder = site.sandbox.path + "/a"
-                let copy = RegistryFile(
-                    folder: folder,
-                    cluster: "next",
-                    node: NodeName("a"),
-                    secret: next,
-                    previousSecret: previous
-                )
-                return try copy.read()
+                return try RegistryFile(folder: folder, cluster: "next", secret: secret, previousSecret: previous)
+                    .read()
             }
 
-            let forgotten = try contents(previous: nil)
-            #expect(forgotten.records.isEmpty && forgotten.laterCopy?.hasSuffix("/registry-test@a") == true)
-            let taken = try contents(previous: secret)
-            #expect(taken.records.count == 1 && taken.laterCopy == nil)
+            #expect(throws: RegistryFile.Unusable.self) { try contents(previous: nil) }
+            #expect(try contents(previous: secret).records.count == 1)
         }
     }
 
-    @Test func `a single node takes its entries into a cluster, unless it still runs`() async throws {
+    @Test func `a node that leaves its cluster does not silently forget its copy`() async throws {
+        try await Site.with { site in
+            try await site.run("a") { try await $0.commit(.revoke("filed")) }
+
+            let copy = RegistryFile(folder: site.sandbox.path + "/a", secret: Secret("the-secret-of-a-single-node"))
+
+            #expect(throws: RegistryFile.Unusable.self) { try copy.read() }
+        }
+    }
+
+    @Test func `a single node takes its entries into a cluster`() async throws {
         try await Site.with { site in
             try site.sandbox.write(secret.reveal(), to: "secret")
             let store = try FileStore(folder: site.sandbox.path, logger: LogBook().logger)
-            let copy = RegistryFile(folder: site.sandbox.path, node: NodeName("a"), secret: store.secret)
+            let copy = RegistryFile(folder: site.sandbox.path, secret: store.secret)
             var bench = try Bench()
             try await copy.write(bench.make(.putClient("shop")).entries.map(\.json))
-            #expect(try await !site.run("a", folder: site.sandbox.path).has(client: "shop"))
 
             await store.close()
             // The guide has the node's own secret moved away, to become the cluster's.

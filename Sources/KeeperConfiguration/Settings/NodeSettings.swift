@@ -28,7 +28,9 @@ package struct NodeSettings: Sendable, Equatable {
     package var subscriberNetworks: [Network]
     /// How many bytes the waiting events and the marks for duplicates may take.
     package var inboxSize: Int
-    /// The folder for the node's copy of the registry, and for a single node's tokens; it may not exist yet.
+    /// The folder for the node's copy of the registry, and for a single node's tokens.
+    ///
+    /// It may not exist yet, and no two nodes may share it.
     package var state: String
 
     /// The folder for `state` if none is configured: systemd's `StateDirectory=`, or else one in the XDG state home.

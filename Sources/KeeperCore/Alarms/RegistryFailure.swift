@@ -10,8 +10,6 @@ package enum RegistryFailure: Hashable, Codable, Sendable {
     case conflict(Inventory.Item)
     /// The node does not understand the item's settings, which a later version has written, and so leaves it out.
     case unusable(Inventory.Item)
-    /// The node has left changes behind in this file, which it wrote as a member of another cluster.
-    case copyUnused(path: String)
 
     /// Tells the cases apart, whatever their details.
     var topic: String {
@@ -20,7 +18,6 @@ package enum RegistryFailure: Hashable, Codable, Sendable {
         case .unsaved: "unsaved"
         case .conflict: "conflict"
         case .unusable: "unusable"
-        case .copyUnused: "copy unused"
         }
     }
 }

@@ -55,25 +55,6 @@ extension RegistryFailure {
                 ),
                 advice: Localized(en: "upgrade that node", zh: "请升级该节点")
             )
-        case .copyUnused(let path):
-            Message(
-                code: "registry-copy-unused",
-                severity: .warning,
-                summary: Localized(
-                    en: """
-                        node \(node) runs without the changes in \(verbatim: path); \
-                        keys that were revoked there may work again
-                        """,
-                    zh: "节点 \(node) 没有使用 \(verbatim: path) 里的修改；在那里吊销过的密钥可能已恢复有效"
-                ),
-                advice: Localized(
-                    en: """
-                        go back to that cluster's name and secret, or revoke those keys again; \
-                        if the file is no longer needed, delete it and restart
-                        """,
-                    zh: "请改回该集群的名称和密钥，或者重新吊销这些密钥。如果不再需要该文件，请删除后重启"
-                )
-            )
         }
     }
 }
@@ -96,14 +77,15 @@ extension Message {
             ),
             advice: Localized(
                 en: """
-                    if cluster.secret has changed, put the old one in cluster.previous-secret; \
-                    otherwise check the file's permissions, or restore it from a backup; \
-                    delete it only while another node of the cluster runs, or its apps are lost and revoked keys \
-                    work again
+                    if cluster.secret or cluster.name has changed, put the old secret in cluster.previous-secret; \
+                    otherwise check the file's permissions, or restore it from a backup. \
+                    To leave a cluster, move the file away; unless another node supplies its entries, \
+                    its apps are lost and revoked keys work again
                     """,
                 zh: """
-                    如果换过 cluster.secret，请把旧值填入 cluster.previous-secret；否则请检查文件权限，或从备份恢复。\
-                    只有集群中还有其他节点在运行时才可以删除该文件，否则其中的应用会丢失，已吊销的密钥会恢复有效
+                    如果改过 cluster.secret 或 cluster.name，请把原来的密钥填入 cluster.previous-secret；\
+                    否则请检查文件权限，或从备份恢复。要让节点退出集群，请移走该文件；\
+                    此后如果没有其他节点可供同步，其中的应用会丢失，已吊销的密钥会恢复有效
                     """
             )
         )

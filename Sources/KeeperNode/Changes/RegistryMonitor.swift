@@ -22,9 +22,6 @@ struct RegistryMonitor: Sendable {
             if let error = state.diskError {
                 failures.append(.unsaved(error))
             }
-            if let path = state.laterCopy {
-                failures.append(.copyUnused(path: path))
-            }
 
             // An outage of the whole store has an alarm of its own.
             if let error = state.storeError, node.isStoreWorking {

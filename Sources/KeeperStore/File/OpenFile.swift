@@ -38,6 +38,11 @@ struct OpenFile: ~Copyable {
         return file
     }
 
+    /// Leaves it to the kernel to close the file, and so to release its lock.
+    consuming func keepOpenUntilExit() {
+        discard self
+    }
+
     func unlock() {
         _ = flock(descriptor, LOCK_UN)
     }

@@ -27,7 +27,6 @@ final class StateFile: Sendable {
         let json: Data
     }
 
-    static let lockName = "state.lock"
     private static let sealPurpose = "state file"
     private static let newline = UInt8(ascii: "\n")
     private static let newSecretBytes = 32
@@ -46,8 +45,7 @@ final class StateFile: Sendable {
 
     /// Takes the lock, then reads or creates the secret.
     init(folder: String) throws(StoreError) {
-        OpenFile.createFolder(folder)
-        lockFile = try OpenFile.lock(Self.lockName, in: folder)
+        lockFile = try StateFolder.lock(folder)
         self.folder = folder
 
         if let existing = try Self.readSecret(in: folder) {

@@ -7,7 +7,8 @@ import Threads
 
 /// A node's own copy of the registry's entries: lines of JSON, sealed as a whole and replaced atomically.
 ///
-/// The file appears with the first entry, so a node that only uses its configuration needs no folder.
+/// The file appears with the first entry, so a node that only uses its configuration needs no folder. The caller
+/// must hold the folder's lock; see `StateFolder`.
 package final class RegistryFile: Sendable {
     /// The file exists, but cannot be read or does not open.
     ///
@@ -18,10 +19,8 @@ package final class RegistryFile: Sendable {
 
     package struct Contents: Sendable {
         package var records: [[UInt8]] = []
-        /// Whether they came from under another seal or from another file, and so have yet to be saved here.
+        /// Whether they came from under another seal, and so have yet to be saved under the current one.
         package var needsSaving = false
-        /// The path of a copy that this node has written since, under another `cluster.name`; it was not read.
-        package var laterCopy: String?
     }
 
     private struct ClusterMember {
@@ -30,15 +29,14 @@ package final class RegistryFile: Sendable {
         let previousSecret: Secret?
     }
 
-    private static let singleNodeName = "registry"
-    private static let clusterPrefix = "registry-"
+    private static let name = "registry"
+    /// In a cluster, the file begins with a line that has this and the cluster's name, on which the seal depends.
+    private static let headerPrefix = "cluster: "
     private static let sealPurpose = "registry file"
     private static let newline = UInt8(ascii: "\n")
     private static let writeTimeout = Duration.seconds(2)
 
     private let folder: String
-    private let name: String
-    private let node: NodeName
     private let seal: Seal
     /// Nil for a single node.
     private let member: ClusterMember?
@@ -47,46 +45,38 @@ package final class RegistryFile: Sendable {
     private let isWriting = Atomic(false)
 
     /// The copy of a single node, under the secret of its `FileStore`.
-    ///
-    /// Its name has no node id, because a container gets a new host name at every start.
-    package init(folder: String, node: NodeName, secret: Secret) {
+    package init(folder: String, secret: Secret) {
         self.folder = folder
-        self.node = node
-        name = Self.singleNodeName
         seal = Seal(secret: secret, cluster: "")
         member = nil
     }
 
-    /// The copy of one node of a cluster; other nodes and clusters may share the folder.
-    package init(folder: String, cluster: String, node: NodeName, secret: Secret, previousSecret: Secret?) {
+    /// The copy of one node of a cluster.
+    package init(folder: String, cluster: String, secret: Secret, previousSecret: Secret?) {
         self.folder = folder
-        self.node = node
-        name = "\(Self.clusterPrefix)\(cluster)@\(node)"
         seal = Seal(secret: secret, cluster: cluster)
         member = ClusterMember(cluster: cluster, secret: secret, previousSecret: previousSecret)
     }
 
     /// Reads the file, and blocks meanwhile.
     ///
-    /// A node of a cluster that has no copy yet takes over what it has kept under another `node.id`, under another
-    /// `cluster.name` whose secret is now `cluster.previous-secret`, or else as a single node.
+    /// A node of a cluster also takes over what it wrote as a single node, and what it wrote under
+    /// `cluster.previous-secret`, whatever the cluster was called then.
     package func read() throws(Unusable) -> Contents {
-        guard let sealed = try bytes(of: name) else {
-            var inherited = recordsUnderFormerNames()
-            if inherited.isEmpty {
-                inherited = try recordsOfSingleNode()
-            }
-            if inherited.isEmpty { return Contents(laterCopy: laterCopy()) }
-            return Contents(records: inherited, needsSaving: true)
-        }
-        if let records = Self.records(in: sealed, under: seal) {
-            return Contents(records: records, laterCopy: laterCopy())
-        }
+        let path = "\(folder)/\(Self.name)"
+        guard FileManager.default.fileExists(atPath: path) else { return Contents() }
+        guard let bytes = FileManager.default.contents(atPath: path) else { throw Unusable(path: path) }
 
-        guard let member, let previousSecret = member.previousSecret,
-            let records = Self.records(in: sealed, under: Seal(secret: previousSecret, cluster: member.cluster))
-        else { throw Unusable(path: "\(folder)/\(name)") }
-        return Contents(records: records, needsSaving: true)
+        let (cluster, sealed) = Self.splitHeader(from: bytes)
+        if let records = Self.records(in: sealed, under: seal) { return Contents(records: records) }
+
+        for secret in formerSecrets(ofCluster: cluster) {
+            guard let records = Self.records(in: sealed, under: Seal(secret: secret, cluster: cluster)) else {
+                continue
+            }
+            return Contents(records: records, needsSaving: true)
+        }
+        throw Unusable(path: path)
     }
 
     /// Returns once the records are on disk; after `timedOut` they may still get there.
@@ -98,14 +88,16 @@ package final class RegistryFile: Sendable {
                 plain.append(contentsOf: record)
                 plain.append(Self.newline)
             }
-            try OpenFile.replace(name, in: folder, with: seal.seal(bytes: plain, for: Self.sealPurpose))
+            let header = member.map { "\(Self.headerPrefix)\($0.cluster)\n" } ?? ""
+            let sealed = seal.seal(bytes: plain, for: Self.sealPurpose)
+            try OpenFile.replace(Self.name, in: folder, with: Data(header.utf8) + sealed)
         }
     }
 
     /// Throws if `write` would fail, as far as writing a small file can tell.
     package func checkWritable() async throws(StoreError) {
         try await onQueue { [self] () throws(StoreError) in
-            let trialName = name + ".trial"
+            let trialName = Self.name + ".trial"
             try OpenFile.replace(trialName, in: folder, with: Data([Self.newline]))
             try? FileManager.default.removeItem(atPath: "\(folder)/\(trialName)")
         }
@@ -113,57 +105,20 @@ package final class RegistryFile: Sendable {
 
     // MARK: Reading
 
-    /// The id is the host name by default, which changes with every new container.
-    private func recordsUnderFormerNames() -> [[UInt8]] {
+    /// The cluster's name is empty if a single node wrote the file.
+    private static func splitHeader(from bytes: Data) -> (cluster: String, sealed: Data) {
+        guard bytes.starts(with: headerPrefix.utf8), let end = bytes.firstIndex(of: newline) else { return ("", bytes) }
+        let name = bytes[..<end].dropFirst(headerPrefix.utf8.count)
+        return (String(utf8: Array(name)), Data(bytes[(end + 1)...]))
+    }
+
+    /// The secrets under which this node may have written the file, when it belonged to this cluster or to none.
+    private func formerSecrets(ofCluster cluster: String) -> [Secret] {
         guard let member else { return [] }
-
-        var records: [[UInt8]] = []
-        for name in namesOfClusterCopies() {
-            guard let sealed = try? bytes(of: name) else { continue }
-            let cluster = String(name.dropFirst(Self.clusterPrefix.count).prefix { $0 != "@" })
-            let secrets = cluster == member.cluster ? [member.secret, member.previousSecret] : [member.previousSecret]
-            for case let secret? in secrets {
-                records += Self.records(in: sealed, under: Seal(secret: secret, cluster: cluster)) ?? []
-            }
-        }
-        return records
-    }
-
-    private func recordsOfSingleNode() throws(Unusable) -> [[UInt8]] {
-        guard let member, let sealed = try bytes(of: Self.singleNodeName) else { return [] }
-        // A single node that still runs is not our former self, and fetching its apps could replace its tokens.
-        guard (try? OpenFile.lock(StateFile.lockName, in: folder)) != nil else { return [] }
-
-        // Its secret is still in the folder, or has become the cluster's.
-        for secret in [FileStore.secret(in: folder), member.secret, member.previousSecret].compactMap(\.self) {
-            if let records = Self.records(in: sealed, under: Seal(secret: secret, cluster: "")) { return records }
-        }
-        throw Unusable(path: "\(folder)/\(Self.singleNodeName)")
-    }
-
-    private func laterCopy() -> String? {
-        let ownDate = modificationDate(of: name)
-        let later = namesOfClusterCopies().first { $0.hasSuffix("@\(node)") && modificationDate(of: $0) > ownDate }
-        return later.map { "\(folder)/\($0)" }
-    }
-
-    private func namesOfClusterCopies() -> [String] {
-        let names = (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []
-        return names.filter { $0.hasPrefix(Self.clusterPrefix) }
-    }
-
-    /// The distant past if there is no such file.
-    private func modificationDate(of name: String) -> Date {
-        let attributes = try? FileManager.default.attributesOfItem(atPath: "\(folder)/\(name)")
-        return attributes?[.modificationDate] as? Date ?? .distantPast
-    }
-
-    /// Nil if there is no such file.
-    private func bytes(of name: String) throws(Unusable) -> Data? {
-        let path = "\(folder)/\(name)"
-        guard FileManager.default.fileExists(atPath: path) else { return nil }
-        guard let bytes = FileManager.default.contents(atPath: path) else { throw Unusable(path: path) }
-        return bytes
+        // The current secret does not count for another cluster, whose apps and clients must not get in by accident.
+        guard cluster.isEmpty else { return [member.previousSecret].compactMap(\.self) }
+        // A single node's secret is still in the folder, or has become the cluster's.
+        return [FileStore.secret(in: folder), member.secret, member.previousSecret].compactMap(\.self)
     }
 
     private static func records(in sealed: Data, under seal: Seal) -> [[UInt8]]? {

@@ -33,7 +33,7 @@ struct Keeper {
 
     /// Opens the store, the registry and the reload socket; nothing else happens until `run`.
     ///
-    /// - Throws: A `StoreError` if a single node cannot use its folder, and `RegistryFile.Unusable`.
+    /// - Throws: A `StoreError` if the state folder cannot be used, and `RegistryFile.Unusable`.
     init(
         _ loaded: Configuration,
         source: ConfigOption,

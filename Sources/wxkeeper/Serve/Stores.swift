@@ -22,9 +22,10 @@ struct Stores {
     /// What a node of a cluster had as a single node; the passes that it signed then go on working.
     let formerSecret: Secret?
 
-    /// Connects to nothing yet; throws if a single node cannot use its folder.
+    /// Connects to nothing yet; throws if another process has the folder, or a single node cannot use it.
     init(for configuration: Configuration, logger: Logger) throws(StoreError) {
         if let cluster = configuration.cluster {
+            try StateFolder.lockUntilExit(configuration.node.state)
             self.init(for: configuration.node, in: cluster, logger: logger)
         } else {
             try self.init(alone: configuration.node, logger: logger)
@@ -49,13 +50,7 @@ struct Stores {
 
         let previous = cluster.previousSecret
         registryLog = RegistryLog(in: store, cluster: cluster.name, secret: secret, previousSecret: previous)
-        registryCopy = RegistryFile(
-            folder: node.state,
-            cluster: cluster.name,
-            node: node.id,
-            secret: secret,
-            previousSecret: previous
-        )
+        registryCopy = RegistryFile(folder: node.state, cluster: cluster.name, secret: secret, previousSecret: previous)
     }
 
     private init(alone node: NodeSettings, logger: Logger) throws(StoreError) {
@@ -70,6 +65,6 @@ struct Stores {
         formerSecret = nil
 
         registryLog = nil
-        registryCopy = RegistryFile(folder: folder, node: node.id, secret: secret)
+        registryCopy = RegistryFile(folder: folder, secret: secret)
     }
 }

@@ -59,7 +59,7 @@ final class TestCluster {
         spy.update { $0.isDown = isStoreDown }
 
         let log = LogBook()
-        let copy = RegistryFile(folder: "\(folder)/\(name)", node: configuration.node.id, secret: secret)
+        let copy = RegistryFile(folder: "\(folder)/\(name)", secret: secret)
         let registrar = try await Registrar(file: configuration, copy: copy, log: nil)
         let service = NodeService(
             registrar: registrar,
