@@ -67,10 +67,13 @@ package final class Gateway: Sendable {
         do {
             response = try await dispatch(request, to: path, query: query, from: requester)
         } catch {
-            log.note(error, from: requester.address, isThrottled: !deservesOwnLine(error, requester.directory))
-            isRefused = error.status.kind == .clientError
             let mayHaveBeenDone = error.status == .gatewayTimeout
-            failure = mayHaveBeenDone ? error : error.inWeChatStyle
+            // A revocation cuts the body short. It must not hide a call that was sent, or an SDK might repeat that.
+            let revocation = mayHaveBeenDone ? nil : requester.revocation
+            let cause = revocation ?? error
+            log.note(cause, from: requester.address, isThrottled: !deservesOwnLine(cause, requester.directory))
+            isRefused = cause.status.kind == .clientError
+            failure = mayHaveBeenDone ? cause : cause.inWeChatStyle
             response = failure.map { Response($0, to: request) }
         }
         guard let response else { return nil }

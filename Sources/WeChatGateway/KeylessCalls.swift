@@ -10,7 +10,7 @@ import KeeperMessages
 /// An SDK whose host was changed sends them here too. We are no open relay, so only the addresses of clients get them
 /// passed on. Everybody else is sent to WeChat, where these calls need nothing of ours.
 struct KeylessCalls: Sendable {
-    /// For each address. One web server sends these for all its users, so the limit only stops a runaway loop.
+    /// One web server sends these for all its users, so the limit for each address only stops a runaway loop.
     static let maxCallsPerSecond = 10_000
     private static let rateWindow = Duration.seconds(1)
 
@@ -26,19 +26,29 @@ struct KeylessCalls: Sendable {
         needing right: Client.Right,
         from requester: Requester
     ) async throws(Failure) -> Response {
-        guard let fields = Call.fields(of: request, to: path) else {
+        let directory = requester.directory
+        guard let queryFields = Call.fields(of: request, to: path, knownTo: directory) else {
             throw Failure(.forbidden, .malformedCall(client: nil))
         }
-        let query = fields.safeForWeChat(client: nil, directory: requester.directory, log: log)
-        let call = Call(request, to: path, query: query, as: .keyless(server), from: requester)
+        // SDKs post the parameters of `/sns/` as a form, with the key as `secret`. Only a robot takes a real body.
+        let isForm = request.method == .post && server == .weChat
+        let formFields = isForm ? try await fields(inBodyOf: request) : []
+        let safeFormFields = formFields.safeForWeChat(client: nil, directory: directory, log: log)
+        let query = queryFields.safeForWeChat(client: nil, directory: directory, log: log) + safeFormFields
+        let call =
+            isForm
+            ? Call(getting: path, query: query, as: .keyless(server), from: requester)
+            : Call(request, to: path, query: query, as: .keyless(server), from: requester)
 
         let address = requester.address
-        guard isOwnRequest(request, of: requester), requester.directory.hasClient(at: address, with: right) else {
+        guard isOwnRequest(request, of: requester), directory.hasClient(at: address, with: right) else {
             let message = Message.keylessRedirected(address: address, right: right.rawValue)
             log.warn(message)
+            // After a 307 the caller would post its form to WeChat, key included. After a 303 it sends a GET.
+            let status: HTTPResponse.Status = safeFormFields.count < formFields.count ? .seeOther : .temporaryRedirect
             // The body is for programs that do not follow redirects.
-            var response = Response(Failure(.temporaryRedirect, message, errcode: 48_001), to: request)
-            response.headers[.location] = url(of: call, at: server, in: requester.directory.configuration)
+            var response = Response(Failure(status, message, errcode: 48_001), to: request)
+            response.headers[.location] = url(of: call, at: server, in: directory.configuration)
             return response
         }
         guard limiter.admits(address) else {
@@ -48,9 +58,16 @@ struct KeylessCalls: Sendable {
 
         requester.attribution.note { $0.client = "" }
         let slot = try requester.beginCall(in: slots, as: address.description)
-        let upload = Upload(of: request, on: requester.connection, copyingTo: nil)
+        let upload = isForm ? Upload() : Upload(of: request, on: requester.connection, copyingTo: nil)
         let answer = try await upstream.send(call, upload, token: nil)
         return Response(relaying: answer, on: requester.connection, holding: slot)
+    }
+
+    private func fields(inBodyOf request: Request) async throws(Failure) -> [QueryField] {
+        let body = try await request.collectUnauthenticatedBody()
+        let parameters = try RequestParameters(query: RequestParameters(), method: .post, body: body)
+        guard !parameters.areTooMany else { throw Failure(.forbidden, .malformedCall(client: nil)) }
+        return parameters.pairs.map { QueryField(name: $0.name, value: $0.value) }
     }
 
     /// A proxy or a browser inside the network lends its address to strangers, so their requests do not count.

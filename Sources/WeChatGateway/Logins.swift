@@ -32,7 +32,7 @@ struct Logins: Sendable {
 
         let slot = try requester.beginCall(in: slots, as: client.id)
         defer { extendLifetime(slot) }
-        let call = Call(loginAt: path, query: fields, app: app, client: client, from: requester)
+        let call = Call(getting: path, query: fields, as: .login(app, client: client), from: requester)
         let answer = try await upstream.send(call, Upload(), token: nil)
         return response(from: answer.start, hiding: app.secret, to: request, from: requester)
     }

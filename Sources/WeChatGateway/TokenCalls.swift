@@ -92,14 +92,14 @@ struct TokenCalls: Sendable {
     ) throws(Failure) -> (app: App, fields: [QueryField]) {
         let client = caller.client
         guard client.can(.call) else { throw client.refusal(.mayNotCall(client: client.id)) }
-        guard let fields = Call.fields(of: request, to: path) else {
+        guard let fields = Call.fields(of: request, to: path, knownTo: directory) else {
             throw client.refusal(.malformedCall(client: client.id))
         }
         guard client.mayCall(path: path.text) else {
-            throw client.refusal(.pathNotAllowed(client: client.id, path: path.text))
+            throw client.refusal(.pathNotAllowed(client: client.id, path: path.recorded(knownTo: directory)))
         }
         if case .tokenIfNamed = path.treatment, !client.calls.contains(path.text) {
-            throw client.refusal(.pathNotNamed(client: client.id, path: path.text))
+            throw client.refusal(.pathNotNamed(client: client.id, path: path.recorded(knownTo: directory)))
         }
 
         // WeChat might read a second token, or one that is spelled differently, in place of ours.

@@ -18,11 +18,14 @@ package struct Requester: Sendable {
     /// All `X-Forwarded-For` headers as one list; only `origin` says how much of it can be believed.
     package let forwardedFor: String?
     package let attribution = Attribution()
+    /// Tells whether the client has lost its access since; see `revocation`.
+    let currentDirectory: CurrentDirectory
 
-    package init(on connection: Connection, forwardedFor: String?, directory: Directory) {
+    package init(on connection: Connection, forwardedFor: String?, directory: CurrentDirectory) {
         self.connection = connection
         self.forwardedFor = forwardedFor
-        self.directory = directory
+        self.directory = directory.value
+        currentDirectory = directory
     }
 
     /// The caller's address, behind any trusted proxies.
@@ -68,7 +71,7 @@ package struct Requester: Sendable {
     /// - `Logins`, for a key or an AppSecret in a user's login.
     ///
     /// Calls that need no key, and tickets that are read with the app's real token, have no client and never come here.
-    /// - Throws: 403 unless the client's `from` allows the caller's address.
+    /// - Throws: 403 unless the client's `from` allows the caller's address, and any `revocation`.
     package func accept(as holder: Directory.KeyHolder) throws(Failure) {
         let client = holder.client
         // Most clients have no `from`, and finding the address takes time.
@@ -80,6 +83,10 @@ package struct Requester: Sendable {
         attribution.note { facts in
             facts.client = client.id
             facts.keyDigest = holder.key.digest
+        }
+        // A key in the body may arrive long after `directory` was taken.
+        if currentDirectory.value !== directory {
+            try confirmAccess()
         }
     }
 

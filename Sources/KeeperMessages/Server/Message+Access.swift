@@ -24,6 +24,18 @@ extension Message {
         )
     )
 
+    package static func permissionsChanged(client: String) -> Message {
+        Message(
+            code: "permissions-changed",
+            severity: .warning,
+            summary: Localized(
+                en: "client \(client) lost a permission while this request was in progress",
+                zh: "请求处理期间，客户端 \(client) 的权限被收紧"
+            ),
+            advice: Localized(en: "send the request again", zh: "请重新发送请求")
+        )
+    }
+
     package static let loginKeyUnknown = Message(
         code: "login-key-unknown",
         severity: .warning,

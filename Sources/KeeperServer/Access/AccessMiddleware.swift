@@ -1,5 +1,6 @@
 import HTTPTypes
 import Hummingbird
+import KeeperConfiguration
 import KeeperHTTP
 import KeeperMessages
 
@@ -33,9 +34,16 @@ struct AccessMiddleware: RouterMiddleware {
                 query: context.query
             )
             guard route.passesOn(request.method) else { return wrongMethod(request) }
-            return try await next(request, context)
+            let response = try await next(request, context)
+
+            // An admin may end its own key, and must still get the response. A change checks the key when it commits.
+            if route.audience != .client(.admin) {
+                try context.requester.confirmAccess()
+            }
+            return response
         } catch let failure as Failure {
-            throw route.inStyleOfAudience(failure)
+            // To the handler, a body that was cut short by a revocation looks like any other incomplete one.
+            throw route.inStyleOfAudience(context.requester.revocation ?? failure)
         }
     }
 

@@ -58,7 +58,7 @@ struct ReadResponder: Sendable {
 
     /// Nil if the request turns out to need more than memory.
     func respond(to read: PendingRead, on connection: Connection) -> JSONResponse? {
-        let requester = Requester(on: connection, forwardedFor: read.request.forwardedFor, directory: directory.value)
+        let requester = Requester(on: connection, forwardedFor: read.request.forwardedFor, directory: directory)
         defer { recorder.noteKey(of: requester) }
         var request = ReadRequest(
             method: read.request.head.method == .POST ? .post : .get,

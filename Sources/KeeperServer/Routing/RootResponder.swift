@@ -30,14 +30,12 @@ struct RootResponder: HTTPResponder {
     func respond(to request: Request, context: Context) async throws -> Response {
         let channel = context.channel
         guard let connection = connections.connection(of: channel) else { throw ChannelError.ioOnClosedChannel }
-        let requester = Requester(
-            on: connection,
-            forwardedFor: request.headers[.xForwardedFor],
-            directory: directory.value
-        )
+        let requester = Requester(on: connection, forwardedFor: request.headers[.xForwardedFor], directory: directory)
         defer { recorder.noteKey(of: requester) }
         let query = RequestParameters(query: ArraySlice((request.uri.query ?? "").utf8))
         let source = RouteContext.Source(requester: requester, query: query, logger: context.logger)
+        var request = request
+        request.body = requester.confirmingAccess(whileReading: request.body)
 
         do {
             return try await router.respond(to: request, context: RouteContext(source: source))

@@ -1,6 +1,6 @@
 package import KeeperCore
 
-/// A node's `node.state`. Its files have fixed names, so only one process may use it at a time.
+/// The folder `node.state`, whose files have fixed names, so that only one process may use it at a time.
 package enum StateFolder {
     private static let lockName = "state.lock"
 

@@ -34,7 +34,7 @@ struct RedisBudgetPolicy {
     }
 
     private static let suspension = Duration.seconds(600)
-    /// An `OOM` error does not say how much would have fitted. This much fits into the smallest Redis in practical use.
+    /// An `OOM` error does not say how much would have fitted, so this is what the smallest Redis in use can hold.
     private static let bytesAfterSuspension = 1 << 20
 
     private let configuredBytes: Int

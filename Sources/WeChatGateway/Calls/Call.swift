@@ -44,18 +44,19 @@ struct Call {
         }
     }
 
-    /// A login is always a bare GET, however the caller has sent its parameters.
-    init(loginAt path: WeChatPath, query: [QueryField], app: App, client: Client, from requester: Requester) {
+    /// A GET without headers, for the paths whose parameters we also take from a body.
+    init(getting path: WeChatPath, query: [QueryField], as kind: Kind, from requester: Requester) {
         self.requester = requester
-        kind = .login(app, client: client)
+        self.kind = kind
         self.path = path
         self.query = query
         method = .get
     }
 
     /// The query of a request; nil if the request has a form that we do not pass on.
-    static func fields(of request: Request, to path: WeChatPath) -> [QueryField]? {
+    static func fields(of request: Request, to path: WeChatPath, knownTo directory: Directory) -> [QueryField]? {
         guard path.isPlain, request.method == .get || request.method == .post else { return nil }
+        guard !path.holdsCredential(knownTo: directory) else { return nil }
         return QueryField.all(in: request.uri.query)
     }
 

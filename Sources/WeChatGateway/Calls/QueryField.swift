@@ -56,11 +56,7 @@ struct QueryField {
     /// Whether the name or the value has a client's key or a pass in it.
     fileprivate func holdsCredential(knownTo directory: Directory) -> Bool {
         let candidates = Self.possibleCredentials(in: name) + Self.possibleCredentials(in: value)
-        return candidates.contains { candidate in
-            // A key from `keygen` may already work at another node, before this one has been reloaded.
-            let isKey = directory.knows(key: candidate) || GeneratedKey.resembles(candidate)
-            return isKey || Pass(unverified: candidate) != nil
-        }
+        return candidates.contains(where: directory.isCredential)
     }
 
     private static func fold(_ name: String) -> String {

@@ -5,7 +5,7 @@ extension WeChatPath {
     private static let maxRecordedBytes = 100
     private static let maxWordBytes = 48
     /// No key is shorter; see `Value.minSecretLength`.
-    private static let minKeyBytes = 16
+    static let minKeyBytes = 16
 
     /// The path for the call log, the usage and the metrics, with `*` for each segment that is not a word.
     ///

@@ -43,12 +43,18 @@ final class Upload {
     }
 
     /// Invites the caller to send the request's body; without a `spool`, no copy is kept.
+    ///
+    /// Only a POST has a body for WeChat. Some clients repeat a GET's parameters in its body, key included.
     init(of request: Request, on connection: Connection, copyingTo spool: Spool?) {
-        self.contentLength = request.headers[.contentLength].flatMap { Int($0) }
         self.spool = spool
-        self.source = request.body.makeAsyncIterator()
         self.copy = spool == nil ? nil : .inMemory([])
+        guard request.method == .post else {
+            self.contentLength = 0
+            return
+        }
 
+        self.contentLength = request.headers[.contentLength].flatMap { Int($0) }
+        self.source = request.body.makeAsyncIterator()
         if request.headers.contains(.expect) {
             connection.inviteBody()
         }

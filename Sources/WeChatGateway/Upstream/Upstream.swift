@@ -40,8 +40,10 @@ final class Upstream: Sendable {
         curl = CurlClient(limit: maxCalls, keepsConnections: true)
     }
 
-    /// - Throws: 503 if nothing was sent, and 504 if WeChat may have carried the call out.
+    /// - Throws: 503 if nothing was sent, and 504 if WeChat may have carried the call out. If the client
+    ///   has lost its access meanwhile, nothing is sent and that is the error.
     func send(_ call: Call, _ upload: Upload, token: Token?) async throws(Failure) -> Answer {
+        try call.requester.confirmAccess()
         do {
             let (response, rest) = try await transfer(call, upload, token: token)
             return answer(to: call, from: response, rest: rest, token: token)
@@ -70,9 +72,11 @@ final class Upstream: Sendable {
         token: Token?
     ) async throws(CurlError) -> (response: CurlResponse, stream: CurlStream) {
         guard let firstChunk = await upload.next() else { throw Self.incompleteBody(wasSent: false) }
+        let isWholeBody = upload.remainder == .nothing
+        let body = isWholeBody ? firstChunk.withoutCredentials(knownTo: call.requester.directory) : firstChunk
         let deadline = ContinuousClock.now + timeout + Self.maxTransferTime
         return try await route.call(to: call.destination, with: curl, before: deadline, isRelayed: true) { server in
-            var request = call.request(to: server, token: token, body: firstChunk)
+            var request = call.request(to: server, token: token, body: body)
             request.remainder = upload.remainder
             request.idleTimeout = timeout
             request.endsAtEarlyJSON = true

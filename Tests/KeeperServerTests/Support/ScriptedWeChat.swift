@@ -12,6 +12,7 @@ final class ScriptedWeChat: ChannelInboundHandler, Sendable {
 
     private let script: Script
     private let receivedTargets = Mutex<[String]>([])
+    private let received = Mutex("")
     /// While there is one, responses wait for it.
     private let gate = Mutex<EventLoopPromise<Void>?>(nil)
 
@@ -21,6 +22,9 @@ final class ScriptedWeChat: ChannelInboundHandler, Sendable {
 
     /// The targets of all requests so far.
     var targets: [String] { receivedTargets.withLock { $0 } }
+
+    /// The heads and bodies of all requests so far.
+    var receivedText: String { received.withLock { $0 } }
 
     /// Listens on a free port while `body` runs.
     func run(_ body: (_ url: String) async throws -> Void) async throws {
@@ -45,7 +49,9 @@ final class ScriptedWeChat: ChannelInboundHandler, Sendable {
 
     /// Takes every read with two spaces for the start of a request, so the tests' bodies must have none.
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        let words = String(buffer: Self.unwrapInboundIn(data)).split(separator: " ", maxSplits: 2)
+        let text = String(buffer: Self.unwrapInboundIn(data))
+        received.withLock { $0 += text }
+        let words = text.split(separator: " ", maxSplits: 2)
         guard words.count == 3 else { return }
         let target = String(words[1])
         receivedTargets.withLock { $0.append(target) }
