@@ -201,7 +201,7 @@ import WeChatSimulator
             try machine.configure(cluster + observerSection)
             try await machine.serve()
             let otherPort = try machine.sandbox.port()
-            let otherNode = "WXKEEPER_NODE_ID=b WXKEEPER_LISTEN=127.0.0.1:\(otherPort)"
+            let otherNode = "WXKEEPER_NODE_ID=b WXKEEPER_STATE=state-b WXKEEPER_LISTEN=127.0.0.1:\(otherPort)"
             try await machine.serve("\(otherNode) wxkeeper serve --config a.yaml", on: otherPort)
             let status = "WXKEEPER_KEY=\(clientKey) wxkeeper status"
 
