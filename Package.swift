@@ -111,7 +111,7 @@ let package = Package(
                 .nioCore, .nioPosix,
             ],
             resources: [
-                .embedInCode("Redis/scripts.lua"), .embedInCode("Traffic/traffic.lua"), .embedInCode("Inbox/inbox.lua"),
+                .embedInCode("Redis/scripts.lua"), .embedInCode("Traffic/traffic.lua"),
             ],
             swiftSettings: settings
         ),
@@ -155,8 +155,9 @@ let package = Package(
             name: "WeChatCallbacks",
             dependencies: [
                 "Basics", "CExpat", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperHTTP", "KeeperMessages",
-                "KeeperStore", "Threads", .httpTypes, .hummingbirdCore, .logging,
+                "KeeperStore", "RedisClient", "Threads", .grdb, .httpTypes, .hummingbirdCore, .logging,
             ],
+            resources: [.embedInCode("Storing/queue.lua")],
             swiftSettings: settings
         ),
         .target(
@@ -324,7 +325,9 @@ let package = Package(
         .testTarget(
             name: "WeChatCallbacksTests",
             dependencies: [
-                "Basics", "KeeperConfiguration", "KeeperCore", "KeeperHTTP", "KeeperStore", "WeChatCallbacks",
+                "Basics", "KeeperConfiguration", "KeeperCore", "KeeperHTTP", "KeeperStore", "RedisClient",
+                "TestSupport",
+                "WeChatCallbacks",
             ],
             swiftSettings: settings
         ),

@@ -310,10 +310,12 @@ paths:
                 type: object
                 required: [bytes, max_bytes, spooled, subscribers, subscriber_count, recent]
                 properties:
-                  bytes: { type: integer }
+                  bytes: { type: integer, description: What events and receipts take on this node's disk. }
                   max_bytes: { type: integer }
-                  spooled: { type: integer, description: How much of the backlog waits on this node's disk for Redis. }
-                  error: { type: string, description: Why the inbox cannot be read. }
+                  queue_bytes: { type: integer, description: What they take in Redis. }
+                  max_queue_bytes: { type: integer }
+                  spooled: { type: integer, description: How many of a cluster's events exist only on a node's disk. }
+                  error: { type: string, description: Why the figures are incomplete. }
                   subscriber_count: { type: integer }
                   subscribers:
                     type: array
@@ -340,8 +342,18 @@ paths:
       requestBody: { $ref: "#/components/requestBodies/Subscriber" }
       responses:
         "200":
-          description: How many there were.
-          content: { application/json: { schema: { type: object, properties: { discarded: { type: integer } } } } }
+          description: The running nodes have deleted them, and so has Redis.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [discarded, pending]
+                properties:
+                  discarded: { type: integer }
+                  pending:
+                    type: array
+                    description: The nodes that did not confirm. Their events are delivered when they return.
+                    items: { type: string }
         default: { $ref: "#/components/responses/Failure" }
 
   /livez:
@@ -760,7 +772,10 @@ components:
           schema:
             type: object
             required: [subscriber]
-            properties: { appid: { $ref: "#/components/schemas/AppID" }, subscriber: { type: string } }
+            properties:
+              appid: { $ref: "#/components/schemas/AppID" }
+              subscriber: { type: string }
+              corpid: { type: string, description: Selects the backlog of an earlier WeCom app with the same name. }
   responses:
     Refusal:
       description: |
@@ -1014,6 +1029,7 @@ components:
       properties:
         appid: { type: string }
         name: { type: string, description: The app's. }
+        corpid: { type: string }
         removed: { type: boolean, description: "It is no longer configured, but events still wait for it." }
         problem: { type: string, description: Why its client cannot fetch. }
         backlog: { type: integer }

@@ -4,31 +4,30 @@ package import KeeperConfiguration
 package import KeeperCore
 import KeeperHTTP
 import KeeperMessages
-package import KeeperStore
+import KeeperStore
 package import Logging
 import Synchronization
 import Threads
 
 /// Takes WeChat's pushes to the subscribers: stored first, and delivered at least once.
 ///
-/// Any node stores pushes and serves the subscribers that fetch. The node that has stored a push asks the subscriber
-/// that replies. All other deliveries are the leader's, so that they keep their order. While Redis fails, each node
-/// stores in a spool of its own and delivers from there.
+/// Any node stores pushes, asks the replying subscriber and serves pull subscribers. `EventStore` explains where events
+/// are kept, and `Dispatcher` which node delivers them.
 package final class EventBroker: Sendable {
-    /// What the broker needs to know of its node.
+    /// What the broker needs to know about its node.
     package struct Role: Sendable {
-        /// Whether it falls to this node to deliver from the inbox.
-        let isDelivering: Bool
-        /// Whether Redis works for the tokens; if not, there is an alarm about that already.
+        /// Whether this node delivers from Redis: it is the leader, or there is none.
+        let isOnDuty: Bool
+        /// Whether Redis works for the tokens. If not, there already is an alarm about that.
         let isStoreWorking: Bool
 
-        package init(isDelivering: Bool, isStoreWorking: Bool) {
-            self.isDelivering = isDelivering
+        package init(isOnDuty: Bool, isStoreWorking: Bool) {
+            self.isOnDuty = isOnDuty
             self.isStoreWorking = isStoreWorking
         }
     }
 
-    /// An event for a subscriber that fetches.
+    /// An event for a pull subscriber.
     package struct FetchedEvent: Sendable {
         package let id: String
         package let receivedAt: Date
@@ -42,125 +41,146 @@ package final class EventBroker: Sendable {
         case accepted(PassiveReply)
         case duplicate
         case reusedSignature
-        /// It could not be stored, or the only subscriber that may answer has failed.
+        /// It could not be stored, or the only subscriber that may respond has failed.
         case unanswered
     }
 
     private typealias Job = @Sendable () async -> Void
 
     package static let maxFetchCount = 100
-    private static let watchPeriod = Duration.seconds(1)
+    private static let maxRepliesPerSubscriber = 128
+    private static let roundPeriod = Duration.seconds(1)
 
     private let node: NodeName
     private let logger: Logger
     private let directory: CurrentDirectory
     private let seal: EventSeal
-    private let intake: Intake
-    private let arrivals: Batcher<Arrival, Intake.Receipt?>
+    private let store: EventStore
+    private let relay: Relay
+    private let monitor: BacklogMonitor
     private let sender: PushSender
-    private let courier: Courier
-    /// Nil on a single node.
-    private let spoolCourier: Courier?
-    /// Requests for a reply, which go on after WeChat has had its answer.
+    private let dispatcher: Dispatcher
+    /// Requests for a reply, which go on after WeChat has had its response.
     private let jobs = AsyncStream<Job>.makeStream()
-    /// Bounds the jobs; without a slot, a push gets no reply.
-    private let jobSlots = Slots(total: 512, perHolder: 128)
+    /// Bounds the jobs. Without a slot, a push gets no reply.
+    private let jobSlots: Slots
     private let refusals = Mutex(RefusalWatch())
-    private let latestOverview = Mutex(InboxOverview())
+    private let waitingFetchCount = Atomic(0)
+    private let hasOutbox: Atomic<Bool>
 
-    /// Prepares a broker; it stores at once, and does all else once it runs.
-    /// - Parameter spool: nil on a single node.
-    package init(directory: CurrentDirectory, inbox: any Inbox, spool: (any Inbox)?, secret: Secret, logger: Logger) {
-        let configuration = directory.value.configuration
-        let previousSecret = configuration.cluster?.previousSecret
-        let seal = EventSeal(secret: secret, previousSecret: previousSecret, cluster: configuration.clusterName)
-        let intake = Intake(inbox: inbox, spool: spool, seal: seal)
-        let sender = PushSender(log: RequestLog(logger))
-
+    /// Prepares a broker, which stores pushes at once and does everything else once it runs.
+    /// - Parameters:
+    ///   - folder: Where the outbox is kept.
+    ///   - queue: Nil on a single node.
+    ///   - olderSecrets: Those that the outbox's events may have been encrypted with.
+    ///   - maxDeliveries: How many requests to subscribers may be open at once. Half of them are for replies.
+    package init(
+        directory: CurrentDirectory,
+        folder: String,
+        queue: SharedQueue?,
+        secret: Secret,
+        olderSecrets: [Secret] = [],
+        maxDeliveries: Int = 1024,
+        logger: Logger
+    ) {
+        let settings = directory.value.configuration.node
+        let outbox = Outbox(folder: folder, maxBytes: settings.inboxSize)
         self.directory = directory
-        self.seal = seal
-        self.intake = intake
-        self.sender = sender
         self.logger = logger
-        node = configuration.node.id
-        arrivals = Batcher { await intake.store($0) }
-        courier = Courier(inbox: inbox, directory: directory, seal: seal, sender: sender)
-        spoolCourier = spool.map { Courier(inbox: $0, directory: directory, seal: seal, sender: sender) }
+        node = settings.id
+        hasOutbox = Atomic(outbox.exists)
+        seal = EventSeal(secret: secret, olderSecrets: olderSecrets)
+        store = EventStore(outbox: outbox, shared: queue, seal: seal, directory: directory)
+        relay = Relay(store: store, directory: directory)
+        monitor = BacklogMonitor(node: node, store: store, relay: relay, seal: seal)
+        sender = PushSender(log: RequestLog(logger))
+
+        let half = maxDeliveries / 2
+        jobSlots = Slots(total: half, perHolder: min(half / 2, Self.maxRepliesPerSubscriber))
+        dispatcher = Dispatcher(
+            store: store,
+            monitor: monitor,
+            directory: directory,
+            seal: seal,
+            sender: sender,
+            maxRequests: half
+        )
     }
 
-    /// Delivers and watches until the task is cancelled, and then closes the inbox; call it once.
+    /// Delivers and watches until the task is cancelled, and then closes the stores. Call it once.
     ///
-    /// While no app takes callbacks, it touches neither Redis nor the disk.
-    /// - Parameter onAlarms: gets those that every node knows of, and those that this node has to send itself.
+    /// A node that has never had a subscriber touches neither Redis nor the disk.
+    /// - Parameter onAlarms: Gets those that every node knows of, and those that this node has to send itself.
     package func run(
         role: @escaping @Sendable () -> Role,
         onAlarms: @escaping @Sendable (_ shared: [CallbackAlarm], _ own: [CallbackAlarm]) -> Void
     ) async {
+        let isOnDuty: @Sendable () -> Bool = { role().isOnDuty }
         await withDiscardingTaskGroup { group in
-            group.addTask {
-                await self.courier.run(isWatching: { self.isInUse }, isOnDuty: { role().isDelivering })
+            group.addTask { await self.dispatcher.run(.disk, isPolling: { self.isInUse }, isOnDuty: isOnDuty) }
+            if store.shared != nil {
+                group.addTask {
+                    let isPolling = { self.isInUse && (isOnDuty() || self.hasWaitingFetches) }
+                    await self.dispatcher.run(.redis, isPolling: isPolling, isOnDuty: isOnDuty)
+                }
             }
+            group.addTask { await self.everySecond(self.store.renewClaims) }
+            group.addTask { await self.everySecond(self.reconcile) }
+            group.addTask { await self.everySecond(self.monitor.refresh) }
             group.addTask {
-                await self.spoolCourier?.run(
-                    isWatching: { self.intake.isSpooling },
-                    isOnDuty: { self.intake.isSpooling }
-                )
+                while await Task.pause(for: Self.roundPeriod) {
+                    let alarms = self.alarms(isStoreWorking: role().isStoreWorking)
+                    onAlarms(alarms.shared, alarms.own)
+                }
             }
-            group.addTask { await self.recoverRegularly() }
-            group.addTask { await self.watch(role: role, onAlarms: onAlarms) }
             for await job in jobs.stream {
                 group.addTask { await job() }
             }
         }
-        for inbox in inboxes {
-            await inbox.close()
-        }
+        await store.outbox.close()
+        await store.shared?.close()
     }
 
-    /// Prepares for the end of `run`: empties the spool if Redis takes it, and lets the deliveries under way end.
+    /// Prepares for the end of `run`: lets the deliveries under way end, and hands what it can to Redis.
     ///
     /// A delivery that takes longer than `timeout` is cut off, and made again later.
     package func finish(within timeout: Duration) async {
-        courier.stop()
-        spoolCourier?.stop()
+        dispatcher.stop()
         guard isInUse else { return }
 
         await withTimeout(timeout) {
-            await self.intake.recover()
+            await self.reconcile()
             while !self.sender.isIdle, await Task.pause(for: Lane.pollPeriod) {}
         }
-        let spool = try? await spoolCourier?.inbox.report()
-        if let count = spool?.backlog, count > 0 {
-            logger.log(.eventsLeftInSpool(count: count))
+        guard store.shared != nil else { return }
+        await monitor.refresh()
+        let count = overview.redisError == nil ? monitor.ownReport.unqueuedCount : overview.unqueuedCount
+        if count > 0 {
+            logger.log(.eventsLeftOnDisk(count: count))
         }
     }
 
-    /// What the last subscriber has left behind still has to expire.
-    private var isInUse: Bool { !directory.value.subscribers.isEmpty || overview.inbox.bytes > 0 }
-
-    private var inboxes: [any Inbox] { [courier, spoolCourier].compactMap { $0?.inbox } }
-
-    private func courier(forSpool isSpool: Bool) -> Courier {
-        guard isSpool, let spoolCourier else { return courier }
-        return spoolCourier
+    /// What the last subscriber has left behind still has to be shown, and to expire.
+    private var isInUse: Bool {
+        if !directory.value.subscribers.isEmpty {
+            hasOutbox.store(true, ordering: .relaxed)
+        }
+        return hasOutbox.load(ordering: .relaxed)
     }
 
     // MARK: Pushes
 
-    /// Stores a push, and asks the subscriber that replies.
+    /// Stores a push, and asks the replying subscriber.
     func accept(_ push: IncomingPush, arrivedAt start: ContinuousClock.Instant) async -> Acceptance {
         guard push.app.callback?.subscribers.isEmpty == false else { return .accepted(.nothing) }
 
         // Without a slot, the event is not claimed, and so waits in the replier's queue like any other.
-        let slot = push.replier.flatMap { jobSlots.take(for: $0.id.description) }
+        let slot = push.replier.flatMap { jobSlots.take(for: $0.id.queueName) }
         var arrival = seal.arrival(of: push, at: .now)
         arrival.replier = slot == nil ? nil : push.replier?.id
 
-        let receipt = await arrivals.submit(arrival)
-        let courier = courier(forSpool: receipt?.isSpooled == true)
-        let request = ReplyRequest(push: push, event: arrival.event, courier: courier, slot: slot)
-
-        switch PushVerdict(for: push, storedAs: receipt?.outcome) {
+        let request = ReplyRequest(push: push, arrival: arrival, slot: slot)
+        switch PushVerdict(for: push, storedAs: await store.store(arrival)) {
         case .silence:
             return .unanswered
         case .reusedSignature:
@@ -188,175 +208,152 @@ package final class EventBroker: Sendable {
 
     private struct ReplyRequest {
         let push: IncomingPush
-        let event: StoredEvent
-        /// That of the inbox in which the event is.
-        let courier: Courier
+        let arrival: Arrival
         /// Nil if the replier has too many requests under way.
         let slot: Slots.Slot?
     }
 
-    /// Nil if the subscriber fails or is late; the delivery then goes on, so that a slow one gets the event only once.
+    /// Nil if the subscriber fails or is late. The delivery then goes on, so that a slow one gets the event only once.
     private func ask(
         _ replier: Subscriber,
         _ request: ReplyRequest,
         until deadline: ContinuousClock.Instant
     ) async -> PassiveReply? {
         guard let slot = request.slot else {
-            // Only `replies: only` gets here without a slot. It has no queue, so this merely notes the failure.
-            await request.courier.settle(request.event, of: replier.id, failure: .busy)
+            // Only `replies: only` gets here without a slot.
+            monitor.noteFailure(.busy, of: replier.id, isReplyMissed: true)
             return nil
         }
 
         let (replies, caller) = AsyncStream<PassiveReply>.makeStream()
-        jobs.continuation.yield { [sender] in
+        jobs.continuation.yield { [sender, store, monitor] in
             defer { extendLifetime(slot) }
             let failure: DeliveryFailure?
             do throws(DeliveryFailure) {
-                let reply = try await sender.reply(of: replier, to: request.push, eventID: request.event.id)
+                let reply = try await sender.reply(of: replier, to: request.push, eventID: request.arrival.eventID)
                 caller.yield(reply)
-                failure = PushVerdict.failure(of: reply, from: replier, isLate: .now > deadline)
+                failure = PushVerdict.failure(of: reply, to: request.push, isLate: .now > deadline)
             } catch {
                 failure = error
             }
             caller.finish()
-            await request.courier.settle(request.event, of: replier.id, failure: failure)
+
+            if let failure {
+                monitor.noteFailure(
+                    failure,
+                    of: replier.id,
+                    isReplyMissed: failure.concernsReply || replier.replies == .only
+                )
+            }
+            if let event = request.arrival.events.first(where: { $0.subscriber == replier.id }) {
+                await store.settle(event, isDelivered: failure?.concernsReply ?? true)
+            }
         }
         return await withTimeout(deadline - .now) { await replies.first { _ in true } }
     }
 
-    // MARK: Subscribers that fetch
+    // MARK: Pull subscribers
 
-    /// Claims events for a minute; while there are none, it looks again for as long as `keepsWaiting`.
+    /// Claims events for a minute. While there are none, it looks again for as long as `keepsWaiting`.
     package func fetch(
         for subscriber: Subscriber,
         of app: App,
         withPushes: Bool,
         keepsWaiting: () -> Bool
     ) async throws(StoreError) -> [FetchedEvent] {
-        var claimed = try await courier.claim(.byClient, from: subscriber.id, limit: Self.maxFetchCount)
+        waitingFetchCount.add(1, ordering: .relaxed)
+        defer { waitingFetchCount.subtract(1, ordering: .relaxed) }
+
+        var claimed = try await claimForClient(from: subscriber.id)
         while claimed.isEmpty, await Task.pause(for: Lane.pollPeriod), keepsWaiting() {
-            guard courier.hasEvents(for: subscriber.id) else { continue }
-            claimed = try await courier.claim(.byClient, from: subscriber.id, limit: Self.maxFetchCount)
+            guard dispatcher.hasDueEvents(for: subscriber.id, in: store.shared == nil ? .disk : .redis) else {
+                continue
+            }
+            claimed = try await claimForClient(from: subscriber.id)
         }
 
         let keys = CallbackKeys(for: subscriber, of: app)
-        var events: [FetchedEvent] = []
-        for event in claimed {
-            guard let message = seal.message(in: event, of: app.id) else {
-                await courier.settle(event, of: subscriber.id, failure: .unreadable)
-                continue
+        return claimed.compactMap { event in
+            guard let message = seal.message(in: event) else {
+                monitor.noteFailure(.unreadable, of: subscriber.id)
+                return nil
             }
             let push = withPushes ? OutgoingPush(message, keys: keys, stamp: .fresh()) : nil
             let type = MessageHead(of: message).type
-            events.append(
-                FetchedEvent(id: event.id, receivedAt: event.receivedAt, type: type, message: message, push: push)
-            )
+            return FetchedEvent(id: event.id, receivedAt: event.receivedAt, type: type, message: message, push: push)
         }
-        return events
     }
 
-    /// Removes events from a subscriber's queue; ids that are not in it are ignored.
+    /// Removes events from a subscriber's queue, and ignores ids that are not in it.
     package func acknowledge(_ ids: [String], for subscriber: Subscriber.ID) async throws(StoreError) {
-        try await courier.inbox.settle(ids.map { Settlement($0, of: subscriber, .done) })
+        try await store.acknowledge(ids, for: subscriber)
+    }
+
+    private var hasWaitingFetches: Bool { waitingFetchCount.load(ordering: .relaxed) > 0 }
+
+    /// Successive requests may reach different nodes, so chance keeps new and unacknowledged events from starving each other.
+    private func claimForClient(from subscriber: Subscriber.ID) async throws(StoreError) -> [StoredEvent] {
+        let first: Claim.Kind = Bool.random() ? .new : .retries
+        let claim = Claim(limit: Self.maxFetchCount, duration: Claim.clientDuration, first: first)
+        return try await store.claimForClient(claim, from: subscriber)
     }
 
     // MARK: Operators
 
-    /// How many tries this node has made, by their outcome.
+    /// How many attempts this node has made, by their outcome.
     package var deliveryCounts: [String: Int] { sender.counts }
 
-    /// At most a second old.
-    package var overview: InboxOverview { latestOverview.withLock { $0 } }
+    /// About a second old.
+    package var overview: InboxOverview { monitor.overview }
 
-    /// The last hundred events, newest first; from the spool if the inbox cannot be read.
+    /// The last hundred events, newest first. While Redis is unavailable, only those that this node has received.
     package func recentEvents() async -> [EventNote] {
         guard isInUse else { return [] }
-        let notes = try? await courier(forSpool: intake.isSpooling).inbox.recentNotes()
+        var notes = try? await store.acceptingQueue?.recentNotes()
+        if notes == nil {
+            notes = try? await store.outbox.recentNotes()
+        }
         return notes?.compactMap(seal.note) ?? []
     }
 
-    /// Makes a subscriber's events due: those in this node's spool, and then those in the inbox.
+    /// Makes a subscriber's events due: those on this node's disk, and those in Redis.
     package func retryNow(_ subscriber: Subscriber.ID) async throws(StoreError) {
-        try? await spoolCourier?.inbox.retryNow(subscriber)
-        try await courier.inbox.retryNow(subscriber)
+        try await store.outbox.retryNow([subscriber])
+        try await store.shared?.retryNow(subscriber)
     }
 
-    /// Drops a subscriber's events from the inbox and from this node's spool, and returns how many.
-    package func discard(_ subscriber: Subscriber.ID) async throws(StoreError) -> Int {
-        let count = try await courier.inbox.discard(subscriber)
-        let spooledCount = try? await spoolCourier?.inbox.discard(subscriber)
-        await refreshOverview()
-        return count + (spooledCount ?? 0)
+    /// Deletes a subscriber's events on every running node and in Redis, within a few seconds.
+    /// - Throws: If Redis is unavailable.
+    package func discard(_ subscriber: Subscriber.ID) async throws(StoreError) -> DiscardResult {
+        try await monitor.discard(subscriber)
     }
 
     // MARK: Background work
 
-    private func recoverRegularly() async {
-        while await Task.pause(for: Self.watchPeriod) {
+    private func everySecond(_ work: () async -> Void) async {
+        repeat {
             if isInUse {
-                await intake.recover()
+                await work()
             }
-        }
+        } while await Task.pause(for: Self.roundPeriod)
     }
 
-    private func watch(role: () -> Role, onAlarms: ([CallbackAlarm], [CallbackAlarm]) -> Void) async {
-        var hasLookedForLeftovers = false
-        while await Task.pause(for: Self.watchPeriod) {
-            let refusalAlarms = refusals.withLock { $0.alarms(on: node, at: .now) }
-            guard isInUse else {
-                onAlarms([], refusalAlarms)
-                if !hasLookedForLeftovers {
-                    hasLookedForLeftovers = await lookForLeftovers()
-                }
-                continue
-            }
-
-            let cutoff = Date.now - Lane.maxAge.inSeconds
-            try? await spoolCourier?.inbox.expire(receivedBefore: cutoff)
-            if role().isDelivering {
-                try? await courier.inbox.expire(receivedBefore: cutoff)
-            }
-            await refreshOverview()
-
-            let inboxAlarms = overview.inbox.alarms(on: node, in: directory.value, at: .now)
-            let spoolAlarms = overview.spool.alarms(on: node, in: directory.value, at: .now)
-            onAlarms(inboxAlarms, storeAlarms(isStoreWorking: role().isStoreWorking) + spoolAlarms + refusalAlarms)
-        }
+    private func reconcile() async {
+        await relay.reconcile(unreadable: overview.subscribersWithUnreadableEvents(at: .now))
     }
 
-    /// The last subscriber may have been removed before this process began, and have left events behind.
-    /// - Returns: whether it has read the inbox.
-    private func lookForLeftovers() async -> Bool {
-        let takesCallbacks = directory.value.configuration.apps.contains { $0.callback != nil }
-        guard takesCallbacks, let report = try? await courier.inbox.report() else { return false }
-        latestOverview.withLock { $0.inbox = report }
-        return true
-    }
-
-    private func refreshOverview() async {
-        var overview = overview
-        do {
-            overview.inbox = try await courier.inbox.report()
-            overview.inboxError = nil
-        } catch {
-            overview.inboxError = error
+    private func alarms(isStoreWorking: Bool) -> (shared: [CallbackAlarm], own: [CallbackAlarm]) {
+        let overview = overview
+        var own = overview.diskAlarms(on: node, at: .now)
+        if store.shared?.budget.isSuspended == true, isInUse {
+            own.append(.queueSuspended(node))
+        } else if isStoreWorking, let error = overview.redisError ?? store.shared?.recentRejection {
+            own.append(.queueFailing(node, error))
         }
-        if let report = try? await spoolCourier?.inbox.report() {
-            overview.spool = report
-        }
-        latestOverview.withLock { $0 = overview }
-    }
+        own += refusals.withLock { $0.alarms(on: node, at: .now) }
 
-    private func storeAlarms(isStoreWorking: Bool) -> [CallbackAlarm] {
-        let health = intake.health
-        let trouble = InboxTrouble(
-            addingError: health.inboxError,
-            readingError: overview.inboxError,
-            rejectedClaim: courier.rejectedClaim,
-            spoolError: health.spoolError,
-            isInCluster: spoolCourier != nil,
-            isStoreWorking: isStoreWorking
-        )
-        return trouble.alarms(on: node, at: .now)
+        // Without Redis, the leader does not know about this node's events.
+        let aboutEvents = overview.eventAlarms(in: directory.value, at: .now)
+        return overview.redisError == nil ? (aboutEvents, own) : ([], own + aboutEvents)
     }
 }

@@ -6,8 +6,9 @@ import Testing
 import WeChatSimulator
 
 /// One app with one subscriber that has a URL, and the client `worker`, which fetches.
-private struct Stage {
+struct Stage {
     static let workerKey = "the-key-of-the-worker"
+    static let workerClient = "{ id: worker, key: { value: \(workerKey) }, apps: all, can: [listen] }"
 
     let cluster: Cluster
     let program: SimulatedSubscriber
@@ -18,6 +19,7 @@ private struct Stage {
         nodes: Int = 1,
         isPlain: Bool = false,
         behavior: @escaping SimulatedSubscriber.Behavior = SimulatedSubscriber.echo,
+        plan changePlan: (inout ClusterPlan) -> Void = { _ in },
         _ body: (Stage) async throws -> Void
     ) async throws {
         var keys = SimulatedKeys(receiver: stable)
@@ -28,7 +30,8 @@ private struct Stage {
             try await withCluster {
                 $0.nodes = nodes
                 $0.apps = [LabApp(stable, settings: callback)]
-                $0.clients = ["{ id: worker, key: { value: \(workerKey) }, apps: all, can: [listen] }"]
+                $0.clients = [workerClient]
+                changePlan(&$0)
             } do: { cluster in
                 try await body(Stage(cluster: cluster, program: program, keys: keys))
                 #expect(!cluster.sandbox.output.contains("confidential"))
@@ -141,6 +144,27 @@ private let hello = SimulatedPusher.text("confidential")
             #expect(attempts.withLock { $0 } == 2)
             #expect(try await stage.worker.get("/events").text.ranges(of: "confidential").count == 1)
             try await eventually(stage.cluster.front, shows: "pushes-unanswered")
+        }
+    }
+
+    @Test func aPaymentThatTheReplierDeclinesIsPutToItAgainWhenWeChatRepeatsIt() async throws {
+        let payment = SimulatedPusher.event("xpay_goods_deliver_notify")
+        let declined = "<xml><ErrCode>1</ErrCode></xml>"
+        try await Stage.with("replies: true") { _ in
+            .reply(declined)
+        } _: { stage in
+            try await stage.push(payment)
+            #expect(try await stage.push(payment) == .reply(declined))
+        }
+    }
+
+    @Test func aBotThatRepliesOnlyToARepeatedAttemptIsAnAlarmThatRecommendsOnly() async throws {
+        let hasFailed = Atomic(false)
+        try await Stage.with("replies: true") { message in
+            hasFailed.exchange(true, ordering: .relaxed) ? await SimulatedSubscriber.echo(message) : .status(500)
+        } _: { stage in
+            #expect(try await stage.push(hello) == .success)
+            try await eventually(stage.cluster.front, shows: "set replies: only")
         }
     }
 

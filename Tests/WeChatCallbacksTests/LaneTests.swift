@@ -1,5 +1,5 @@
 import FoundationEssentials
-import KeeperStore
+import KeeperCore
 import Testing
 
 @testable import WeChatCallbacks
@@ -8,7 +8,7 @@ import Testing
     private let start = Date(timeIntervalSince1970: 1_800_000_000)
 
     private func events(_ count: Int, age: TimeInterval) -> [StoredEvent] {
-        (0..<count).map { StoredEvent(id: "\($0)", receivedAt: start - age, sealedMessage: "") }
+        (0..<count).map { event($0, at: start - age) }
     }
 
     @Test func `it claims as many events as it can send`() {
@@ -21,7 +21,7 @@ import Testing
 
         #expect(count == 16)
         #expect(lane.room(at: start) == 0)
-        lane.finish("3", isDelivered: true, at: start)
+        lane.finish(event(3).id, failure: nil, at: start)
         #expect(lane.room(at: start + 1) == 1)
     }
 
@@ -31,7 +31,7 @@ import Testing
         while lane.room(at: start) > 0, tries < 1000 {
             lane.add(events(lane.room(at: start), age: 60), at: start)
             while let event = lane.next(at: start) {
-                lane.finish(event.id, isDelivered: false, at: start)
+                lane.finish(event.id, failure: .noConnection, at: start)
                 tries += 1
             }
         }
@@ -40,8 +40,19 @@ import Testing
         #expect(lane.room(at: start + 1) == 16)
     }
 
+    @Test func `each kind of event in each place gets its turn`() {
+        var lane = Lane()
+        var turns: Set<String> = []
+        for number in 1...4 {
+            turns.insert("\(lane.nextTurn.sources[0]) \(lane.nextTurn.first)")
+            lane.add([event(number)], at: start)
+        }
+
+        #expect(turns == ["disk new", "disk retries", "redis new", "redis retries"])
+    }
+
     @Test(arguments: [(0.0, 1), (10, 5), (86_400, 25)])
     func `tries are a second apart at first, and never thirty`(age: TimeInterval, seconds: Int) {
-        #expect(Lane.retryDelay(of: events(1, age: age)[0], at: start) == .seconds(seconds))
+        #expect(StoredEvent.backoff(receivedAt: start - age, now: start) == .seconds(seconds))
     }
 }

@@ -1,19 +1,19 @@
 import KeeperConfiguration
 import KeeperCore
 import KeeperHTTP
-import KeeperStore
 import Testing
 
 @testable import WeChatCallbacks
 
 @Suite struct PushVerdictTests {
     /// A push for one subscriber, in safe mode unless `isPlain`.
-    private func push(replies: Subscriber.Replies, isPlain: Bool = false) throws -> IncomingPush {
+    private func push(replies: Subscriber.Replies, isPlain: Bool = false, event: String? = nil) throws -> IncomingPush {
         let directory = try Directory(subscribers: "{ id: bot, url: 'http://a', replies: \(replies.rawValue) }")
         let app = try #require(directory.app(id: "wx1"))
         let keys = CallbackKeys(token: "AAAAA", aesKey: isPlain ? nil : Vector.weChatKey)
         let query = RequestParameters(query: ArraySlice("signature=a".utf8))
-        return IncomingPush(Array("<xml/>".utf8), for: app, keys: keys, query: query)
+        let message = event.map { "<xml><Event>\($0)</Event></xml>" } ?? "<xml/>"
+        return IncomingPush(Array(message.utf8), for: app, keys: keys, query: query)
     }
 
     @Test(arguments: [Subscriber.Replies.never, .ifInTime])
@@ -30,7 +30,7 @@ import Testing
     }
 
     @Test(arguments: [Arrival.Outcome.stored, .duplicate, nil])
-    func `a subscriber that alone replies is asked whatever the inbox says`(outcome: Arrival.Outcome?) throws {
+    func `a subscriber that alone replies is asked whatever the store says`(outcome: Arrival.Outcome?) throws {
         let push = try push(replies: .only)
 
         #expect(PushVerdict(for: push, storedAs: outcome) == .replyOnly(try #require(push.replier)))
@@ -43,14 +43,22 @@ import Testing
         #expect(PushVerdict(for: push, storedAs: nil) == .silence)
     }
 
-    @Test func `a late reply is a failure, unless it is the success that we have said in its place`() throws {
-        let bot = try #require(try push(replies: .ifInTime).replier)
-        let decider = try #require(try push(replies: .only).replier)
+    @Test(arguments: ["xpay_goods_deliver_notify", "xpay_subscribe_ios_refund_query_notify", "minigame_deliver_goods"])
+    func `only the replier responds to a payment`(event: String) throws {
+        let push = try push(replies: .ifInTime, event: event)
+
+        #expect(push.replier?.replies == .only)
+        #expect(push.queued == [])
+    }
+
+    @Test func `a late reply is a failure, unless it merely acknowledges an event`() throws {
+        let message = try push(replies: .ifInTime)
         let text = PassiveReply.message(Array("<xml/>".utf8))
 
-        #expect(PushVerdict.failure(of: text, from: bot, isLate: false) == nil)
-        #expect(PushVerdict.failure(of: text, from: bot, isLate: true) == .lateReply)
-        #expect(PushVerdict.failure(of: .nothing, from: bot, isLate: true) == nil)
-        #expect(PushVerdict.failure(of: .nothing, from: decider, isLate: true) == .lateReply)
+        #expect(PushVerdict.failure(of: text, to: message, isLate: false) == nil)
+        #expect(PushVerdict.failure(of: text, to: message, isLate: true) == .lateReply)
+        #expect(PushVerdict.failure(of: .nothing, to: message, isLate: true) == .lateWithoutReply)
+        #expect(PushVerdict.failure(of: .nothing, to: try push(replies: .ifInTime, event: "scan"), isLate: true) == nil)
+        #expect(PushVerdict.failure(of: .nothing, to: try push(replies: .only), isLate: true) == .lateReply)
     }
 }

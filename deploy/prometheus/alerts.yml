@@ -290,15 +290,15 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'Subscribers that have lost events in the last hour: {{ $value }}'
-          description: The inbox was full, or the events had waited three days.
+          description: A node reached node.inbox-size, or the events had waited three days.
           runbook: docs/callbacks.md#when-something-is-wrong
 
       - alert: WxkeeperInboxFilling
         expr: sum by (namespace, job) (wxkeeper_alarms{kind="inbox-filling"}) > 0
         labels: { severity: warning }
         annotations:
-          summary: 'The inbox for callbacks is more than half full'
-          description: Once it is full, the subscriber with the largest backlog loses its oldest events.
+          summary: 'The space for waiting events is running out'
+          description: A node has used half of node.inbox-size, or a pull subscriber's queue in Redis is full.
           runbook: docs/callbacks.md#when-something-is-wrong
 
       - alert: WxkeeperInboxFailing
@@ -306,8 +306,8 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: 'Nodes that cannot use the inbox for callbacks: {{ $value }}'
-          description: The status page says why, and whether events wait on the disk meanwhile.
+          summary: 'Nodes that cannot store or queue events: {{ $value }}'
+          description: The status page says whether the disk or Redis is at fault.
           runbook: docs/callbacks.md#when-something-is-wrong
 
       - alert: WxkeeperPushesRefused

@@ -16,7 +16,7 @@ cd "$(dirname "$0")/../.."
 computing='^(KeeperCore|KeeperConfiguration|ClusterSimulation|Tidy)Tests\.'
 sdks='^SDKTests\.'
 cluster='^ClusterTests\.'
-callbacks='^ClusterTests\.(SubscriberTests|CallbackFailoverTests)'
+callbacks='^ClusterTests\.(SubscriberTests|EventLossTests|CallbackFailoverTests)'
 export SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=16
 
 # Output is flushed line by line, so that it shows where a group hangs. Swift may block SIGTERM, hence SIGKILL.

@@ -27,7 +27,7 @@ extension Subscriber {
         section.key("id").requireUnique(name, among: .subscribers(of: app.id.rawValue))
 
         self.init(
-            id: ID(app: app.id, name: name),
+            id: ID(app: app.id, name: name, corporation: app.corporation),
             destination: Self.destination(in: section, of: app),
             token: section.key("token").secret(minLength: CallbackSettings.minTokenLength) ?? callback.token,
             aesKey: Self.aesKey(in: section, of: app, inheriting: callback)

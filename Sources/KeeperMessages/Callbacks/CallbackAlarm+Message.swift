@@ -27,13 +27,13 @@ extension CallbackAlarm {
                 severity: .critical,
                 summary: Localized(
                     en:
-                        "\(subscriber) has lost events (\(count)): the inbox was full, or they waited three days",
-                    zh: "订阅方 \(subscriber) 丢失了 \(count) 个事件：收件箱已满，或者等待超过三天"
+                        "\(subscriber) has lost events (\(count)): a node reached node.inbox-size, or they waited three days",
+                    zh: "订阅方 \(subscriber) 丢失了 \(count) 个事件：积压超过了 node.inbox-size，或者等待超过三天"
                 ),
                 advice: Localized(
                     en:
                         "bring its program back, or discard its backlog; node.inbox-size gives more room",
-                    zh: "请恢复该程序，或者清空它的积压；调大 node.inbox-size 可以扩大收件箱"
+                    zh: "请恢复该程序，或者清空它的积压；调大 node.inbox-size 可以容纳更多积压"
                 )
             )
         case .pushesUnanswered(let subscriber, let failure):
@@ -42,7 +42,7 @@ extension CallbackAlarm {
                 severity: .warning,
                 summary: Localized(
                     en: "WeChat got no answer, because only subscriber \(subscriber) may give one: \(failure.message)",
-                    zh: "订阅方 \(subscriber)（replies: only）未能回复，微信没有收到应答：\(failure.message)"
+                    zh: "这条推送只能由订阅方 \(subscriber) 应答，但它未能回复：\(failure.message)"
                 ),
                 cause: failure.message
             )
@@ -66,39 +66,93 @@ extension CallbackAlarm {
                 ),
                 cause: refusal.message
             )
-        case .inboxFilling(let percent):
+        case .eventsStranded(let node, let count):
+            Message(
+                code: "events-waiting",
+                severity: .warning,
+                summary: Localized(
+                    en: "node \(node) is not running, and has events on its disk that Redis does not have (\(count))",
+                    zh: "节点 \(node) 没有在运行，它的磁盘上有 \(count) 个事件不在 Redis 里"
+                ),
+                advice: Localized(
+                    en: """
+                        start a node with its node.state folder; if the disk is gone, let the other events arrive, \
+                        and then discard the remaining backlog
+                        """,
+                    zh: "请用它的 node.state 目录启动一个节点；如果磁盘已经损毁，等其他事件投递完，再清空剩余的积压"
+                )
+            )
+        case .queueFull(let subscriber):
             Message(
                 code: "inbox-filling",
                 severity: .warning,
-                summary: Localized(en: "the inbox for callbacks is \(percent) % full", zh: "回调收件箱已用 \(percent)%"),
+                summary: Localized(
+                    en: "the queue of subscriber \(subscriber) in Redis is full",
+                    zh: "订阅方 \(subscriber) 在 Redis 里的队列已满"
+                ),
                 advice: Localized(
-                    en:
-                        "bring back the subscriber that lags most, or raise node.inbox-size and maxmemory",
-                    zh: "请恢复积压最多的订阅方，或者调大 node.inbox-size 和 Redis 的 maxmemory"
+                    en: "check that its program runs and acknowledges what it fetches, or raise cluster.redis-budget",
+                    zh: "请确认该程序正在运行，且拉取事件后调用了 /events/ack；也可以调大 cluster.redis-budget"
                 ),
                 consequence: Localized(
-                    en: "once it is full, that subscriber loses its oldest events",
-                    zh: "收件箱满了以后，该订阅方最早的事件会被丢弃"
+                    en: "its further events wait on the nodes' disks until there is room",
+                    zh: "后续事件暂存在各节点的磁盘上，队列有空位后才能拉取"
                 )
             )
-        case .inboxFailing(let node, let error, let isSpooling):
-            Message(
-                code: "inbox-failing",
-                severity: isSpooling ? .warning : .critical,
-                summary: Localized(
-                    en: "node \(node) cannot use the inbox for callbacks: \(Message.inboxCause(error))",
-                    zh: "节点 \(node) 无法使用回调收件箱：\(Message.inboxCause(error))"
-                ),
-                consequence: isSpooling ? Self.whileSpooling : Self.whileNotSpooling,
-                cause: .inboxCause(error)
-            )
-        case .spoolFailing(let node, let error):
+        case .queueFailing(let node, let error):
             Message(
                 code: "inbox-failing",
                 severity: .warning,
                 summary: Localized(
-                    en: "node \(node) could not keep events on its disk if Redis failed: \(Message.inboxCause(error))",
-                    zh: "节点 \(node) 无法在磁盘上暂存事件，Redis 故障时会丢失推送：\(Message.inboxCause(error))"
+                    en: "node \(node) cannot queue events in Redis: \(Message.inboxCause(error))",
+                    zh: "节点 \(node) 无法把事件写入 Redis 队列：\(Message.inboxCause(error))"
+                ),
+                consequence: Self.withoutQueue,
+                cause: .inboxCause(error)
+            )
+        case .queueSuspended(let node):
+            Message(
+                code: "inbox-failing",
+                severity: .warning,
+                summary: Localized(
+                    en:
+                        "Redis ran out of memory, so node \(node) has emptied the event queues and pauses them for ten minutes",
+                    zh: "Redis 内存已满，节点 \(node) 已清空事件队列，十分钟内不再写入"
+                ),
+                advice: Localized(
+                    en: "raise maxmemory, or lower cluster.redis-budget; restarting the node ends the pause",
+                    zh: "请调大 maxmemory，或者调小 cluster.redis-budget；重启节点可以立即恢复写入"
+                ),
+                consequence: Self.withoutQueue
+            )
+        case .outboxFilling(let node, let percent):
+            Message(
+                code: "inbox-filling",
+                severity: .warning,
+                summary: Localized(
+                    en: "waiting events take \(percent) % of node.inbox-size on node \(node)",
+                    zh: "节点 \(node) 上积压的事件已占 node.inbox-size 的 \(percent)%"
+                ),
+                advice: Localized(
+                    en: "bring back the subscriber with the largest backlog, or raise node.inbox-size",
+                    zh: "请恢复积压最多的订阅方，或者调大 node.inbox-size"
+                ),
+                consequence: Localized(
+                    en: "at the limit, that subscriber loses its oldest events",
+                    zh: "达到上限后，该订阅方最早的事件会被丢弃"
+                )
+            )
+        case .outboxFailing(let node, let error):
+            Message(
+                code: "inbox-failing",
+                severity: .critical,
+                summary: Localized(
+                    en: "node \(node) cannot store events on its disk: \(Message.inboxCause(error))",
+                    zh: "节点 \(node) 无法把事件写入磁盘：\(Message.inboxCause(error))"
+                ),
+                consequence: Localized(
+                    en: "it acknowledges no push, and WeChat gives up on a push after three attempts",
+                    zh: "该节点不会应答推送，而微信推送三次不成功就会放弃"
                 ),
                 cause: .inboxCause(error)
             )
@@ -107,8 +161,8 @@ extension CallbackAlarm {
                 code: "events-lost",
                 severity: .critical,
                 summary: Localized(
-                    en: "the inbox file of node \(node) was damaged, so the events in it are not delivered",
-                    zh: "节点 \(node) 的收件箱文件已损坏，其中的事件不会再投递"
+                    en: "outbox.sqlite on node \(node) was damaged, so its events are lost unless Redis has them",
+                    zh: "节点 \(node) 的 outbox.sqlite 已损坏，其中不在 Redis 里的事件已丢失"
                 ),
                 advice: Localized(
                     en:
@@ -119,13 +173,8 @@ extension CallbackAlarm {
         }
     }
 
-    private static let whileSpooling = Localized(
-        en: "meanwhile new events wait on the node's disk, and reach only subscribers with a URL",
-        zh: "在此期间，新事件暂存在节点的磁盘上，只有配置了 url 的订阅方能收到"
-    )
-
-    private static let whileNotSpooling = Localized(
-        en: "meanwhile pushes or deliveries fail, and WeChat gives up on a push after three attempts",
-        zh: "在此期间推送或投递会失败，而微信推送三次不成功就会放弃"
+    private static let withoutQueue = Localized(
+        en: "meanwhile its events stay on its disk, and reach only subscribers with a URL",
+        zh: "在此期间，事件只保存在该节点的磁盘上，只有配置了 url 的订阅方能收到"
     )
 }

@@ -26,6 +26,16 @@ extension DeliveryFailure {
             )
         case .lateReply:
             Localized(en: "its reply came too late for WeChat", zh: "订阅方回复太慢，微信已不再等待")
+        case .lateWithoutReply:
+            Localized(
+                en: "it kept a user's message until WeChat had stopped waiting, and then did not reply",
+                zh: "订阅方处理用户消息超过了微信的等待时间，且没有返回回复"
+            )
+        case .replyToRetry:
+            Localized(
+                en: "it failed the first attempt and replied to a retry, for which WeChat was not waiting",
+                zh: "订阅方第一次处理失败，重试时才返回回复，此时微信已不再等待"
+            )
         case .noURL:
             Localized(en: "it no longer has a url", zh: "该订阅方已不再配置 url")
         case .busy:
@@ -45,10 +55,13 @@ extension DeliveryFailure {
                     "have the program answer with a message or with success, and compare its keys with the subscriber's",
                 zh: "请让程序只返回回复消息或 success，并确认它的 token 和 aes-key 与该订阅方的一致"
             )
-        case .lateReply:
+        case .lateReply, .lateWithoutReply, .replyToRetry:
             Localized(
-                en: "have the program reply within four seconds, or answer success and reply through WeChat's API",
-                zh: "请让程序在 4 秒内回复，或者先返回 success，再通过客服消息等接口发送回复"
+                en: """
+                    if the program relies on WeChat's retries, set replies: only; otherwise have it respond within \
+                    four seconds, and send slow replies through WeChat's API
+                    """,
+                zh: "如果程序依赖微信的重试来回复，请改用 replies: only；否则请让它在 4 秒内响应，来不及的回复通过客服消息等接口发送"
             )
         case .noURL:
             Localized(en: "fetch its events, or discard them", zh: "请拉取或丢弃它的事件")

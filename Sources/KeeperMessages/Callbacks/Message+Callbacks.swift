@@ -86,7 +86,7 @@ extension Message {
         return Message(
             code: "inbox-unavailable",
             severity: .warning,
-            summary: Localized(en: "cannot use the inbox: \(cause)", zh: "无法使用收件箱：\(cause)"),
+            summary: Localized(en: "cannot use the event queue: \(cause)", zh: "无法使用事件队列：\(cause)"),
             cause: cause
         )
     }
@@ -97,35 +97,13 @@ extension Message {
         return Message(
             code: "inbox-store",
             severity: .warning,
-            summary: Localized(en: "Redis lacks or forbids a command for streams", zh: "Redis 不支持或禁用了 Stream 命令"),
+            summary: Localized(en: "Redis forbids a command that the event queues need", zh: "Redis 禁用了事件队列需要的命令"),
             advice: Localized(
-                en: "use Redis 6.2 or later, and allow all commands of the ACL line in docs/redis.md",
-                zh: "请使用 Redis 6.2 或更高版本，并按 docs/zh/redis.md 里的 ACL 开放命令"
+                en: "allow all commands of the ACL line in docs/redis.md",
+                zh: "请按 docs/zh/redis.md 里的 ACL 开放命令"
             )
         )
     }
-
-    // MARK: For check --live
-
-    package static let redisForgetsEvents = Message(
-        code: "redis-forgets-events",
-        severity: .warning,
-        summary: Localized(
-            en: "Redis has no append-only file, so a crash of it loses the waiting events since its last snapshot",
-            zh: "Redis 没有开启 AOF，一旦宕机，上次快照之后收到且尚未投递的事件都会丢失"
-        ),
-        advice: Localized(en: "set appendonly yes on every server", zh: "请在每台 Redis 上设置 appendonly yes")
-    )
-
-    package static let redisKeepsEvents = Message(
-        code: "redis-keeps-events",
-        severity: .info,
-        summary: Localized(
-            en:
-                "Redis has an append-only file; with appendfsync everysec, a power cut loses up to 2 s of events",
-            zh: "Redis 已开启 AOF；appendfsync 为 everysec 时，断电最多丢失两秒的事件"
-        )
-    )
 
     // MARK: For the log
 
@@ -155,7 +133,7 @@ extension Message {
         )
     }
 
-    package static func eventsLeftInSpool(count: Int) -> Message {
+    package static func eventsLeftOnDisk(count: Int) -> Message {
         Message(
             code: "callback.left-on-disk",
             severity: .critical,

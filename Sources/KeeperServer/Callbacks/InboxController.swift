@@ -5,7 +5,6 @@ import KeeperConfiguration
 import KeeperCore
 import KeeperHTTP
 import KeeperMessages
-import KeeperStore
 import Logging
 import WeChatCallbacks
 
@@ -42,32 +41,36 @@ struct InboxController: Sendable {
         let subscriber = try await subscriber(namedIn: request, context: context)
         try context.requester.connection.keepOpen()
 
-        let count: Int
+        let result: DiscardResult
         do {
-            count = try await broker.discard(subscriber)
+            result = try await broker.discard(subscriber)
         } catch {
             throw .inboxUnavailable(error)
         }
         let metadata: Logger.Metadata = ["audit": .stringConvertible(true), "client": "\(client.id)"]
-        logger.log(.eventsDiscarded(count: count, of: subscriber, by: client.id), metadata: metadata)
-        return Response(json: ["discarded": count])
+        logger.log(.eventsDiscarded(count: result.discarded, of: subscriber, by: client.id), metadata: metadata)
+        return Response(json: result)
     }
 
     /// One that has been removed, even with its app, may be named as long as events wait for it.
+    ///
+    /// `corpid` tells it from a subscriber of the same name, if the app's name has passed to another corporation.
     private func subscriber(namedIn request: Request, context: RouteContext) async throws(Failure) -> Subscriber.ID {
-        let body = try await request.collectJSON(members: ["appid", "subscriber"])
+        let body = try await request.collectJSON(members: ["appid", "subscriber", "corpid"])
         let client = try context.requireClient()
         let name = try body.require("subscriber", maxBytes: 64)
-        let withBacklog = broker.overview.subscribersWithBacklog.first { id in
-            id.name.hasSameBytes(as: name) && id.app.rawValue.hasSameBytes(as: body["appid"] ?? "")
+        func matches(_ id: Subscriber.ID) -> Bool {
+            let isSameCorporation = body["corpid"].map { $0.hasSameBytes(as: id.corporation ?? "") } ?? true
+            return id.name.hasSameBytes(as: name) && isSameCorporation
         }
-        if let withBacklog, client.mayUse(withBacklog.app) { return withBacklog }
 
-        let app = try context.app(named: body["appid"])
-        let id = Subscriber.ID(app: app.id, name: name)
-        guard context.requester.directory.subscriber(id) != nil else {
-            throw Failure(.notFound, .subscriberUnknown(of: app.id))
+        let app = Result { () throws(Failure) in try context.app(named: body["appid"]) }
+        if let current = try? app.get().callback?.subscribers.map(\.id).first(where: matches) { return current }
+
+        let removed = broker.overview.subscribersWithBacklog.first { id in
+            matches(id) && id.app.rawValue.hasSameBytes(as: body["appid"] ?? "")
         }
-        return id
+        if let removed, client.mayUse(removed.app) { return removed }
+        throw Failure(.notFound, .subscriberUnknown(of: try app.get().id))
     }
 }

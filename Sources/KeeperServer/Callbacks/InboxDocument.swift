@@ -3,7 +3,6 @@ import FoundationEssentials
 import KeeperConfiguration
 import KeeperCore
 import KeeperMessages
-import KeeperStore
 import WeChatCallbacks
 
 /// The body of `GET /inbox`; it has nothing of an event's content.
@@ -12,6 +11,7 @@ struct InboxDocument: Encodable {
         let appid: AppID
         let name: String?
         let id: String
+        let corpid: String?
         /// Without its query, which may hold a secret.
         let url: String?
         let client: String?
@@ -43,11 +43,15 @@ struct InboxDocument: Encodable {
 
     private static let maxRows = 1000
 
+    /// What this node's outbox takes of `node.inbox-size`.
     let bytes: Int
     let maxBytes: Int
-    /// How many of the backlog wait on this node's disk for Redis.
+    /// What the queues take of their budget in Redis.
+    let queueBytes: Int?
+    let maxQueueBytes: Int?
+    /// How many of a cluster's events exist only on a node's disk.
     let spooled: Int
-    /// Why the figures are not current.
+    /// Why the figures are incomplete.
     let error: String?
     /// The largest backlog first.
     let subscribers: [Row]
@@ -55,10 +59,13 @@ struct InboxDocument: Encodable {
     let recent: [Event]
 
     init(_ overview: InboxOverview, recent notes: [EventNote], directory: Directory, in language: Language) {
-        bytes = overview.inbox.bytes
-        maxBytes = overview.inbox.maxBytes
-        spooled = overview.spool.backlog
-        error = overview.inboxError.map { Message.inboxUnavailable(because: $0).sentence(in: language) }
+        bytes = overview.disk.bytes
+        maxBytes = overview.disk.maxBytes
+        queueBytes = overview.redis?.bytes
+        maxQueueBytes = overview.redis?.maxBytes
+        spooled = directory.configuration.cluster == nil ? 0 : overview.unqueuedCount
+        let storeError = overview.redisError ?? overview.diskError
+        error = storeError.map { Message.inboxUnavailable(because: $0).sentence(in: language) }
         subscriberCount = directory.subscribers.count
         recent = notes.map { Event(id: $0.id, appid: $0.app, type: $0.type, receivedAt: $0.receivedAt.rfc3339()) }
 
@@ -72,6 +79,7 @@ struct InboxDocument: Encodable {
                 appid: id.app,
                 name: directory.app(id: id.app.rawValue)?.nameBesidesID,
                 id: id.name,
+                corpid: id.corporation,
                 url: subscriber?.url?.description,
                 client: subscriber?.client,
                 replies: subscriber?.replies.rawValue,
@@ -94,8 +102,9 @@ struct InboxDocument: Encodable {
         return Message.clientCannotListen(id)
     }
 
-    private static func lastError(of queue: InboxReport.Queue, in language: Language) -> LastError? {
-        guard let message = queue.lastFailure?.message, let time = queue.lastFailedAt else { return nil }
-        return LastError(at: time.rfc3339(), summary: message.text(in: language), advice: message.advice(in: language))
+    private static func lastError(of queue: InboxOverview.Queue, in language: Language) -> LastError? {
+        guard let failure = queue.lastFailure else { return nil }
+        let message = failure.cause.message
+        return LastError(at: failure.at.rfc3339(), summary: message.text(in: language), advice: message.advice(in: language))
     }
 }

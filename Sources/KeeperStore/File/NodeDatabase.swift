@@ -1,8 +1,8 @@
 import Dispatch
-import FoundationEssentials
-import GRDB
+package import FoundationEssentials
+package import GRDB
 import Glibc
-import KeeperCore
+package import KeeperCore
 import NIOCore
 import NIOPosix
 import Synchronization
@@ -12,8 +12,8 @@ import Threads
 ///
 /// It is opened on demand, and again after any error. A damaged file is set aside and begun anew. Nothing is added
 /// while the disk is nearly full, and nobody waits longer than three seconds for a disk that hangs.
-final class NodeDatabase: Sendable {
-    enum Write {
+package final class NodeDatabase: Sendable {
+    package enum Write: Sendable {
         /// A power cut may undo it, but cannot damage the file.
         case addition
         /// It is on the disk when the call returns.
@@ -24,10 +24,12 @@ final class NodeDatabase: Sendable {
 
     private static let timeout = Duration.seconds(3)
     /// Twice what the state file of the largest installation needs in order to be rewritten.
-    static let minFreeBytes = 128 << 20
+    package static let minFreeBytes = 128 << 20
     /// A disk that hangs would otherwise collect commands without end.
     private static let maxWaitingCommands = 2000
+    /// Without `auto_vacuum`, a file that has once filled the disk would never give the space back.
     private static let settings = """
+        PRAGMA auto_vacuum = FULL;
         PRAGMA journal_mode = WAL;
         PRAGMA journal_size_limit = 4194304;
         PRAGMA cache_size = -512;
@@ -50,7 +52,7 @@ final class NodeDatabase: Sendable {
     private let lastDamage = Mutex<Date?>(nil)
 
     /// - Parameter schema: statements that create whatever is missing; they run whenever the file is opened.
-    init(name: String, in folder: String, schema: String, minFreeBytes: Int) {
+    package init(name: String, in folder: String, schema: String, minFreeBytes: Int = minFreeBytes) {
         self.folder = folder
         self.schema = schema
         self.minFreeBytes = minFreeBytes
@@ -58,21 +60,27 @@ final class NodeDatabase: Sendable {
     }
 
     /// When the file was last set aside.
-    var damagedAt: Date? { lastDamage.withLock { $0 } }
+    package var damagedAt: Date? { lastDamage.withLock { $0 } }
 
-    func read<Value: Sendable>(_ body: @escaping @Sendable (Database) throws -> Value) async throws(StoreError) -> Value
+    /// Whether the file has been created. This blocks.
+    package var exists: Bool { FileManager.default.fileExists(atPath: path) }
+
+    /// Runs `body` outside a transaction.
+    package func read<Value: Sendable>(_ body: @escaping @Sendable (Database) throws -> Value) async throws(StoreError) -> Value
     {
         try await perform { try self.connection().inDatabase(body) }
     }
 
     /// Runs `body` in a transaction.
-    func write<Value: Sendable>(
+    package func write<Value: Sendable>(
         _ kind: Write = .addition,
         _ body: @escaping @Sendable (Database) throws -> Value
     ) async throws(StoreError) -> Value {
         try await perform {
             let connection = try self.connection()
-            if kind != .removal {
+            if kind != .removal, (try? self.requireRoom()) == nil {
+                // What was deleted lately leaves the file only with a checkpoint.
+                try connection.inDatabase { _ = try $0.checkpoint(.truncate) }
                 try self.requireRoom()
             }
             let level = kind == .durableAddition ? "FULL" : "NORMAL"
@@ -81,7 +89,8 @@ final class NodeDatabase: Sendable {
         }
     }
 
-    func close() async {
+    /// Closes the file for good.
+    package func close() async {
         try? await perform { self.state.withLock { $0 = .closed } }
     }
 
@@ -119,7 +128,7 @@ final class NodeDatabase: Sendable {
     }
 
     private func openFile() throws -> DatabaseQueue {
-        if !FileManager.default.fileExists(atPath: path) {
+        if !exists {
             try requireRoom()
             // SQLite would make the file readable by everybody. Its other files get the mode of this one.
             // SAFETY: C reads the path only during the call.

@@ -1,72 +1,68 @@
 import Basics
 import FoundationEssentials
-import KeeperStore
+import KeeperCore
 
-/// Decides when one subscriber's events are claimed and tried again; it has no clock and does no I/O.
+/// Decides when one subscriber's events are claimed and sent. It has no clock and does no I/O.
 struct Lane {
-    /// How long an event is tried.
-    static let maxAge = Duration.seconds(3 * 86_400)
-    /// How soon a lane looks at its queue again.
-    static let pollPeriod = Duration.milliseconds(100)
-    /// After so many, the lane pauses for the rest of the second, or it would spin on a subscriber that is down.
-    private static let maxFailuresPerSecond = 48
+    enum Source {
+        case disk
+        case redis
+    }
 
-    private(set) var window: SendWindow<StoredEvent>
+    /// How often a node looks for due events.
+    static let pollPeriod = Duration.milliseconds(100)
+    /// After this many, the lane pauses for the rest of the second, or it would spin on a subscriber that is down.
+    private static let maxFailuresPerSecond = 48
+    /// Claims take turns at what they try first, so that no kind of event can starve another.
+    private static let turns: [(sources: [Source], first: Claim.Kind)] = [
+        ([.redis, .disk], .new), ([.disk, .redis], .retries), ([.disk, .redis], .new), ([.redis, .disk], .retries),
+    ]
+
+    private var window = SendWindow<StoredEvent>()
     private var nextPoll = Date.distantPast
-    /// Whether the last claim brought all that it asked for.
-    private var hasMore = false
+    private var turn = 0
     private var failureCount = 0
     private var failuresCountUntil = Date.distantPast
+    /// Whether the last request has timed out.
+    private(set) var isHanging = false
 
-    init(window: SendWindow<StoredEvent> = SendWindow()) {
-        self.window = window
-    }
+    /// Where the next claim looks, in order, and what it takes first.
+    var nextTurn: (sources: [Source], first: Claim.Kind) { Self.turns[turn] }
 
-    /// How long an event waits for its next try: half its age, but one second at least.
-    ///
-    /// The longest wait leaves a margin below the 30 seconds that we promise.
-    static func retryDelay(of event: StoredEvent, at now: Date) -> Duration {
-        let age = Duration.seconds(now.timeIntervalSince(event.receivedAt))
-        return min(max(age / 2, .seconds(1)), .seconds(25))
-    }
-
-    /// Whether it has nothing to send, to wait for, or to remember.
-    func isIdle(at now: Date) -> Bool {
-        window.isEmpty && !isResting(at: now)
-    }
+    /// Whether it has nothing to send or to wait for.
+    var isIdle: Bool { window.isEmpty }
 
     /// How many events to claim now.
     func room(at now: Date) -> Int {
-        guard !isResting(at: now) else { return 0 }
+        let isResting = failureCount >= Self.maxFailuresPerSecond && now < failuresCountUntil
         // A claim costs the store about the same for one event as for eight.
-        let isWorthAClaim = hasMore && window.room >= window.width / 2
-        return isWorthAClaim || now >= nextPoll ? window.room : 0
+        let isWorthAClaim = window.room >= window.width / 2 || now >= nextPoll
+        return isWorthAClaim && !isResting ? window.room : 0
     }
 
-    /// Takes the events that a claim for `room` has brought.
+    /// Takes the events that a claim has brought.
     mutating func add(_ events: [StoredEvent], at now: Date) {
-        hasMore = events.count >= window.room
         nextPoll = now + Self.pollPeriod.inSeconds
+        if !events.isEmpty {
+            turn = (turn + 1) % Self.turns.count
+        }
         window.add(events, receivedAt: \.receivedAt, at: now)
     }
 
-    /// The event to send now, if any; call `finish` when it has been answered.
+    /// The event to send now, if any. Call `finish` when its request has ended.
     mutating func next(at now: Date) -> StoredEvent? {
         window.next(at: now)
     }
 
-    mutating func finish(_ eventID: String, isDelivered: Bool, at now: Date) {
-        window.finish(eventID, isDelivered: isDelivered, at: now)
-        guard !isDelivered else { return }
+    mutating func finish(_ eventID: String, failure: DeliveryFailure?, at now: Date) {
+        window.finish(eventID, isDelivered: failure == nil, at: now)
+        isHanging = failure == .timedOut
+        guard failure != nil else { return }
 
         if now >= failuresCountUntil {
             failureCount = 0
             failuresCountUntil = now + 1
         }
         failureCount += 1
-    }
-
-    private func isResting(at now: Date) -> Bool {
-        failureCount >= Self.maxFailuresPerSecond && now < failuresCountUntil
     }
 }

@@ -21,7 +21,14 @@ struct IncomingPush {
         self.head = head
         self.keys = keys
         plainSignature = keys.cipher == nil ? query["signature"] : nil
-        subscribers = app.callback?.subscribers.filter { head.isAmong($0.types) } ?? []
+        let interested = app.callback?.subscribers.filter { head.isAmong($0.types) } ?? []
+        subscribers = interested.map { subscriber in
+            var subscriber = subscriber
+            if subscriber.replies == .ifInTime, Self.isPayment(head) {
+                subscriber.replies = .only
+            }
+            return subscriber
+        }
     }
 
     /// Those in whose queues it is to wait.
@@ -29,4 +36,14 @@ struct IncomingPush {
 
     /// The one whose answer goes to WeChat, if any.
     var replier: Subscriber? { subscribers.first { $0.replies != .never } }
+
+    /// The reply to a virtual payment event is a decision, and WeChat repeats the event until it gets one that accepts.
+    ///
+    /// Sources: https://developers.weixin.qq.com/miniprogram/dev/wxcloudservice/wxcloud/guide/wechatpay/virtual-payment-callback
+    /// and https://developers.weixin.qq.com/minigame/dev/guide/open-ability/virtual-payment/event.html
+    private static func isPayment(_ head: MessageHead) -> Bool {
+        guard let event = head.event?.lowercased() else { return false }
+        let isGamePayment = event.hasPrefix("minigame_") && (event.contains("pay") || event.contains("deliver"))
+        return event.hasPrefix("xpay_") || isGamePayment
+    }
 }

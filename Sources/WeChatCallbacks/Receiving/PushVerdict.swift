@@ -1,7 +1,6 @@
 import KeeperCore
-import KeeperStore
 
-/// Decides who answers a push, once the inbox has had it.
+/// Decides who answers a push, once it is stored.
 enum PushVerdict: Equatable {
     /// Nobody answers, so that WeChat tries again.
     case silence
@@ -34,10 +33,12 @@ enum PushVerdict: Equatable {
         }
     }
 
-    /// What the operator is told about a reply; nil if it came in time, or is the `success` that we sent instead.
-    /// - Parameter isLate: whether the push had stopped waiting for it.
-    static func failure(of reply: PassiveReply, from replier: Subscriber, isLate: Bool) -> DeliveryFailure? {
-        let weSaidTheSame = reply == .nothing && replier.replies == .ifInTime
-        return isLate && !weSaidTheSame ? .lateReply : nil
+    /// What the operator is told about a reply; nil if it came in time, or nobody can have missed it.
+    /// - Parameter isLate: Whether the push had stopped waiting for it.
+    static func failure(of reply: PassiveReply, to push: IncomingPush, isLate: Bool) -> DeliveryFailure? {
+        guard isLate else { return nil }
+        guard reply == .nothing, push.replier?.replies == .ifInTime else { return .lateReply }
+        // Some bots let a user's message time out on purpose, and keep the reply for WeChat's next attempt.
+        return push.head.event == nil ? .lateWithoutReply : nil
     }
 }

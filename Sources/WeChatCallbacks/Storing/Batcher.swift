@@ -1,6 +1,6 @@
 /// Hands items to a store one batch at a time; those that arrive meanwhile share the next batch.
 ///
-/// So a hundred pushes wait for the disk or for a replica once, and a single one is not kept waiting for others.
+/// So a hundred pushes share one sync of the disk, and a single one is not kept waiting for others.
 actor Batcher<Item: Sendable, Output: Sendable> {
     private let maxCount = 100
     private let process: @Sendable ([Item]) async -> [Output]

@@ -1,36 +1,79 @@
-import FoundationEssentials
+package import FoundationEssentials
 package import KeeperCore
-package import KeeperStore
 
 /// What an operator sees of the callbacks at one node.
 package struct InboxOverview: Sendable {
-    /// As it last was, if it cannot be read now.
-    package var inbox = InboxReport()
-    /// Why it cannot be read now.
-    package var inboxError: StoreError?
-    /// This node's own; empty on a single node.
-    package var spool = InboxReport()
+    /// How one subscriber is doing, in the whole cluster.
+    package struct Queue: Equatable, Sendable {
+        /// The events in Redis, plus those that each node holds beyond them.
+        package var backlog = 0
+        /// When the first of them was received.
+        package var oldest: Date?
+        package var lostCount = 0
+        package var lastLostAt: Date?
+        var isFull = false
+        var deliveries = DeliveryHistory()
 
-    /// The subscribers for which events wait, whether or not they still exist.
-    package var subscribersWithBacklog: Set<Subscriber.ID> {
-        Set([inbox, spool].flatMap { $0.queues.filter { $0.value.backlog > 0 }.keys })
+        package var lastFailure: DatedFailure? { deliveries.lastFailure }
     }
 
-    /// The subscriber's queue in the inbox, together with what waits in the spool.
-    package func queue(of subscriber: Subscriber.ID) -> InboxReport.Queue {
-        var queue = inbox.queues[subscriber] ?? InboxReport.Queue()
-        guard let spooled = spool.queues[subscriber] else { return queue }
+    /// How much of a size limit is in use.
+    package struct Usage: Equatable, Sendable {
+        package var bytes = 0
+        package var maxBytes = 0
+    }
 
-        queue.backlog += spooled.backlog
-        queue.oldest = [queue.oldest, spooled.oldest].compactMap(\.self).min()
-        queue.lostCount += spooled.lostCount
-        queue.lastLostAt = [queue.lastLostAt, spooled.lastLostAt].compactMap(\.self).max()
+    /// This node's outbox.
+    package var disk = Usage()
+    /// Nil on a single node, and while Redis is unavailable.
+    package var redis: Usage?
+    /// Why this node's outbox fails.
+    package var diskError: StoreError?
+    /// Why Redis cannot be read. The figures then cover only this node.
+    package var redisError: StoreError?
+    /// Nothing is known about a subscriber that is not listed.
+    package private(set) var queues: [Subscriber.ID: Queue] = [:]
+    /// How many of the cluster's events wait on a node's disk because Redis does not have them.
+    package private(set) var unqueuedCount = 0
 
-        let lastFailedAt = [queue.lastFailedAt, spooled.lastFailedAt].compactMap(\.self).max()
-        if lastFailedAt != queue.lastFailedAt {
-            queue.lastFailure = spooled.lastFailure
-            queue.lastFailedAt = lastFailedAt
+    /// When this process found its outbox damaged.
+    var damagedAt: Date?
+    var peers: [PeerReport] = []
+
+    init() {}
+
+    /// - Parameter redis: Nil on a single node, and while Redis is unavailable.
+    init(own: NodeReport, peers: [PeerReport] = [], redis: SharedQueue.Snapshot?) {
+        self.peers = peers
+        for (subscriber, queue) in redis?.queues ?? [:] {
+            queues[subscriber] = Queue(backlog: queue.count, oldest: queue.oldest)
         }
-        return queue
+        for report in [own] + peers.map(\.content) {
+            for (subscriber, queue) in report.queues {
+                let beyondRedis = redis == nil ? queue.heldCount : queue.unqueuedCount
+                queues[subscriber, default: Queue()].add(queue, beyondRedis: beyondRedis)
+                unqueuedCount += beyondRedis
+            }
+        }
+    }
+
+    package func queue(of subscriber: Subscriber.ID) -> Queue {
+        queues[subscriber] ?? Queue()
+    }
+
+    /// The subscribers for which events wait, whether or not they still exist.
+    package var subscribersWithBacklog: Set<Subscriber.ID> { Set(queues.filter { $0.value.backlog > 0 }.keys) }
+}
+
+extension InboxOverview.Queue {
+    fileprivate mutating func add(_ report: QueueReport, beyondRedis count: Int) {
+        if count > 0 {
+            backlog += count
+            oldest = [oldest, report.oldest].compactMap(\.self).min()
+            isFull = isFull || report.isFull
+        }
+        lostCount += report.lostCount
+        lastLostAt = [lastLostAt, report.lastLostAt].compactMap(\.self).max()
+        deliveries.merge(report.deliveries)
     }
 }

@@ -54,9 +54,10 @@ struct Keeper {
         traffic = Traffic(configuration, store: stores.traffic, secret: secret, logsCalls: logsCalls, logger: logger)
         broker = EventBroker(
             directory: node.directory,
-            inbox: stores.inbox,
-            spool: stores.spool,
+            folder: configuration.node.state,
+            queue: stores.redis.map(SharedQueue.init(beside:)),
             secret: secret,
+            olderSecrets: [configuration.cluster?.previousSecret, stores.formerSecret].compactMap(\.self),
             logger: logger
         )
 

@@ -8,9 +8,6 @@ import Logging
 struct Stores {
     let tokens: any Store
     let traffic: any TrafficStore
-    let inbox: any Inbox
-    /// For what `inbox` cannot take; nil on a single node.
-    let spool: (any Inbox)?
     let registryCopy: RegistryFile
     /// Nil on a single node.
     let registryLog: RegistryLog?
@@ -43,8 +40,6 @@ struct Stores {
         tokens = store
         redis = store
         traffic = RedisTrafficStore(beside: store)
-        inbox = RedisInbox(beside: store, maxBytes: node.inboxSize)
-        spool = SQLiteInbox(folder: node.state, owner: "\(cluster.name)@\(node.id)", maxBytes: node.inboxSize)
         secret = cluster.secret
         formerSecret = FileStore.secret(in: node.state)
 
@@ -59,8 +54,6 @@ struct Stores {
         tokens = store
         redis = nil
         traffic = SQLiteTrafficStore(folder: folder)
-        inbox = SQLiteInbox(folder: folder, maxBytes: node.inboxSize)
-        spool = nil
         secret = store.secret
         formerSecret = nil
 

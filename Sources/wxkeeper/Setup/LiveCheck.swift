@@ -5,7 +5,9 @@ import KeeperCore
 import KeeperMessages
 import KeeperNode
 import KeeperStore
+import Logging
 import WeChatAPI
+import WeChatCallbacks
 
 /// Tries what a node would do at its start, without disturbing one that is running.
 struct LiveCheck {
@@ -80,14 +82,12 @@ struct LiveCheck {
 
     private func checkRedis(_ cluster: ClusterSettings) async throws -> Localized {
         let hasMirrors = configuration.apps.contains { !$0.mirrors.isEmpty }
-        let hasSubscribers = configuration.apps.contains { $0.callback?.subscribers.isEmpty == false }
-        let redis = try await RedisInspection(cluster, hasMirrors: hasMirrors, hasSubscribers: hasSubscribers)
+        let redis = try await RedisInspection(cluster, hasMirrors: hasMirrors)
         for warning in redis.warnings {
             Console.warn(warning.sentence(in: .user))
         }
-        if let persistence = redis.persistence {
-            let report = persistence.severity == .info ? Console.error : Console.warn
-            report(persistence.sentence(in: .user))
+        if configuration.apps.contains(where: { $0.callback?.subscribers.isEmpty == false }) {
+            await checkEventQueue(cluster)
         }
 
         let conflict = CheckPhrase.otherSecret(cluster: cluster.name)
@@ -101,6 +101,23 @@ struct LiveCheck {
             break
         }
         return CheckPhrase.redisWorks(address: redis.address, version: redis.version)
+    }
+
+    /// Nodes deliver from their disks without the queue, so a failure is only a warning.
+    private func checkEventQueue(_ cluster: ClusterSettings) async {
+        let silentLogger = Logger(label: "check") { _ in SwiftLogNoOpLogHandler() }
+        let store = RedisStore(
+            cluster: cluster.name,
+            route: cluster.redis,
+            secret: cluster.secret,
+            logger: silentLogger
+        )
+        do {
+            try await SharedQueue.check(beside: store)
+        } catch {
+            Console.warn(Message.inboxUnavailable(because: error).sentence(in: .user))
+        }
+        await store.close()
     }
 
     // MARK: WeChat

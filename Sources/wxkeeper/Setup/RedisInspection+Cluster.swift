@@ -3,13 +3,12 @@ import KeeperStore
 
 extension RedisInspection {
     /// Inspects the Redis of a configuration, for a person who is waiting.
-    init(_ cluster: ClusterSettings, hasMirrors: Bool, hasSubscribers: Bool = false) async throws(Failure) {
+    init(_ cluster: ClusterSettings, hasMirrors: Bool) async throws(Failure) {
         try await self.init(
             cluster: cluster.name,
             route: cluster.redis,
             secret: cluster.secret,
             hasMirrors: hasMirrors,
-            hasSubscribers: hasSubscribers,
             patience: .seconds(5)
         )
     }

@@ -17,7 +17,7 @@ function inboxUsage(inbox) {
   if (!inbox?.max_bytes) return null;
   const megabytes = Math.round(inbox.max_bytes / 2 ** 20);
   const share = percent(inbox.bytes, inbox.max_bytes);
-  return small(t(`The inbox uses ${share} of ${megabytes} MB`, `收件箱已用 ${share}，共 ${megabytes} MB`));
+  return small(t(`This node's disk: ${share} of ${megabytes} MB`, `本节点磁盘已用 ${share}，上限 ${megabytes} MB`));
 }
 
 function subscriberTable({ subscribers, error, spooled }) {
@@ -37,13 +37,14 @@ function subscriberTable({ subscribers, error, spooled }) {
     { cell: row => !error && backlogButtons(row), style: "wide" },
   ];
   const spoolNote = t(
-    `Events on the disk of node ${status.node.name}: ${number(spooled)}. Other nodes may have more.`,
-    `有 ${spooled} 个事件暂存在节点 ${status.node.name} 的磁盘上，其他节点上可能还有。`,
+    `Events that Redis does not have: ${number(spooled)}. Each exists only on the disk of the node that received it.`,
+    `有 ${spooled} 个事件不在 Redis 里，只保存在接收它的节点的磁盘上。`,
   );
+  const errorNote = t(" Events on other nodes are not shown.", "其他节点上的事件暂时无法显示。");
   return [
-    error && notice("attention", prose(error)),
+    error && notice("attention", prose(error), errorNote),
     spooled > 0 && notice("attention", spoolNote),
-    table(shown, row => `${row.appid}/${row.id}`, columns),
+    table(shown, row => `${row.appid}/${row.id}/${row.corpid}`, columns),
     footer,
   ];
 }
@@ -105,11 +106,15 @@ function showRetryEvents({ appid, id }) {
   });
 }
 
-function showDiscardEvents({ appid, id }) {
+function showDiscardEvents({ appid, id, corpid }) {
   async function submit() {
-    const { discarded } = await request("POST", "operate/events/discard", { appid, subscriber: id });
+    const { discarded, pending } = await request("POST", "operate/events/discard", { appid, subscriber: id, corpid });
     const text = t(`Events discarded: ${number(discarded)}.`, `共丢弃 ${discarded} 个事件。`);
-    showOutcome(t("The backlog is gone", "积压已清空"), text);
+    if (pending.length === 0) return showOutcome(t("The backlog is gone", "积压已清空"), text);
+    showOutcome(t("Some nodes did not respond", "部分节点没有响应"), text + t(
+      ` Events on these nodes will be delivered when they return: ${pending.join(", ")}.`,
+      `节点 ${pending.join("、")} 恢复后，它们保存的事件仍会投递。`,
+    ));
   }
   showForm({
     title: t(`Discard all waiting events of ${id}?`, `丢弃 ${id} 积压的全部事件？`),

@@ -104,18 +104,18 @@ struct MetricsController: Sendable {
         metrics.add("gateway_calls_in_flight", "Calls being passed on right now.", gateway.callsInFlight)
     }
 
-    /// The inbox is the cluster's, so every node reports the same of it, and adds only its own spool.
+    /// Every node reports the backlog of the whole cluster, and the size of its own outbox.
     private func addCallbackMetrics(to metrics: inout MetricsText, directory: Directory) {
         metrics.add("callbacks_total", "Requests to callback URLs.", by: "outcome", callbacks.counts)
         metrics.add("deliveries_total", "Tries to post an event to a subscriber.", by: "outcome", broker.deliveryCounts)
 
         let overview = broker.overview
-        metrics.add("inbox_bytes", "What waiting events and the marks for duplicates take.", overview.inbox.bytes)
-        metrics.add("inbox_limit_bytes", "The size at which events are dropped.", overview.inbox.maxBytes)
+        metrics.add("inbox_bytes", "What events and receipts take on this node's disk.", overview.disk.bytes)
+        metrics.add("inbox_limit_bytes", "The size at which events are dropped.", overview.disk.maxBytes)
 
         let queues = directory.subscribers.map { (id: $0.id, queue: overview.queue(of: $0.id)) }
         let largest = queues.sorted { $0.queue.backlog > $1.queue.backlog }.prefix(Self.maxSubscribers)
-        func samples(of value: (InboxReport.Queue) -> Int) -> [MetricsText.Sample] {
+        func samples(of value: (InboxOverview.Queue) -> Int) -> [MetricsText.Sample] {
             largest.map { MetricsText.Sample(["app": $0.id.app.rawValue, "subscriber": $0.id.name], value($0.queue)) }
         }
         let ages = samples { queue in queue.oldest.map { Int(Date.now.timeIntervalSince($0)) } ?? 0 }

@@ -27,8 +27,6 @@ package struct RedisInspection: Sendable {
     package private(set) var address = ""
     /// Settings that should be changed.
     package private(set) var warnings: [Message] = []
-    /// What the server's persistence would lose of the events; nil without subscribers, or if it does not tell.
-    package private(set) var persistence: Message?
     /// Set if a cluster of the same name uses another secret.
     package private(set) var clusterWithOtherSecret: ClusterState?
 
@@ -38,7 +36,6 @@ package struct RedisInspection: Sendable {
         route: RedisRoute,
         secret: Secret,
         hasMirrors: Bool,
-        hasSubscribers: Bool = false,
         patience: Duration
     ) async throws(Failure) {
         let trial = RedisTrial(cluster: cluster, route: route, secret: secret, timeout: patience)
@@ -47,9 +44,6 @@ package struct RedisInspection: Sendable {
         do {
             if try await trial.runProtocol() == .replicated {
                 try await inspectTheRest(in: trial, hasMirrors: hasMirrors)
-                if hasSubscribers {
-                    try await inspectInbox(in: trial)
-                }
             } else {
                 failure = Failure(error: .rejected(.redis(.notReplicated)), reply: nil)
             }
@@ -63,7 +57,6 @@ package struct RedisInspection: Sendable {
             failure = failure ?? Failure(error, on: route)
         }
         await trial.traffic.close()
-        await trial.inbox.close()
         await trial.session.close()
 
         if let failure { throw failure }
@@ -92,13 +85,6 @@ package struct RedisInspection: Sendable {
             warnings.append(.redisWithoutSubscribe)
         }
         clusterWithOtherSecret = try await trial.findClusterWithOtherSecret()
-    }
-
-    private mutating func inspectInbox(in trial: RedisTrial) async throws(RedisError) {
-        if let error = await trial.tryInbox() {
-            warnings.append(.inboxUnavailable(because: error))
-        }
-        persistence = try await trial.session.serverInfo().persistence
     }
 }
 

@@ -1,5 +1,4 @@
 import Basics
-import FoundationEssentials
 import KeeperCore
 import Logging
 import RedisClient
@@ -14,12 +13,10 @@ struct RedisTrial {
 
     private static let member = Member(name: NodeName("check"), incarnation: 1, address: "")
     private static let recordID = CredentialID(AppID("check"))
-    private static let subscriber = Subscriber.ID(app: AppID("check"), name: "check")
 
     /// A session on scratch keys.
     let session: RedisSession
     let traffic: RedisTrafficStore
-    let inbox: RedisInbox
 
     /// The scripts on the cluster's real keys, for reading only.
     private let clusterScripts: Scripts
@@ -35,7 +32,6 @@ struct RedisTrial {
             logger: TopicLogger(silentLogger)
         )
         traffic = RedisTrafficStore(beside: session)
-        inbox = RedisInbox(beside: session, maxBytes: 1 << 20)
         clusterScripts = Scripts(cluster: cluster, secret: secret)
         self.timeout = timeout
     }
@@ -111,22 +107,6 @@ struct RedisTrial {
         }
     }
 
-    /// Takes an event through a failed delivery to its end; returns why that has failed, if it has.
-    func tryInbox() async -> StoreError? {
-        let subscriber = Self.subscriber
-        let event = StoredEvent(id: String(repeating: "0", count: 32), receivedAt: .now, sealedMessage: "check")
-        do {
-            _ = try await inbox.add([Arrival(event, for: [subscriber], mark: event.id)])
-            _ = try await inbox.claim(.byThisNode, from: subscriber, limit: 2)
-            try await inbox.settle([Settlement(event.id, of: subscriber, .failed(.timedOut, retryAfter: .zero))])
-            _ = try await inbox.report()
-            try await inbox.expire(receivedBefore: .now + 1)
-            return nil
-        } catch {
-            return error
-        }
-    }
-
     func runMirror() async throws(RedisError) {
         let mirror = TokenMirror(token: Token("check"), timeLeft: .seconds(60), keys: [MirrorKey(mirrorKey, .token)])
         try await session.mirror([mirror], before: deadline)
@@ -165,9 +145,8 @@ struct RedisTrial {
     func removeKeys() async throws(RedisError) {
         let sightingsKeys = [traffic.sightingsKey(id: "check"), traffic.sightingsIndexKey]
         let trafficKeys = traffic.usageKeys(day: 0) + [traffic.key(of: .failed)] + sightingsKeys
-        let inboxKeys = inbox.sharedKeys + inbox.keys(of: Self.subscriber)
         let ownKeys = keys.shared + [keys.record(Self.recordID), keys.history(.terms), keys.registry, mirrorKey]
-        let scratchKeys = ownKeys + trafficKeys + inboxKeys
+        let scratchKeys = ownKeys + trafficKeys
 
         // This also runs after a failure, so it has the client's short time limit instead of a second long one.
         let link = session.master.mainLink

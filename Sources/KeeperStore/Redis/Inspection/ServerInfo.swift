@@ -25,12 +25,6 @@ struct ServerInfo {
         return fields["redis_version"]
     }
 
-    /// What a crash would cost of the waiting events; nil if the server does not tell.
-    var persistence: Message? {
-        guard let isEnabled = fields["aof_enabled"] else { return nil }
-        return isEnabled == "1" ? .redisKeepsEvents : .redisForgetsEvents
-    }
-
     /// Nil if the server does not tell.
     var memory: RedisBudgetPolicy.Memory? {
         guard let used = Int(fields["used_memory"] ?? ""), let limit = Int(fields["maxmemory"] ?? "") else {

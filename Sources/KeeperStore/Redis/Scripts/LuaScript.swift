@@ -2,11 +2,11 @@ import Basics
 import RedisClient
 
 /// The source of a script, and the name under which Redis caches it.
-struct LuaScript: Sendable {
+package struct LuaScript: Sendable {
     let source: String
     let digest: String
 
-    init(_ bytes: [UInt8]) {
+    package init(_ bytes: [UInt8]) {
         source = String(utf8: bytes)
         digest = Crypto.sha1(bytes).hex
     }

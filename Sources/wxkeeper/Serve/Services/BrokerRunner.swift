@@ -24,7 +24,8 @@ struct BrokerRunner: Service {
 
     private var role: EventBroker.Role {
         let state = node.state
-        let isInCharge = node.directory.value.configuration.cluster == nil || state.isLeader(at: node.now)
-        return EventBroker.Role(isDelivering: isInCharge && !node.isDraining, isStoreWorking: state.isStoreWorking)
+        // Claims are atomic, so all nodes can deliver while there is no leader. That costs only the order.
+        let isOnDuty = state.isLeader(at: node.now) || state.leader(at: node.now) == nil
+        return EventBroker.Role(isOnDuty: isOnDuty && !node.isDraining, isStoreWorking: state.isStoreWorking)
     }
 }

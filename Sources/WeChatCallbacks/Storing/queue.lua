@@ -1,0 +1,365 @@
+-- The shared queue for callbacks. ARGV[1] names the script to run, and SharedQueue.swift says what each does.
+--
+-- Everything here is a copy of what the nodes have on disk, so any key may disappear at any time.
+--
+-- A subscriber's queue is three keys with the same members, which are event ids:
+--
+--   queue:NAME       hash         the encrypted message
+--   queue:NAME:ids   sorted set   when the event was received
+--   queue:NAME:due   sorted set   a new event's position in line, or when a claimed or failed one is due again
+--
+-- All times are in milliseconds.
+
+local prefix, budget = ARGV[2], tonumber(ARGV[3])
+local FIRST_ARGUMENT = 4
+local sizesKey, dueKey, receiptsKey, reportsKey, notesKey = unpack(KEYS)
+
+local clock = redis.call('TIME')
+local now = clock[1] * 1000 + math.floor(clock[2] / 1000)
+
+local MAX_POSITION = 1e11 -- Higher scores are times.
+local MAX_DELAY = 120000 -- No node asks for a longer one.
+local MAX_AGE = 3 * 86400 * 1000
+local RECEIPT_LIFE, MIN_RECEIPT_LIFE = 5 * 3600 * 1000, 5 * 60 * 1000
+
+-- What Redis allocates, rounded up. An event costs more than its receipt, so acknowledging always frees space.
+local RECEIPT_BYTES, EVENT_OVERHEAD, QUEUE_OVERHEAD, ALLOCATOR_FACTOR = 128, 320, 1024, 1.25
+
+local MAX_CLAIM_BYTES, MAX_TEXT_BYTES = 1024 * 1024, 512 * 1024
+local MAX_REMOVALS, MAX_REPORTED_QUEUES, MAX_REPORTS, MAX_NOTES = 2000, 500, 64, 100
+
+-- The member of `sizesKey` for all queues together. It shares their key, so it cannot be evicted without them.
+local TOTAL = '*'
+
+-- Lua would write a large number with an exponent.
+local function digits(number)
+  return string.format('%.0f', number)
+end
+
+local function score(key, member)
+  return tonumber(redis.call('ZSCORE', key, member))
+end
+
+local function lowestScore(key)
+  return tonumber(redis.call('ZRANGE', key, 0, 0, 'WITHSCORES')[2])
+end
+
+local function deleteUnlessType(key, expected)
+  local found = redis.call('TYPE', key).ok
+  if found ~= expected and found ~= 'none' then redis.call('UNLINK', key) end
+end
+
+-- Queues -------------------------------------------------------------------------------------------------------------
+
+local openQueues = {}
+
+local function size(name)
+  return score(sizesKey, name) or 0
+end
+
+local function resize(queue, change)
+  redis.call('ZINCRBY', sizesKey, digits(change), queue.name)
+  redis.call('ZINCRBY', sizesKey, digits(change), TOTAL)
+end
+
+local function deleteQueue(queue)
+  redis.call('UNLINK', queue.texts, queue.ids, queue.due)
+  resize(queue, -size(queue.name))
+  redis.call('ZREM', sizesKey, queue.name)
+end
+
+local function isConsistent(queue)
+  local count = redis.call('ZCARD', queue.due)
+  local isCounted = size(queue.name) > 0
+  return redis.call('HLEN', queue.texts) == count and redis.call('ZCARD', queue.ids) == count and isCounted == (count > 0)
+end
+
+-- Redis may evict one key and leave its siblings. Such a queue is deleted, and the nodes fill it again.
+local function openQueue(name)
+  if openQueues[name] then return openQueues[name] end
+  local key = prefix .. 'queue:' .. name
+  local queue = { name = name, texts = key, ids = key .. ':ids', due = key .. ':due' }
+  deleteUnlessType(queue.texts, 'hash')
+  deleteUnlessType(queue.ids, 'zset')
+  deleteUnlessType(queue.due, 'zset')
+  if not isConsistent(queue) then deleteQueue(queue) end
+  openQueues[name] = queue
+  return queue
+end
+
+-- Every script ends with this, which also rebuilds `dueKey` after an eviction.
+local function indexOpenQueues()
+  for name, queue in pairs(openQueues) do
+    local earliest = lowestScore(queue.due)
+    if earliest then
+      redis.call('ZADD', dueKey, digits(earliest), name)
+    else
+      redis.call('ZREM', dueKey, name)
+    end
+  end
+end
+
+local function eventBytes(textLength)
+  return math.ceil(textLength * ALLOCATOR_FACTOR) + EVENT_OVERHEAD
+end
+
+local function contains(queue, id)
+  return score(queue.due, id) ~= nil
+end
+
+local function nextPosition(queue)
+  local last = redis.call('ZREVRANGEBYSCORE', queue.due, digits(MAX_POSITION), 0, 'WITHSCORES', 'LIMIT', 0, 1)[2]
+  return (tonumber(last) or 0) + 1
+end
+
+local function remove(queue, id)
+  resize(queue, -eventBytes(redis.call('HSTRLEN', queue.texts, id)))
+  redis.call('HDEL', queue.texts, id)
+  redis.call('ZREM', queue.ids, id)
+  redis.call('ZREM', queue.due, id)
+  if redis.call('ZCARD', queue.due) == 0 then deleteQueue(queue) end
+end
+
+-- Receipts and the budget --------------------------------------------------------------------------------------------
+
+local function receipt(name, id)
+  return redis.sha1hex(name .. ' ' .. id):sub(1, 24)
+end
+
+local function hasReceipt(name, id)
+  return score(receiptsKey, receipt(name, id)) ~= nil
+end
+
+local function addReceipt(name, id)
+  redis.call('ZADD', receiptsKey, digits(now), receipt(name, id))
+end
+
+local function usedBytes()
+  return size(TOTAL) + redis.call('ZCARD', receiptsKey) * RECEIPT_BYTES
+end
+
+-- Returns whether the budget has room for so many bytes, after dropping old receipts if that helps.
+local function makeRoom(bytes)
+  local excessReceipts = math.ceil((usedBytes() + bytes - budget) / RECEIPT_BYTES)
+  if excessReceipts <= 0 then return true end
+  if redis.call('ZCOUNT', receiptsKey, '-inf', digits(now - MIN_RECEIPT_LIFE)) < excessReceipts then return false end
+  redis.call('ZREMRANGEBYRANK', receiptsKey, 0, digits(excessReceipts - 1))
+  return true
+end
+
+-- Half of the budget goes to whichever queues need it first. The other half is reserved in equal shares.
+local function isWithinShare(queue, bytes, subscriberCount)
+  local half = budget / 2
+  local isEmpty = size(queue.name) == 0
+  return isEmpty or size(TOTAL) + bytes <= half or size(queue.name) + bytes <= half / subscriberCount
+end
+
+local function status(queue, id)
+  if hasReceipt(queue.name, id) then return 'done' end
+  return contains(queue, id) and 'queued' or 'missing'
+end
+
+-- `claimDuration` is '' for an event that waits in line.
+local function offer(subscriberCount, name, id, receivedAt, claimDuration, text)
+  local queue = openQueue(name)
+  local found = status(queue, id)
+  if found == 'queued' then
+    -- This repairs an entry that no longer decrypts.
+    resize(queue, eventBytes(#text) - eventBytes(redis.call('HSTRLEN', queue.texts, id)))
+    redis.call('HSET', queue.texts, id, text)
+  end
+  if found ~= 'missing' then return found end
+
+  local bytes = eventBytes(#text) + (size(name) == 0 and QUEUE_OVERHEAD or 0)
+  if not isWithinShare(queue, bytes, subscriberCount) or not makeRoom(bytes) then return 'missing' end
+
+  local due = claimDuration == '' and nextPosition(queue) or now + tonumber(claimDuration)
+  resize(queue, bytes)
+  redis.call('HSET', queue.texts, id, text)
+  redis.call('ZADD', queue.ids, receivedAt, id)
+  redis.call('ZADD', queue.due, digits(due), id)
+  for _, key in ipairs({ queue.texts, queue.ids, queue.due }) do redis.call('EXPIRE', key, MAX_AGE / 1000) end
+  return 'added'
+end
+
+-- The scripts --------------------------------------------------------------------------------------------------------
+
+local scripts = {}
+
+-- Iterates over the arguments after the first `skipped`, in groups of `count`.
+local function groups(skipped, count)
+  local first = FIRST_ARGUMENT + skipped - count
+  return function()
+    first = first + count
+    if first <= #ARGV then return unpack(ARGV, first, first + count - 1) end
+  end
+end
+
+-- An empty text stands for that of the previous event, so that a push for many subscribers is sent once.
+function scripts.offer(subscriberCount, note)
+  local statuses, previousText, isRepeat = {}, '', false
+  for name, id, receivedAt, claimDuration, text in groups(2, 5) do
+    if text ~= '' then previousText = text end
+    local found = offer(tonumber(subscriberCount), name, id, receivedAt, claimDuration, previousText)
+    isRepeat = isRepeat or found == 'done' or found == 'queued'
+    table.insert(statuses, found)
+  end
+  if note ~= '' and not isRepeat then
+    redis.call('LPUSH', notesKey, note)
+    redis.call('LTRIM', notesKey, 0, MAX_NOTES - 1)
+  end
+  return statuses
+end
+
+function scripts.check()
+  local statuses = {}
+  for name, id in groups(0, 2) do
+    local queue = openQueue(name)
+    local found = status(queue, id)
+    -- Redis's clock may have gone back, as in a failover.
+    if found == 'queued' and score(queue.due, id) > now + MAX_DELAY then redis.call('ZADD', queue.due, digits(now), id) end
+    table.insert(statuses, found)
+  end
+  return statuses
+end
+
+function scripts.useSignature(signature, signatureWithBody)
+  if hasReceipt('signature', signature) then return hasReceipt('signature', signatureWithBody) and 1 or 0 end
+  if makeRoom(2 * RECEIPT_BYTES) then
+    addReceipt('signature', signature)
+    addReceipt('signature', signatureWithBody)
+  end
+  return 1
+end
+
+function scripts.due()
+  return redis.call('ZRANGEBYSCORE', dueKey, '-inf', digits(now))
+end
+
+function scripts.claim(name, duration, limit, first)
+  local queue = openQueue(name)
+  local new, retries = { '-inf', digits(MAX_POSITION) }, { digits(MAX_POSITION + 1), digits(now) }
+  local events, bytes = {}, 0
+  for _, range in ipairs(first == 'retries' and { retries, new } or { new, retries }) do
+    for _, id in ipairs(redis.call('ZRANGEBYSCORE', queue.due, range[1], range[2], 'LIMIT', 0, limit - #events)) do
+      if bytes >= MAX_CLAIM_BYTES then return events end
+      local length = redis.call('HSTRLEN', queue.texts, id)
+      if #id ~= 32 or length == 0 or length > MAX_TEXT_BYTES then -- No node has written this.
+        deleteQueue(queue)
+        return {}
+      end
+      redis.call('ZADD', queue.due, digits(now + duration), id)
+      table.insert(events, { id, score(queue.ids, id) or 0, redis.call('HGET', queue.texts, id) })
+      bytes = bytes + length
+    end
+  end
+  return events
+end
+
+-- A delay of '' means that the subscriber has the event.
+function scripts.settle()
+  for name, id, delay in groups(0, 3) do
+    local queue = openQueue(name)
+    if delay ~= '' then
+      redis.call('ZADD', queue.due, 'XX', digits(now + delay), id)
+    elseif contains(queue, id) then
+      remove(queue, id)
+      addReceipt(name, id)
+    elseif makeRoom(RECEIPT_BYTES) then
+      addReceipt(name, id)
+    end
+  end
+  return {}
+end
+
+-- Unlike a node, a client gets no receipt for an id that is not queued. It could fill the budget with them.
+function scripts.acknowledge(name)
+  local queue = openQueue(name)
+  for id in groups(1, 1) do
+    if contains(queue, id) then
+      remove(queue, id)
+      addReceipt(name, id)
+    end
+  end
+  return {}
+end
+
+function scripts.retryNow(name, claimDuration)
+  local queue = openQueue(name)
+  for _, id in ipairs(redis.call('ZRANGEBYSCORE', queue.due, digits(now + claimDuration + 1), '+inf')) do
+    redis.call('ZADD', queue.due, digits(now), id)
+  end
+  return {}
+end
+
+function scripts.discard(name)
+  local queue = openQueue(name)
+  local count = redis.call('ZCARD', queue.due)
+  deleteQueue(queue)
+  return count
+end
+
+function scripts.purge()
+  for _, name in ipairs(redis.call('ZRANGE', sizesKey, 0, -1)) do
+    if name ~= TOTAL then deleteQueue(openQueue(name)) end
+  end
+  redis.call('UNLINK', unpack(KEYS))
+  return {}
+end
+
+-- Drops expired events on the way. They get no receipt: only the node that received an event may give up on it.
+local function largestQueues()
+  local rows, removalsLeft = {}, MAX_REMOVALS
+  for _, name in ipairs(redis.call('ZRANGE', sizesKey, -MAX_REPORTED_QUEUES - 1, -1)) do
+    if name ~= TOTAL then
+      local queue = openQueue(name)
+      for _, id in ipairs(redis.call('ZRANGEBYSCORE', queue.ids, '-inf', digits(now - MAX_AGE), 'LIMIT', 0, removalsLeft)) do
+        remove(queue, id)
+        removalsLeft = removalsLeft - 1
+      end
+      local oldest = lowestScore(queue.ids)
+      if oldest then table.insert(rows, { name, redis.call('ZCARD', queue.ids), oldest }) end
+    end
+  end
+  return rows
+end
+
+-- A report is stored as "TIME TEXT".
+local function nodeReports()
+  local rows, fields = {}, redis.call('HGETALL', reportsKey)
+  for index = 1, #fields, 2 do
+    local time, text = fields[index + 1]:match('^(%d+) (.*)$')
+    if time and #text <= MAX_TEXT_BYTES then table.insert(rows, { fields[index], now - time, text }) end
+  end
+  return rows
+end
+
+function scripts.exchangeReports(outbox, text)
+  if redis.call('HLEN', reportsKey) > MAX_REPORTS then redis.call('UNLINK', reportsKey) end
+  redis.call('HSET', reportsKey, outbox, digits(now) .. ' ' .. text)
+  for _, key in ipairs(KEYS) do redis.call('EXPIRE', key, MAX_AGE / 1000) end
+  local queues = largestQueues()
+  return { usedBytes(), queues, nodeReports() }
+end
+
+function scripts.replaceReport(outbox, age, text)
+  if text == '' then return redis.call('HDEL', reportsKey, outbox) end
+  return redis.call('HSET', reportsKey, outbox, digits(now - age) .. ' ' .. text)
+end
+
+function scripts.notes()
+  return redis.call('LRANGE', notesKey, 0, MAX_NOTES - 1)
+end
+
+for _, key in ipairs({ sizesKey, dueKey, receiptsKey }) do deleteUnlessType(key, 'zset') end
+deleteUnlessType(reportsKey, 'hash')
+deleteUnlessType(notesKey, 'list')
+
+-- Redis checks maxmemory only at a script's first write, and never rejects a removal. So the scripts that add data
+-- begin with a write that a full Redis rejects, and the others with one that lets events leave it.
+if ARGV[1] == 'offer' or ARGV[1] == 'useSignature' then redis.call('ZINCRBY', sizesKey, 0, TOTAL) end
+redis.call('ZREMRANGEBYSCORE', receiptsKey, '-inf', digits(now - RECEIPT_LIFE))
+
+local result = scripts[ARGV[1]](unpack(ARGV, FIRST_ARGUMENT, FIRST_ARGUMENT + 3))
+indexOpenQueues()
+return result

@@ -1,0 +1,274 @@
+import Basics
+import CurlClient
+import KeeperCore
+import Synchronization
+import TestSupport
+import Testing
+import WeChatSimulator
+
+/// Whatever happens to Redis, an acknowledged event arrives, and no backlog costs a token.
+@Suite(.serialized) struct EventLossTests {
+    enum RedisLoss: CaseIterable {
+        case emptyRestart
+        case flush
+        case oldBackup
+        /// One of the keys of each queue.
+        case eviction
+    }
+
+    private static let isDown: SimulatedSubscriber.Behavior = { _ in .status(502) }
+
+    @Test(arguments: RedisLoss.allCases)
+    func waitingEventsOutlastRedisLosingThem(loss: RedisLoss) async throws {
+        try await Stage.with(nodes: 2, behavior: Self.isDown) { stage in
+            let redis = stage.cluster.redis
+            try await redis.run("SAVE")
+            let messages = try await stage.pushMany(40)
+
+            switch loss {
+            case .emptyRestart, .oldBackup:
+                await redis.stop()
+                if loss == .emptyRestart {
+                    try await Finished(running: "rm", ["\(stage.cluster.sandbox.path)/\(redis.port).rdb"]).checked()
+                }
+                try await redis.start()
+            case .flush:
+                try await redis.run("FLUSHDB")
+            case .eviction:
+                for key in try await redis.run("KEYS", "*:ids").split(separator: "\n") {
+                    try await redis.run("DEL", String(key))
+                }
+            }
+
+            try await stage.expectToArrive(messages)
+        }
+    }
+
+    @Test func aBacklogThatFillsRedisCostsNoTokenAndNoEvent() async throws {
+        let plan = { (plan: inout ClusterPlan) in
+            plan.apps.append(LabApp(classic, .classic))
+            // The nodes cannot find out how small this Redis is.
+            plan.redisSettings = ["maxmemory 5mb", "user default on nopass ~* &* +@all -@dangerous"]
+        }
+        try await Stage.with(nodes: 2, behavior: Self.isDown, plan: plan) { stage in
+            var messages: Set<String> = []
+            await stage.cluster.expectUnnoticed {
+                messages = try await stage.pushMany(150, padding: 20_000)
+                try await eventually(stage.cluster.front, shows: "pauses them for ten minutes")
+                try await stage.cluster.leader()
+            }
+
+            try await stage.expectToArriveAtProgram(messages)
+        }
+    }
+
+    @Test func aBacklogThatIsLargerThanRedisArrivesWhole() async throws {
+        try await Stage.with(behavior: Self.isDown, plan: { $0.redisSettings = ["maxmemory 8mb"] }) { stage in
+            await stage.cluster.redis.stop()
+            let messages = try await stage.pushMany(120, padding: 20_000)
+            try await stage.cluster.redis.start()
+            try await eventually(stage.cluster.front, shows: "the queue of subscriber wxstable/worker in Redis is full")
+
+            try await stage.expectToArrive(messages)
+        }
+    }
+
+    @Test func aSingleNodeTakesItsBacklogIntoAClusterUnderAnotherName() async throws {
+        try await Stage.with(nodes: 2, behavior: Self.isDown, plan: { $0.startsNodes = false }) { stage in
+            let node = stage.cluster.nodes[0]
+            let section = String(try #require(readFile(node.file).firstMatch(of: /(?s)cluster:.*?\nnode:/)).output)
+            try node.configure(replacing: section, with: "node:")
+            try await node.start()
+            let messages = try await stage.pushMany(20, at: [0])
+            try await node.stop()
+
+            // The other node leads, and does not have the single node's secret.
+            try await stage.cluster.nodes[1].start()
+            try await stage.cluster.leader(after: node)
+            try node.configure(replacing: "node:\n  id: a", with: section + "\n  id: renamed")
+            try await node.start()
+
+            try await stage.expectToArrive(messages)
+        }
+    }
+
+    @Test func aNodeWithASmallLimitDropsNoEventOfAnother() async throws {
+        try await Stage.with(nodes: 2, behavior: Self.isDown) { stage in
+            let messages = try await stage.pushMany(40, at: [0], padding: 20_000)
+            let small = stage.cluster.nodes[1]
+            try await small.stop()
+            try small.configure(replacing: "  id: b", with: "  id: b\n  inbox-size: 1MB")
+            try await small.start()
+            try await stage.push(SimulatedPusher.text("one more"), at: 1)
+
+            try await stage.expectToArrive(messages)
+        }
+    }
+
+    @Test func whatRedisHasQueuedOutlastsTheDiskOfItsNode() async throws {
+        try await Stage.with(nodes: 2, behavior: Self.isDown) { stage in
+            let messages = try await stage.pushMany(40, at: [1])
+            try await eventually(stage.cluster.nodes[1].http, shows: #""backlog":40,"client":"worker""#, at: "/inbox")
+            try await eventually(stage.cluster.nodes[1].http, shows: #""spooled":0"#, at: "/inbox")
+            await stage.cluster.nodes[1].kill()
+            try await Finished(running: "rm", ["-r", "\(stage.cluster.sandbox.path)/state-b"]).checked()
+
+            try await stage.expectToArrive(messages)
+        }
+    }
+
+    @Test func theQueueDrainsWhileNobodyLeads() async throws {
+        try await Stage.with(nodes: 2, behavior: Self.isDown) { stage in
+            let messages = try await stage.pushMany(10)
+            try await stage.cluster.redis.run("ACL", "SETUSER", "default", "resetkeys", "~*:events:*")
+            try await stage.cluster.waitUntilNoNodeLeads()
+
+            try await stage.expectToArrive(messages)
+        }
+    }
+
+    @Test func anEntryThatDoesNotDecryptIsAnAlarmAndIsRepaired() async throws {
+        try await Stage.with(behavior: Self.isDown) { stage in
+            let messages = try await stage.pushMany(1)
+            let key = stage.cluster.redisKey("events:queue:\(stable)/program")
+            try await eventually("the event is queued") { try await stage.cluster.redis.run("HLEN", key) == "1" }
+            try await stage.cluster.redis.run("HSET", key, stage.cluster.redis.run("HKEYS", key), "nonsense")
+            try await eventually(stage.cluster.front, shows: "another cluster.secret")
+
+            try await stage.expectToArriveAtProgram(messages)
+        }
+    }
+
+    @Test func discardingReachesEveryDiskAndNamesTheNodesThatItDoesNot() async throws {
+        try await Stage.with(nodes: 3) { stage in
+            let front = stage.cluster.front
+            try await stage.pushMany(4, at: [0, 1])
+            let survivors = try await stage.pushMany(1, at: [2], prefix: "survivor")
+            try await stage.cluster.nodes[2].stop()
+
+            let response = try await front.post("/operate/events/discard", ["subscriber": "worker"])
+            #expect(response.text == #"{"discarded":5,"pending":["c"]}"#)
+
+            try await stage.cluster.nodes[2].start()
+            #expect(try await stage.pull(until: survivors) == survivors)
+            try await eventually(front, shows: #""backlog":0,"client":"worker""#, at: "/inbox")
+        }
+    }
+
+    @Test func theConsoleCountsTheEventsOnTheDiskOfAStoppedNode() async throws {
+        try await Stage.with(nodes: 2, plan: { $0.redisSettings = ["maxmemory 8mb"] }) { stage in
+            try await stage.pushMany(40, at: [1], padding: 20_000)
+            try await stage.waitForDeliveries(40)
+            try await stage.cluster.nodes[1].stop()
+
+            try await eventually(stage.cluster.front, shows: #""backlog":40,"client":"worker""#, at: "/inbox")
+            #expect(try await stage.cluster.front.get("/inbox")["spooled"] != "0")
+        }
+    }
+
+    @Test func waitingEventsDoNotKeepRedisBusy() async throws {
+        let arrivalCount = Atomic(0)
+        let hangs: SimulatedSubscriber.Behavior = { _ in
+            arrivalCount.add(1, ordering: .relaxed)
+            try? await Task.sleep(for: .seconds(50))
+            return .success
+        }
+        var keys = SimulatedKeys(receiver: stable)
+        keys.aesKey = nil
+        try await SimulatedSubscriber.run(keys: keys, behavior: hangs) { program in
+            let subscribers = (1...32).map { "{ id: s\($0), url: '\(program.url)' }" }.joined(separator: ", ")
+            try await withCluster {
+                $0.nodes = 1
+                $0.apps = [LabApp(stable, settings: "callback: { \(keys.yaml), subscribers: [\(subscribers)] }")]
+            } do: { cluster in
+                let pusher = SimulatedPusher(url: "\(cluster.front.url)/callback/\(stable)", keys: keys)
+                try await pusher.push(SimulatedPusher.text("hello"))
+                try await eventually("all subscribers hang") { arrivalCount.load(ordering: .relaxed) == 32 }
+
+                // The node's timers set the pace, so a faster machine runs no more scripts.
+                let start = ContinuousClock.now
+                try await cluster.redis.run("CONFIG", "RESETSTAT")
+                try await Task.sleep(for: .seconds(3))
+                let stats = try await cluster.redis.run("INFO", "commandstats")
+                let scriptCount = try #require(stats.firstMatch(of: /evalsha:calls=(\d+)/).flatMap { Double($0.1) })
+                #expect(scriptCount / (.now - start).inSeconds < 32)
+            }
+        }
+    }
+
+    @Test func anAppOfAnotherCorporationDoesNotInheritTheBacklogOfItsName() async throws {
+        let first = SimulatedKeys(receiver: "wwfirst")
+        let callback = "callback: { \(first.yaml), subscribers: [{ id: worker, client: worker }] }"
+        try await withCluster {
+            $0.nodes = 1
+            $0.apps = [LabApp("hr", .wecom, corporation: first.receiver, settings: callback)]
+            $0.clients = [Stage.workerClient]
+        } do: { cluster in
+            let node = cluster.nodes[0]
+            let pusher = SimulatedPusher(url: "\(node.http.url)/callback/hr", keys: first)
+            #expect(try await pusher.push(SimulatedPusher.text("salary"), .init { $0.isWeCom = true }) == .success)
+            try node.configure(replacing: first.receiver, with: "wwsecond")
+            try await Finished(running: "wxkeeper", ["reload", "--config", node.file]).checked()
+
+            #expect(try await node.http.using(key: Stage.workerKey).get("/events").text == #"{"events":[]}"#)
+            try await eventually(node.http, shows: #""removed":true"#, at: "/inbox")
+            let fields = ["appid": "hr", "subscriber": "worker", "corpid": first.receiver]
+            #expect(try await node.http.post("/operate/events/discard", fields)["discarded"] == "1")
+        }
+    }
+}
+
+extension Stage {
+    /// Pushes different messages to the nodes in turn, and returns them once each is acknowledged.
+    @discardableResult
+    fileprivate func pushMany(
+        _ count: Int,
+        at nodes: [Int]? = nil,
+        padding: Int = 0,
+        prefix: String = "message"
+    ) async throws -> Set<String> {
+        let nodes = nodes ?? Array(cluster.nodes.indices)
+        let messages = try await (0..<count).concurrentMap(limit: 4) { index in
+            let message = SimulatedPusher.text("\(prefix) \(index)" + String(repeating: ".", count: padding))
+            let answer = try await push(message, at: nodes[index % nodes.count], .init { $0.timeout = .seconds(30) })
+            guard answer == .success else { throw LabError("a push got \(answer)") }
+            return message
+        }
+        return Set(messages)
+    }
+
+    /// Brings both subscribers back, and waits until they have the messages and no backlog is left.
+    fileprivate func expectToArrive(_ messages: Set<String>) async throws {
+        try await expectToArriveAtProgram(messages)
+        _ = try await pull(until: messages)
+        try await waitUntilProgramHasNoBacklog()
+    }
+
+    fileprivate func expectToArriveAtProgram(_ messages: Set<String>) async throws {
+        program.behave { _ in .success }
+        var missingCount = 0
+        try await eventually("the program has every event: \(missingCount) are missing", every: .milliseconds(200)) {
+            missingCount = messages.subtracting(program.messages).count
+            return missingCount == 0
+        }
+    }
+
+    /// Fetches and acknowledges as the worker until it has the messages, and returns all that it got.
+    fileprivate func pull(until messages: Set<String>) async throws -> Set<String> {
+        struct Page: Decodable {
+            let events: [[String: String]]
+        }
+
+        var received: Set<String> = []
+        try await eventually("the worker has every event: \(messages.subtracting(received).count) are missing") {
+            let events =
+                (try? JSON.decode(Page.self, from: await worker.get("/events?appid=\(stable)&wait=1").body))?.events
+                ?? []
+            received.formUnion(events.compactMap { $0["message"] })
+            let ids = events.compactMap { $0["id"] }
+            try await worker.send("POST", "/events/ack", json: #"{"appid":"\#(stable)","ids":\#(ids)}"#)
+            return messages.isSubset(of: received)
+        }
+        return received
+    }
+}
