@@ -118,7 +118,8 @@ import WeChatSimulator
     @Test(arguments: ["docs/drill.md", "docs/zh/drill.md"])
     func everyDrillIsDocumented(page: String) throws {
         let text = try readFile("\(repositoryPath)/\(page)")
-        let undocumented = Drill.all.map(\.name).filter { !text.contains("| `\($0)` |") }
+        let names = Drill.all.map(\.name) + [StormDrill.name]
+        let undocumented = names.filter { !text.contains("| `\($0)` |") }
         #expect(undocumented == [])
     }
 

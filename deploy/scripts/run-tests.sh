@@ -8,6 +8,7 @@
 #   sdks        Programs in other languages against a cluster. Needs WXKEEPER_SDKS, see install-sdks.sh.
 #   cluster     Clusters of real processes, and the drills.
 #   callbacks   Clusters that take pushes; they expect no duplicate, so nothing may be starved into failing.
+#   storm       One minute of every load under random faults.
 #
 # The groups take turns, because tests that only compute would starve those that wait for a server with a deadline.
 set -euo pipefail
@@ -17,6 +18,7 @@ computing='^(KeeperCore|KeeperConfiguration|ClusterSimulation|Tidy)Tests\.'
 sdks='^SDKTests\.'
 cluster='^ClusterTests\.'
 callbacks='^ClusterTests\.(SubscriberTests|EventLossTests|CallbackFailoverTests)'
+storm='^ClusterTests\.StormTests'
 export SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=16
 
 # Output is flushed line by line, so that it shows where a group hangs. Swift may block SIGTERM, hence SIGKILL.
@@ -29,10 +31,11 @@ for group in "$@"; do
     computing) swift_test --filter "$computing" ;;
     servers) swift_test --skip "$computing" --skip "$sdks" --skip "$cluster" ;;
     sdks) swift_test --filter "$sdks" ;;
-    cluster) swift_test --filter "$cluster" --skip "$callbacks" ;;
+    cluster) swift_test --filter "$cluster" --skip "$callbacks" --skip "$storm" ;;
     callbacks) swift_test --no-parallel --filter "$callbacks" ;;
+    storm) swift_test --filter "$storm" ;;
     *)
-        echo "unknown group $group: use computing, servers, sdks, cluster or callbacks" >&2
+        echo "unknown group $group: use computing, servers, sdks, cluster, callbacks or storm" >&2
         exit 64
         ;;
     esac

@@ -8,7 +8,10 @@ struct DrillCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "drill",
         abstract: "Rehearse failures on private clusters under load.",
-        discussion: "Each run takes about 15 seconds. Exits with 1 if a promise is broken. See docs/drill.md."
+        discussion: """
+            Each run takes about 15 seconds, except for the storm. Exits with 1 if a promise is broken. \
+            See docs/drill.md.
+            """
     )
 
     @Argument(help: "The drills to run.")
@@ -23,8 +26,8 @@ struct DrillCommand: AsyncParsableCommand {
     @Option(help: "How many runs of a drill to do at once. A busy machine distorts the times.")
     var jobs = 1
 
-    @Option(help: "Reads per second.")
-    var rate = Drill.Options().readsPerSecond
+    @Option(help: "Reads per second. (default: 200, or 10 in a storm)")
+    var rate: Int?
 
     @Option(help: "The load balancer.")
     var balancer = Balancer.haproxy
@@ -47,16 +50,26 @@ struct DrillCommand: AsyncParsableCommand {
     @Flag(help: "Stretch the timeouts for a busy machine. Not for drills that freeze a node.")
     var patient = false
 
+    @OptionGroup(title: "The storm")
+    var storm: StormOptions
+
     func validate() throws {
         try require("--repeat", runs, in: 1...1000)
         try require("--jobs", jobs, in: 1...32)
-        try require("--rate", rate, in: 1...2000)
+        try require("--rate", options.readsPerSecond, in: 1...2000)
 
-        let knownNames = Drill.all.map(\.name) + ["all"]
+        let knownNames = Drill.all.map(\.name) + [StormDrill.name, "all"]
         for name in names where !knownNames.contains(name) {
             let suggestion = Suggestion.closest(to: name, among: knownNames)
             let hint = suggestion.map { "did you mean \($0)?" } ?? "see --list"
             throw ValidationError("there is no drill \(name); \(hint)")
+        }
+
+        if isStorm, names.count > 1 || report != nil || followerProgram != nil {
+            throw ValidationError("the storm cannot be combined with other drills, --report or --with")
+        }
+        if !isStorm, storm.isAnyGiven {
+            throw ValidationError("--seed, --duration, --sentinel and --logs are only for `drill storm`")
         }
     }
 
@@ -67,9 +80,14 @@ struct DrillCommand: AsyncParsableCommand {
         }
         try requirePrograms(neededPrograms)
 
-        let results = try await untilInterrupted { try await runDrills() }
-        guard let results, results.allSatisfy(\.hasPassed) else { throw ExitCode.failure }
+        let hasPassed = try await untilInterrupted {
+            if isStorm { return try await runStorms().allSatisfy(\.hasPassed) }
+            return try await runDrills().allSatisfy(\.hasPassed)
+        }
+        guard hasPassed == true else { throw ExitCode.failure }
     }
+
+    private var isStorm: Bool { names.contains(StormDrill.name) }
 
     private var chosenDrills: [Drill] {
         if names.contains("all") { return Drill.all }
@@ -91,7 +109,11 @@ struct DrillCommand: AsyncParsableCommand {
         var options = Drill.Options()
         options.hasTLS = tls
         options.balancer = balancer
-        options.readsPerSecond = rate
+        if let rate {
+            options.readsPerSecond = rate
+        } else if isStorm {
+            options.readsPerSecond = StormDrill.defaultReadsPerSecond
+        }
         options.followerProgram = followerProgram
         options.isPatient = patient
         return options
@@ -99,8 +121,33 @@ struct DrillCommand: AsyncParsableCommand {
 
     private func printList() {
         for drill in chosenDrills {
-            let padding = String(repeating: " ", count: max(1, 24 - drill.name.count))
-            printAndFlush(drill.name + padding + drill.summary.text(in: .english))
+            printListRow(name: drill.name, summary: drill.summary.text(in: .english))
+        }
+        if isStorm || names.contains("all") {
+            printListRow(name: StormDrill.name, summary: StormDrill.summary)
+        }
+    }
+
+    private func printListRow(name: String, summary: String) {
+        let padding = String(repeating: " ", count: max(1, 24 - name.count))
+        printAndFlush(name + padding + summary)
+    }
+
+    private func runStorms() async throws -> [StormResult] {
+        try storm.createLogFolder()
+        let firstSeed = storm.seed ?? .random(in: 1...999_999)
+        let seeds = (0..<runs).map { firstSeed &+ UInt64($0) }
+
+        return try await seeds.concurrentMap(limit: jobs) { seed in
+            if !json {
+                printAndFlush("storm \(seed) is running")
+            }
+            let result = await storm.drill(seed: seed, options: options).run()
+            try Task.checkCancellation()
+
+            printAndFlush(json ? result.json : result.text)
+            try storm.saveLogs(of: result, seed: seed)
+            return result
         }
     }
 

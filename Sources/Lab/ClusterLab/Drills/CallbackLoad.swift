@@ -8,6 +8,10 @@ package import WeChatSimulator
 /// `bot` has a URL and replies, `crm` has a URL, `worker` fetches from `/events`, and `laptop` runs `wxkeeper listen`.
 /// All go through the cluster's front.
 package final class CallbackLoad: Sendable {
+    package enum Subscriber: CaseIterable, Sendable {
+        case bot, crm, worker, laptop
+    }
+
     private struct Fetched: Decodable {
         struct Event: Decodable {
             let id: String
@@ -22,7 +26,7 @@ package final class CallbackLoad: Sendable {
         var acknowledged: Set<String> = []
         var replyCount = 0
         var fetched: [String] = []
-        var isAway = false
+        var isWorkerAway = false
         var listener: Child?
         var laptopKey = ""
     }
@@ -63,43 +67,51 @@ package final class CallbackLoad: Sendable {
     /// How many deliveries were not the first of their event, at all subscribers together.
     package var duplicateCount: Int { messagesBySubscriber.values.map { $0.count - Set($0).count }.reduce(0, +) }
 
+    /// For each subscriber, how many of the acknowledged events it has not got yet.
+    var missingCounts: [String: Int] { missingCounts(among: state.withLock { $0.acknowledged }) }
+
     /// Pushes different messages, all from one sender in one second, and returns when each is answered or given up.
     package func push(_ count: Int, perSecond: Int, _ manner: SimulatedPusher.Manner = .init()) async throws {
-        let front = cluster.front
-        let pusher = SimulatedPusher(url: "\(front.url)/callback/\(Self.app)", keys: keys, caFile: front.caFile)
         let start = ContinuousClock.now
         try await (0..<count).concurrentMap(limit: 200) { index in
             try await Task.sleep(until: start + .seconds(index) / perSecond)
-            let number = self.state.withLock { state in
-                state.pushCount += 1
-                return state.pushCount
-            }
-            let message = SimulatedPusher.text("message \(number)")
-            self.note(try await pusher.push(message, manner), to: message)
+            try await self.pushOne(manner)
         }
     }
 
-    /// Takes all subscribers down.
-    package func leave() async {
-        state.withLock { $0.isAway = true }
-        bot.behave { _ in .hangUp }
-        crm.behave { _ in .status(502) }
-        await state.withLock { $0.listener }?.kill()
+    /// Pushes a new message, and returns when it is answered or given up.
+    func pushOne(_ manner: SimulatedPusher.Manner) async throws {
+        let number = state.withLock { state in
+            state.pushCount += 1
+            return state.pushCount
+        }
+        let front = cluster.front
+        let pusher = SimulatedPusher(url: "\(front.url)/callback/\(Self.app)", keys: keys, caFile: front.caFile)
+        let message = SimulatedPusher.text("message \(number)")
+        note(try await pusher.push(message, manner), to: message)
     }
 
-    /// Brings all subscribers up.
-    package func comeBack() async throws {
-        bot.behave(SimulatedSubscriber.echo)
-        crm.behave { _ in .success }
-        let trust = cluster.front.caFile.map { ["--ca-file", $0] } ?? []
-        let listener = try await cluster.sandbox.start(
-            "wxkeeper",
-            ["listen", Self.app, "--to", laptop.url] + trust,
-            environment: ["WXKEEPER_URL": cluster.front.url, "WXKEEPER_KEY": state.withLock { $0.laptopKey }]
-        )
-        state.withLock { state in
-            state.isAway = false
-            state.listener = listener
+    /// Takes subscribers down, by default all.
+    package func leave(_ subscribers: Set<Subscriber> = Set(Subscriber.allCases)) async {
+        for subscriber in subscribers {
+            switch subscriber {
+            case .bot: bot.behave { _ in .hangUp }
+            case .crm: crm.behave { _ in .status(502) }
+            case .worker: state.withLock { $0.isWorkerAway = true }
+            case .laptop: await state.withLock { $0.listener }?.kill()
+            }
+        }
+    }
+
+    /// Brings up subscribers that are down, by default all.
+    package func comeBack(_ subscribers: Set<Subscriber> = Set(Subscriber.allCases)) async throws {
+        for subscriber in subscribers {
+            switch subscriber {
+            case .bot: bot.behave(SimulatedSubscriber.echo)
+            case .crm: crm.behave { _ in .success }
+            case .worker: state.withLock { $0.isWorkerAway = false }
+            case .laptop: try await startListener()
+            }
         }
     }
 
@@ -115,13 +127,27 @@ package final class CallbackLoad: Sendable {
         let acknowledged = state.withLock { $0.acknowledged }
         var missing: [String: Int] = [:]
         try await eventually("no event is missing: \(missing)", within: timeout, every: .milliseconds(500)) {
-            missing = messagesBySubscriber.mapValues { acknowledged.subtracting($0).count }
+            missing = missingCounts(among: acknowledged)
             return missing.values.allSatisfy { $0 == 0 }
         }
     }
 
     private var messagesBySubscriber: [String: [String]] {
         ["bot": bot.messages, "crm": crm.messages, "laptop": laptop.messages, "worker": state.withLock { $0.fetched }]
+    }
+
+    private func missingCounts(among messages: Set<String>) -> [String: Int] {
+        messagesBySubscriber.mapValues { messages.subtracting($0).count }
+    }
+
+    private func startListener() async throws {
+        let trust = cluster.front.caFile.map { ["--ca-file", $0] } ?? []
+        let listener = try await cluster.sandbox.start(
+            "wxkeeper",
+            ["listen", Self.app, "--to", laptop.url] + trust,
+            environment: ["WXKEEPER_URL": cluster.front.url, "WXKEEPER_KEY": state.withLock { $0.laptopKey }]
+        )
+        state.withLock { $0.listener = listener }
     }
 
     private func note(_ answer: SimulatedPusher.Answer, to message: String) {
@@ -152,7 +178,7 @@ package final class CallbackLoad: Sendable {
 
     private func keepFetching(as worker: LabClient) async {
         while !Task.isCancelled {
-            guard !state.withLock({ $0.isAway }), let response = try? await worker.get("/events?wait=1"),
+            guard !state.withLock({ $0.isWorkerAway }), let response = try? await worker.get("/events?wait=1"),
                 let events = try? JSON.decode(Fetched.self, from: response.body).events
             else {
                 try? await Task.sleep(for: .milliseconds(200))

@@ -17,6 +17,14 @@ package final class Recorder: Sendable {
         }
     }
 
+    /// Further work that runs for as long as the reads do, and keeps its own results.
+    package struct Load: Sendable {
+        let period: Duration
+        let maxConcurrent: Int
+        /// Gets the numbers from 1 on.
+        let action: @Sendable (_ number: Int) async -> Void
+    }
+
     /// How long the load runs before and after the fault.
     private static let margin = Duration.milliseconds(500)
     /// Without a limit, a busy machine drowns in the TLS handshakes of new connections.
@@ -31,11 +39,13 @@ package final class Recorder: Sendable {
     /// Reads all apps in turn while `body` runs, and for half a second before and after.
     ///
     /// Reads and calls go through the first balancer, or else to all nodes. An error of `body` becomes part of the
-    /// recording.
+    /// recording. With `samplesRoles`, each node is asked ten times a second whether it leads, for a report's timeline.
     package static func record(
         _ cluster: Cluster,
         readsPerSecond: Int,
         calls: Calls? = nil,
+        otherLoads: [Load] = [],
+        samplesRoles: Bool = true,
         during body: (Recorder) async throws -> Void
     ) async -> Recording {
         let recorder = Recorder(cluster)
@@ -44,7 +54,16 @@ package final class Recorder: Sendable {
             if let calls {
                 group.addTask { await recorder.keepCalling(calls) }
             }
-            for node in cluster.nodes {
+            for load in otherLoads {
+                group.addTask {
+                    await recorder.repeatUntilFinished(
+                        every: load.period,
+                        maxConcurrent: load.maxConcurrent,
+                        load.action
+                    )
+                }
+            }
+            for node in cluster.nodes where samplesRoles {
                 group.addTask { await recorder.keepSamplingRole(of: node) }
             }
 

@@ -40,6 +40,9 @@ package final class RedisServer: Sendable {
 
     package var url: String { "redis://127.0.0.1:\(port)" }
 
+    /// The file that `SAVE` writes and ``start()`` loads.
+    var dumpFile: String { "\(sandbox.path)/\(port).rdb" }
+
     private var process: Child? { latestProcess.withLock { $0 } }
 
     /// Starts the server again after ``stop()``, with the data of the last `SAVE`.
@@ -72,6 +75,10 @@ package final class RedisServer: Sendable {
     /// An error reply is returned like any other. It throws only if `redis-cli` cannot reach the server.
     @discardableResult
     package func run(_ command: String...) async throws -> String {
+        try await run(command)
+    }
+
+    func run(_ command: [String]) async throws -> String {
         let output = try await Finished(running: "redis-cli", ["-p", "\(port)"] + command).checked()
         return String(output.dropLast())
     }

@@ -1,0 +1,107 @@
+import FoundationEssentials
+import KeeperCore
+import WeChatSimulator
+
+/// Every kind of load at once on a private cluster, under the faults of a ``StormSchedule``.
+package struct StormDrill: Sendable {
+    package static let name = "storm"
+    package static let summary = "Reads, calls, pushes and changes at once, under random faults. Not part of `all`."
+    /// Lower than in the other drills, so that several storms of debug builds can share two cores.
+    package static let defaultReadsPerSecond = 10
+
+    /// Allows for a backlog, and for two of the one-minute waits after which an unacknowledged event is pulled again.
+    private static let deliveryTimeout = Duration.seconds(180)
+
+    let seed: UInt64
+    let duration: Duration
+    let hasSentinel: Bool
+    private let options: Drill.Options
+
+    /// Describes a storm that starts new rounds of faults until `duration` has passed.
+    package init(seed: UInt64, duration: Duration, hasSentinel: Bool, options: Drill.Options) {
+        self.seed = seed
+        self.duration = duration
+        self.hasSentinel = hasSentinel
+        self.options = options
+    }
+
+    /// Runs the storm, repairs everything, waits up to three minutes for events, and checks every promise.
+    ///
+    /// Whatever goes wrong is part of the result, even a cluster that does not start.
+    package func run() async -> StormResult {
+        var result = StormResult(storm: self)
+        do {
+            try await Cluster.with(plan) { cluster in
+                defer { result.logs = cluster.nodes.map { "==> node \($0.name)\n\($0.log)" }.joined() }
+                try await CallbackLoad.with(cluster) { callbacks in
+                    try await run(on: cluster, callbacks: callbacks, result: &result)
+                }
+            }
+        } catch {
+            result.errors.append("\(error)")
+        }
+        return result
+    }
+
+    private func run(on cluster: Cluster, callbacks: CallbackLoad, result: inout StormResult) async throws {
+        let changes = try await ChangeLoad(cluster)
+        var faults = StormFaults(cluster: cluster, callbacks: callbacks)
+
+        result.start = .now
+        result.recording = await Recorder.record(
+            cluster,
+            readsPerSecond: options.readsPerSecond,
+            calls: Recorder.Calls(app: StormSchedule.classicApps[0], perSecond: options.callsPerSecond),
+            otherLoads: [pushing(to: callbacks)] + operating(changes),
+            samplesRoles: false
+        ) { recorder in
+            var schedule = StormSchedule(seed: seed, hasSentinel: hasSentinel)
+            let end = ContinuousClock.now + duration
+            while .now < end {
+                try await faults.apply(schedule.nextRound(), recorder)
+            }
+            try await faults.end(recorder)
+        }
+        result.changes = changes.acknowledgedCount
+        result.pushes = callbacks.acknowledgedCount
+        result.replies = callbacks.replyCount
+
+        // If the storm was cut short, the cluster has not been repaired, and nothing can be called lost.
+        guard result.recording.error == nil else { return }
+        try? await callbacks.waitForEveryEvent(within: Self.deliveryTimeout)
+        result.lostEvents = callbacks.missingCounts
+        result.repeatedEvents = callbacks.duplicateCount
+        result.lostChanges = try await changes.lostChanges()
+    }
+
+    /// Tokens live four minutes, so that scheduled renewals happen during faults too.
+    private var plan: ClusterPlan {
+        var plan = ClusterPlan()
+        plan.apps = StormSchedule.classicApps.map { LabApp($0, .classic) } + [LabApp(StormSchedule.stableApp)]
+        // No refresh is forced for these two, so they live long enough to be renewed.
+        plan.apps += [LabApp("wxclassic3", .classic), LabApp("wxstable2")]
+        plan.lifetime = .seconds(240)
+        plan.overlap = .seconds(60)
+        plan.latency = .milliseconds(50)
+        plan.hasSentinel = hasSentinel
+        plan.hasTLS = options.hasTLS
+        plan.balancers = [options.balancer]
+        plan.isPatient = options.isPatient
+        return plan
+    }
+
+    /// Three pushes a second, of which WeChat sends every fourth twice at once, and repeats those that time out.
+    private func pushing(to callbacks: CallbackLoad) -> Recorder.Load {
+        Recorder.Load(period: .seconds(1) / 3, maxConcurrent: 64) { number in
+            try? await callbacks.pushOne(SimulatedPusher.Manner { $0.overlaps = number.isMultiple(of: 4) })
+        }
+    }
+
+    private func operating(_ changes: ChangeLoad) -> [Recorder.Load] {
+        ChangeLoad.Operator.allCases.map { actor in
+            Recorder.Load(period: .seconds(5), maxConcurrent: 1) { round in
+                await changes.operate(as: actor, round: round)
+            }
+        }
+    }
+}

@@ -1,0 +1,116 @@
+import KeeperMessages
+import WeChatSimulator
+
+/// Applies the rounds of a ``StormSchedule`` to a cluster, and notes each step in the recording.
+struct StormFaults {
+    private let cluster: Cluster
+    private let callbacks: CallbackLoad
+    private var redis: RedisFaults
+    private var absentSubscribers: Set<CallbackLoad.Subscriber> = []
+    private var wasRedisFilled = false
+
+    init(cluster: Cluster, callbacks: CallbackLoad) {
+        self.cluster = cluster
+        self.callbacks = callbacks
+        self.redis = RedisFaults(cluster: cluster)
+    }
+
+    /// Applies one round, and waits until the cluster has recovered from it.
+    mutating func apply(_ round: [StormSchedule.Step], _ recorder: Recorder) async throws {
+        let leader = try await cluster.leader()
+        let nodesByRank = [leader] + cluster.nodes.filter { $0 !== leader }
+        recorder.note(Localized(verbatim: "new round, node \(leader.name) leads"))
+
+        try await withThrowingDiscardingTaskGroup { requests in
+            var previousOffset = Duration.zero
+            for step in round {
+                // A slow step delays the rest. Catching up would bring faults closer together than the schedule allows.
+                try await Task.sleep(for: step.offset - previousOffset)
+                previousOffset = step.offset
+
+                let note: String
+                switch step.action {
+                case .rotate(let app):
+                    let hasArrived = await startRotation(of: app, in: &requests)
+                    note = "forced refresh of \(app): \(hasArrived ? "WeChat is working on it" : "no call so far")"
+                case .node(let rank, let action):
+                    try await apply(action, to: nodesByRank[rank])
+                    note = "node \(nodesByRank[rank].name): \(action.rawValue)"
+                case .redis(let action):
+                    wasRedisFilled = wasRedisFilled || action == .fill
+                    note = "Redis: \(try await redis.apply(action))"
+                case .subscriberLeaves(let subscriber):
+                    await callbacks.leave([subscriber])
+                    absentSubscribers.insert(subscriber)
+                    note = "subscriber \(subscriber): down"
+                case .subscriberReturns(let subscriber):
+                    try await callbacks.comeBack([subscriber])
+                    absentSubscribers.remove(subscriber)
+                    note = "subscriber \(subscriber): up"
+                }
+                recorder.note(Localized(verbatim: note))
+            }
+        }
+
+        try await redis.waitUntilHealthy()
+        try await cluster.recover()
+        // The balancer needs two good health checks.
+        try await Task.sleep(for: .seconds(2))
+    }
+
+    /// Removes what can outlast a round.
+    func end(_ recorder: Recorder) async throws {
+        try await callbacks.comeBack(absentSubscribers)
+        recorder.note(Localized(verbatim: "all subscribers are up"))
+
+        // A node that has found Redis full queues no events there for ten minutes, or until it restarts.
+        guard wasRedisFilled else { return }
+        for node in cluster.nodes {
+            try await cluster.restart(node)
+            recorder.note(Localized(verbatim: "node \(node.name): restarted, because Redis was full"))
+        }
+    }
+
+    /// Forces a refresh at every node, and returns whether a call has reached WeChat, which holds it for a while.
+    ///
+    /// Waiting for the call also keeps the next step from freezing the leader between announcing and sending it.
+    private func startRotation(
+        of app: String,
+        in requests: inout ThrowingDiscardingTaskGroup<any Error>
+    ) async -> Bool {
+        let wechat = cluster.wechat
+        let endpoint: SimulatedEndpoint = app == StormSchedule.stableApp ? .stableToken : .token
+        let earlierCallCount = wechat.calls.count
+        wechat.arm(SimulatedFault(.delay, app: app, endpoint: endpoint, times: 1, delayBefore: .milliseconds(1500)))
+        defer { wechat.clearFaults() }
+
+        for node in cluster.nodes {
+            requests.addTask { _ = try? await node.http.forceRefresh(app) }
+        }
+        // The cluster may refuse: after a Redis fault, or if this token has just been replaced.
+        let arrival: Void? = try? await eventually("the call arrives", within: .seconds(7)) {
+            wechat.calls.dropFirst(earlierCallCount).contains { $0.fault != nil }
+        }
+        return arrival != nil
+    }
+
+    private func apply(_ action: StormSchedule.NodeAction, to node: LabNode) async throws {
+        switch action {
+        case .kill:
+            await node.kill()
+        case .killAndRelease:
+            await node.kill()
+            // This fails while Redis is down, as it would under systemd.
+            try? await node.release()
+        case .terminate:
+            node.send(.terminate)
+        case .freeze:
+            node.send(.suspend)
+        case .wake:
+            node.send(.resume)
+        case .start:
+            try await node.process?.ended()
+            try await node.start()
+        }
+    }
+}

@@ -1,0 +1,143 @@
+import Basics
+import FoundationEssentials
+import KeeperMessages
+
+/// The figures of one storm, and the promises that it found broken.
+package struct StormResult: Sendable {
+    private struct Document: Encodable {
+        let drill = StormDrill.name
+        let seed: UInt64
+        let seconds: Int64
+        let reads: Int
+        let failedReads: Int
+        let deadTokenSeconds: Double
+        let rotations: Int
+        let overlaps: Int
+        let callsDone: Int
+        let callsRepeated: Int
+        let pushesAcknowledged: Int
+        let eventsLost: Int
+        let eventsRepeated: Int
+        let changesAcknowledged: Int
+        let changesLost: Int
+        let violations: [String]
+        let schedule: [String]
+    }
+
+    /// A longer list would bury the other findings.
+    private static let maxExamples = 10
+
+    let storm: StormDrill
+    /// When the load began, for finding a step in the nodes' logs.
+    var start = Date.now
+    var recording = Recording()
+    /// The pushes that were acknowledged, and those among them that got the subscriber's reply.
+    var pushes = 0
+    var replies = 0
+    /// For each subscriber, how many acknowledged events never arrived.
+    var lostEvents: [String: Int] = [:]
+    var repeatedEvents = 0
+    /// The changes that were acknowledged.
+    var changes = 0
+    var lostChanges: [String] = []
+    /// Failures outside the recording, such as a node that crashed.
+    var errors: [String] = []
+    /// Everything that the nodes have logged.
+    package internal(set) var logs = ""
+
+    package var hasPassed: Bool { violations.isEmpty }
+
+    /// The figures for a terminal, followed after a failure by the violations and the schedule of faults.
+    package var text: String {
+        let verdict = hasPassed ? "ok" : "FAILED"
+        let sentinel = storm.hasSentinel ? " --sentinel" : ""
+        let figures = """
+            storm --seed \(storm.seed) --duration \(storm.duration.text)\(sentinel): \(verdict)
+                reads      \(recording.reads.count), \(recording.failedReads) failed, \
+            dead token for \(recording.deadTime.millisecondsText)
+                rotations  \(recording.rotations), \(recording.overlaps) overlapped
+                calls      \(callsDone) of \(recording.gatewayCalls.count) done, \(recording.repeatedCalls) sent twice
+                pushes     \(pushes) acknowledged, \(replies) with a reply
+                events     \(lostEventCount) lost, \(repeatedEvents) repeated, \
+            at \(CallbackLoad.Subscriber.allCases.count) subscribers together
+                changes    \(changes) acknowledged, \(lostChanges.count) lost
+            """
+        guard !hasPassed else { return figures }
+
+        return """
+            \(figures)
+            Broken promises:
+            \(indented(violations))
+            Schedule of seed \(storm.seed), in seconds since \(start):
+            \(indented(timeline))
+            """
+    }
+
+    /// The same as one line of JSON, always with the schedule.
+    package var json: String {
+        let document = Document(
+            seed: storm.seed,
+            seconds: recording.length.wholeSeconds,
+            reads: recording.reads.count,
+            failedReads: recording.failedReads,
+            deadTokenSeconds: recording.deadTime.inSeconds,
+            rotations: recording.rotations,
+            overlaps: recording.overlaps,
+            callsDone: callsDone,
+            callsRepeated: recording.repeatedCalls,
+            pushesAcknowledged: pushes,
+            eventsLost: lostEventCount,
+            eventsRepeated: repeatedEvents,
+            changesAcknowledged: changes,
+            changesLost: lostChanges.count,
+            violations: violations,
+            schedule: timeline
+        )
+        return String(utf8: JSON.encode(document, snakeCase: true))
+    }
+
+    private var callsDone: Int { recording.gatewayCalls.count { $0.outcome == .done } }
+
+    private var lostEventCount: Int { lostEvents.values.reduce(0, +) }
+
+    private var violations: [String] {
+        // A fault in the middle of a call costs extra rotations, so a storm does not limit their number.
+        let recorded = recording.violations(neededRotations: recording.rotations)
+        var violations = errors + recorded.map { $0.text(in: .english) }
+
+        for (subscriber, count) in lostEvents.sorted(by: { $0.key < $1.key }) where count > 0 {
+            violations.append("subscriber \(subscriber) never got \(count) of \(pushes) acknowledged events")
+        }
+        violations += lostChanges.prefix(Self.maxExamples)
+
+        // A load that did no work would pass every check.
+        let work = [
+            "no token was rotated": recording.rotations,
+            "no push was acknowledged": pushes,
+            "no push got a reply": replies,
+            "no change was acknowledged": changes,
+        ]
+        return violations + work.filter { $0.value == 0 }.keys.sorted()
+    }
+
+    /// The steps as they were applied, with the first failed reads and dead tokens between them.
+    private var timeline: [String] {
+        var notes = recording.notes
+        for read in recording.reads.filter(\.hasFailed).prefix(Self.maxExamples) {
+            notes.append(Recording.Note(time: read.end, text: Localized(verbatim: "! a read of \(read.app) failed")))
+        }
+        var deadTokens: Set<String?> = []
+        for read in recording.reads where read.isDead && deadTokens.insert(read.token).inserted {
+            notes.append(Recording.Note(time: read.end, text: Localized(verbatim: "! a dead token of \(read.app)")))
+        }
+
+        return notes.sorted { $0.time < $1.time }.map { note in
+            let tenths = note.time.milliseconds / 100
+            return "\(tenths / 10).\(tenths % 10)  \(note.text.text(in: .english))"
+        }
+    }
+
+    private func indented(_ lines: [String]) -> String {
+        lines.map { "    " + $0 }.joined(separator: "\n")
+    }
+}

@@ -1,0 +1,177 @@
+import KeeperCore
+
+/// The faults of a storm: an endless series of rounds that depends only on the seed.
+///
+/// A round has one Redis fault and one or two node faults, which overlap at random and are all repaired before it ends.
+/// Subscribers can stay down for several rounds. docs/drill.md explains which faults are not combined, and why.
+package struct StormSchedule: Sendable {
+    package struct Step: Equatable, Sendable {
+        /// The time since the start of the round, not counting how long the earlier steps take.
+        package let offset: Duration
+        package let action: Action
+    }
+
+    package enum Action: Equatable, Sendable {
+        /// Forces a refresh at every node, and continues once the leader's call has reached WeChat.
+        case rotate(app: String)
+        /// Rank 0 is the node that leads at the start of the round, and 1 and 2 are its followers.
+        case node(rank: Int, NodeAction)
+        case redis(RedisAction)
+        case subscriberLeaves(CallbackLoad.Subscriber)
+        case subscriberReturns(CallbackLoad.Subscriber)
+    }
+
+    package enum NodeAction: String, Sendable {
+        case kill = "SIGKILL"
+        case killAndRelease = "SIGKILL, then release"
+        case terminate = "SIGTERM"
+        case freeze = "SIGSTOP"
+        case wake = "SIGCONT"
+        case start
+    }
+
+    package enum RedisAction: Equatable, Sendable {
+        case takeSnapshot
+        /// Kills every server, including the replicas.
+        case crash
+        case restart(Contents)
+        case flush
+        case fill
+        case free
+        /// Deletes one of the cluster's keys, which `choice` selects from those that exist at that moment.
+        case loseKey(choice: Int)
+        case killMaster
+        case restartOldMaster
+        case orderFailover
+    }
+
+    /// What Redis has when it returns from a crash.
+    package enum Contents: String, Sendable {
+        case intact = "with its data"
+        case empty = "without its data"
+        case snapshot = "from the old snapshot"
+    }
+
+    private enum RedisFault {
+        case crash(Contents)
+        case flush, fill, loseKeys, killMaster, orderFailover
+    }
+
+    /// The apps whose tokens are rotated, one in each round.
+    static let classicApps = ["wxclassic1", "wxclassic2"]
+    static let stableApp = "wxstable"
+
+    /// Lets the balancer notice one failed node before the next, or a read could spend all its retries on the two.
+    package static let minNodeFaultSpacing = Duration.seconds(4)
+
+    private var random: SplitMix64
+    private let hasSentinel: Bool
+    private var roundCount = 0
+    /// Redis faults are dealt like cards, so that each occurs once before any is repeated.
+    private var deck: [RedisFault] = []
+    private var absentSubscribers: Set<CallbackLoad.Subscriber> = []
+
+    package init(seed: UInt64, hasSentinel: Bool) {
+        self.random = SplitMix64(seed: seed)
+        self.hasSentinel = hasSentinel
+    }
+
+    /// Returns the steps of the next round in order.
+    package mutating func nextRound() -> [Step] {
+        var steps: [Step] = []
+        if roundCount == 0 || chance(0.2) {
+            steps.append(Step(offset: .zero, action: .redis(.takeSnapshot)))
+        }
+        let apps = Self.classicApps + [Self.stableApp]
+        steps.append(Step(offset: .zero, action: .rotate(app: apps[roundCount % apps.count])))
+        roundCount += 1
+
+        // One of the faults strikes at once, while WeChat is still working on that call.
+        let delay = seconds(0, 6)
+        let isRedisFirst = chance(0.5)
+        steps += nodeSteps(from: isRedisFirst ? delay : .zero)
+        steps += redisSteps(from: isRedisFirst ? .zero : delay)
+        steps += subscriberSteps()
+        return steps.sorted { $0.offset < $1.offset }
+    }
+
+    /// One node is always spared, because a node that starts without Redis has no classic tokens to serve.
+    private mutating func nodeSteps(from start: Duration) -> [Step] {
+        let first = pick([0, 0, 1, 2])
+        var steps = outage(ofNode: first, from: start)
+        if chance(0.3) {
+            let second = pick([0, 1, 2].filter { $0 != first })
+            steps += outage(ofNode: second, from: start + Self.minNodeFaultSpacing)
+        }
+        return steps
+    }
+
+    private mutating func outage(ofNode rank: Int, from start: Duration) -> [Step] {
+        let fault = pick([NodeAction.kill, .killAndRelease, .terminate, .freeze, .freeze])
+        let repair: NodeAction = fault == .freeze ? .wake : .start
+        return [
+            Step(offset: start, action: .node(rank: rank, fault)),
+            Step(offset: start + seconds(0.5, 7), action: .node(rank: rank, repair)),
+        ]
+    }
+
+    private mutating func redisSteps(from start: Duration) -> [Step] {
+        func step(_ action: RedisAction, after delay: Duration = .zero) -> Step {
+            Step(offset: start + delay, action: .redis(action))
+        }
+
+        switch nextRedisFault() {
+        case .crash(let contents):
+            return [step(.crash), step(.restart(contents), after: seconds(0, 8))]
+        case .flush:
+            return [step(.flush)]
+        case .fill:
+            return [step(.fill), step(.free, after: seconds(3, 8))]
+        case .loseKeys:
+            return (0..<10).map { index in
+                step(.loseKey(choice: Int(random.next() >> 32)), after: .milliseconds(500) * index)
+            }
+        case .killMaster:
+            return [step(.killMaster), step(.restartOldMaster, after: seconds(4, 8))]
+        case .orderFailover:
+            return [step(.orderFailover)]
+        }
+    }
+
+    private mutating func nextRedisFault() -> RedisFault {
+        if deck.isEmpty {
+            deck = [.crash(.intact), .crash(.empty), .crash(.snapshot), .flush, .fill, .loseKeys]
+            if hasSentinel {
+                deck += [.killMaster, .killMaster, .orderFailover]
+            }
+        }
+        return deck.remove(at: pick(Array(deck.indices)))
+    }
+
+    private mutating func subscriberSteps() -> [Step] {
+        var steps: [Step] = []
+        for subscriber in CallbackLoad.Subscriber.allCases {
+            let isAbsent = absentSubscribers.contains(subscriber)
+            guard chance(isAbsent ? 0.6 : 0.4) else { continue }
+
+            let action: Action = isAbsent ? .subscriberReturns(subscriber) : .subscriberLeaves(subscriber)
+            steps.append(Step(offset: seconds(0, 6), action: action))
+            absentSubscribers.formSymmetricDifference([subscriber])
+        }
+        return steps
+    }
+
+    // The standard library's random functions may change between releases, and a seed would then mean another storm.
+
+    private mutating func chance(_ probability: Double) -> Bool {
+        random.nextUnit() < probability
+    }
+
+    private mutating func pick<Element>(_ elements: [Element]) -> Element {
+        elements[Int(random.nextUnit() * Double(elements.count))]
+    }
+
+    private mutating func seconds(_ low: Double, _ high: Double) -> Duration {
+        .seconds(low + (high - low) * random.nextUnit())
+    }
+}

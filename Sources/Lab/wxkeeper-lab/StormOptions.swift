@@ -1,0 +1,51 @@
+import ArgumentParser
+import Basics
+import ClusterLab
+import FoundationEssentials
+
+/// The options of `drill storm`.
+struct StormOptions: ParsableArguments {
+    private static let defaultDuration = Duration.seconds(60)
+    /// Overlaps are found in the simulator's log of calls, which is bounded.
+    private static let allowedDuration = Duration.seconds(1)...Duration.seconds(3600)
+
+    @Option(help: "Selects the faults. With --repeat, the following seeds run too. (default: random)")
+    var seed: UInt64?
+
+    @Option(help: "How long new faults keep coming, such as 90s or 10m. (default: 1m)", transform: parseDuration)
+    var duration: Duration?
+
+    @Flag(help: "Run Redis under Sentinel, and add failovers.")
+    var sentinel = false
+
+    @Option(help: ArgumentHelp("Save the nodes' logs there, as storm-SEED.log.", valueName: "folder"))
+    var logs: String?
+
+    var isAnyGiven: Bool { seed != nil || duration != nil || sentinel || logs != nil }
+
+    func drill(seed: UInt64, options: Drill.Options) -> StormDrill {
+        StormDrill(seed: seed, duration: duration ?? Self.defaultDuration, hasSentinel: sentinel, options: options)
+    }
+
+    /// Call this first, so that a bad path fails at once and not after the storm.
+    func createLogFolder() throws {
+        guard let logs else { return }
+        do {
+            try FileManager.default.createDirectory(atPath: logs, withIntermediateDirectories: true)
+        } catch {
+            throw LabError("cannot create \(logs); give --logs a writable folder")
+        }
+    }
+
+    func saveLogs(of result: StormResult, seed: UInt64) throws {
+        guard let logs else { return }
+        try result.logs.write(toFile: "\(logs)/storm-\(seed).log", atomically: false, encoding: .utf8)
+    }
+
+    private static func parseDuration(_ text: String) throws -> Duration {
+        guard let duration = Duration(text: text), allowedDuration.contains(duration) else {
+            throw ValidationError("expected a duration from 1s to 1h, such as 90s or 10m")
+        }
+        return duration
+    }
+}

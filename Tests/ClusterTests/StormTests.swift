@@ -1,0 +1,52 @@
+import TestSupport
+import Testing
+
+/// Runs alone, as the group `storm` of run-tests.sh.
+@Suite struct StormTests {
+    @Test func everyPromiseHoldsInAOneMinuteStorm() async throws {
+        let arguments = ["drill", "storm", "--seed", "1", "--duration", "1m", "--patient"]
+        let storm = try await Finished(running: "wxkeeper-lab", arguments, environment: program, within: .seconds(600))
+
+        print(storm.output)
+        #expect(storm.ending == .exited(0), "\(storm.errors)")
+    }
+
+    /// Passes `WXKEEPER_PROGRAM` on, since a child inherits no variables.
+    private var program: [String: String] {
+        get throws { ["WXKEEPER_PROGRAM": try Program.find("wxkeeper")] }
+    }
+}
+
+@Suite struct StormScheduleTests {
+    @Test func seedDeterminesTheFaults() {
+        #expect(rounds(seed: 1) == rounds(seed: 1))
+        #expect(rounds(seed: 1) != rounds(seed: 2))
+    }
+
+    @Test func everyRoundSparesANodeAndGivesTheBalancerTimeBetweenTheOthers() {
+        for round in rounds(seed: 1, count: 1000) {
+            let faults = round.filter { step in
+                guard case .node(_, let action) = step.action else { return false }
+                return action != .start && action != .wake
+            }
+            #expect((1...2).contains(faults.count))
+            for (first, second) in zip(faults, faults.dropFirst()) {
+                #expect(second.offset - first.offset >= StormSchedule.minNodeFaultSpacing)
+            }
+        }
+    }
+
+    @Test(arguments: 1...5 as ClosedRange<UInt64>)
+    func everyRedisFaultOccursInTheFirstNineRounds(seed: UInt64) {
+        let actions = rounds(seed: seed, count: 9).joined().map(\.action)
+        let faults: [StormSchedule.RedisAction] = [
+            .restart(.intact), .restart(.empty), .restart(.snapshot), .flush, .fill, .killMaster, .orderFailover,
+        ]
+        #expect(faults.filter { !actions.contains(.redis($0)) } == [])
+    }
+
+    private func rounds(seed: UInt64, count: Int = 10) -> [[StormSchedule.Step]] {
+        var schedule = StormSchedule(seed: seed, hasSentinel: true)
+        return (0..<count).map { _ in schedule.nextRound() }
+    }
+}
