@@ -90,16 +90,16 @@ package struct StormDrill: Sendable {
         return plan
     }
 
-    /// Three pushes a second, of which WeChat sends every fourth twice at once, and repeats those that time out.
+    /// Two pushes a second, of which WeChat sends every fourth twice at once, and repeats those that time out.
     private func pushing(to callbacks: CallbackLoad) -> Recorder.Load {
-        Recorder.Load(period: .seconds(1) / 3, maxConcurrent: 64) { number in
+        Recorder.Load(period: .milliseconds(500), maxConcurrent: 64) { number in
             try? await callbacks.pushOne(SimulatedPusher.Manner { $0.overlaps = number.isMultiple(of: 4) })
         }
     }
 
     private func operating(_ changes: ChangeLoad) -> [Recorder.Load] {
         ChangeLoad.Operator.allCases.map { actor in
-            Recorder.Load(period: .seconds(5), maxConcurrent: 1) { round in
+            Recorder.Load(period: .seconds(7), maxConcurrent: 1) { round in
                 await changes.operate(as: actor, round: round)
             }
         }

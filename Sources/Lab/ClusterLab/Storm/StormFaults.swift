@@ -53,6 +53,7 @@ struct StormFaults {
         }
 
         try await redis.waitUntilHealthy()
+        try await waitForNewestTokens()
         try await cluster.recover()
         // The balancer needs two good health checks.
         try await Task.sleep(for: .seconds(2))
@@ -68,6 +69,16 @@ struct StormFaults {
         for node in cluster.nodes {
             try await cluster.restart(node)
             recorder.note(Localized(verbatim: "node \(node.name): restarted, because Redis was full"))
+        }
+    }
+
+    /// `recover()` waits for this too, but polls so often that it would outweigh the storm's own load.
+    private func waitForNewestTokens() async throws {
+        for app in cluster.plan.apps {
+            try await eventually("all nodes serve the newest token of \(app.id)", every: .milliseconds(500)) {
+                let served = await cluster.nodes.concurrentMap { await $0.http.token(of: app.id) }
+                return served.allSatisfy { $0 == cluster.wechat.token(of: app.id) }
+            }
         }
     }
 
