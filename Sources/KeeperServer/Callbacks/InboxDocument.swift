@@ -105,6 +105,10 @@ struct InboxDocument: Encodable {
     private static func lastError(of queue: InboxOverview.Queue, in language: Language) -> LastError? {
         guard let failure = queue.lastFailure else { return nil }
         let message = failure.cause.message
-        return LastError(at: failure.at.rfc3339(), summary: message.text(in: language), advice: message.advice(in: language))
+        return LastError(
+            at: failure.at.rfc3339(),
+            summary: message.text(in: language),
+            advice: message.advice(in: language)
+        )
     }
 }

@@ -66,8 +66,9 @@ package final class NodeDatabase: Sendable {
     package var exists: Bool { FileManager.default.fileExists(atPath: path) }
 
     /// Runs `body` outside a transaction.
-    package func read<Value: Sendable>(_ body: @escaping @Sendable (Database) throws -> Value) async throws(StoreError) -> Value
-    {
+    package func read<Value: Sendable>(
+        _ body: @escaping @Sendable (Database) throws -> Value
+    ) async throws(StoreError) -> Value {
         try await perform { try self.connection().inDatabase(body) }
     }
 

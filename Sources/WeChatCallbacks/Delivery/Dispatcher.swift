@@ -100,6 +100,7 @@ final class Dispatcher: Sendable {
         var isTicking = false
 
         await withTaskGroup(of: Step.self) { group in
+            defer { group.cancelAll() }
             while !Task.isCancelled {
                 slots += await fill(&lane, of: id, isOnDuty: isOnDuty())
                 while !isStopping, let event = lane.next(at: .now) {

@@ -173,14 +173,14 @@ struct Outbox: Sendable {
                 sql:
                     "SELECT * FROM event WHERE isOffered = 0 AND queue = ? AND due BETWEEN ? AND ? ORDER BY due, position"
             )
-            let new = 0...0
-            let retries = 1...Self.now
+            let new = (from: 0, to: 0)
+            let retries = (from: 1, to: Self.now)
             var events: [StoredEvent] = []
             var byteCount = 0
             for due in claim.first == .new ? [new, retries] : [retries, new] {
                 let rows = try Row.fetchCursor(
                     select,
-                    arguments: [subscriber.queueName, due.lowerBound, due.upperBound]
+                    arguments: [subscriber.queueName, due.from, due.to]
                 )
                 while events.count < claim.limit, byteCount < Claim.maxBytes, let row = try rows.next() {
                     let event = try StoredEvent(row, of: subscriber)
