@@ -18,7 +18,7 @@ package final class EventBroker: Sendable {
     package struct Role: Sendable {
         /// Whether this node delivers from Redis: it is the leader, or there is none.
         let isOnDuty: Bool
-        /// Whether Redis works for the tokens. If not, there already is an alarm about that.
+        /// Whether Redis works for the tokens, which have their own alarm if it does not.
         let isStoreWorking: Bool
 
         package init(isOnDuty: Bool, isStoreWorking: Bool) {
@@ -62,7 +62,7 @@ package final class EventBroker: Sendable {
     private let dispatcher: Dispatcher
     /// Requests for a reply, which go on after WeChat has had its response.
     private let jobs = AsyncStream<Job>.makeStream()
-    /// Bounds the jobs. Without a slot, a push gets no reply.
+    /// Bounds the jobs, so a push that gets no slot gets no reply.
     private let jobSlots: Slots
     private let refusals = Mutex(RefusalWatch())
     private let waitingFetchCount = Atomic(0)
@@ -107,7 +107,7 @@ package final class EventBroker: Sendable {
         )
     }
 
-    /// Delivers and watches until the task is cancelled, and then closes the stores. Call it once.
+    /// Delivers and watches until the task is cancelled, and then closes the stores.
     ///
     /// A node that has never had a subscriber touches neither Redis nor the disk.
     /// - Parameter onAlarms: Gets those that every node knows of, and those that this node has to send itself.
@@ -213,7 +213,9 @@ package final class EventBroker: Sendable {
         let slot: Slots.Slot?
     }
 
-    /// Nil if the subscriber fails or is late. The delivery then goes on, so that a slow one gets the event only once.
+    /// Nil if the subscriber fails or is late.
+    ///
+    /// The delivery then goes on, so that a slow one gets the event only once.
     private func ask(
         _ replier: Subscriber,
         _ request: ReplyRequest,
@@ -254,7 +256,7 @@ package final class EventBroker: Sendable {
 
     // MARK: Pull subscribers
 
-    /// Claims events for a minute. While there are none, it looks again for as long as `keepsWaiting`.
+    /// Claims events for a minute, and waits for the first for as long as `keepsWaiting`.
     package func fetch(
         for subscriber: Subscriber,
         of app: App,
@@ -291,7 +293,9 @@ package final class EventBroker: Sendable {
 
     private var hasWaitingFetches: Bool { waitingFetchCount.load(ordering: .relaxed) > 0 }
 
-    /// Successive requests may reach different nodes, so chance keeps new and unacknowledged events from starving each other.
+    /// Neither new nor unacknowledged events may starve the others.
+    ///
+    /// Successive requests reach different nodes, so chance decides which come first.
     private func claimForClient(from subscriber: Subscriber.ID) async throws(StoreError) -> [StoredEvent] {
         let first: Claim.Kind = Bool.random() ? .new : .retries
         let claim = Claim(limit: Self.maxFetchCount, duration: Claim.clientDuration, first: first)
@@ -306,7 +310,7 @@ package final class EventBroker: Sendable {
     /// About a second old.
     package var overview: InboxOverview { monitor.overview }
 
-    /// The last hundred events, newest first. While Redis is unavailable, only those that this node has received.
+    /// The last hundred events, newest first: the cluster's, or without Redis this node's.
     package func recentEvents() async -> [EventNote] {
         guard isInUse else { return [] }
         var notes = try? await store.acceptingQueue?.recentNotes()

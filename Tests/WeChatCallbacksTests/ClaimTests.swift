@@ -14,7 +14,9 @@ import Testing
         let retryNow: () async throws -> Void
         let due: () async throws -> Set<Subscriber.ID>
 
-        /// The numbers of the events that a claim brings. It lasts a minute, so that it does not expire in the test.
+        /// The numbers of the events that a claim brings.
+        ///
+        /// It lasts a minute, so that it does not expire in the test.
         func take(_ limit: Int = 100, first: Claim.Kind = .new) async throws -> [Int] {
             try await claim(Claim(limit: limit, duration: .seconds(60), first: first)).numbers
         }

@@ -26,7 +26,9 @@ package enum DeliveryFailure: Error, Hashable, Codable, Sendable {
     /// Whether the event has arrived, and only the reply to it was dropped.
     package var concernsReply: Bool { [.unusableReply, .lateReply, .lateWithoutReply, .replyToRetry].contains(self) }
 
-    /// Whether the program itself got the request. A proxy responds with 502 or 503 for one that is down.
+    /// Whether the program itself got the request.
+    ///
+    /// A proxy responds with 502 or 503 for one that is down.
     package var hasReachedProgram: Bool {
         switch self {
         case .status(let status): status != 502 && status != 503

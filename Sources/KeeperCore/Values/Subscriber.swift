@@ -6,7 +6,9 @@ package struct Subscriber: Equatable, Sendable {
     package struct ID: Hashable, Codable, Sendable, CustomStringConvertible {
         package let app: AppID
         package let name: String
-        /// The `corpid` of a WeCom app. Its id is only a name, which may later be given to another corporation's app.
+        /// The `corpid` of a WeCom app.
+        ///
+        /// Its id is only a name, which may later be given to another corporation's app.
         package let corporation: String?
 
         package init(app: AppID, name: String, corporation: String? = nil) {

@@ -62,7 +62,7 @@ package final class NodeDatabase: Sendable {
     /// When the file was last set aside.
     package var damagedAt: Date? { lastDamage.withLock { $0 } }
 
-    /// Whether the file has been created. This blocks.
+    /// Whether the file has been created, which is checked on the caller's thread.
     package var exists: Bool { FileManager.default.fileExists(atPath: path) }
 
     /// Runs `body` outside a transaction.

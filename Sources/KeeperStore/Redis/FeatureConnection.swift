@@ -7,7 +7,9 @@ package import RedisClient
 package struct FeatureConnection: Sendable {
     fileprivate let link: RedisLink
 
-    /// Runs a script at most once. After `timedOut` it may have run.
+    /// Runs a script at most once.
+    ///
+    /// After `timedOut` it may have run.
     package func run(
         _ script: LuaScript,
         keys: [String],

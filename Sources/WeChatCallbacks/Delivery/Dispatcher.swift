@@ -76,7 +76,9 @@ final class Dispatcher: Sendable {
         }
     }
 
-    /// Starts no more deliveries. The claims on events that were not sent expire when the process has ended.
+    /// Starts no more deliveries.
+    ///
+    /// The claims on events that were not sent expire when the process has ended.
     func stop() {
         state.withLock { $0.isStopping = true }
     }

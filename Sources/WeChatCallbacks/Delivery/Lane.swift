@@ -2,7 +2,7 @@ import Basics
 import FoundationEssentials
 import KeeperCore
 
-/// Decides when one subscriber's events are claimed and sent. It has no clock and does no I/O.
+/// Decides when one subscriber's events are claimed and sent, without a clock or I/O.
 struct Lane {
     enum Source {
         case disk
@@ -49,7 +49,7 @@ struct Lane {
         window.add(events, receivedAt: \.receivedAt, at: now)
     }
 
-    /// The event to send now, if any. Call `finish` when its request has ended.
+    /// The event to send now, if any, which stays open until `finish`.
     mutating func next(at now: Date) -> StoredEvent? {
         window.next(at: now)
     }

@@ -39,8 +39,9 @@ struct IncomingPush {
 
     /// The reply to a virtual payment event is a decision, and WeChat repeats the event until it gets one that accepts.
     ///
-    /// Sources: https://developers.weixin.qq.com/miniprogram/dev/wxcloudservice/wxcloud/guide/wechatpay/virtual-payment-callback
-    /// and https://developers.weixin.qq.com/minigame/dev/guide/open-ability/virtual-payment/event.html
+    /// Sources:
+    /// https://developers.weixin.qq.com/miniprogram/dev/wxcloudservice/wxcloud/guide/wechatpay/virtual-payment-callback
+    /// https://developers.weixin.qq.com/minigame/dev/guide/open-ability/virtual-payment/event.html
     private static func isPayment(_ head: MessageHead) -> Bool {
         guard let event = head.event?.lowercased() else { return false }
         let isGamePayment = event.hasPrefix("minigame_") && (event.contains("pay") || event.contains("deliver"))

@@ -30,7 +30,9 @@ struct EventSeal {
         hashKey = Crypto.deriveKey(from: secret.reveal().utf8, purpose: "wxkeeper events")
     }
 
-    /// An event is identified by all its bytes. Tencent advises sender and time, but different events share those.
+    /// An event is identified by all its bytes.
+    ///
+    /// Tencent advises sender and time, but different events share those.
     func arrival(of push: IncomingPush, at time: Date) -> Arrival {
         let app = push.app.id
         let id = hash("event \(app) ".utf8 + push.message)
@@ -57,7 +59,9 @@ struct EventSeal {
         message(in: event, under: [current] + older)
     }
 
-    /// The event under the current secret. Other nodes may lack an older one, such as that of a former single node.
+    /// The event under the current secret.
+    ///
+    /// Other nodes may lack an older one, such as that of a former single node.
     func reencrypted(_ event: StoredEvent) -> StoredEvent {
         guard let message = message(in: event, under: older) else { return event }
         var event = event

@@ -82,7 +82,7 @@ final class EventStore: Sendable {
 
     // MARK: Pushes
 
-    /// Syncs a push to disk and offers it to Redis. Returns nil if the disk fails.
+    /// Syncs a push to disk and offers it to Redis, or returns nil if the disk fails.
     ///
     /// After `claimed`, deliver the event to the replier and call `settle`.
     func store(_ arrival: Arrival) async -> Arrival.Outcome? {
@@ -114,7 +114,9 @@ final class EventStore: Sendable {
         return new.events.isEmpty && !arrival.events.isEmpty ? .duplicate : .stored
     }
 
-    /// Returns the events that Redis did not know from another node. Their rows are already marked as offered.
+    /// Returns the events that Redis did not know from another node.
+    ///
+    /// Their rows are already marked as offered.
     private func offerFirstTime(_ arrival: Arrival, to queue: SharedQueue) async -> [StoredEvent] {
         let deadline = ContinuousClock.now + Self.redisPatience
         let reply = try? await queue.offer(
@@ -166,7 +168,7 @@ final class EventStore: Sendable {
         }
     }
 
-    /// Extends the claims on all registered events. Call it every second.
+    /// Extends the claims on all registered events, which has to be done every second.
     func renewClaims() async {
         let claims = state.withLock { $0.claims }
         guard !claims.isEmpty else { return }
@@ -198,7 +200,9 @@ final class EventStore: Sendable {
 
     // MARK: Pull subscribers
 
-    /// Claims events for a client. In a cluster they come only from Redis, because it may acknowledge at any node.
+    /// Claims events for a client.
+    ///
+    /// In a cluster they come only from Redis, because it may acknowledge at any node.
     func claimForClient(_ claim: Claim, from subscriber: Subscriber.ID) async throws(StoreError) -> [StoredEvent] {
         guard let shared else { return try await outbox.claim(claim, from: subscriber) }
         return try await shared.claim(claim, from: subscriber)

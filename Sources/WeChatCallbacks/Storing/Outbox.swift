@@ -46,7 +46,7 @@ struct Outbox: Sendable {
     private static let maxRemovals = 4000
     private static let maxNotes = 100
 
-    /// Times are Unix milliseconds. `due` is 0 for a new event.
+    /// Times are Unix milliseconds, and `due` is 0 for a new event.
     private static let schema = """
         CREATE TABLE IF NOT EXISTS identity AS SELECT lower(hex(randomblob(8))) AS id;
 
@@ -100,7 +100,7 @@ struct Outbox: Sendable {
 
     // MARK: Adding
 
-    /// Syncs up to a hundred arrivals to disk. An empty list tests whether the disk works.
+    /// Syncs up to a hundred arrivals to disk, or tests the disk if there are none.
     ///
     /// Pass `isOffered` for an arrival that is about to be offered. Otherwise the row of its replier is stored claimed.
     func add(_ arrivals: [(arrival: Arrival, isOffered: Bool)]) async throws(StoreError) -> [Addition] {
@@ -160,8 +160,10 @@ struct Outbox: Sendable {
 
     /// The subscribers that have a due row which is not offered.
     func subscribersWithDueEvents() async throws(StoreError) -> Set<Subscriber.ID> {
-        let sql =
-            "SELECT name FROM queue WHERE EXISTS (SELECT 1 FROM event WHERE isOffered = 0 AND queue = name AND due <= ?)"
+        let sql = """
+            SELECT name FROM queue
+            WHERE EXISTS (SELECT 1 FROM event WHERE isOffered = 0 AND queue = name AND due <= ?)
+            """
         let names = try await database.read { try String.fetchAll($0.cachedStatement(sql: sql), arguments: [Self.now]) }
         return Set(names.compactMap(Subscriber.ID.init(queueName:)))
     }
@@ -169,10 +171,11 @@ struct Outbox: Sendable {
     /// Claims due rows that are not offered.
     func claim(_ claim: Claim, from subscriber: Subscriber.ID) async throws(StoreError) -> [StoredEvent] {
         try await database.write(.removal) { db in
-            let select = try db.cachedStatement(
-                sql:
-                    "SELECT * FROM event WHERE isOffered = 0 AND queue = ? AND due BETWEEN ? AND ? ORDER BY due, position"
-            )
+            let sql = """
+                SELECT * FROM event WHERE isOffered = 0 AND queue = ? AND due BETWEEN ? AND ?
+                ORDER BY due, position
+                """
+            let select = try db.cachedStatement(sql: sql)
             let new = (from: 0, to: 0)
             let retries = (from: 1, to: Self.now)
             var events: [StoredEvent] = []
@@ -310,7 +313,7 @@ struct Outbox: Sendable {
         try db.run("REPLACE INTO receipt (name, expiry) VALUES (?, ?)", name, time(in: receiptLife))
     }
 
-    /// Receipts may take a quarter of the size limit. Beyond that, the oldest are dropped early.
+    /// Receipts may take a quarter of the size limit, beyond which the oldest are dropped early.
     private func dropOldReceipts(in db: Database) throws {
         let maxCount = maxBytes / 4 / Self.receiptBytes
         try db.run("DELETE FROM receipt WHERE position <= (SELECT max(position) FROM receipt) - ?", maxCount)

@@ -25,7 +25,7 @@ final class Relay: Sendable {
     /// The subscribers whose queue did not take the last offer.
     var fullQueues: Set<Subscriber.ID> { Set(rejectedAt.withLock { $0.keys }) }
 
-    /// Handles every row that is due. Call it every second.
+    /// Handles every row that is due.
     /// - Parameter unreadable: The subscribers with an entry that does not decrypt. Their events are sent again.
     func reconcile(unreadable: Set<Subscriber.ID>) async {
         guard store.shared != nil else { return }

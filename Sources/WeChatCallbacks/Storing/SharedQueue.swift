@@ -164,7 +164,7 @@ package final class SharedQueue: Sendable {
         }
     }
 
-    /// A delivered event gets a receipt. If it was not queued, that depends on the budget.
+    /// Leaves a receipt for each delivered event that was queued, and for the others if the budget allows.
     func settle(_ settlements: [Settlement]) async throws(StoreError) {
         let arguments = settlements.flatMap { settlement in
             switch settlement {
@@ -214,7 +214,7 @@ package final class SharedQueue: Sendable {
         return snapshot
     }
 
-    /// Rewrites the report of a node that is not running. An empty text deletes it.
+    /// Rewrites the report of a node that is not running, or deletes it if the text is empty.
     func replace(_ report: Snapshot.Report) async throws(StoreError) {
         try await run("replaceReport", [report.outbox, "\(report.age.milliseconds)", report.text])
     }

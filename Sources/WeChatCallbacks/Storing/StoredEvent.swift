@@ -57,7 +57,9 @@ struct Arrival: Sendable {
     var note = ""
 }
 
-/// A request to take due events from a queue. They are hidden from other claims until `duration` has passed.
+/// A request to take due events from a queue.
+///
+/// They are hidden from other claims until `duration` has passed.
 struct Claim {
     enum Kind: String {
         case new
@@ -73,7 +75,9 @@ struct Claim {
 
     var limit: Int
     var duration = nodeDuration
-    /// The kind to take first: new events in arrival order, or retries by due time. The other kind fills up the claim.
+    /// The kind to take first: new events in arrival order, or retries by due time.
+    ///
+    /// The other kind fills up the claim.
     var first = Kind.new
 }
 
@@ -88,7 +92,7 @@ extension Subscriber.ID {
     /// `APPID/NAME`, followed by `/CORPID` for WeCom.
     var queueName: String { [app.rawValue, name, corporation].compactMap(\.self).joined(separator: "/") }
 
-    /// Nil unless the text has that form. It may come from anyone who can write to Redis.
+    /// Nil unless the text, which may come from anyone who can write to Redis, has that form.
     init?(queueName: String) {
         let parts = queueName.utf8.split(separator: UInt8(ascii: "/")).map { String(utf8: $0) }
         guard (2...3).contains(parts.count), parts.allSatisfy({ $0.isName() }) else { return nil }

@@ -70,8 +70,9 @@ end
 
 local function isConsistent(queue)
   local count = redis.call('ZCARD', queue.due)
+  local haveSameLength = redis.call('HLEN', queue.texts) == count and redis.call('ZCARD', queue.ids) == count
   local isCounted = size(queue.name) > 0
-  return redis.call('HLEN', queue.texts) == count and redis.call('ZCARD', queue.ids) == count and isCounted == (count > 0)
+  return haveSameLength and isCounted == (count > 0)
 end
 
 -- Redis may evict one key and leave its siblings. Such a queue is deleted, and the nodes fill it again.
@@ -217,7 +218,9 @@ function scripts.check()
     local queue = openQueue(name)
     local found = status(queue, id)
     -- Redis's clock may have gone back, as in a failover.
-    if found == 'queued' and score(queue.due, id) > now + MAX_DELAY then redis.call('ZADD', queue.due, digits(now), id) end
+    if found == 'queued' and score(queue.due, id) > now + MAX_DELAY then
+      redis.call('ZADD', queue.due, digits(now), id)
+    end
     table.insert(statuses, found)
   end
   return statuses
@@ -313,7 +316,8 @@ local function largestQueues()
   for _, name in ipairs(redis.call('ZRANGE', sizesKey, -MAX_REPORTED_QUEUES - 1, -1)) do
     if name ~= TOTAL then
       local queue = openQueue(name)
-      for _, id in ipairs(redis.call('ZRANGEBYSCORE', queue.ids, '-inf', digits(now - MAX_AGE), 'LIMIT', 0, removalsLeft)) do
+      local expired = redis.call('ZRANGEBYSCORE', queue.ids, '-inf', digits(now - MAX_AGE), 'LIMIT', 0, removalsLeft)
+      for _, id in ipairs(expired) do
         remove(queue, id)
         removalsLeft = removalsLeft - 1
       end

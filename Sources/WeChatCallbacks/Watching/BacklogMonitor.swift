@@ -8,7 +8,7 @@ import Threads
 package struct DiscardResult: Encodable, Sendable {
     /// How many events were deleted.
     package let discarded: Int
-    /// The nodes that did not confirm. The events that they still hold will be delivered when they return.
+    /// The nodes that did not confirm, whose events will still be delivered when they return.
     package let pending: [NodeName]
 }
 
@@ -62,7 +62,7 @@ final class BacklogMonitor: Sendable {
 
     // MARK: Reports
 
-    /// Drops expired events, publishes this node's report and reads those of the others. Call it every second.
+    /// Drops expired events, publishes this node's report and reads those of the others.
     func refresh() async {
         await purgeIfSuspended()
         await exchangeReports()
@@ -142,7 +142,9 @@ final class BacklogMonitor: Sendable {
         return peers
     }
 
-    /// The queues that Redis no longer has, although rows here are offered. Those were either delivered or lost.
+    /// The queues that Redis no longer has, although rows here are offered.
+    ///
+    /// Those were either delivered or lost.
     private static func emptiedQueues(of own: NodeReport, in snapshot: SharedQueue.Snapshot) -> [Subscriber.ID] {
         guard snapshot.queues.count < SharedQueue.Snapshot.maxQueues else { return [] }
         let offered = own.queues.filter { $0.value.heldCount > $0.value.unqueuedCount }

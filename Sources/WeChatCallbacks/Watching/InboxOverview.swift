@@ -29,7 +29,7 @@ package struct InboxOverview: Sendable {
     package var redis: Usage?
     /// Why this node's outbox fails.
     package var diskError: StoreError?
-    /// Why Redis cannot be read. The figures then cover only this node.
+    /// Why Redis cannot be read, in which case the figures cover only this node.
     package var redisError: StoreError?
     /// Nothing is known about a subscriber that is not listed.
     package private(set) var queues: [Subscriber.ID: Queue] = [:]

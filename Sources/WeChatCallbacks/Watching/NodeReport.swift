@@ -4,7 +4,7 @@ package import KeeperCore
 
 /// What one node knows about a subscriber's events.
 struct QueueReport: Codable, Equatable, Sendable {
-    /// The rows in the node's outbox. Some may have been delivered without the node knowing yet.
+    /// The rows in the node's outbox, including those whose delivery it has not heard of yet.
     var heldCount = 0
     /// Those of them that Redis does not have.
     var unqueuedCount = 0
@@ -19,7 +19,7 @@ struct QueueReport: Codable, Equatable, Sendable {
     var deliveries = DeliveryHistory()
 }
 
-/// What has gone wrong in the deliveries to a subscriber. A node remembers it only while it runs.
+/// What has gone wrong in the deliveries to a subscriber since the node started.
 struct DeliveryHistory: Codable, Equatable, Sendable {
     var lastFailure: DatedFailure?
     /// The last push whose sender did not get the subscriber's reply.
