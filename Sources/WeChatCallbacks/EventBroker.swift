@@ -16,13 +16,15 @@ import Threads
 package final class EventBroker: Sendable {
     /// What the broker needs to know about its node.
     package struct Role: Sendable {
-        /// Whether this node delivers from Redis: it is the leader, or there is none.
-        let isOnDuty: Bool
+        /// Nil while there is none.
+        let leader: NodeName?
+        let isDraining: Bool
         /// Whether Redis works for the tokens, which have their own alarm if it does not.
         let isStoreWorking: Bool
 
-        package init(isOnDuty: Bool, isStoreWorking: Bool) {
-            self.isOnDuty = isOnDuty
+        package init(leader: NodeName?, isDraining: Bool, isStoreWorking: Bool) {
+            self.leader = leader
+            self.isDraining = isDraining
             self.isStoreWorking = isStoreWorking
         }
     }
@@ -115,7 +117,7 @@ package final class EventBroker: Sendable {
         role: @escaping @Sendable () -> Role,
         onAlarms: @escaping @Sendable (_ shared: [CallbackAlarm], _ own: [CallbackAlarm]) -> Void
     ) async {
-        let isOnDuty: @Sendable () -> Bool = { role().isOnDuty }
+        let isOnDuty: @Sendable () -> Bool = { self.isOnDuty(as: role()) }
         await withDiscardingTaskGroup { group in
             group.addTask { await self.dispatcher.run(.disk, isPolling: { self.isInUse }, isOnDuty: isOnDuty) }
             if store.shared != nil {
@@ -123,6 +125,9 @@ package final class EventBroker: Sendable {
                     let isPolling = { self.isInUse && (isOnDuty() || self.hasWaitingFetches) }
                     await self.dispatcher.run(.redis, isPolling: isPolling, isOnDuty: isOnDuty)
                 }
+            }
+            if isInUse {
+                group.addTask { await self.store.reencryptOutbox() }
             }
             group.addTask { await self.everySecond(self.store.renewClaims) }
             group.addTask { await self.everySecond(self.reconcile) }
@@ -158,6 +163,15 @@ package final class EventBroker: Sendable {
         if count > 0 {
             logger.log(.eventsLeftOnDisk(count: count))
         }
+    }
+
+    /// The leader delivers from Redis, which keeps the order.
+    ///
+    /// If there is none, or it cannot use the queue, all nodes do. Claims are atomic, so that costs only the order.
+    private func isOnDuty(as role: Role) -> Bool {
+        guard !role.isDraining else { return false }
+        guard let leader = role.leader else { return true }
+        return leader == node || overview.isSilent(leader)
     }
 
     /// What the last subscriber has left behind still has to be shown, and to expire.

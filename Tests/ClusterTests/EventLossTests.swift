@@ -155,14 +155,44 @@ import WeChatSimulator
         }
     }
 
-    @Test func theConsoleCountsTheEventsOnTheDiskOfAStoppedNode() async throws {
-        try await Stage.with(nodes: 2, plan: { $0.redisSettings = ["maxmemory 8mb"] }) { stage in
-            try await stage.pushMany(40, at: [1], padding: 20_000)
-            try await stage.waitForDeliveries(40)
-            try await stage.cluster.nodes[1].stop()
+    @Test func theConsoleCountsTheEventsThatOnlyAStoppedNodeHasAndThenTheirLoss() async throws {
+        try await Stage.with(nodes: 2) { stage in
+            let front = stage.cluster.front
+            let node = stage.cluster.nodes[1]
+            try await stage.pushMany(7, at: [1])
+            try await stage.waitForDeliveries(7)
+            try await node.stop()
+            // The last push shows that the other node has read the stopped node's last report.
+            try await stage.pushMany(1, at: [0], prefix: "last")
+            try await eventually(front, shows: #""backlog":8,"client":"worker""#, at: "/inbox")
+            try await stage.waitUntilProgramHasNoBacklog()
 
-            try await eventually(stage.cluster.front, shows: #""backlog":40,"client":"worker""#, at: "/inbox")
-            #expect(try await stage.cluster.front.get("/inbox")["spooled"] != "0")
+            try await stage.cluster.redis.run("FLUSHDB")
+            try await eventually(front, shows: #""spooled":7"#, at: "/inbox")
+
+            try await Finished(running: "rm", ["-r", "\(stage.cluster.sandbox.path)/state-b"]).checked()
+            try await node.start()
+            try await eventually(front, shows: "events were left in the old one (7)")
+        }
+    }
+
+    @Test func aBacklogOutlastsThePreviousSecret() async throws {
+        try await Stage.with(behavior: Self.isDown) { stage in
+            let node = stage.cluster.nodes[0]
+            let messages = try await stage.pushMany(5)
+            let old = #"secret: { value: "\#(stage.cluster.plan.clusterSecret)" }"#
+            let previous = "\n  previous-\(old)"
+            try await node.stop()
+            try node.configure(replacing: "name: lab", with: "name: renamed")
+            try node.configure(replacing: old, with: "secret: { value: \(Crypto.randomBytes(20).hex) }\(previous)")
+            try await node.start()
+            try await eventually(node.http, shows: #""backlog":5,"client":"worker""#, at: "/inbox")
+
+            try await node.stop()
+            try node.configure(replacing: previous, with: "")
+            try await stage.cluster.redis.run("FLUSHDB")
+            try await node.start()
+            try await stage.expectToArrive(messages)
         }
     }
 

@@ -38,6 +38,7 @@ import Testing
 
         #expect(tries == 48)
         #expect(lane.room(at: start + 1) == 16)
+        #expect(lane.room(at: start - 3600) == 16, "a clock that is set back must not prolong the rest")
     }
 
     @Test func `each kind of event in each place gets its turn`() {

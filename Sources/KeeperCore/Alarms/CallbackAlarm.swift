@@ -25,11 +25,13 @@ package enum CallbackAlarm: Hashable, Codable, Sendable {
     case outboxFailing(NodeName, StoreError)
     /// Within the last hour the node has found its file damaged, and so lost the events in it.
     case fileDamaged(NodeName)
+    /// A node is running again without the outbox that had these events, of which Redis has no copy.
+    case outboxReplaced(NodeName, count: Int)
 
     package var kind: Alarm.Kind {
         switch self {
         case .eventsWaiting, .eventsStranded: .eventsWaiting
-        case .eventsLost, .fileDamaged: .eventsLost
+        case .eventsLost, .fileDamaged, .outboxReplaced: .eventsLost
         case .pushesUnanswered, .replyDropped: .pushesUnanswered
         case .pushesRefused: .pushesRefused
         case .outboxFilling, .queueFull: .inboxFilling
@@ -43,7 +45,7 @@ package enum CallbackAlarm: Hashable, Codable, Sendable {
         case .eventsWaiting(let id, _, _, _), .eventsLost(let id, _): id.description
         case .pushesUnanswered(let id, _), .replyDropped(let id, _), .queueFull(let id): id.description
         case .pushesRefused(let app, _, _): app.rawValue
-        case .eventsStranded(let node, _): node.rawValue
+        case .eventsStranded(let node, _), .outboxReplaced(let node, _): node.rawValue
         case .outboxFilling, .outboxFailing, .queueFailing, .queueSuspended, .fileDamaged: nil
         }
     }

@@ -156,6 +156,19 @@ extension CallbackAlarm {
                 ),
                 cause: .inboxCause(error)
             )
+        case .outboxReplaced(let node, let count):
+            Message(
+                code: "events-lost",
+                severity: .critical,
+                summary: Localized(
+                    en: "node \(node) has started with a new outbox, and events were left in the old one (\(count))",
+                    zh: "节点 \(node) 使用了新的 outbox.sqlite，旧文件里还有 \(count) 个事件没有投递"
+                ),
+                advice: Localized(
+                    en: "if its old node.state folder still exists, start a node with it",
+                    zh: "如果原来的 node.state 目录还在，请用它启动一个节点"
+                )
+            )
         case .fileDamaged(let node):
             Message(
                 code: "events-lost",

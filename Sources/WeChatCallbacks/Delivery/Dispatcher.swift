@@ -7,7 +7,7 @@ import Threads
 
 /// Delivers due events to the subscribers that have a URL, each in a `Lane` of its own.
 ///
-/// Every node delivers the rows that Redis has not taken. Only the node on duty delivers from Redis, to keep the order.
+/// Every node delivers the rows that Redis has not taken. Only a node on duty delivers from Redis, to keep the order.
 final class Dispatcher: Sendable {
     private struct State {
         /// The subscribers with due events, as of the last poll or claim.
@@ -173,8 +173,9 @@ final class Dispatcher: Sendable {
         if events.count < claim.limit {
             state.withLock { _ = $0.due[source]?.remove(id) }
         }
+        guard source == .disk else { return store.register(events) }
         // Redis may have room by now, or a receipt from another node.
-        return store.register(source == .disk ? await store.offer(events) : events)
+        return store.register(await store.offerReturningRejected(events))
     }
 
     private func deliver(_ event: StoredEvent) async -> DeliveryFailure? {

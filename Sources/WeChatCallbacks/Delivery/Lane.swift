@@ -22,7 +22,8 @@ struct Lane {
     private var nextPoll = Date.distantPast
     private var turn = 0
     private var failureCount = 0
-    private var failuresCountUntil = Date.distantPast
+    /// The second that `failureCount` is for.
+    private var failureSecond = 0
     /// Whether the last request has timed out.
     private(set) var isHanging = false
 
@@ -34,7 +35,7 @@ struct Lane {
 
     /// How many events to claim now.
     func room(at now: Date) -> Int {
-        let isResting = failureCount >= Self.maxFailuresPerSecond && now < failuresCountUntil
+        let isResting = failureCount >= Self.maxFailuresPerSecond && now.unixSeconds == failureSecond
         // A claim costs the store about the same for one event as for eight.
         let isWorthAClaim = window.room >= window.width / 2 || now >= nextPoll
         return isWorthAClaim && !isResting ? window.room : 0
@@ -59,10 +60,14 @@ struct Lane {
         isHanging = failure == .timedOut
         guard failure != nil else { return }
 
-        if now >= failuresCountUntil {
+        if now.unixSeconds != failureSecond {
             failureCount = 0
-            failuresCountUntil = now + 1
+            failureSecond = now.unixSeconds
         }
         failureCount += 1
     }
+}
+
+extension Date {
+    fileprivate var unixSeconds: Int { unixMilliseconds / 1000 }
 }

@@ -30,6 +30,8 @@ struct EventSeal {
         hashKey = Crypto.deriveKey(from: secret.reveal().utf8, purpose: "wxkeeper events")
     }
 
+    var hasOlderSecrets: Bool { !older.isEmpty }
+
     /// An event is identified by all its bytes.
     ///
     /// Tencent advises sender and time, but different events share those.

@@ -80,53 +80,81 @@ final class EventStore: Sendable {
     /// Nil while there is no point in offering events.
     var acceptingQueue: SharedQueue? { shared?.budget.isSuspended == true ? nil : reachableQueue }
 
+    /// Encrypts all rows with the current secret, so that the older ones can be removed from the configuration.
+    func reencryptOutbox() async {
+        guard seal.hasOlderSecrets else { return }
+        var position: Int? = 0
+        while let start = position, !Task.isCancelled {
+            position = try? await outbox.rewrite(after: start, with: seal.reencrypted)
+        }
+    }
+
     // MARK: Pushes
 
     /// Syncs a push to disk and offers it to Redis, or returns nil if the disk fails.
     ///
     /// After `claimed`, deliver the event to the replier and call `settle`.
     func store(_ arrival: Arrival) async -> Arrival.Outcome? {
-        let queue = acceptingQueue
+        var queue = acceptingQueue
         // This comes before the disk, or a crash in between could leave a forged event there.
         if let signature = arrival.signature {
-            let isUnused = try? await queue?.use(signature, before: .now + Self.redisPatience)
-            if isUnused == false { return .reusedSignature }
+            do {
+                let isUnused = try await queue?.use(signature, before: .now + Self.redisPatience)
+                if isUnused == false { return .reusedSignature }
+            } catch {
+                queue = nil
+            }
         }
 
-        var new = arrival
-        switch await additions.submit((arrival, isOffered: queue != nil)) {
-        case .success(.added(let events)):
+        let addition = await additions.submit((arrival, isOffered: queue != nil))
+        switch addition {
+        case .success(.added(let newOnDisk)):
             state.withLock { $0.diskError = nil }
-            new.events = events
+            return await share(newOnDisk, of: arrival, through: queue)
         case .success(.reusedSignature):
             return .reusedSignature
         case .failure(let error):
             state.withLock { $0.diskError = error }
             return nil
         }
+    }
 
-        if let queue, !new.events.isEmpty || arrival.events.isEmpty {
-            new.events = await offerFirstTime(new, to: queue)
+    private func share(
+        _ newOnDisk: [StoredEvent],
+        of arrival: Arrival,
+        through queue: SharedQueue?
+    ) async -> Arrival.Outcome {
+        let needsQueue = !arrival.events.isEmpty
+        if needsQueue, newOnDisk.isEmpty { return .duplicate }
+
+        var newEverywhere = newOnDisk
+        // A push that no subscriber queues is offered too, for the list of recent events.
+        if let queue {
+            newEverywhere = await offerFirstTime(newOnDisk, of: arrival, to: queue)
         }
-        if let claimed = new.events.first(where: { $0.subscriber == arrival.replier }), !register([claimed]).isEmpty {
-            return .claimed
-        }
-        return new.events.isEmpty && !arrival.events.isEmpty ? .duplicate : .stored
+        if needsQueue, newEverywhere.isEmpty { return .duplicate }
+
+        let claimed = register(newEverywhere.filter { $0.subscriber == arrival.replier })
+        return claimed.isEmpty ? .stored : .claimed
     }
 
     /// Returns the events that Redis did not know from another node.
     ///
     /// Their rows are already marked as offered.
-    private func offerFirstTime(_ arrival: Arrival, to queue: SharedQueue) async -> [StoredEvent] {
+    private func offerFirstTime(
+        _ events: [StoredEvent],
+        of arrival: Arrival,
+        to queue: SharedQueue
+    ) async -> [StoredEvent] {
         let deadline = ContinuousClock.now + Self.redisPatience
         let reply = try? await queue.offer(
-            arrival.events,
+            events,
             replier: arrival.replier,
             note: arrival.note,
             subscriberCount: subscriberCount,
             before: deadline
         )
-        let statuses = zip(arrival.events, reply ?? arrival.events.map { _ in .missing })
+        let statuses = zip(events, reply ?? events.map { _ in .missing })
 
         var changes: [Outbox.Change] = []
         for (event, status) in statuses where status == .missing {
@@ -142,7 +170,7 @@ final class EventStore: Sendable {
     // MARK: Deliveries
 
     /// Offers claimed rows to Redis, records the reply, and returns those that Redis has not taken, still claimed.
-    func offer(_ events: [StoredEvent]) async -> [StoredEvent] {
+    func offerReturningRejected(_ events: [StoredEvent]) async -> [StoredEvent] {
         guard !events.isEmpty, let queue = acceptingQueue else { return events }
         let reply = try? await queue.offer(events.map(seal.reencrypted), subscriberCount: subscriberCount)
         guard let statuses = reply else { return events }

@@ -256,10 +256,38 @@ struct Outbox: Sendable {
 
     /// Deletes a subscriber's rows, and returns how many of them were not offered.
     func discard(_ subscriber: Subscriber.ID) async throws(StoreError) -> Int {
+        let queue = subscriber.queueName
+        let (heldCount, unqueuedCount) = try await database.read { db in
+            let heldCount = try db.number("SELECT held FROM queue WHERE name = ?", queue)
+            return (heldCount, try db.number("SELECT held - offered FROM queue WHERE name = ?", queue))
+        }
+        // One transaction for a large backlog would keep pushes waiting for seconds.
+        for removedCount in stride(from: 0, to: heldCount, by: Self.maxRemovals) {
+            let limit = min(heldCount - removedCount, Self.maxRemovals)
+            try await database.write(.removal) {
+                try Self.removeOldest(limit, from: queue, receivedBefore: .max, in: $0)
+            }
+        }
+        return unqueuedCount
+    }
+
+    /// Replaces the messages of the next hundred rows, and returns the position to continue after, or nil at the end.
+    func rewrite(
+        after position: Int,
+        with transform: @escaping @Sendable (StoredEvent) -> StoredEvent
+    ) async throws(StoreError) -> Int? {
         try await database.write(.removal) { db in
-            let count = try db.number("SELECT held - offered FROM queue WHERE name = ?", subscriber.queueName)
-            try db.run("DELETE FROM event WHERE queue = ?", subscriber.queueName)
-            return count
+            let sql = "SELECT * FROM event WHERE position > ? ORDER BY position LIMIT 100"
+            let rows = try Row.fetchAll(db, sql: sql, arguments: [position])
+            for row in rows {
+                guard let subscriber = Subscriber.ID(queueName: try row.decode(forColumn: "queue")) else { continue }
+                let old = try StoredEvent(row, of: subscriber)
+                let new = transform(old)
+                guard new != old else { continue }
+                let update = "UPDATE event SET text = ? WHERE queue = ? AND id = ?"
+                try db.run(update, new.encryptedMessage, subscriber.queueName, new.id)
+            }
+            return try rows.last?.decode(Int.self, forColumn: "position")
         }
     }
 
@@ -270,8 +298,7 @@ struct Outbox: Sendable {
             var removalsLeft = Self.maxRemovals
             for queue in try String.fetchAll(db, sql: "SELECT name FROM queue WHERE held > 0") {
                 removalsLeft -= try Self.lose(upTo: removalsLeft, from: queue, receivedBefore: cutoff, in: db)
-                // No delay is this long, so the clock must have been set back.
-                try Self.makeDue(queue, ifDueAfter: Claim.clientDuration * 2, in: db)
+                try Self.makeDue(queue, ifDueAfter: Settlement.maxDelay, in: db)
             }
             try db.run("DELETE FROM queue WHERE held = 0 AND coalesce(lostAt, 0) < ?", cutoff)
         }
@@ -349,13 +376,22 @@ struct Outbox: Sendable {
         receivedBefore cutoff: Int,
         in db: Database
     ) throws -> Int {
-        let oldest = "SELECT position FROM event WHERE queue = ? AND receivedAt < ? ORDER BY receivedAt LIMIT ?"
-        try db.run("DELETE FROM event WHERE position IN (\(oldest))", queue, cutoff, limit)
+        try removeOldest(limit, from: queue, receivedBefore: cutoff, in: db)
         let count = db.changesCount
         if count > 0 {
             try db.run("UPDATE queue SET lost = lost + ?, lostAt = ? WHERE name = ?", count, now, queue)
         }
         return count
+    }
+
+    private static func removeOldest(
+        _ limit: Int,
+        from queue: String,
+        receivedBefore cutoff: Int,
+        in db: Database
+    ) throws {
+        let oldest = "SELECT position FROM event WHERE queue = ? AND receivedAt < ? ORDER BY receivedAt LIMIT ?"
+        try db.run("DELETE FROM event WHERE position IN (\(oldest))", queue, cutoff, limit)
     }
 }
 

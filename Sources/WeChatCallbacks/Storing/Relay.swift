@@ -3,7 +3,7 @@ import KeeperConfiguration
 import KeeperCore
 import Synchronization
 
-/// Reconciles a cluster node's outbox with Redis: it checks on the offered rows, and offers the others.
+/// Reconciles the outbox with Redis: it checks on the offered rows, and offers the others.
 ///
 /// This is the only recovery path. It serves after a flush, a restart, a failover, an eviction, a restored backup,
 /// a new secret, and when a single node joins a cluster.
@@ -28,16 +28,14 @@ final class Relay: Sendable {
     /// Handles every row that is due.
     /// - Parameter unreadable: The subscribers with an entry that does not decrypt. Their events are sent again.
     func reconcile(unreadable: Set<Subscriber.ID>) async {
-        guard store.shared != nil else { return }
         while !Task.isCancelled, await checkBatch(unreadable: unreadable) {}
 
         guard store.acceptingQueue != nil, let due = try? await store.outbox.subscribersWithDueEvents() else {
             return rejectedAt.withLock { $0 = [:] }
         }
         for subscriber in due.union(fullQueues) where !isPaused(subscriber) {
-            let isSubscribed = directory.value.subscriber(subscriber) != nil
-            let isFull = isSubscribed ? await !offerDueRows(of: subscriber) : false
-            rejectedAt.withLock { $0[subscriber] = isFull ? .now : nil }
+            let hasTakenAll = await offerDueRows(of: subscriber)
+            rejectedAt.withLock { $0[subscriber] = hasTakenAll ? nil : .now }
         }
     }
 
@@ -59,9 +57,12 @@ final class Relay: Sendable {
 
     /// Returns false as soon as Redis does not take an event.
     private func offerDueRows(of subscriber: Subscriber.ID) async -> Bool {
+        // The backlog of a removed subscriber would only take room from the others.
+        guard directory.value.subscriber(subscriber) != nil else { return true }
+
         let claim = Claim(limit: Self.offerBatchSize, first: .retries)
         while !Task.isCancelled, let events = try? await store.outbox.claim(claim, from: subscriber), !events.isEmpty {
-            let rejected = await store.offer(events)
+            let rejected = await store.offerReturningRejected(events)
             if !rejected.isEmpty {
                 try? await store.outbox.apply(rejected.map { .settle(.postponed($0.key, by: .zero)) })
                 return false

@@ -182,7 +182,7 @@ package final class SharedQueue: Sendable {
 
     // MARK: Operating
 
-    /// Makes a subscriber's events due, except those that are due within a node's claim anyway.
+    /// Makes up to 5 000 of a subscriber's events due, except those that are due within a node's claim anyway.
     func retryNow(_ subscriber: Subscriber.ID) async throws(StoreError) {
         try await run("retryNow", [subscriber.queueName, "\(Claim.nodeDuration.milliseconds)"])
     }
@@ -216,7 +216,8 @@ package final class SharedQueue: Sendable {
 
     /// Rewrites the report of a node that is not running, or deletes it if the text is empty.
     func replace(_ report: Snapshot.Report) async throws(StoreError) {
-        try await run("replaceReport", [report.outbox, "\(report.age.milliseconds)", report.text])
+        let maxRunningAge = "\(PeerReport.maxRunningAge.milliseconds)"
+        try await run("replaceReport", [report.outbox, "\(report.age.milliseconds)", report.text, maxRunningAge])
     }
 
     /// The notes of the last hundred events, newest first.

@@ -84,8 +84,10 @@ struct Claim {
 /// The end of a delivery attempt, or the renewal of its claim.
 enum Settlement: Sendable {
     case delivered(StoredEvent.Key)
-    /// The delay may be two minutes at most.
     case postponed(StoredEvent.Key, by: Duration)
+
+    /// An event that is due later than this is made due at once, because a clock must have been set back.
+    static let maxDelay = Duration.seconds(120)
 }
 
 extension Subscriber.ID {

@@ -18,7 +18,7 @@ local clock = redis.call('TIME')
 local now = clock[1] * 1000 + math.floor(clock[2] / 1000)
 
 local MAX_POSITION = 1e11 -- Higher scores are times.
-local MAX_DELAY = 120000 -- No node asks for a longer one.
+local MAX_DELAY = 120000 -- Settlement.maxDelay
 local MAX_AGE = 3 * 86400 * 1000
 local RECEIPT_LIFE, MIN_RECEIPT_LIFE = 5 * 3600 * 1000, 5 * 60 * 1000
 
@@ -26,7 +26,8 @@ local RECEIPT_LIFE, MIN_RECEIPT_LIFE = 5 * 3600 * 1000, 5 * 60 * 1000
 local RECEIPT_BYTES, EVENT_OVERHEAD, QUEUE_OVERHEAD, ALLOCATOR_FACTOR = 128, 320, 1024, 1.25
 
 local MAX_CLAIM_BYTES, MAX_TEXT_BYTES = 1024 * 1024, 512 * 1024
-local MAX_REMOVALS, MAX_REPORTED_QUEUES, MAX_REPORTS, MAX_NOTES = 2000, 500, 64, 100
+local MAX_CHANGES = 5000 -- For one script, which blocks Redis and with it the lease.
+local MAX_REPORTED_QUEUES, MAX_REPORTS, MAX_NOTES = 500, 64, 100
 
 -- The member of `sizesKey` for all queues together. It shares their key, so it cannot be evicted without them.
 local TOTAL = '*'
@@ -289,7 +290,8 @@ end
 
 function scripts.retryNow(name, claimDuration)
   local queue = openQueue(name)
-  for _, id in ipairs(redis.call('ZRANGEBYSCORE', queue.due, digits(now + claimDuration + 1), '+inf')) do
+  local later = redis.call('ZRANGEBYSCORE', queue.due, digits(now + claimDuration + 1), '+inf', 'LIMIT', 0, MAX_CHANGES)
+  for _, id in ipairs(later) do
     redis.call('ZADD', queue.due, digits(now), id)
   end
   return {}
@@ -312,7 +314,7 @@ end
 
 -- Drops expired events on the way. They get no receipt: only the node that received an event may give up on it.
 local function largestQueues()
-  local rows, removalsLeft = {}, MAX_REMOVALS
+  local rows, removalsLeft = {}, MAX_CHANGES
   for _, name in ipairs(redis.call('ZRANGE', sizesKey, -MAX_REPORTED_QUEUES - 1, -1)) do
     if name ~= TOTAL then
       local queue = openQueue(name)
@@ -346,7 +348,10 @@ function scripts.exchangeReports(outbox, text)
   return { usedBytes(), queues, nodeReports() }
 end
 
-function scripts.replaceReport(outbox, age, text)
+-- The node may have returned meanwhile, so a more recent report is left alone.
+function scripts.replaceReport(outbox, age, text, maxRunningAge)
+  local time = (redis.call('HGET', reportsKey, outbox) or ''):match('^%d+')
+  if time and now - time < tonumber(maxRunningAge) then return 0 end
   if text == '' then return redis.call('HDEL', reportsKey, outbox) end
   return redis.call('HSET', reportsKey, outbox, digits(now - age) .. ' ' .. text)
 end

@@ -14,11 +14,19 @@ package struct DiscardResult: Encodable, Sendable {
 
 /// Exchanges reports with the other nodes, so that each sees the whole backlog, and carries out requests to discard it.
 final class BacklogMonitor: Sendable {
+    /// What Redis had when it could last be read.
+    private struct Reading {
+        let peers: [PeerReport]
+        let queues: [Subscriber.ID: SharedQueue.Snapshot.Queue]
+        let at: ContinuousClock.Instant
+    }
+
     private struct State {
         var own: NodeReport
         /// The last one that could be read.
         var summary: Outbox.Summary
         var overview = InboxOverview()
+        var lastReading: Reading?
         var isDiskTested = false
         var hasPurged = false
     }
@@ -121,25 +129,47 @@ final class BacklogMonitor: Sendable {
             error = error ?? readingError
         }
 
-        let fullQueues = relay.fullQueues
+        // If Redis rejects the script, that is the cause to report.
+        let fullQueues = store.shared?.recentRejection == nil ? relay.fullQueues : []
         state.withLock { $0.own.update(from: $0.summary.queues, fullQueues: fullQueues, at: .now) }
         return error
     }
 
-    /// Decrypts the other nodes' reports, and deletes those that are no longer needed.
+    /// Decrypts the other nodes' reports, deletes the obsolete ones, and restores those that Redis has lost.
     private func peers(in snapshot: SharedQueue.Snapshot, besides ownOutbox: String) async -> [PeerReport] {
-        var peers: [PeerReport] = []
-        for report in snapshot.reports where report.outbox != ownOutbox {
-            let peer = seal.report(in: report.text).map {
-                PeerReport(outbox: report.outbox, age: report.age, content: $0)
-            }
-            if peer?.isObsolete ?? (report.age > StoredEvent.maxAge) {
-                try? await store.shared?.replace(.init(outbox: report.outbox, age: report.age, text: ""))
-            } else if let peer {
-                peers.append(peer)
-            }
+        var peers = snapshot.reports.filter { $0.outbox != ownOutbox }.compactMap { report in
+            seal.report(in: report.text).map { PeerReport(outbox: report.outbox, age: report.age, content: $0) }
         }
+        for peer in lostReports(besides: snapshot.reports) {
+            await publish(peer)
+            peers.append(peer)
+        }
+
+        let runningNodes = peers.filter(\.isRunning).map(\.content.node) + [ownReport.node]
+        for index in peers.indices where !peers[index].isRunning {
+            peers[index].isReplaced = runningNodes.contains(peers[index].content.node)
+        }
+        for peer in peers where peer.isObsolete {
+            try? await store.shared?.replace(.init(outbox: peer.outbox, age: peer.age, text: ""))
+        }
+        peers.removeAll(where: \.isObsolete)
+        state.withLock { $0.lastReading = Reading(peers: peers, queues: snapshot.queues, at: .now) }
         return peers
+    }
+
+    /// The reports of the last reading that are gone, which a stopped node cannot publish again.
+    private func lostReports(besides reports: [SharedQueue.Snapshot.Report]) -> [PeerReport] {
+        guard let last = state.withLock({ $0.lastReading }) else { return [] }
+        return last.peers.compactMap { peer in
+            var peer = peer
+            peer.age += .now - last.at + PeerReport.maxRunningAge
+            let isLost = !peer.isObsolete && !reports.contains { $0.outbox == peer.outbox }
+            return isLost ? peer.afterLosing(last.queues) : nil
+        }
+    }
+
+    private func publish(_ peer: PeerReport) async {
+        try? await store.shared?.replace(.init(outbox: peer.outbox, age: peer.age, text: seal.text(of: peer.content)))
     }
 
     /// The queues that Redis no longer has, although rows here are offered.
@@ -174,11 +204,14 @@ final class BacklogMonitor: Sendable {
         state.withLock { $0.own.discardRequests[request] = nil }
         let queuedCount = try await store.shared?.discard(subscriber) ?? 0
 
-        let stopped = peers.filter { !$0.isRunning && $0.content.hasRows(for: subscriber) }
-        await forget(subscriber, at: stopped)
+        // This ends the alarm about a stopped node whose disk is gone for good.
+        for var peer in peers where !peer.isRunning {
+            peer.content.queues[subscriber] = nil
+            await publish(peer)
+        }
         await exchangeReports()
 
-        let asked = [own] + (peers.filter(\.isRunning) + stopped).map(\.content)
+        let asked = [own] + peers.filter { !$0.isReplaced }.map(\.content)
         return DiscardResult(
             discarded: asked.compactMap { $0.discarded[request] }.reduce(queuedCount, +),
             pending: asked.filter { $0.discarded[request] == nil }.map(\.node).sorted()
@@ -199,15 +232,5 @@ final class BacklogMonitor: Sendable {
             hasDiscarded = true
         }
         return hasDiscarded
-    }
-
-    /// Takes the subscriber out of the reports of stopped nodes, which ends the alarm if their disks are gone for good.
-    private func forget(_ subscriber: Subscriber.ID, at peers: [PeerReport]) async {
-        for var peer in peers {
-            peer.content.queues[subscriber] = nil
-            try? await store.shared?.replace(
-                .init(outbox: peer.outbox, age: peer.age, text: seal.text(of: peer.content))
-            )
-        }
     }
 }

@@ -32,8 +32,12 @@ extension InboxOverview {
     /// What is wrong with the events of the subscribers that still exist, gravest first.
     func eventAlarms(in directory: Directory, at now: Date) -> [CallbackAlarm] {
         var alarms: [CallbackAlarm] = []
-        for peer in peers where peer.age >= Self.maxAbsence && peer.content.unqueuedCount > 0 {
-            alarms.append(.eventsStranded(peer.content.node, count: peer.content.unqueuedCount))
+        for peer in peers where peer.content.unqueuedCount > 0 {
+            if peer.isReplaced {
+                alarms.append(.outboxReplaced(peer.content.node, count: peer.content.unqueuedCount))
+            } else if peer.age >= Self.maxAbsence {
+                alarms.append(.eventsStranded(peer.content.node, count: peer.content.unqueuedCount))
+            }
         }
         for (id, queue) in queues.sorted(by: { $0.key.description < $1.key.description }) {
             guard let subscriber = directory.subscriber(id) else { continue }

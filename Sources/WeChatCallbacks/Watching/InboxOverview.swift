@@ -48,13 +48,18 @@ package struct InboxOverview: Sendable {
         for (subscriber, queue) in redis?.queues ?? [:] {
             queues[subscriber] = Queue(backlog: queue.count, oldest: queue.oldest)
         }
-        for report in [own] + peers.map(\.content) {
+        for report in [own] + peers.filter({ !$0.isReplaced }).map(\.content) {
             for (subscriber, queue) in report.queues {
                 let beyondRedis = redis == nil ? queue.heldCount : queue.unqueuedCount
                 queues[subscriber, default: Queue()].add(queue, beyondRedis: beyondRedis)
                 unqueuedCount += beyondRedis
             }
         }
+    }
+
+    /// Whether a node has stopped publishing reports, and so cannot be delivering from Redis.
+    func isSilent(_ node: NodeName) -> Bool {
+        peers.contains { $0.content.node == node && !$0.isRunning && !$0.isReplaced }
     }
 
     package func queue(of subscriber: Subscriber.ID) -> Queue {

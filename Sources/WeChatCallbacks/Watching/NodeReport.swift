@@ -56,10 +56,6 @@ struct NodeReport: Codable, Equatable, Sendable {
 
     var unqueuedCount: Int { queues.values.map(\.unqueuedCount).reduce(0, +) }
 
-    func hasRows(for subscriber: Subscriber.ID) -> Bool {
-        queues[subscriber].map { $0.heldCount > 0 } ?? false
-    }
-
     /// Takes new counts from the outbox, and keeps the deliveries of the last three days.
     mutating func update(from stored: [Subscriber.ID: QueueReport], fullQueues: Set<Subscriber.ID>, at now: Date) {
         let previous = queues
@@ -88,13 +84,30 @@ struct NodeReport: Codable, Equatable, Sendable {
 
 /// Another node's latest report.
 struct PeerReport: Sendable {
+    static let maxRunningAge = Duration.seconds(5)
+
     let outbox: String
     /// By Redis's clock.
-    let age: Duration
+    var age: Duration
     var content: NodeReport
+    /// Whether the node is running again with another outbox, so that the events of this one are gone.
+    var isReplaced = false
 
-    var isRunning: Bool { age < .seconds(5) }
+    var isRunning: Bool { age < Self.maxRunningAge }
 
     /// A stopped node is remembered for as long as its losses are an alarm, or its disk has events that Redis lacks.
-    var isObsolete: Bool { age > (content.unqueuedCount > 0 ? StoredEvent.maxAge : InboxOverview.lossMemory) }
+    var isObsolete: Bool {
+        let mayStillDeliver = content.unqueuedCount > 0 && !isReplaced
+        return age > (mayStillDeliver ? StoredEvent.maxAge : InboxOverview.lossMemory)
+    }
+
+    /// The report after Redis has lost these queues, so that only the node's disk has its events.
+    func afterLosing(_ queues: [Subscriber.ID: SharedQueue.Snapshot.Queue]) -> PeerReport {
+        var peer = self
+        for (subscriber, queue) in content.queues {
+            let lostCount = queues[subscriber]?.count ?? 0
+            peer.content.queues[subscriber]?.unqueuedCount = min(queue.unqueuedCount + lostCount, queue.heldCount)
+        }
+        return peer
+    }
 }

@@ -24,8 +24,7 @@ struct BrokerRunner: Service {
 
     private var role: EventBroker.Role {
         let state = node.state
-        // Claims are atomic, so all nodes can deliver while there is no leader. That costs only the order.
-        let isOnDuty = state.isLeader(at: node.now) || state.leader(at: node.now) == nil
-        return EventBroker.Role(isOnDuty: isOnDuty && !node.isDraining, isStoreWorking: state.isStoreWorking)
+        let leader = state.leader(at: node.now)?.name
+        return EventBroker.Role(leader: leader, isDraining: node.isDraining, isStoreWorking: state.isStoreWorking)
     }
 }
