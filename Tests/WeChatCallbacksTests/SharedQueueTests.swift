@@ -43,7 +43,7 @@ import Testing
 
             try await queue.settle(events.map { .delivered($0.key) })
             #expect(try await queue.statuses(of: events.map(\.key)) == [.done, .done])
-            #expect(try await queue.snapshot().bytes == 256)
+            #expect(try await queue.snapshot().bytes == 288)
         }
     }
 
@@ -73,7 +73,7 @@ import Testing
     }
 
     @Test func `with the budget used up, acknowledging still leaves a receipt`() async throws {
-        try await withSharedQueue(budget: 2000) { queue, _ in
+        try await withSharedQueue(budget: 2400) { queue, _ in
             #expect(try await queue.add(events: [event(1, size: 500), event(2, for: bot)]) == [.added, .missing])
             try await queue.settle((10...20).map { .delivered(event($0).key) })
             try await queue.acknowledge([event(1).id], for: crm)

@@ -23,7 +23,7 @@ local MAX_AGE = 3 * 86400 * 1000
 local RECEIPT_LIFE, MIN_RECEIPT_LIFE = 5 * 3600 * 1000, 5 * 60 * 1000
 
 -- What Redis allocates, rounded up. An event costs more than its receipt, so acknowledging always frees space.
-local RECEIPT_BYTES, EVENT_OVERHEAD, QUEUE_OVERHEAD, ALLOCATOR_FACTOR = 128, 320, 1024, 1.25
+local RECEIPT_BYTES, EVENT_OVERHEAD, QUEUE_OVERHEAD, ALLOCATOR_FACTOR = 144, 512, 1024, 1.25
 
 local MAX_CLAIM_BYTES, MAX_TEXT_BYTES = 1024 * 1024, 512 * 1024
 local MAX_CHANGES = 5000 -- For one script, which blocks Redis and with it the lease.
