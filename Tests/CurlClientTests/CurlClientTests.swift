@@ -91,6 +91,27 @@ struct CurlClientTests {
         }
     }
 
+    @Test func `an idle connection makes room for a new one at the limit`() async throws {
+        func isConnected(to server: SimulatorServer) async throws -> Bool {
+            // Each line has the local address, the remote one and the state, where 01 means established.
+            let port = String(server.port, radix: 16, uppercase: true)
+            return try await Finished(running: "grep", ["\(port) 01 ", "/proc/net/tcp"]).output.contains(port)
+        }
+        try await SimulatorServer.run(apps: apps) { first in
+            try await SimulatorServer.run(apps: apps) { second in
+                let client = CurlClient(limit: 1, keepsConnections: true)
+                _ = try await client.send(makeRequest(to: first.url), before: farDeadline)
+                try await eventually("it is kept") { try await isConnected(to: first) }
+
+                second.arm(SimulatedFault(.hang))
+                let stream = try await client.open(makeRequest(to: second.url), before: farDeadline)
+
+                #expect(try await !isConnected(to: first))
+                extendLifetime(stream)
+            }
+        }
+    }
+
     @Test func `a stream that has been read to its end no longer counts towards the limit`() async throws {
         try await SimulatorServer.run(apps: apps) { server in
             let client = CurlClient(limit: 1)

@@ -56,11 +56,15 @@ static inline int ccurl_local_port(int socket) {
     return ntohs(address.sin6_port);
 }
 
-/// Returns a multi handle that keeps at most this many idle connections, or NULL if libcurl cannot be initialised.
+/// Returns a multi handle, or NULL if libcurl cannot be initialised.
+///
+/// The limit counts busy and idle connections together. At the limit, a new connection replaces the oldest idle one.
 static inline CURLM *ccurl_multi_init(long max_connections) {
     if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK) return NULL;
     CURLM *multi = curl_multi_init();
-    if (multi) curl_multi_setopt(multi, CURLMOPT_MAXCONNECTS, max_connections);
+    if (!multi) return NULL;
+    curl_multi_setopt(multi, CURLMOPT_MAXCONNECTS, max_connections);
+    curl_multi_setopt(multi, CURLMOPT_MAX_TOTAL_CONNECTIONS, max_connections);
     return multi;
 }
 

@@ -28,6 +28,9 @@ package actor CurlClient {
 
     /// Starts a client that refuses further requests while `limit` of them are in flight.
     ///
+    /// It never has more than `limit` connections, including idle ones. A connection takes one descriptor, or two while
+    /// libcurl tries IPv6 and IPv4 at once.
+    ///
     /// A kept connection can die unnoticed, which leaves the outcome of the next request unknown. So do not keep
     /// connections for requests whose response must not get lost.
     package init(limit: Int = 1024, keepsConnections: Bool = false) {
@@ -76,7 +79,7 @@ package actor CurlClient {
         _ request: CurlRequest,
         before deadline: ContinuousClock.Instant
     ) async throws(CurlError) -> CurlStream {
-        let addresses = await addresses(for: request, before: deadline)
+        let addresses = try await addresses(for: request, before: deadline)
         guard !Task.isCancelled else { throw CurlError.cancelled }
         guard inFlight.count < maxInFlight else {
             throw CurlError(.busy, "\(maxInFlight) requests are already in flight")
@@ -97,13 +100,17 @@ package actor CurlClient {
         return CurlStream(client: self, transfer: transfer)
     }
 
-    /// Looks the host up, because libcurl would forget an answer that comes after its timeout.
+    /// Looks up the host of the server or the proxy; the result is empty if there is nothing to look up.
     ///
-    /// An empty result leaves the lookup to libcurl or to the proxy.
-    private func addresses(for request: CurlRequest, before deadline: ContinuousClock.Instant) async -> [String] {
-        let host = request.url.address.host
-        let isRemoteName = IPAddress(host) == nil && !request.url.address.isLoopback
-        guard isRemoteName, request.proxy == nil else { return [] }
+    /// libcurl's resolver would forget an answer that comes after its timeout. It also takes a thread and three
+    /// descriptors for each request, and holds them after the request has ended for as long as DNS is silent.
+    private func addresses(
+        for request: CurlRequest,
+        before deadline: ContinuousClock.Instant
+    ) async throws(CurlError) -> [String] {
+        let firstHop = request.firstHop
+        let host = firstHop.host
+        guard IPAddress(host) == nil, !firstHop.isLoopback else { return [] }
 
         // A kept connection should not wait for DNS. So when the addresses expire, only this request looks them up,
         // and the others go on using the old ones meanwhile.
@@ -112,8 +119,12 @@ package actor CurlClient {
         }
         knownHosts[host]?.expiry = .now + Self.addressLifetime
 
-        let timeout = min(request.connectTimeout / 2, deadline - .now)
-        guard let answer = try? await HostNames.shared.addresses(of: host, within: timeout) else { return [] }
+        // After half of the time, the previous answer is good enough. Without one, we wait for the other half too.
+        let halfTime = request.connectTimeout / 2
+        var answer = (try? await Self.lookUp(host, within: min(halfTime, deadline - .now))) ?? []
+        if answer.isEmpty {
+            answer = try await Self.lookUp(host, within: min(halfTime, deadline - .now))
+        }
 
         // libcurl does not take an IPv6 address with a zone.
         let addresses = answer.filter { IPAddress($0) != nil }
@@ -121,6 +132,14 @@ package actor CurlClient {
             knownHosts[host] = KnownHost(addresses: addresses, expiry: .now + Self.addressLifetime)
         }
         return addresses
+    }
+
+    private static func lookUp(_ host: String, within timeout: Duration) async throws(CurlError) -> [String] {
+        do {
+            return try await HostNames.shared.addresses(of: host, within: timeout)
+        } catch {
+            throw Task.isCancelled ? .cancelled : CurlError(.name, "cannot resolve \(host): \(error.reason)")
+        }
     }
 
     // MARK: For CurlStream

@@ -57,3 +57,11 @@ package struct CurlRequest: Sendable, CustomStringConvertible, CustomReflectable
     package var description: String { "\(method) \(url)" }
     package var customMirror: Mirror { Mirror(self, children: []) }
 }
+
+extension CurlRequest {
+    /// Where libcurl connects: to the proxy if there is one, and otherwise to the server.
+    var firstHop: HostPort {
+        guard let proxy, let proxyURL = URLParts(proxy.reveal()) else { return url.address }
+        return HostPort(proxyURL.hosts) ?? url.address
+    }
+}

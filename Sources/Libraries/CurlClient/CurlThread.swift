@@ -39,6 +39,7 @@ import Synchronization
     /// Some of them are closed or reused by now.
     private let sockets = Mutex<Set<CInt>>([])
 
+    /// - Parameter maxConnections: counts busy and idle connections together.
     init(maxConnections: Int) {
         unsafe multi = ccurl_multi_init(maxConnections)
     }

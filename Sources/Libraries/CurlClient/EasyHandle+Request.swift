@@ -21,7 +21,7 @@ extension EasyHandle {
     ) throws(CurlError) {
         try setTimeouts(total: min(timeout, Self.maxTimeout), connect: request.connectTimeout)
         try setConnection(for: request, keepsConnection: keepsConnection)
-        try setAddresses(addresses, of: request.url.address)
+        try setAddresses(addresses, of: request.firstHop)
         try setTLS(caFile: request.caFile, keepsConnection: keepsConnection)
         try setRequestLine(of: request)
         try setBodyLength(of: request)
