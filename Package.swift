@@ -164,7 +164,8 @@ let package = Package(
             name: "KeeperServer",
             dependencies: [
                 "Basics", "Certificates", "KeeperConfiguration", "KeeperCore", "KeeperHTTP", "KeeperMessages",
-                "KeeperNode", "KeeperRegistry", "KeeperStore", "KeeperTraffic", "WeChatAPI", "WeChatCallbacks",
+                "KeeperNode", "KeeperRegistry", "KeeperStore", "KeeperTraffic", "Threads", "WeChatAPI",
+                "WeChatCallbacks",
                 "WeChatGateway", .httpTypes, .hummingbird, .hummingbirdCore, .logging, .nioCore, .nioHTTP1,
                 .nioHTTPTypes, .nioHTTPTypesHTTP1, .nioPosix, .nioSSL, .nioTLS,
             ],
@@ -202,7 +203,7 @@ let package = Package(
         .executableTarget(
             name: "wxkeeper",
             dependencies: [
-                "Basics", "Certificates", "CLinux", "CurlClient", "KeeperConfiguration", "KeeperCore",
+                "Basics", "Certificates", "CLinux", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperHTTP",
                 "KeeperMessages", "KeeperNode", "KeeperRegistry", "KeeperServer", "KeeperStore", "KeeperTraffic",
                 "RedisClient", "Threads", "WeChatAPI", "WeChatCallbacks", .argumentParser, .logging, .nioCore,
                 .serviceLifecycle, .unixSignals,

@@ -28,13 +28,19 @@ extension Request {
         return URLParts(page)?.hosts.lowercased() == head.authority?.lowercased()
     }
 
-    /// The whole body; throws 413 if it has more than `maxBytes`, and 415 if it is compressed.
-    package func collectBody(maxBytes: Int) async throws(Failure) -> [UInt8] {
+    /// Throws 413 if the head announces a body of more than `maxBytes`, and 415 if the body is compressed.
+    package func checkBody(maxBytes: Int) throws(Failure) {
         if let encoding = headers[.contentEncoding], !encoding.equalsIgnoringCase("identity") {
             throw Failure(.unsupportedMediaType, .unsupportedHTTP(name: "Content-Encoding"))
         }
         let announcedBytes = headers[.contentLength].map { Int($0) ?? .max } ?? 0
-        guard announcedBytes <= maxBytes, let bytes = try? await body.collect(upTo: maxBytes) else {
+        guard announcedBytes <= maxBytes else { throw Failure(.contentTooLarge, .bodyTooLarge(maxBytes: maxBytes)) }
+    }
+
+    /// The whole body; throws 413 if it has more than `maxBytes`, and 415 if it is compressed.
+    package func collectBody(maxBytes: Int) async throws(Failure) -> [UInt8] {
+        try checkBody(maxBytes: maxBytes)
+        guard let bytes = try? await body.collect(upTo: maxBytes) else {
             throw Failure(.contentTooLarge, .bodyTooLarge(maxBytes: maxBytes))
         }
         return Array(buffer: bytes)

@@ -9,6 +9,7 @@ package import KeeperTraffic
 package import Logging
 import NIOCore
 import NIOPosix
+import Threads
 import WeChatAPI
 package import WeChatCallbacks
 import WeChatGateway
@@ -20,8 +21,8 @@ import WeChatGateway
 package final class KeeperServer: Sendable {
     /// How long a shutdown goes on after the last call, for the responses that are still on their way.
     private static let quietTime = Duration.seconds(2)
-    /// The public port's own thread, so that the connections and handshakes of strangers never queue in front of a read.
-    private static let publicEventLoops = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+    /// Runs everything for `node.public`, from the handshake to the handler, so that none of it delays a read.
+    private static let publicThread = TaskThread(isUrgent: false)
 
     let directory: CurrentDirectory
     let connections: ConnectionTable
@@ -31,7 +32,7 @@ package final class KeeperServer: Sendable {
     let log: RequestLog
     let traffic: Traffic
     let limiter = RateLimiter()
-    let renderQueue = RenderQueue()
+    let renderQueue: RenderQueue
     let mainPort: ServerPort
 
     private let publicPort: ServerPort?
@@ -48,7 +49,9 @@ package final class KeeperServer: Sendable {
         formerSecret: Secret? = nil,
         logger: Logger
     ) throws {
+        let budget = limits.budget
         self.traffic = traffic
+        renderQueue = RenderQueue(cap: budget.renders)
         gatewayDrain = configuration.wechat.gatewayDrain
         let tls = try configuration.node.tls.map(ServerTLS.init)
         directory = provider.directory
@@ -65,13 +68,14 @@ package final class KeeperServer: Sendable {
         gateway = Gateway(
             route: WeChatRoute(configuration),
             timeout: configuration.wechat.gatewayTimeout,
+            budget: budget,
             tokens: tokens,
             callers: callers,
             limiter: limiter,
             log: log,
             recorder: traffic.recorder
         )
-        let callbacks = CallbackReceiver(broker: broker, log: log)
+        let callbacks = CallbackReceiver(broker: broker, budget: budget, log: log)
         routes = Routes(
             tokens: TokenController(tokens: tokens, limiter: limiter),
             signatures: SignatureController(tokens: tokens),
@@ -91,11 +95,16 @@ package final class KeeperServer: Sendable {
                 tls: tls,
                 renderQueue: renderQueue
             ),
-            operate: OperateController(provider: provider, tokens: tokens, limiter: limiter),
-            admin: AdminController(provider: provider, traffic: traffic, renderQueue: renderQueue),
+            operate: OperateController(
+                provider: provider,
+                tokens: tokens,
+                limiter: limiter,
+                slots: Slots(budget.operations)
+            ),
+            admin: AdminController(provider: provider, traffic: traffic, renderQueue: renderQueue, cap: budget.changes),
             login: LoginController(sessions: sessions),
             callbacks: CallbackController(receiver: callbacks),
-            events: EventsController(broker: broker, provider: provider),
+            events: EventsController(broker: broker, provider: provider, budget: budget),
             inbox: InboxController(broker: broker, renderQueue: renderQueue, logger: logger),
             peers: PeerController(provider: provider, logger: logger)
         )
@@ -124,6 +133,7 @@ package final class KeeperServer: Sendable {
             root: RootResponder(
                 router: routes.makeRouter(gatekeeper: gatekeeper, gateway: gateway, recorder: recorder),
                 connections: connections,
+                largeHeads: ConnectionTable(limit: ResourceBudget.largeHeads(among: limits.count)),
                 directory: directory,
                 log: log,
                 recorder: recorder
@@ -144,6 +154,7 @@ package final class KeeperServer: Sendable {
             root: RootResponder(
                 router: routes.makePublicRouter(gatekeeper: gatekeeper, recorder: recorder),
                 connections: ConnectionTable(limit: settings.limits.count),
+                largeHeads: ConnectionTable(limit: ResourceBudget.largeHeads(among: settings.limits.count)),
                 directory: directory,
                 log: log,
                 recorder: recorder
@@ -170,7 +181,11 @@ package final class KeeperServer: Sendable {
             group.addTask {
                 try await self.mainPort.run(on: MultiThreadedEventLoopGroup.singleton, onListening: onListening)
             }
-            group.addTask { try await self.publicPort?.run(on: Self.publicEventLoops) { _ in } }
+            guard let publicPort else { return }
+            // The server's task for each connection is a child of this one, and so inherits the executor.
+            group.addTask(executorPreference: Self.publicThread) {
+                try await publicPort.run(on: Self.publicThread.loop) { _ in }
+            }
         }
     }
 

@@ -263,7 +263,7 @@ paths:
           schema: { type: integer, minimum: 0, maximum: 50, default: 0 }
         - name: push
           in: query
-          description: Adds the request with which WeChat would push each event, under the subscriber's keys.
+          description: Adds the request with which WeChat would push each event, under the subscriber's keys. 403 unless those differ from the account's.
           schema: { type: boolean, default: false }
       responses:
         "200":

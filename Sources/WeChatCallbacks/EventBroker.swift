@@ -82,7 +82,7 @@ package final class EventBroker: Sendable {
         queue: SharedQueue?,
         secret: Secret,
         olderSecrets: [Secret] = [],
-        maxDeliveries: Int = 1024,
+        maxDeliveries: Int,
         logger: Logger
     ) {
         let settings = directory.value.configuration.node
@@ -95,7 +95,7 @@ package final class EventBroker: Sendable {
         store = EventStore(outbox: outbox, shared: queue, seal: seal, directory: directory)
         relay = Relay(store: store, directory: directory)
         monitor = BacklogMonitor(node: node, store: store, relay: relay, seal: seal)
-        sender = PushSender(log: RequestLog(logger))
+        sender = PushSender(maxDeliveries: maxDeliveries, log: RequestLog(logger))
 
         let half = maxDeliveries / 2
         jobSlots = Slots(total: half, perHolder: min(half / 2, Self.maxRepliesPerSubscriber))

@@ -13,10 +13,9 @@ package import WeChatAPI
 /// `WeChatPath` says what a call needs: the app's token (`TokenCalls`), its AppSecret (`Logins`) or nothing
 /// (`KeylessCalls`). The gateway shares no thread, connection or limit with the fetching of tokens.
 package final class Gateway: Sendable {
-    /// A call takes up to two descriptors and about 1 MB.
-    private let clientSlots = Slots(total: 320, perHolder: 256)
+    private let clientSlots: Slots
     /// Apart from those of clients, so that calls without a key cannot crowd them out.
-    private let keylessSlots = Slots(total: 64, perHolder: 32)
+    private let keylessSlots: Slots
 
     private let upstream: Upstream
     private let tokenCalls: TokenCalls
@@ -31,12 +30,15 @@ package final class Gateway: Sendable {
     package init(
         route: WeChatRoute,
         timeout: Duration,
+        budget: ResourceBudget,
         tokens: any TokenSource,
         callers: Callers,
         limiter: RateLimiter,
         log: RequestLog,
         recorder: TrafficRecorder
     ) {
+        clientSlots = Slots(budget.calls)
+        keylessSlots = Slots(budget.keylessCalls)
         let maxCalls = clientSlots.total + keylessSlots.total
         upstream = Upstream(route: route, timeout: timeout, maxCalls: maxCalls, tokens: tokens, log: log)
         tokenCalls = TokenCalls(upstream: upstream, tokens: tokens, slots: clientSlots, limiter: limiter, log: log)

@@ -9,6 +9,8 @@ import WeChatSimulator
 struct Stage {
     static let workerKey = "the-key-of-the-worker"
     static let workerClient = "{ id: worker, key: { value: \(workerKey) }, apps: all, can: [listen] }"
+    /// What `wxkeeper listen` signs and encrypts with.
+    static let laptopKeys = SimulatedKeys(receiver: stable)
 
     let cluster: Cluster
     let program: SimulatedSubscriber
@@ -26,7 +28,8 @@ struct Stage {
         keys.aesKey = isPlain ? nil : keys.aesKey
         try await SimulatedSubscriber.run(keys: SimulatedKeys(receiver: stable), behavior: behavior) { program in
             let subscriber = "{ id: program, url: '\(program.url)', \(program.keys.yaml), \(settings) }"
-            let callback = "callback: { \(keys.yaml), subscribers: [\(subscriber), { id: worker, client: worker }] }"
+            let worker = "{ id: worker, client: worker, \(laptopKeys.yaml) }"
+            let callback = "callback: { \(keys.yaml), subscribers: [\(subscriber), \(worker)] }"
             try await withCluster {
                 $0.nodes = nodes
                 $0.apps = [LabApp(stable, settings: callback)]
@@ -284,7 +287,7 @@ private let hello = SimulatedPusher.text("confidential")
             return .success
         }
         try await Stage.with { stage in
-            try await SimulatedSubscriber.run(keys: stage.keys, behavior: hangsOnHello) { laptop in
+            try await SimulatedSubscriber.run(keys: Stage.laptopKeys, behavior: hangsOnHello) { laptop in
                 let front = stage.cluster.front
                 try await stage.listen(for: laptop)
 
@@ -310,7 +313,7 @@ private let hello = SimulatedPusher.text("confidential")
             return .success
         }
         try await Stage.with { stage in
-            try await SimulatedSubscriber.run(keys: stage.keys, behavior: hangs) { laptop in
+            try await SimulatedSubscriber.run(keys: Stage.laptopKeys, behavior: hangs) { laptop in
                 for message in messages {
                     try await stage.push(message)
                 }

@@ -17,6 +17,13 @@ import Testing
         (#"{"MsgId":24567890123456789012,"MsgType":"event","Event":"debug_demo"}"#, "debug_demo"),
         ("<xml><InfoType>component_verify_ticket</InfoType></xml>", "component_verify_ticket"),
         ("<xml><MsgType><![CDATA[<b>]]></MsgType></xml>", "unknown"),
+        ("<xml><Content><![CDATA[a[b[0]]>1]]></Content><MsgType>text</MsgType></xml>", "text"),
+        (
+            "<xml><Content><![CDATA[]]></Content><MsgType>x</MsgType><Content>]]></Content><MsgType>text</MsgType></xml>",
+            "text"
+        ),
+        ("<xml><MsgType>link</MsgType><Title><![CDATA[a[b[0]]>1]]></Title></xml>", "link"),
+        ("<xml><MsgType>link</MsgType><Title><![CDATA[]]></Title><Event>subscribe</Event></xml>", "link"),
     ])
     func `the type is the event, or else the kind of message`(message: String, type: String) {
         #expect(MessageHead(of: Array(message.utf8)).type == type)
@@ -27,6 +34,7 @@ import Testing
 
         #expect([[], ["click"], ["event"], ["text"]].map(click.isAmong) == [true, true, true, false])
         #expect(MessageHead(of: Array("<xml>".utf8)).isAmong(["text"]))
+        #expect(MessageHead(of: Array("<xml><MsgType>event</MsgType>]]><Event>CLICK".utf8)).isAmong(["click"]))
     }
 
     @Test func `a reply is sealed as in WeChat's example, and opens again`() {
@@ -52,7 +60,7 @@ import Testing
         #expect(PassiveReply(body: Array(body.utf8), keys: keys) == nil)
     }
 
-    @Test(arguments: ["", "success", "success\n"])
+    @Test(arguments: ["", "success", "success\n", "SUCCESS", "Success", "\"success\"", "\"\"", "\u{FEFF}success"])
     func `a program with nothing to say is understood`(body: String) {
         #expect(PassiveReply(body: Array(body.utf8), keys: keys) == .nothing)
     }

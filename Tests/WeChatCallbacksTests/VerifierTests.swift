@@ -86,6 +86,15 @@ private struct Push {
         #expect(try check.answer(toCheckWith: Vector.weComCheck.ciphertext) == "1616140317555161061")
     }
 
+    @Test func `a smart robot's check is recognized by its empty receiver`() throws {
+        let cipher = try #require(CallbackCipher(aesKey: Secret(Vector.weComKey)))
+        let echo = cipher.seal(Array("42".utf8), for: "", random: Array("0123456789abcdef".utf8))
+        let signature = CallbackKeys(token: Push.weCom.token).signature(of: ["1", "2", echo])
+        let check = Push.weCom.with { $0.query = "timestamp=1&nonce=2&msg_signature=\(signature)" }
+
+        #expect(throws: CallbackRefusal.noReceiver) { try check.answer(toCheckWith: echo) }
+    }
+
     @Test func `a captured push is not opened for whoever sends it as a check`() throws {
         let cipher = try #require(CallbackCipher(aesKey: Secret(Vector.weComKey)))
         let message = Array("<xml><Content>confidential</Content></xml>".utf8)

@@ -15,6 +15,8 @@ package enum CallbackRefusal: String, Error, CaseIterable, Codable, Sendable {
     case noKey = "no-key"
     case wrongKey = "wrong-key"
     case wrongReceiver = "wrong-receiver"
+    /// It names no account, as those of WeCom's smart robots, which use another protocol.
+    case noReceiver = "no-receiver"
     case wrongTime = "wrong-time"
     /// In plain mode, its signature has come with another body before.
     case reusedSignature = "reused-signature"

@@ -50,13 +50,35 @@ extension Message {
         )
     }
 
+    package static func subscriberNeedsOwnKeys(_ subscriber: Subscriber.ID) -> Message {
+        Message(
+            code: "subscriber-needs-own-keys",
+            severity: .info,
+            summary: Localized(
+                en:
+                    "subscriber \(subscriber) uses an account's Token or EncodingAESKey, so it cannot get signed pushes",
+                zh: "订阅方 \(subscriber) 使用的是账号的 Token 或 EncodingAESKey，不能拉取带签名的推送"
+            ),
+            advice: Localized(
+                en: """
+                    give the subscriber a token and an aes-key of its own (wxkeeper app subscribe --token-file \
+                    --aes-key-file), and set the same in the local program
+                    """,
+                zh: """
+                    请为该订阅方单独设置 token 和 aes-key（wxkeeper app subscribe --token-file --aes-key-file），\
+                    并在本地程序里填写相同的值
+                    """
+            )
+        )
+    }
+
     package static let tooManyFetches = Message(
         code: "too-many-fetches",
         severity: .info,
         summary: Localized(en: "too many requests are waiting for events", zh: "同时等待事件的请求过多"),
         advice: Localized(
-            en: "keep one request open for each app, and 64 at most with one key",
-            zh: "每个应用保持一个请求即可，同一个密钥最多 64 个"
+            en: "keep one request open for each app, and use another key for more apps",
+            zh: "每个应用保持一个请求即可，应用较多时请分用多个密钥"
         )
     )
 
@@ -244,6 +266,19 @@ extension Message {
         )
     )
 
+    fileprivate static let callbackReceiverMissing = Message(
+        code: "callback.no-receiver",
+        severity: .warning,
+        summary: Localized(
+            en: "refused a callback with an empty receiver: WeCom's smart robots are not supported",
+            zh: "拒绝了一次回调：消息的接收方（ReceiveId）为空，本服务不支持企业微信智能机器人"
+        ),
+        advice: Localized(
+            en: "point the robot's URL directly at your program",
+            zh: "请把智能机器人的回调 URL 直接指向你的程序"
+        )
+    )
+
     fileprivate static let callbackTimeWrong = Message(
         code: "callback.wrong-time",
         severity: .warning,
@@ -281,6 +316,7 @@ extension CallbackRefusal {
         case .noKey: .callbackKeyMissing
         case .wrongKey: .callbackKeyWrong
         case .wrongReceiver: .callbackReceiverWrong
+        case .noReceiver: .callbackReceiverMissing
         case .wrongTime: .callbackTimeWrong
         case .reusedSignature: .callbackSignatureReused
         }

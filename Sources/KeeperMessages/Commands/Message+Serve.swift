@@ -22,11 +22,15 @@ extension Message {
         )
     )
 
-    package static func fewDescriptors(count: Int) -> Message {
+    package static func fewDescriptors(count: Int, connections: Int, calls: Int) -> Message {
         Message(
             code: "few-descriptors",
             severity: .warning,
-            summary: Localized(en: "only \(count) files may be open", zh: "最多只能打开 \(count) 个文件"),
+            summary: Localized(
+                en:
+                    "only \(count) files may be open, which allows \(connections) connections and \(calls) gateway calls",
+                zh: "最多只能打开 \(count) 个文件，因此连接数上限降为 \(connections)，网关并发上限降为 \(calls)"
+            ),
             advice: Localized(en: "raise ulimit -n to 65536", zh: "请把 ulimit -n 调到 65536")
         )
     }

@@ -1,5 +1,12 @@
 /// What is wrong with the form of a request, or with its connection.
 extension Message {
+    package static let tooManyInProgress = Message(
+        code: "too-many-in-progress",
+        severity: .info,
+        summary: Localized(en: "too many requests to this path are in progress", zh: "该接口正在处理的请求过多"),
+        advice: Localized(en: "send fewer at a time, and retry in a second", zh: "请降低并发，一秒后重试")
+    )
+
     // MARK: Paths and methods
 
     package static func unknownPath(suggestion: String?) -> Message {

@@ -9,8 +9,31 @@ struct Sessions: Sendable {
     static let lifetimeSeconds = 12 * 3600
     /// The paths that a session opens; never the gateway, and nothing that returns a token.
     static let rights: Set<Client.Right> = [.observe, .operate, .admin]
+    private static let cookiePrefix = Array("\(cookieName)=".utf8)
+    /// Several times the longest that we issue.
+    private static let maxCookieBytes = 512
 
     let signingKey: [UInt8]
+
+    /// Returns our `NAME=VALUE` from a `Cookie` header, which may have thousands of other cookies in any encoding.
+    static func cookie(in header: String) -> String? {
+        let bytes = Array(header.utf8)
+        let prefix = cookiePrefix
+        let separator = UInt8(ascii: ";")
+
+        var isAtStartOfCookie = true
+        var index = 0
+        while index < bytes.count {
+            let byte = bytes[index]
+            if isAtStartOfCookie, byte == prefix[0], bytes[index...].starts(with: prefix) {
+                let cookie = bytes[index...].prefix(maxCookieBytes).prefix { $0.isVisible && $0 != separator }
+                return String(utf8: cookie)
+            }
+            isAtStartOfCookie = byte == separator || (isAtStartOfCookie && byte.isSpaceOrControl)
+            index += 1
+        }
+        return nil
+    }
 
     /// The value of a new cookie; `now` is in Unix seconds.
     func issue(to holder: Directory.KeyHolder, at now: Int) -> String {

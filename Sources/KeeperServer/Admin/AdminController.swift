@@ -20,12 +20,13 @@ struct AdminController: Sendable {
     let provider: any Provider
     let traffic: Traffic
     let renderQueue: RenderQueue
-    private let changeSlots = Slots(total: 128, perHolder: 64)
+    private let changeSlots: Slots
 
-    init(provider: any Provider, traffic: Traffic, renderQueue: RenderQueue) {
+    init(provider: any Provider, traffic: Traffic, renderQueue: RenderQueue, cap: ResourceBudget.Cap) {
         self.provider = provider
         self.traffic = traffic
         self.renderQueue = renderQueue
+        changeSlots = Slots(cap)
     }
 
     // MARK: Clients

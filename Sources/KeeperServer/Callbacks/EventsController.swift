@@ -20,11 +20,14 @@ struct EventsController: Sendable {
     let broker: EventBroker
     let provider: any Provider
     /// An answer may have a few megabytes, and holds its slot until the caller has read it.
-    private let fetchSlots = Slots(total: 256, perHolder: 64)
+    private let fetchSlots: Slots
+    private let acknowledgementSlots: Slots
 
-    init(broker: EventBroker, provider: any Provider) {
+    init(broker: EventBroker, provider: any Provider, budget: ResourceBudget) {
         self.broker = broker
         self.provider = provider
+        fetchSlots = Slots(budget.longPolls)
+        acknowledgementSlots = Slots(budget.acknowledgements)
     }
 
     /// `GET /events`.
@@ -32,6 +35,10 @@ struct EventsController: Sendable {
         let app = try context.app(named: context.query["appid"])
         let subscriber = try subscriber(of: app, context: context)
         let withPushes = try context.query.flag("push")
+        // A signature under an account's keys would let the client forge that account's pushes.
+        if withPushes, context.requester.directory.configuration.apps.contains(where: subscriber.sharesKey) {
+            throw try context.requireClient().refusal(.subscriberNeedsOwnKeys(subscriber.id))
+        }
         let wait = try Self.wait(in: context.query)
         // The answer to HEAD has no body, so the events would only be kept from their subscriber.
         guard request.method == .get else { return Response(json: EventsDocument([], of: app.id)) }
@@ -59,6 +66,12 @@ struct EventsController: Sendable {
     /// `POST /events/ack`.
     func acknowledge(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
         let body = try await request.collectBody(maxBytes: RequestParameters.maxBodyBytes)
+        // The slot comes after the body, so that a slow client cannot hold it, and before the ids are decoded.
+        guard let slot = acknowledgementSlots.take(for: try context.requireClient().id) else {
+            throw Failure(.tooManyRequests, .tooManyInProgress, retryAfter: .seconds(1))
+        }
+        defer { extendLifetime(slot) }
+
         guard let acknowledgement = try? JSON.decode(EventsDocument.Acknowledgement.self, from: body),
             acknowledgement.ids.count <= Self.maxAcknowledgedCount,
             acknowledgement.ids.allSatisfy({ $0.isName(limit: Self.maxIDBytes) })
@@ -84,6 +97,17 @@ struct EventsController: Sendable {
     private static func wait(in query: RequestParameters) throws(Failure) -> Duration {
         guard query["wait"] != "0" else { return .zero }
         return .seconds(try query.number("wait", max: maxWaitSeconds) ?? 0)
+    }
+}
+
+extension Subscriber {
+    /// Whether this subscriber has the Token or the AES key with which WeChat pushes to that app.
+    fileprivate func sharesKey(with app: App) -> Bool {
+        guard let account = app.callback else { return false }
+        if token == account.token { return true }
+        guard let aesKey, let accountKey = account.aesKey else { return false }
+        // The last character has two unused bits, so four spellings make the same key.
+        return aesKey.reveal().utf8.dropLast().elementsEqual(accountKey.reveal().utf8.dropLast())
     }
 }
 

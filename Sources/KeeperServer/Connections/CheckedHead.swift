@@ -16,7 +16,7 @@ struct CheckedHead {
     private static let nonASCIIPlaceholder = "?"
     private static let browserHeaderNames = HTTPField.Name.browserHeaders.map(\.canonicalName)
 
-    /// The target is a path with its query, and all header values are ASCII.
+    /// The target is a path with its query, all header values are ASCII, and `Cookie` has only our session.
     ///
     /// So later code may compare these strings freely: Swift takes seconds for a few thousand combining marks.
     private(set) var head: HTTPRequestHead
@@ -53,13 +53,13 @@ struct CheckedHead {
         var byteCount = 0
         var hostCount = 0
         var authorizationCount = 0
-        var isASCII = true
+        var needsCleaning = false
         for (name, sentValue) in head.headers {
             byteCount += name.utf8.count + sentValue.utf8.count
             var value = sentValue
             if !value.isASCII {
                 value = Self.nonASCIIPlaceholder
-                isASCII = false
+                needsCleaning = true
             }
 
             if name.equalsIgnoringCase("host") {
@@ -79,6 +79,8 @@ struct CheckedHead {
                 try noteExpectation(value)
             } else if name.equalsIgnoringCase("x-forwarded-for") {
                 forwardedFor = forwardedFor.map { "\($0),\(value)" } ?? value
+            } else if name.equalsIgnoringCase("cookie") {
+                needsCleaning = true
             } else if name.equalsIgnoringCase("content-encoding") {
                 hasContentEncoding = true
             } else if Self.browserHeaderNames.contains(where: { name.equalsIgnoringCase($0) }) {
@@ -90,17 +92,17 @@ struct CheckedHead {
         guard authorizationCount <= 1 else { throw Failure(.badRequest, .notOnce(name: "Authorization")) }
         let mayLackHost = head.version == .http1_0 && hostCount == 0
         guard hostCount == 1 || mayLackHost else { throw Failure(.badRequest, .notOnce(name: "Host")) }
-        if !isASCII {
-            head.headers = HTTPHeaders(head.headers.map { name, value in (name, Self.asciiValue(value, of: name)) })
+        if needsCleaning {
+            head.headers = HTTPHeaders(head.headers.compactMap(Self.cleaned))
         }
     }
 
-    /// Our cookie must survive beside those of other sites in the domain, which may hold a name in Chinese.
-    private static func asciiValue(_ value: String, of name: String) -> String {
-        if value.isASCII { return value }
-        guard name.equalsIgnoringCase("cookie") else { return nonASCIIPlaceholder }
-        let cookies = value.utf8.split(separator: UInt8(ascii: ";")).map { String(utf8: $0).trimmed }
-        return cookies.filter(\.isASCII).joined(separator: "; ")
+    /// Drops all cookies but ours, because Hummingbird takes milliseconds to parse a header with thousands.
+    private static func cleaned(_ header: (name: String, value: String)) -> (String, String)? {
+        guard header.name.equalsIgnoringCase("cookie") else {
+            return (header.name, header.value.isASCII ? header.value : nonASCIIPlaceholder)
+        }
+        return Sessions.cookie(in: header.value).map { (header.name, $0) }
     }
 
     /// Accepts only what llhttp, the parser in NIO's decoder, also takes for chunked.

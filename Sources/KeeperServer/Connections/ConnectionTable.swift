@@ -3,7 +3,7 @@ import KeeperHTTP
 import NIOCore
 import Synchronization
 
-/// All open connections; when there are too many, it closes some of whoever has the most.
+/// Open connections; when there are too many, it closes some of whoever has the most.
 ///
 /// Nobody is limited while there is room, so one large farm of PHP workers may use it all. Once the table is full,
 /// every client is entitled to an equal share, and so are all strangers together. Among themselves, strangers share
@@ -30,8 +30,11 @@ final class ConnectionTable: Sendable {
     }
 
     /// Adds a connection until it closes, and returns how many others were closed to make room for it.
+    ///
+    /// Adding it again does nothing.
     func add(_ connection: Connection) -> Int {
         let id = ObjectIdentifier(connection.channel)
+        guard self.connection(of: connection.channel) == nil else { return 0 }
         let evicted = connections.withLock { connections in
             let evicted = connections.count < limit ? [] : makeRoom(in: &connections)
             connections[id] = connection

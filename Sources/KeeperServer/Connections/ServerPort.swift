@@ -11,7 +11,7 @@ struct ServerPort: Sendable {
     /// How much of a response the kernel takes from us while the caller does not read; by default it takes megabytes.
     private static let maxUnsentBytes: SocketOptionValue = 16 << 10
     /// How far beyond the limit the listener goes on accepting; without any, a full table would never see a newcomer.
-    private static let connectionSlack = 8
+    static let connectionSlack = 8
 
     let address: HostPort
     let tls: ServerTLS?

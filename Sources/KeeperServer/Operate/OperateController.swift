@@ -34,6 +34,8 @@ struct OperateController: Sendable {
     let provider: any Provider
     let tokens: Tokens
     let limiter: RateLimiter
+    /// Bounds the requests that we send to other nodes and to the webhook for operators.
+    let slots: Slots
 
     /// `POST /operate/refresh`: replaces a token even if it still works.
     func forceRefresh(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
@@ -61,7 +63,8 @@ struct OperateController: Sendable {
     /// `POST /operate/step-down`: answers once another node leads.
     func stepDown(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
         let client = try context.requireClient()
-        try context.requester.connection.keepOpen()
+        let slot = try beginOperation(context)
+        defer { extendLifetime(slot) }
         let start = provider.now
 
         switch try await unseatLeader(for: client) {
@@ -84,11 +87,20 @@ struct OperateController: Sendable {
     /// `POST /operate/alarm-test`: posts a message to this node's webhook, and tells what that answered.
     func testAlarm(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
         try limiter.admit(context.requireClient(), .reports)
-        try context.requester.connection.keepOpen()
+        let slot = try beginOperation(context)
+        defer { extendLifetime(slot) }
 
         guard let delivery = await provider.sendTestAlarm() else { throw Failure(.conflict, .noWebhook) }
         guard delivery.isDelivered else { throw Failure(.badGateway, .webhookFailed(error: delivery.answer)) }
         return Response(json: TestSent(node: provider.state.me.name, answer: delivery.answer))
+    }
+
+    private func beginOperation(_ context: RouteContext) throws(Failure) -> Slots.Slot {
+        guard let slot = slots.take(for: try context.requireClient().id) else {
+            throw Failure(.tooManyRequests, .tooManyInProgress, retryAfter: .seconds(1))
+        }
+        try context.requester.connection.keepOpen(holding: slot)
+        return slot
     }
 
     /// Asks this node, and then the leader that it names.

@@ -20,8 +20,14 @@ struct RootResponder: HTTPResponder {
         }
     }
 
+    // An SDK behind two proxies stays well below these.
+    private static let usualHeadBytes = 2048
+    private static let usualHeaderCount = 32
+
     let router: RouterResponder<RouteContext>
     let connections: ConnectionTable
+    /// The connections that have sent a large head, which Hummingbird keeps in memory until their next request.
+    let largeHeads: ConnectionTable
     let directory: CurrentDirectory
     let log: RequestLog
     let recorder: TrafficRecorder
@@ -30,6 +36,12 @@ struct RootResponder: HTTPResponder {
     func respond(to request: Request, context: Context) async throws -> Response {
         let channel = context.channel
         guard let connection = connections.connection(of: channel) else { throw ChannelError.ioOnClosedChannel }
+        if Self.hasLargeHead(request) {
+            let closedCount = largeHeads.add(connection)
+            if closedCount > 0 {
+                log.warn(.connectionsClosed(count: closedCount))
+            }
+        }
         let requester = Requester(on: connection, forwardedFor: request.headers[.xForwardedFor], directory: directory)
         defer { recorder.noteKey(of: requester) }
         let query = RequestParameters(query: ArraySlice((request.uri.query ?? "").utf8))
@@ -52,5 +64,13 @@ struct RootResponder: HTTPResponder {
             log.warn(message)
             return Response(Failure(.internalServerError, message), to: request)
         }
+    }
+
+    private static func hasLargeHead(_ request: Request) -> Bool {
+        guard request.headers.count <= usualHeaderCount else { return true }
+        let targetBytes = request.head.path?.utf8.count ?? 0
+        let hostBytes = request.head.authority?.utf8.count ?? 0
+        let headerBytes = request.headers.reduce(0) { $0 + $1.name.rawName.utf8.count + $1.value.utf8.count }
+        return targetBytes + hostBytes + headerBytes > usualHeadBytes
     }
 }

@@ -11,8 +11,12 @@ final class RenderQueue: Sendable {
     private static let maxRestSeconds = 1.0
 
     /// An answer may have megabytes, and holds its slot until the caller has read it.
-    let slots = Slots(total: 64, perHolder: 16)
+    let slots: Slots
     private let queue = DispatchQueue(label: "render")
+
+    init(cap: ResourceBudget.Cap) {
+        slots = Slots(cap)
+    }
 
     /// Reserves room for the answer to this request; throws 429 if its client has too many coming.
     func admit(_ context: RouteContext) throws(Failure) -> Slots.Slot {

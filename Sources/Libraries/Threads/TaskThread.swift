@@ -2,7 +2,7 @@ import CLinux
 package import NIOCore
 import NIOPosix
 
-/// A thread for short work that must not be late, and so must not queue behind other tasks in the cooperative pool.
+/// A thread for tasks that must neither queue behind those in the cooperative pool nor delay them.
 ///
 /// It lasts as long as the process. Nothing on it may block.
 package final class TaskThread: TaskExecutor {
@@ -13,9 +13,12 @@ package final class TaskThread: TaskExecutor {
     package let loop: any EventLoop
 
     /// Starts the thread.
-    package init() {
+    /// - Parameter isUrgent: whether its work is short and must not be late, so that the kernel should prefer it.
+    package init(isUrgent: Bool = true) {
         loop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
-        loop.execute { clinux_set_time_slice(Self.timeSliceNanoseconds) }
+        if isUrgent {
+            loop.execute { clinux_set_time_slice(Self.timeSliceNanoseconds) }
+        }
     }
 
     /// The executor for an actor that lives on this thread.

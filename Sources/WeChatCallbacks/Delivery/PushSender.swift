@@ -10,15 +10,15 @@ import Synchronization
 final class PushSender: Sendable {
     private static let timeout = Duration.seconds(60)
     private static let maxReplyBytes = 256 << 10
-    private static let maxUnderWay = 1024
 
-    private let curl = CurlClient(limit: maxUnderWay, keepsConnections: true)
+    private let curl: CurlClient
     private let log: RequestLog
     /// These start at zero, or Prometheus's `increase` would miss the first of each.
     private let currentCounts = Mutex(["delivered": 0, "failed": 0])
     private let underWay = Atomic(0)
 
-    init(log: RequestLog) {
+    init(maxDeliveries: Int, log: RequestLog) {
+        curl = CurlClient(limit: maxDeliveries, keepsConnections: true)
         self.log = log
     }
 

@@ -56,6 +56,7 @@ struct CallbackKeys {
     /// The message in a text whose signature has been checked.
     func open(_ ciphertext: String) throws(CallbackRefusal) -> [UInt8] {
         guard let opened = cipher?.open(ciphertext) else { throw .wrongKey }
+        guard !opened.receiver.isEmpty else { throw .noReceiver }
         guard Crypto.isEqual(opened.receiver, receiver.utf8) else { throw .wrongReceiver }
         return opened.message
     }

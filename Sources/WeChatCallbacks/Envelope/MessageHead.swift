@@ -23,8 +23,11 @@ struct MessageHead {
         fromUser = fields["FromUserName"]
         agentID = fields["AgentID"]
         messageType = fields["MsgType"]
+        // In any other kind of message, an `Event` can only be something that a user has typed.
+        let mayBeEvent = messageType?.equalsIgnoringCase("event") ?? true
         // What WeChat tells a third-party platform has neither `MsgType` nor `Event`.
-        event = fields["Event"] ?? fields["InfoType"]
+        let namedEvent = fields["Event"] ?? fields["InfoType"]
+        event = mayBeEvent ? namedEvent : nil
     }
 
     /// What `/events` and the page call its type.
@@ -33,7 +36,8 @@ struct MessageHead {
     /// Whether a subscriber with these `types` wants it; if its type cannot be read, everybody does.
     func isAmong(_ types: [String]) -> Bool {
         let ownTypes = [messageType, event].compactMap(\.self)
-        if types.isEmpty || ownTypes.isEmpty { return true }
+        let lacksEventName = messageType == "event" && event == nil
+        if types.isEmpty || ownTypes.isEmpty || lacksEventName { return true }
         return ownTypes.contains { types.contains(where: $0.equalsIgnoringCase) }
     }
 }

@@ -2,7 +2,7 @@ import Basics
 
 /// What a program answers to a push.
 enum PassiveReply: Equatable {
-    /// An empty body or `success`.
+    /// An empty body or `success`, in any of the spellings that programs use.
     case nothing
     /// XML or JSON, byte for byte as the program wrote it.
     case message([UInt8])
@@ -37,11 +37,18 @@ enum PassiveReply: Equatable {
 
         if Envelope.isWellFormed(message) {
             self = .message(message)
-        } else if ["", "success"].contains(where: String(utf8: message).trimmed.hasSameBytes) {
+        } else if Self.isAcknowledgement(message) {
             self = .nothing
         } else {
             return nil
         }
+    }
+
+    /// EasyWeChat writes `SUCCESS`, frameworks that encode every result as JSON add quotation marks, and a PHP file may
+    /// begin with a byte order mark.
+    private static func isAcknowledgement(_ body: [UInt8]) -> Bool {
+        let text = String(utf8: Envelope.content(of: body)).trimmed
+        return ["", "success", "\"\"", "\"success\""].contains(where: text.equalsIgnoringCase)
     }
 
     /// The body that takes a reply's message to WeChat, in the format of its push.

@@ -19,10 +19,18 @@ import CExpat
     private var currentName: String?
     private var texts: [String: [UInt8]] = [:]
 
-    /// The text of the first child with each of these names; nil if the document is not well-formed UTF-8.
-    static func texts(ofChildren names: [String], in document: [UInt8]) -> [String: String]? {
-        guard let reader = XMLReader(childNames: names), reader.parse(document) else { return nil }
+    /// The text of the first child with each of these names, as far as the document is well-formed UTF-8.
+    static func texts(ofChildren names: [String], in document: [UInt8]) -> [String: String] {
+        guard let reader = XMLReader(childNames: names) else { return [:] }
+        _ = reader.parse(document)
+        if let unfinishedName = reader.currentName {
+            reader.texts[unfinishedName] = nil
+        }
         return reader.texts.mapValues { String(utf8: $0) }
+    }
+
+    static func isWellFormed(_ document: [UInt8]) -> Bool {
+        XMLReader(childNames: [])?.parse(document) ?? false
     }
 
     private init?(childNames: [String]) {
@@ -53,7 +61,10 @@ import CExpat
             unsafe XMLReader.reader(context).endElement()
         }
         unsafe XML_SetCharacterDataHandler(parser) { context, text, count in
-            unsafe XMLReader.reader(context).add(Array(UnsafeRawBufferPointer(start: text, count: Int(count))))
+            let reader = unsafe XMLReader.reader(context)
+            guard let name = reader.currentName else { return }
+            let characters = unsafe Array(UnsafeRawBufferPointer(start: text, count: Int(count)))
+            reader.texts[name]?.append(contentsOf: characters)
         }
 
         let isFinal: Int32 = 1
@@ -85,11 +96,6 @@ import CExpat
             currentName = nil
         }
         depth -= 1
-    }
-
-    private func add(_ characters: [UInt8]) {
-        guard let currentName else { return }
-        texts[currentName]?.append(contentsOf: characters)
     }
 
     private func stop() {

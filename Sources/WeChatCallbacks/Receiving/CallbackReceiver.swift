@@ -1,5 +1,4 @@
 import Basics
-import Dispatch
 import FoundationEssentials
 import HTTPTypes
 package import HummingbirdCore
@@ -9,8 +8,13 @@ package import KeeperHTTP
 import KeeperMessages
 import Logging
 import Synchronization
+import Threads
 
-/// Answers WeChat at `/callback/APPID`, the one path that strangers must be able to reach.
+/// Answers WeChat at `/callback/APPID`, the one path that unauthenticated clients must be able to reach.
+///
+/// The checks go from cheap to expensive: the app and the query, then the body's size and signature, and only then
+/// decryption and parsing. A forged push costs little more than reading it. So there is no limit on an address's rate,
+/// which would also reject WeChat if both came through one proxy.
 ///
 /// Whatever is wrong with the signature or the seal, the caller gets the same 403. The log has the reason, and never any
 /// content.
@@ -19,6 +23,10 @@ package final class CallbackReceiver: Sendable {
     private static let maxBodyBytes = 256 << 10
     /// WeChat hangs up after five seconds and tries again, which it may not do after an error.
     private static let silence = Duration.seconds(6)
+    /// WeChat's three attempts at a push can overlap, so only more copies than that are replays.
+    private static let maxCopiesOfPush = 4
+    /// How long a push waits between attempts to get a slot; the jitter spreads out those that arrived together.
+    private static let retryMilliseconds = 50...250
 
     /// The labels of the metric, beside those of `CallbackRefusal`.
     private enum Outcome: String, CaseIterable {
@@ -27,21 +35,24 @@ package final class CallbackReceiver: Sendable {
 
     private let broker: EventBroker
     private let log: RequestLog
-    /// Bounds the memory of the bodies that are larger than any connection may hold.
-    ///
-    /// Usual pushes need no such slot, so strangers who take them all keep none of those out.
-    private let largeBodySlots = Slots(total: 64, perHolder: 8)
-    /// Strangers can have us parse a body, and that must not hold up the threads on which all other routes run.
-    private let queue = DispatchQueue(label: "callbacks")
-    /// Bounds that queue, in which a push stays even after its connection has closed.
-    private let queueSlots = Slots(total: 1024, perHolder: 256)
-    /// Bounds the pushes that were refused a slot; each keeps waiting even after its connection has closed.
-    private let silenceSlots = Slots(total: 1024, perHolder: 256)
+    /// Usual pushes need no such slot, so a client that takes them all keeps none of those out.
+    private let largeBodySlots: Slots
+    /// Held by signature, so that replays of a captured push cannot take the slots of genuine ones.
+    private let copySlots: Slots
+    private let pushSlots: Slots
+    private let pinSlots: Slots
+    private let waitingSlots: Slots
     private let currentCounts: Mutex<[String: Int]>
 
-    package init(broker: EventBroker, log: RequestLog) {
+    package init(broker: EventBroker, budget: ResourceBudget, log: RequestLog) {
         self.broker = broker
         self.log = log
+        largeBodySlots = Slots(budget.largePushes)
+        // Each copy goes on to take one of `pushSlots` or `waitingSlots`, which bound the total.
+        copySlots = Slots(total: .max, perHolder: Self.maxCopiesOfPush)
+        pushSlots = Slots(budget.pushes)
+        pinSlots = Slots(budget.pinnedPushes)
+        waitingSlots = Slots(budget.waitingPushes)
         // These start at zero, or Prometheus's `increase` would miss the first of each.
         let outcomes = Outcome.allCases.map(\.rawValue) + CallbackRefusal.allCases.map(\.rawValue)
         currentCounts = Mutex(Dictionary(uniqueKeysWithValues: outcomes.map { ($0, 0) }))
@@ -79,19 +90,52 @@ package final class CallbackReceiver: Sendable {
         from requester: Requester
     ) async throws(Failure) -> Response {
         let start = ContinuousClock.now
-        let bodySlot = Self.isLarge(request) ? try await takeSlot(of: largeBodySlots, for: requester) : nil
+        try request.checkBody(maxBytes: Self.maxBodyBytes)
+        let app = requester.directory.app(id: appid)
+        guard let app, let verifier = CallbackVerifier(for: app) else {
+            return refusePush(request, because: .unknownApp, app: app, from: requester)
+        }
+        let now = Int(Date.now.timeIntervalSince1970)
+        let signature: String
+        do {
+            signature = try verifier.checkQuery(ofPush: query, unixSeconds: now)
+        } catch {
+            return refusePush(request, because: error, app: app, from: requester)
+        }
+
+        var bodySlot: Slots.Slot?
+        if Self.isLarge(request) {
+            bodySlot = try await takeSlot(of: largeBodySlots, as: requester.address.description, for: requester)
+        }
         defer { extendLifetime(bodySlot) }
         requester.connection.inviteBody()
         let body = try await request.collectBody(maxBytes: Self.maxBodyBytes)
 
-        let app = requester.directory.app(id: appid)
-        let push: IncomingPush
-        switch try await verify(body, query: query, for: app, from: requester) {
-        case .success(let verified): push = verified
-        case .failure(let refusal): return refusePush(request, because: refusal, app: app, from: requester)
+        let message: [UInt8]
+        do {
+            message = try verifier.message(inPush: body, query: query, unixSeconds: now)
+        } catch {
+            return refusePush(request, because: error, app: app, from: requester)
         }
 
-        try requester.connection.keepOpen()
+        let copySlot = try await takeSlot(of: copySlots, as: signature, for: requester)
+        let pushSlot = try await takeSlot(of: pushSlots, as: app.id.rawValue, for: requester)
+        defer { extendLifetime((copySlot, pushSlot)) }
+        // An evicted connection only makes WeChat try again, so a push goes on without this protection if it must.
+        if let pinSlot = pinSlots.take(for: app.id.rawValue) {
+            try requester.connection.keepOpen(holding: pinSlot)
+        }
+
+        let push = IncomingPush(message, for: app, keys: verifier.keys, query: query)
+        return try await answer(push, in: request, from: requester, arrivedAt: start)
+    }
+
+    private func answer(
+        _ push: IncomingPush,
+        in request: Request,
+        from requester: Requester,
+        arrivedAt start: ContinuousClock.Instant
+    ) async throws(Failure) -> Response {
         switch await broker.accept(push, arrivedAt: start) {
         case .accepted(let reply):
             count(Outcome.accepted)
@@ -101,33 +145,11 @@ package final class CallbackReceiver: Sendable {
             count(Outcome.duplicate)
             return Self.response(with: .nothing, to: push)
         case .reusedSignature:
-            return refusePush(request, because: .reusedSignature, app: app, from: requester)
+            return refusePush(request, because: .reusedSignature, app: push.app, from: requester)
         case .unanswered:
             count(Outcome.unanswered)
             try? await Task.sleep(until: start + Self.silence)
             throw Failure(.serviceUnavailable, .callbackUnanswered)
-        }
-    }
-
-    private func verify(
-        _ body: [UInt8],
-        query: RequestParameters,
-        for app: App?,
-        from requester: Requester
-    ) async throws(Failure) -> Result<IncomingPush, CallbackRefusal> {
-        guard let app, let verifier = CallbackVerifier(for: app) else { return .failure(.unknownApp) }
-        let slot = try await takeSlot(of: queueSlots, for: requester)
-        defer { extendLifetime(slot) }
-
-        let now = Int(Date.now.timeIntervalSince1970)
-        return await withCheckedContinuation { continuation in
-            queue.async {
-                let result = Result { () throws(CallbackRefusal) in
-                    let message = try verifier.message(inPush: body, query: query, unixSeconds: now)
-                    return IncomingPush(message, for: app, keys: verifier.keys, query: query)
-                }
-                continuation.resume(returning: result)
-            }
         }
     }
 
@@ -149,17 +171,25 @@ package final class CallbackReceiver: Sendable {
         return announcedBytes > RequestParameters.maxBodyBytes
     }
 
-    private func takeSlot(of slots: Slots, for requester: Requester) async throws(Failure) -> Slots.Slot {
-        guard let slot = slots.take(for: requester.address.description) else {
-            count(Outcome.busy)
-            note(.callbacksBusy, about: nil, from: requester)
-            if let silenceSlot = silenceSlots.take(for: requester.address.description) {
-                try? await Task.sleep(for: Self.silence)
-                extendLifetime(silenceSlot)
+    /// Waits for a slot until WeChat has hung up, and then throws 503; it throws at once if too many are waiting.
+    private func takeSlot(
+        of slots: Slots,
+        as holder: String,
+        for requester: Requester
+    ) async throws(Failure) -> Slots.Slot {
+        if let slot = slots.take(for: holder) { return slot }
+
+        let deadline = ContinuousClock.now + Self.silence
+        if let waitingSlot = waitingSlots.take(for: requester.address.description) {
+            defer { extendLifetime(waitingSlot) }
+            while .now < deadline, await Task.pause(for: .milliseconds(Int.random(in: Self.retryMilliseconds))) {
+                if requester.connection.hasHungUp { break }
+                if let slot = slots.take(for: holder) { return slot }
             }
-            throw Failure(.serviceUnavailable, .callbackUnanswered)
         }
-        return slot
+        count(Outcome.busy)
+        note(.callbacksBusy, about: nil, from: requester)
+        throw Failure(.serviceUnavailable, .callbackUnanswered)
     }
 
     private static func text(_ bytes: [UInt8]) -> Response {

@@ -28,7 +28,8 @@ struct CallbackVerifier {
 
         var answer = Array(echo.utf8)
         if keys.isWeCom {
-            answer = try open(echo, signedIn: query)
+            try checkSignature(named: "msg_signature", in: query, covering: [echo])
+            answer = try keys.open(echo)
             // A push is signed just like a check. Whoever has captured one must not get it opened by sending it here.
             let looksLikePush = answer.contains(where: "<{".utf8.contains)
             guard !looksLikePush else { throw .malformed }
@@ -39,42 +40,51 @@ struct CallbackVerifier {
         return answer
     }
 
-    /// The message in a push, byte for byte as WeChat wrote it.
-    func message(inPush body: [UInt8], query: RequestParameters, unixSeconds: Int) throws(CallbackRefusal) -> [UInt8] {
+    /// Makes the checks that need no body, and returns the signature that identifies the push.
+    ///
+    /// In safe mode that signature covers the body, so it is not verified until `message(inPush:)` has returned.
+    func checkQuery(ofPush query: RequestParameters, unixSeconds: Int) throws(CallbackRefusal) -> String {
         guard keys.cipher != nil else {
-            try checkSignature(named: "signature", in: query, covering: [])
+            let signature = try checkSignature(named: "signature", in: query, covering: [])
             try Self.checkTimestamp(in: query, maxAge: Self.maxPlainAge, at: unixSeconds)
+            return signature
+        }
+        guard let signature = query["msg_signature"] else {
+            // This only chooses the reason for the log.
+            try checkSignature(named: "signature", in: query, covering: [])
+            throw .notSealed
+        }
+        guard query["timestamp"] != nil, query["nonce"] != nil else { throw .malformed }
+        return signature
+    }
+
+    /// The message in a push, byte for byte as WeChat wrote it; nothing is parsed before the signature has been checked.
+    func message(inPush body: [UInt8], query: RequestParameters, unixSeconds: Int) throws(CallbackRefusal) -> [UInt8] {
+        _ = try checkQuery(ofPush: query, unixSeconds: unixSeconds)
+        guard keys.cipher != nil else {
             // In compatible mode the message is there in the clear too.
             if query["msg_signature"] != nil, MessageHead(of: body).messageType == nil { throw .noKey }
             return body
         }
 
-        guard query["msg_signature"] != nil else {
-            // This only chooses the reason for the log.
-            try checkSignature(named: "signature", in: query, covering: [])
-            throw .notSealed
-        }
-        // Without a ciphertext, the plain `signature` of any captured URL would pass for `msg_signature`.
-        guard let ciphertext = Envelope.ciphertext(in: body), !ciphertext.isEmpty else { throw .malformed }
-        let message = try open(ciphertext, signedIn: query)
-        try Self.checkTimestamp(in: query, maxAge: Self.maxAge, at: unixSeconds)
-        return message
-    }
-
-    private func open(_ ciphertext: String, signedIn query: RequestParameters) throws(CallbackRefusal) -> [UInt8] {
+        // With an empty ciphertext, the plain `signature` of any captured URL would pass for `msg_signature`.
+        guard let ciphertext = CiphertextScanner.ciphertext(in: body) else { throw .malformed }
         try checkSignature(named: "msg_signature", in: query, covering: [ciphertext])
+        try Self.checkTimestamp(in: query, maxAge: Self.maxAge, at: unixSeconds)
         return try keys.open(ciphertext)
     }
 
+    @discardableResult
     private func checkSignature(
         named name: String,
         in query: RequestParameters,
         covering content: [String]
-    ) throws(CallbackRefusal) {
+    ) throws(CallbackRefusal) -> String {
         guard let given = query[name], let timestamp = query["timestamp"], let nonce = query["nonce"] else {
             throw .malformed
         }
         try keys.check(given, of: [timestamp, nonce] + content)
+        return given
     }
 
     private static func checkTimestamp(

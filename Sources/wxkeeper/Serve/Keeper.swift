@@ -2,6 +2,7 @@ import ArgumentParser
 import Basics
 import KeeperConfiguration
 import KeeperCore
+import KeeperHTTP
 import KeeperMessages
 import KeeperNode
 import KeeperRegistry
@@ -38,7 +39,7 @@ struct Keeper {
         _ loaded: Configuration,
         source: ConfigOption,
         defaultClients: DefaultClients,
-        descriptorLimit: Int,
+        budget: ResourceBudget,
         logsCalls: Bool,
         logger: Logger
     ) async throws {
@@ -58,6 +59,7 @@ struct Keeper {
             queue: stores.redis.map(SharedQueue.init(beside:)),
             secret: secret,
             olderSecrets: [configuration.cluster?.previousSecret, stores.formerSecret].compactMap(\.self),
+            maxDeliveries: budget.deliveries,
             logger: logger
         )
 
@@ -66,11 +68,7 @@ struct Keeper {
             provider: node,
             traffic: traffic,
             broker: broker,
-            limits: ConnectionLimits(
-                usesTLS: configuration.node.tls != nil,
-                hasPublicPort: configuration.node.publicAddress != nil,
-                descriptors: descriptorLimit
-            ),
+            limits: ConnectionLimits(budget),
             formerSecret: stores.formerSecret,
             logger: logger
         )

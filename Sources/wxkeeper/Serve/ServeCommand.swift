@@ -4,6 +4,7 @@ import CLinux
 import Glibc
 import KeeperConfiguration
 import KeeperCore
+import KeeperHTTP
 import KeeperMessages
 import KeeperStore
 import Logging
@@ -20,9 +21,6 @@ struct ServeCommand: AsyncParsableCommand {
             zh: "SIGHUP：重新加载应用、客户端和证书。SIGTERM：交接后退出；再发一次则立即退出。"
         ).translated
     )
-
-    /// A lower limit on open files is worth a warning.
-    private static let minDescriptors = 1024
 
     @OptionGroup var config: ConfigOption
 
@@ -94,16 +92,11 @@ struct ServeCommand: AsyncParsableCommand {
 
         let defaultClients = try DefaultClients(for: configuration, hasFile: config.file != nil)
 
-        let descriptorLimit = Int(clinux_raise_descriptor_limit())
-        if descriptorLimit < Self.minDescriptors {
-            logger.log(.fewDescriptors(count: descriptorLimit))
-        }
-
         let keeper = try await Keeper(
             configuration,
             source: config,
             defaultClients: defaultClients,
-            descriptorLimit: descriptorLimit,
+            budget: makeBudget(for: configuration.node, logger: logger),
             logsCalls: logCalls,
             logger: logger
         )
@@ -113,6 +106,21 @@ struct ServeCommand: AsyncParsableCommand {
             Systemd.notifyReady()
             defaultClients.printGreeting()
         }
+    }
+
+    /// Raises the limit on open files as far as we may, and divides it between the features.
+    private func makeBudget(for node: NodeSettings, logger: Logger) -> ResourceBudget {
+        let descriptors = Int(clinux_raise_descriptor_limit())
+        let budget = ResourceBudget(
+            descriptors: descriptors,
+            eventLoops: eventLoops,
+            usesTLS: node.tls != nil,
+            hasPublicPort: node.publicAddress != nil
+        )
+        if budget.isReduced {
+            logger.log(.fewDescriptors(count: descriptors, connections: budget.connections, calls: budget.calls.total))
+        }
+        return budget
     }
 
     /// Keeps secrets out of core dumps and backtraces, and returns false if the kernel refuses.

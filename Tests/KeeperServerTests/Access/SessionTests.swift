@@ -1,5 +1,6 @@
 import Basics
 import KeeperConfiguration
+import NIOHTTP1
 import Testing
 
 @testable import KeeperServer
@@ -27,6 +28,15 @@ import Testing
 
             #expect(try await node.get("/status", headers: [cookie + "; 部门=运维"]).status == 200)
         }
+    }
+
+    @Test(arguments: ["a;", "a=b; ", "é;", "not_wxkeeper_session=1;"])
+    func `the router never has to parse other cookies`(other: String) throws {
+        let others = String(repeating: other, count: 2000 / other.utf8.count)
+        let headers = [("Host", "keeper"), ("Cookie", others), ("Cookie", "\(others) wxkeeper_session=ours;\(others)")]
+        let head = HTTPRequestHead(version: .http1_1, method: .GET, uri: "/livez", headers: HTTPHeaders(headers))
+
+        #expect(try CheckedHead(head).head.headers["Cookie"] == ["wxkeeper_session=ours"])
     }
 
     @Test func `scripts and other sites cannot use the cookie`() async throws {

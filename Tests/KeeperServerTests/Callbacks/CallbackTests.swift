@@ -1,5 +1,7 @@
 import Basics
 import FoundationEssentials
+import NIOCore
+import NIOPosix
 import TestSupport
 import Testing
 
@@ -24,7 +26,10 @@ import Testing
     private let check =
         "/callback/wx1?timestamp=1714036504&nonce=1514711492&signature=f464b24fc39322e44b38aa78f5edd27bd1441696&echostr=42"
 
-    private let largeHead = http("POST /callback/wx1", ["Content-Length: 100000", "Expect: 100-continue"])
+    private let largeHead = http(
+        "POST /callback/wx1?timestamp=1&nonce=1&msg_signature=0",
+        ["Content-Length: 100000", "Expect: 100-continue"]
+    )
 
     /// Takes all of this address's slots for large bodies, for as long as the connections live.
     private func holdBackLargeBodies(from node: TestServer) async throws -> [TestConnection] {
@@ -95,18 +100,14 @@ import Testing
     func `only so many pushes are kept waiting in silence`() async throws {
         try await TestServer.with(Self.configuration()) { node in
             var strangers = try await holdBackLargeBodies(from: node)
-            for _ in 0..<256 {
+            for _ in 0..<257 {
                 let connection = try await node.connect()
                 connection.write(largeHead)
                 strangers.append(connection)
             }
-            try await eventually("they all wait") {
-                try await node.get("/metrics", key: "the-key-of-the-admin").body.contains(#"outcome="busy"} 256"#)
+            try await eventually("one is rejected at once", within: .seconds(5)) {
+                strangers.contains { !$0.unreadText.isEmpty }
             }
-
-            let start = ContinuousClock.now
-            #expect(try await node.send(largeHead).status == 503)
-            #expect(.now - start < .seconds(5))
             extendLifetime(strangers)
         }
     }
@@ -130,7 +131,16 @@ import Testing
         }
     }
 
-    @Test func `the public port serves callbacks, and nothing for any key`() async throws {
+    @Test(arguments: ["wxnone?timestamp=1&nonce=1&msg_signature=0", "wx1", "wx1?msg_signature=0"])
+    func `a push with a wrong app or query is rejected before its body arrives`(target: String) async throws {
+        try await TestServer.with(Self.configuration()) { node in
+            let reply = try await node.send(http("POST /callback/\(target)", ["Content-Length: 16000"]))
+
+            #expect(reply.status == 403)
+        }
+    }
+
+    @Test func `the public port serves callbacks on its own thread, and nothing for any key`() async throws {
         try await Sandbox.with { sandbox in
             let port = try sandbox.port()
             try await TestServer.with(Self.configuration(node: "public: '127.0.0.1:\(port)'")) { node in
@@ -142,6 +152,10 @@ import Testing
                     services: node.services
                 )
                 try await eventually("it listens") { (try? await outside.get("/livez"))?.status == 200 }
+
+                // The handler of `/livez` has read the state.
+                let handlersLoop = try #require(node.provider.with { $0.readersEventLoop })
+                #expect(!MultiThreadedEventLoopGroup.singleton.makeIterator().contains { $0 === handlersLoop })
 
                 #expect(try await outside.get(check).body == "42")
                 let query = "?appid=wx1&secret=the-key-of-the-admin&grant_type=client_credential"

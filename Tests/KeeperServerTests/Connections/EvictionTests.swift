@@ -110,9 +110,26 @@ import Testing
         }
     }
 
-    @Test(arguments: [(65_536, 128), (1024, 32), (16, 1)])
+    @Test(arguments: [(65_536, 128), (1024, 26), (16, 1)])
     func `one turn accepts a sixteenth of the limit, and at most 128`(descriptors: Int, accepted: Int) {
-        #expect(ConnectionLimits(descriptors: descriptors).acceptsPerTurn == accepted)
+        #expect(ConnectionLimits(ResourceBudget(descriptors: descriptors)).acceptsPerTurn == accepted)
+    }
+
+    @Test(arguments: [["X-Long: " + String(repeating: "x", count: 4000)], (0..<90).map { "X-\($0): x" }])
+    func `only a quarter of the connections may hold a large head`(headers: [String]) async throws {
+        try await TestServer.with(limits: .connections(32)) { node in
+            let usual = try await node.connect(times: 8)
+            let large = try await node.connect(times: 16)
+            for connection in usual {
+                connection.write(http("POST /login", ["Content-Length: 100"]))
+            }
+            for connection in large {
+                connection.write(http("POST /login", headers + ["Content-Length: 100"]))
+            }
+
+            try await eventually("the surplus is closed", within: .seconds(20)) { large.count(where: \.isOpen) <= 8 }
+            #expect(usual.allSatisfy { $0.isOpen })
+        }
     }
 
     @Test func `no call begins on a connection that is being evicted`() throws {

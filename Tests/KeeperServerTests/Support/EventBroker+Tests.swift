@@ -11,6 +11,7 @@ extension EventBroker {
             folder: "/dev/null/state",
             queue: nil,
             secret: Secret("secret"),
+            maxDeliveries: 16,
             logger: LogBook().logger
         )
     }

@@ -3,6 +3,8 @@ import KeeperConfiguration
 import KeeperMessages
 import KeeperNode
 import KeeperRegistry
+import NIOCore
+import NIOPosix
 import Synchronization
 import TestSupport
 
@@ -25,6 +27,8 @@ final class FakeProvider: Provider {
         /// The clients that have forced a refresh.
         var operators: [String] = []
         var addressRefusals: [AppID: FetchFailure] = [:]
+        /// The event loop on whose thread `state` was last read; nil for any other thread.
+        var readersEventLoop: (any EventLoop)?
     }
 
     let secret = ClusterSecret(Secret("a cluster secret for tests"), cluster: "test")
@@ -131,9 +135,14 @@ final class FakeProvider: Provider {
 
     var now: Instant { with { $0.now } }
     var snapshot: Snapshot { with { $0.snapshot } }
-    var state: NodeState { snapshot.node }
+    var state: NodeState {
+        with { state in
+            state.readersEventLoop = MultiThreadedEventLoopGroup.currentEventLoop
+            return state.snapshot.node
+        }
+    }
     var me: Member { state.me }
-    var isDraining: Bool { state.isDraining }
+    var isDraining: Bool { snapshot.node.isDraining }
     var inventoryDigest: Fingerprint { inventory.digest }
 
     var registryState: Registrar.State { Registrar.State(registry: Registry(file: directory.value.configuration)) }

@@ -1,5 +1,6 @@
 import Basics
 import KeeperConfiguration
+import KeeperHTTP
 import KeeperTraffic
 import Logging
 import ServiceLifecycle

@@ -1,0 +1,146 @@
+/// Divides a node's file descriptors, connections and memory between its features, so that none can starve another.
+///
+/// A reserve for the lease and for renewals comes first. The features get their full caps if the remaining descriptors
+/// suffice, which takes a limit of about 6 700. Otherwise all caps shrink in proportion.
+///
+/// The full caps are what fits into 512 MB, since each connection and request has a bounded size.
+package struct ResourceBudget: Sendable {
+    /// How many requests of one kind may be in progress.
+    package struct Cap: Sendable {
+        package let total: Int
+        /// For one client, address or app.
+        package let perHolder: Int
+
+        fileprivate func scaled(by factor: Double) -> Cap {
+            Cap(total: total.scaled(by: factor), perHolder: perHolder.scaled(by: factor))
+        }
+    }
+
+    /// The caps of a node that has enough descriptors.
+    private enum Full {
+        static let connections = 3072
+        /// TLS doubles the memory that a connection can hold.
+        static let tlsConnections = 1536
+        static let calls = Cap(total: 320, perHolder: 256)
+        static let keylessCalls = Cap(total: 64, perHolder: 32)
+        static let deliveries = 512
+        static let longPolls = Cap(total: 256, perHolder: 64)
+        static let pinnedPushes = Cap(total: 256, perHolder: 192)
+        static let renders = Cap(total: 64, perHolder: 16)
+        static let changes = Cap(total: 128, perHolder: 64)
+    }
+
+    /// The descriptors that are set aside before any feature gets one.
+    private enum Reserve {
+        /// Standard streams, listeners, the wake-up descriptors of our own threads, SQLite and the state files.
+        static let process = 64
+        /// All connections to Redis and its Sentinels, and the resolver's sockets for them.
+        static let redis = 32
+        /// The core works on 64 credentials at a time (`Schedule.maxConcurrentSteps`), each with one request to WeChat
+        /// or to the leader.
+        static let renewals = 64 * descriptorsPerRequest
+        /// All other requests to nodes, and those to the webhook.
+        static let peersAndWebhook = 16 * descriptorsPerRequest
+        static let perEventLoop = 3
+    }
+
+    /// libcurl may try an IPv6 and an IPv4 address at once.
+    ///
+    /// Idle keep-alive connections need no extra descriptors, because a `CurlClient` closes one when it needs the room.
+    private static let descriptorsPerRequest = 2
+    /// A listener accepts connections in batches, and so can overshoot its cap until the evicted ones have closed.
+    private static let descriptorsPerConnection = 1.125
+    private static let publicShare = 0.25
+
+    /// Whether the descriptor limit has lowered the caps.
+    package let isReduced: Bool
+
+    // MARK: Caps that follow from descriptors
+
+    /// At `node.listen`.
+    package let connections: Int
+    /// At `node.public`.
+    package let publicConnections: Int
+    /// Gateway calls, per client; each takes a request to WeChat, a spool file and about 1 MB.
+    package let calls: Cap
+    /// Gateway calls without a key, per address.
+    package let keylessCalls: Cap
+    /// Open requests to subscribers, including those that ask for a reply.
+    package let deliveries: Int
+
+    // MARK: Caps on pinned connections
+    //
+    // These requests and gateway calls protect their connection from eviction. All together can pin at most three
+    // quarters of a port's connections, so a read or a health check always finds room.
+
+    /// Requests to `/events`, per client; a response may have a few megabytes.
+    package let longPolls: Cap
+    /// Per app; further pushes are handled too, but their connections can be evicted.
+    package let pinnedPushes: Cap
+    /// The status, the metrics and similar documents, per client; each may have megabytes.
+    package let renders: Cap
+    /// Changes through the admin API, per client.
+    package let changes: Cap
+    /// Step-downs and alarm tests, which send a request to another node or to the webhook.
+    package let operations = Cap(total: 8, perHolder: 8)
+
+    // MARK: Caps on memory
+    //
+    // These also count requests whose connection has closed, which the caps on connections do not.
+
+    /// Verified pushes that are being stored or replied to, per app.
+    package let pushes = Cap(total: 768, perHolder: 512)
+    /// Pushes with a body larger than any connection may hold, per address.
+    package let largePushes = Cap(total: 64, perHolder: 8)
+    /// Pushes that wait because another cap is reached, per address.
+    package let waitingPushes = Cap(total: 512, perHolder: 256)
+    /// Requests to `/events/ack`, per client; the ids take many times the size of the body on their way to the store.
+    package let acknowledgements = Cap(total: 128, perHolder: 64)
+
+    /// Computes the caps, none of which is ever less than 1.
+    ///
+    /// - Parameters:
+    ///   - descriptors: the process's limit on open files. Below 1 024, the reserve may be too small.
+    ///   - eventLoops: how many threads serve `node.listen`.
+    ///   - usesTLS: whether `node.listen` does.
+    package init(descriptors: Int = 65_536, eventLoops: Int = 1, usesTLS: Bool = false, hasPublicPort: Bool = false) {
+        let fixedReserve = Reserve.process + Reserve.redis + Reserve.renewals + Reserve.peersAndWebhook
+        let reserve = min(fixedReserve + eventLoops * Reserve.perEventLoop, descriptors / 2)
+
+        let fullConnections = usesTLS ? Full.tlsConnections : Full.connections
+        let portsShare = hasPublicPort ? 1 + Self.publicShare : 1
+        let forConnections = Double(fullConnections) * portsShare * Self.descriptorsPerConnection
+        let requestCount = Full.calls.total + Full.keylessCalls.total + Full.deliveries
+        let forRequests = requestCount * Self.descriptorsPerRequest
+        let forSpoolFiles = Full.calls.total
+        let needed = forConnections + Double(forRequests + forSpoolFiles)
+
+        let factor = min(1, Double(descriptors - reserve) / needed)
+        isReduced = factor < 1
+        connections = fullConnections.scaled(by: factor)
+        publicConnections = connections.scaled(by: Self.publicShare)
+        calls = Full.calls.scaled(by: factor)
+        keylessCalls = Full.keylessCalls.scaled(by: factor)
+        deliveries = Full.deliveries.scaled(by: factor)
+
+        // The full caps on pinning are chosen for the smaller of the two full ports.
+        let pinningFactor = min(1, Double(connections) / Double(Full.tlsConnections))
+        longPolls = Full.longPolls.scaled(by: pinningFactor)
+        pinnedPushes = Full.pinnedPushes.scaled(by: pinningFactor)
+        renders = Full.renders.scaled(by: pinningFactor)
+        changes = Full.changes.scaled(by: pinningFactor)
+    }
+
+    /// How many of a port's connections may have sent an unusually large head.
+    ///
+    /// Parsed, the largest head takes about 80 KB, which is more than all the rest of a connection.
+    package static func largeHeads(among connections: Int) -> Int {
+        connections.scaled(by: 0.25)
+    }
+}
+
+extension Int {
+    fileprivate func scaled(by factor: Double) -> Int {
+        Swift.max(1, Int(Double(self) * factor))
+    }
+}
