@@ -62,7 +62,7 @@ def make_request(body, timestamp, signature):
 
 
 def forgeries(elements):
-    """An endless stream of pushes that a node has to parse before it can tell that their signature is wrong."""
+    """An endless stream of pushes that a node has to scan before it can tell that their signature is wrong."""
     body = "<xml>" + "<Content>some text to be skipped over</Content>" * elements + "<Encrypt>AAAA</Encrypt></xml>"
     return itertools.repeat(make_request(body, int(time.time()), "0" * 40))
 
@@ -234,7 +234,7 @@ async def main():
 
         port = free_port()
         cluster = f'cluster: {{ redis: "redis://127.0.0.1:{port}", secret: {{ value: "{os.urandom(16).hex()}" }} }}'
-        settings = ["--port", str(port), "--bind", "127.0.0.1", "--dir", folder, "--appendonly", "yes", "--save", ""]
+        settings = ["--port", str(port), "--bind", "127.0.0.1", "--dir", folder, "--save", ""]
         async with serving(port, "redis-server", *settings):
             await measure("a node with Redis", cluster, own_port, folder)
 
