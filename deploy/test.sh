@@ -32,4 +32,4 @@ background_job=$!
 deploy/scripts/build.sh --build-tests
 wait "$background_job"
 
-deploy/scripts/run-tests.sh computing servers sdks cluster callbacks storm
+deploy/scripts/run-tests.sh computing servers sdks cluster serial storm

@@ -57,7 +57,7 @@ package final class Connection: Sendable {
     /// Call this before doing what must not happen twice: when a kept connection closes without a response, curl and
     /// Java send the request again. The slot is held just as long, so responses that nobody reads count against it.
     /// - Throws: 429 with errcode -1 if the connection is already being closed.
-    package func keepOpen(holding slot: Slots.Slot? = nil) throws(Failure) {
+    package func keepOpen(holding slot: Slots.Slot?) throws(Failure) {
         try standing.withLock { standing throws(Failure) in
             if case .evicted = standing {
                 throw Failure(.tooManyRequests, .connectionClosing, errcode: -1)

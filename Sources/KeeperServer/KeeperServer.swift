@@ -76,6 +76,7 @@ package final class KeeperServer: Sendable {
             recorder: traffic.recorder
         )
         let callbacks = CallbackReceiver(broker: broker, budget: budget, log: log)
+        let operationSlots = Slots(budget.operations)
         routes = Routes(
             tokens: TokenController(tokens: tokens, limiter: limiter),
             signatures: SignatureController(tokens: tokens),
@@ -95,17 +96,17 @@ package final class KeeperServer: Sendable {
                 tls: tls,
                 renderQueue: renderQueue
             ),
-            operate: OperateController(
-                provider: provider,
-                tokens: tokens,
-                limiter: limiter,
-                slots: Slots(budget.operations)
-            ),
+            operate: OperateController(provider: provider, tokens: tokens, limiter: limiter, slots: operationSlots),
             admin: AdminController(provider: provider, traffic: traffic, renderQueue: renderQueue, cap: budget.changes),
             login: LoginController(sessions: sessions),
             callbacks: CallbackController(receiver: callbacks),
             events: EventsController(broker: broker, provider: provider, budget: budget),
-            inbox: InboxController(broker: broker, renderQueue: renderQueue, logger: logger),
+            inbox: InboxController(
+                broker: broker,
+                renderQueue: renderQueue,
+                operationSlots: operationSlots,
+                logger: logger
+            ),
             peers: PeerController(provider: provider, logger: logger)
         )
 

@@ -44,8 +44,10 @@ struct KeylessCalls: Sendable {
         guard isOwnRequest(request, of: requester), directory.hasClient(at: address, with: right) else {
             let message = Message.keylessRedirected(address: address, right: right.rawValue)
             log.warn(message)
-            // After a 307 the caller would post its form to WeChat, key included. After a 303 it sends a GET.
-            let status: HTTPResponse.Status = safeFormFields.count < formFields.count ? .seeOther : .temporaryRedirect
+            // After a 307 the caller would send its body to WeChat, key included. After a 303 it sends a bare GET.
+            let hasKeyInForm = safeFormFields.count < formFields.count
+            let isGetWithBody = request.method == .get && request.announcesBody
+            let status: HTTPResponse.Status = hasKeyInForm || isGetWithBody ? .seeOther : .temporaryRedirect
             // The body is for programs that do not follow redirects.
             var response = Response(Failure(status, message, errcode: 48_001), to: request)
             response.headers[.location] = url(of: call, at: server, in: directory.configuration)
@@ -85,5 +87,12 @@ struct KeylessCalls: Sendable {
     private func url(of call: Call, at server: WeChatPath.Server, in configuration: Configuration) -> String {
         let base = server == .weCom ? configuration.wechat.wecomURL : configuration.wechat.baseURL
         return call.url(at: base, token: nil).text
+    }
+}
+
+extension Request {
+    fileprivate var announcesBody: Bool {
+        let announcedBytes = headers[.contentLength].flatMap { Int($0) } ?? 0
+        return announcedBytes > 0 || headers.contains(.transferEncoding)
     }
 }

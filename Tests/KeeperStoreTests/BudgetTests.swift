@@ -23,12 +23,14 @@ extension StoreTests {
             #expect(policy.budget(at: start + .seconds(700)) == RedisBudget(totalBytes: 1 << 20))
         }
 
-        @Test func `each further suspension halves the budget`() {
+        @Test(arguments: [(2, 512), (3, 256), (20, 256)])
+        func `each further suspension halves the budget, down to a floor`(count: Int, expectedKB: Int) {
             var policy = RedisBudgetPolicy(configuredBytes: 32 << 20)
-            policy.noteOutOfMemory(at: start)
-            policy.noteOutOfMemory(at: start + .seconds(1000))
+            for index in 0..<count {
+                policy.noteOutOfMemory(at: start + .seconds(1000) * index)
+            }
 
-            #expect(policy.budget(at: start + .seconds(2000)) == RedisBudget(totalBytes: 512 << 10))
+            #expect(policy.budget(at: start + .seconds(1000) * count) == RedisBudget(totalBytes: expectedKB << 10))
         }
 
         @Test(arguments: [(60, 64, 1), (32, 64, 16), (60, 1024, 32), (60, nil, 32)] as [(Int, Int?, Int)])

@@ -7,7 +7,7 @@
 #   servers     All that no other group has: tests with sockets, a Redis or a single node.
 #   sdks        Programs in other languages against a cluster. Needs WXKEEPER_SDKS, see install-sdks.sh.
 #   cluster     Clusters of real processes, and the drills.
-#   callbacks   Clusters that take pushes; they expect no duplicate, so nothing may be starved into failing.
+#   serial      Clusters that must not be starved: the demo has real timeouts, and callbacks expect no duplicate.
 #   storm       One minute of every load under random faults.
 #
 # The groups take turns, because tests that only compute would starve those that wait for a server with a deadline.
@@ -17,7 +17,7 @@ cd "$(dirname "$0")/../.."
 computing='^(KeeperCore|KeeperConfiguration|ClusterSimulation|Tidy)Tests\.'
 sdks='^SDKTests\.'
 cluster='^ClusterTests\.'
-callbacks='^ClusterTests\.(SubscriberTests|EventLossTests|CallbackFailoverTests)'
+serial='^ClusterTests\.(SubscriberTests|EventLossTests|CallbackFailoverTests|IsolationTests|LabTests/demo)'
 storm='^ClusterTests\.StormTests'
 export SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=16
 
@@ -31,11 +31,11 @@ for group in "$@"; do
     computing) swift_test --filter "$computing" ;;
     servers) swift_test --skip "$computing" --skip "$sdks" --skip "$cluster" ;;
     sdks) swift_test --filter "$sdks" ;;
-    cluster) swift_test --filter "$cluster" --skip "$callbacks" --skip "$storm" ;;
-    callbacks) swift_test --no-parallel --filter "$callbacks" ;;
+    cluster) swift_test --filter "$cluster" --skip "$serial" --skip "$storm" ;;
+    serial) swift_test --no-parallel --filter "$serial" ;;
     storm) swift_test --filter "$storm" ;;
     *)
-        echo "unknown group $group: use computing, servers, sdks, cluster, callbacks or storm" >&2
+        echo "unknown group $group: use computing, servers, sdks, cluster, serial or storm" >&2
         exit 64
         ;;
     esac

@@ -28,6 +28,7 @@ package struct ResourceBudget: Sendable {
         static let pinnedPushes = Cap(total: 256, perHolder: 192)
         static let renders = Cap(total: 64, perHolder: 16)
         static let changes = Cap(total: 128, perHolder: 64)
+        static let operations = Cap(total: 56, perHolder: 48)
     }
 
     /// The descriptors that are set aside before any feature gets one.
@@ -81,8 +82,8 @@ package struct ResourceBudget: Sendable {
     package let renders: Cap
     /// Changes through the admin API, per client.
     package let changes: Cap
-    /// Step-downs and alarm tests, which send a request to another node or to the webhook.
-    package let operations = Cap(total: 8, perHolder: 8)
+    /// Requests to `/operate`, per client.
+    package let operations: Cap
 
     // MARK: Caps on memory
     //
@@ -92,8 +93,8 @@ package struct ResourceBudget: Sendable {
     package let pushes = Cap(total: 768, perHolder: 512)
     /// Pushes with a body larger than any connection may hold, per address.
     package let largePushes = Cap(total: 64, perHolder: 8)
-    /// Pushes that wait because another cap is reached, per address.
-    package let waitingPushes = Cap(total: 512, perHolder: 256)
+    /// Pushes that wait because another cap is reached, per address. Verified and unverified ones are counted apart.
+    package let waitingPushes = Cap(total: 256, perHolder: 128)
     /// Requests to `/events/ack`, per client; the ids take many times the size of the body on their way to the store.
     package let acknowledgements = Cap(total: 128, perHolder: 64)
 
@@ -129,6 +130,7 @@ package struct ResourceBudget: Sendable {
         pinnedPushes = Full.pinnedPushes.scaled(by: pinningFactor)
         renders = Full.renders.scaled(by: pinningFactor)
         changes = Full.changes.scaled(by: pinningFactor)
+        operations = Full.operations.scaled(by: pinningFactor)
     }
 
     /// How many of a port's connections may have sent an unusually large head.

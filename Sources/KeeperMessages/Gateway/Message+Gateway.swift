@@ -216,6 +216,19 @@ extension Message {
         )
     }
 
+    package static let keyInBody = Message(
+        code: "gateway.key-in-body",
+        severity: .info,
+        summary: Localized(
+            en: "the request was not passed on, because its body contains a client key or a pass",
+            zh: "请求体里含有客户端密钥或通行证，未转发"
+        ),
+        advice: Localized(
+            en: "send it only in the query or in the Authorization header",
+            zh: "请只在 URL 参数或 Authorization 请求头里携带"
+        )
+    )
+
     /// `path` is the one that was probably meant.
     package static func wrongBaseURL(path: String) -> Message {
         Message(

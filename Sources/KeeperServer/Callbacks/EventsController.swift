@@ -67,9 +67,7 @@ struct EventsController: Sendable {
     func acknowledge(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
         let body = try await request.collectBody(maxBytes: RequestParameters.maxBodyBytes)
         // The slot comes after the body, so that a slow client cannot hold it, and before the ids are decoded.
-        guard let slot = acknowledgementSlots.take(for: try context.requireClient().id) else {
-            throw Failure(.tooManyRequests, .tooManyInProgress, retryAfter: .seconds(1))
-        }
+        let slot = try context.takeSlot(in: acknowledgementSlots)
         defer { extendLifetime(slot) }
 
         guard let acknowledgement = try? JSON.decode(EventsDocument.Acknowledgement.self, from: body),

@@ -12,6 +12,7 @@ import WeChatCallbacks
 struct InboxController: Sendable {
     let broker: EventBroker
     let renderQueue: RenderQueue
+    let operationSlots: Slots
     let logger: Logger
 
     /// `GET /inbox`.
@@ -39,7 +40,8 @@ struct InboxController: Sendable {
     func discard(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
         let client = try context.requireClient()
         let subscriber = try await subscriber(namedIn: request, context: context)
-        try context.requester.connection.keepOpen()
+        let slot = try context.keepConnectionOpen(in: operationSlots)
+        defer { extendLifetime(slot) }
 
         let result: DiscardResult
         do {

@@ -34,7 +34,6 @@ struct OperateController: Sendable {
     let provider: any Provider
     let tokens: Tokens
     let limiter: RateLimiter
-    /// Bounds the requests that we send to other nodes and to the webhook for operators.
     let slots: Slots
 
     /// `POST /operate/refresh`: replaces a token even if it still works.
@@ -44,7 +43,8 @@ struct OperateController: Sendable {
         let app = try context.app(named: body["appid"])
         try limiter.admit(client, .reads)
 
-        try context.requester.connection.keepOpen()
+        let slot = try context.keepConnectionOpen(in: slots)
+        defer { extendLifetime(slot) }
         provider.noteForcedRefresh(of: app.id, by: client.id)
         let result = try await tokens.refresh(app, because: .forced, for: client, from: context.requester)
         let credential = result.reading.credential
@@ -63,7 +63,7 @@ struct OperateController: Sendable {
     /// `POST /operate/step-down`: answers once another node leads.
     func stepDown(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
         let client = try context.requireClient()
-        let slot = try beginOperation(context)
+        let slot = try context.keepConnectionOpen(in: slots)
         defer { extendLifetime(slot) }
         let start = provider.now
 
@@ -87,20 +87,12 @@ struct OperateController: Sendable {
     /// `POST /operate/alarm-test`: posts a message to this node's webhook, and tells what that answered.
     func testAlarm(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
         try limiter.admit(context.requireClient(), .reports)
-        let slot = try beginOperation(context)
+        let slot = try context.keepConnectionOpen(in: slots)
         defer { extendLifetime(slot) }
 
         guard let delivery = await provider.sendTestAlarm() else { throw Failure(.conflict, .noWebhook) }
         guard delivery.isDelivered else { throw Failure(.badGateway, .webhookFailed(error: delivery.answer)) }
         return Response(json: TestSent(node: provider.state.me.name, answer: delivery.answer))
-    }
-
-    private func beginOperation(_ context: RouteContext) throws(Failure) -> Slots.Slot {
-        guard let slot = slots.take(for: try context.requireClient().id) else {
-            throw Failure(.tooManyRequests, .tooManyInProgress, retryAfter: .seconds(1))
-        }
-        try context.requester.connection.keepOpen(holding: slot)
-        return slot
     }
 
     /// Asks this node, and then the leader that it names.

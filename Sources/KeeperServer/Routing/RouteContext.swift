@@ -3,6 +3,7 @@ import Hummingbird
 import KeeperConfiguration
 import KeeperCore
 import KeeperHTTP
+import KeeperMessages
 import Logging
 
 /// What a handler knows about its request: who asks, from where, and for what.
@@ -36,5 +37,22 @@ struct RouteContext: RequestContext {
     /// The app with this name, or the client's only one; only a client of all apps learns that one does not exist.
     func app(named name: String?) throws(Failure) -> App {
         try requester.app(named: name, by: client)
+    }
+}
+
+extension RouteContext {
+    /// Takes a slot for the request's client, or throws 429.
+    func takeSlot(in slots: Slots) throws(Failure) -> Slots.Slot {
+        guard let slot = slots.take(for: try requireClient().id) else {
+            throw Failure(.tooManyRequests, .tooManyInProgress, retryAfter: .seconds(1))
+        }
+        return slot
+    }
+
+    /// Takes a slot, and protects the connection from eviction until the response has been sent.
+    func keepConnectionOpen(in slots: Slots) throws(Failure) -> Slots.Slot {
+        let slot = try takeSlot(in: slots)
+        try requester.connection.keepOpen(holding: slot)
+        return slot
     }
 }

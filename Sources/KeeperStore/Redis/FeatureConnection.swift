@@ -5,7 +5,7 @@ package import RedisClient
 ///
 /// It connects on demand, and follows the same server as the store that made it.
 package struct FeatureConnection: Sendable {
-    fileprivate let link: RedisLink
+    let link: RedisLink
 
     /// Runs a script at most once.
     ///

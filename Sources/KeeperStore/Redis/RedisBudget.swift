@@ -36,6 +36,8 @@ struct RedisBudgetPolicy {
     private static let suspension = Duration.seconds(600)
     /// An `OOM` error does not say how much would have fitted, so this is what the smallest Redis in use can hold.
     private static let bytesAfterSuspension = 1 << 20
+    /// With less, pull subscribers would get no events.
+    private static let minReducedBytes = 256 << 10
 
     private let configuredBytes: Int
     private var maxMemory: Int?
@@ -54,7 +56,7 @@ struct RedisBudgetPolicy {
     /// Begins a suspension, or extends the current one.
     mutating func noteOutOfMemory(at now: ContinuousClock.Instant) {
         if !isSuspended(at: now) {
-            reducedBytes = min(totalBytes / 2, Self.bytesAfterSuspension)
+            reducedBytes = max(min(totalBytes / 2, Self.bytesAfterSuspension), Self.minReducedBytes)
         }
         suspendedUntil = now + Self.suspension
     }

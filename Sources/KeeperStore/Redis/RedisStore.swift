@@ -205,10 +205,14 @@ package final class RedisStore: Store {
 
             let current = budget
             logger.log(current.isSuspended ? .redisBudgetSuspended : nil, on: .budget)
-            if current.callLogBytes < appliedBytes {
-                guard (try? await callLog.trim()) != nil else { continue }
+            do {
+                if current.callLogBytes < appliedBytes {
+                    try await callLog.trim()
+                }
+                appliedBytes = current.callLogBytes
+            } catch {
+                // The next round tries again.
             }
-            appliedBytes = current.callLogBytes
         } while await Task.pause(for: min(reviewPeriod, Self.checkPeriod))
     }
 

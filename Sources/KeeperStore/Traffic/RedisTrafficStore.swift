@@ -12,7 +12,7 @@ package struct RedisTrafficStore: TrafficStore {
     /// `HSCAN` begins and ends with this cursor.
     private static let endCursor = "0"
 
-    private let link: RedisLink
+    private let connection: FeatureConnection
     private let prefix: String
     private let budget: CurrentRedisBudget
 
@@ -22,13 +22,13 @@ package struct RedisTrafficStore: TrafficStore {
     }
 
     init(beside session: RedisSession, on sharedLink: RedisLink? = nil) {
-        link = sharedLink ?? session.master.makeSideLink()
+        connection = FeatureConnection(link: sharedLink ?? session.master.makeSideLink())
         budget = session.budget
         prefix = session.scripts.keys.prefix
     }
 
     package func close() async {
-        await link.close()
+        await connection.close()
     }
 
     /// Drops what exceeds the budget, which is everything during a suspension; a full Redis allows this.
@@ -115,21 +115,9 @@ package struct RedisTrafficStore: TrafficStore {
 
     @discardableResult
     private func run(_ function: String, keys: [String], arguments: [String]) async throws(StoreError) -> RedisReply {
+        let unixSeconds = Int(Date.now.timeIntervalSince1970)
+        let header = [function, prefix, "\(budget.value.callLogBytes)", "\(unixSeconds)"]
         let deadline = ContinuousClock.now + TrafficLimits.timeout
-        do {
-            let connection = try await link.connection(before: deadline)
-            let unixSeconds = Int(Date.now.timeIntervalSince1970)
-            let header = [function, prefix, "\(budget.value.callLogBytes)", "\(unixSeconds)"]
-            return try await connection.run(
-                Self.script,
-                keys: keys,
-                arguments: header + arguments,
-                before: deadline
-            )
-        } catch {
-            // Redis names the line that has failed, which `StoreError` would look up in the other script.
-            guard let reason = error.refusalReason else { throw StoreError(error) }
-            throw .rejected(.redis(reason))
-        }
+        return try await connection.run(Self.script, keys: keys, arguments: header + arguments, before: deadline)
     }
 }

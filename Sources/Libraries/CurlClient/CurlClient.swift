@@ -1,4 +1,4 @@
-import Basics
+package import Basics
 import CCurl
 
 /// An HTTP/1.1 client that sends each request at most once, and never after its deadline.
@@ -18,6 +18,7 @@ package actor CurlClient {
     private static let addressLifetime = Duration.seconds(10)
 
     private let thread: CurlThread
+    private let hostNames: HostNames
     private let maxInFlight: Int
     private let keepsConnections: Bool
     /// The transfers that libcurl is working on.
@@ -33,7 +34,8 @@ package actor CurlClient {
     ///
     /// A kept connection can die unnoticed, which leaves the outcome of the next request unknown. So do not keep
     /// connections for requests whose response must not get lost.
-    package init(limit: Int = 1024, keepsConnections: Bool = false) {
+    package init(limit: Int = 1024, keepsConnections: Bool = false, hostNames: HostNames = .shared) {
+        self.hostNames = hostNames
         self.maxInFlight = limit
         self.keepsConnections = keepsConnections
         self.thread = CurlThread(maxConnections: limit)
@@ -121,9 +123,9 @@ package actor CurlClient {
 
         // After half of the time, the previous answer is good enough. Without one, we wait for the other half too.
         let halfTime = request.connectTimeout / 2
-        var answer = (try? await Self.lookUp(host, within: min(halfTime, deadline - .now))) ?? []
+        var answer = (try? await lookUp(host, within: min(halfTime, deadline - .now))) ?? []
         if answer.isEmpty {
-            answer = try await Self.lookUp(host, within: min(halfTime, deadline - .now))
+            answer = try await lookUp(host, within: min(halfTime, deadline - .now))
         }
 
         // libcurl does not take an IPv6 address with a zone.
@@ -134,9 +136,9 @@ package actor CurlClient {
         return addresses
     }
 
-    private static func lookUp(_ host: String, within timeout: Duration) async throws(CurlError) -> [String] {
+    private func lookUp(_ host: String, within timeout: Duration) async throws(CurlError) -> [String] {
         do {
-            return try await HostNames.shared.addresses(of: host, within: timeout)
+            return try await hostNames.addresses(of: host, within: timeout)
         } catch {
             throw Task.isCancelled ? .cancelled : CurlError(.name, "cannot resolve \(host): \(error.reason)")
         }

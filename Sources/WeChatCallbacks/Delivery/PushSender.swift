@@ -18,7 +18,8 @@ final class PushSender: Sendable {
     private let underWay = Atomic(0)
 
     init(maxDeliveries: Int, log: RequestLog) {
-        curl = CurlClient(limit: maxDeliveries, keepsConnections: true)
+        // In the shared cache, the hosts of many subscribers could evict WeChat's and Redis's.
+        curl = CurlClient(limit: maxDeliveries, keepsConnections: true, hostNames: HostNames())
         self.log = log
     }
 

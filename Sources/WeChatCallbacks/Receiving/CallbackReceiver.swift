@@ -42,6 +42,8 @@ package final class CallbackReceiver: Sendable {
     private let pushSlots: Slots
     private let pinSlots: Slots
     private let waitingSlots: Slots
+    /// Apart from `waitingSlots`, so that forged pushes cannot take the places of genuine ones.
+    private let unverifiedWaitingSlots: Slots
     private let currentCounts: Mutex<[String: Int]>
 
     package init(broker: EventBroker, budget: ResourceBudget, log: RequestLog) {
@@ -53,6 +55,7 @@ package final class CallbackReceiver: Sendable {
         pushSlots = Slots(budget.pushes)
         pinSlots = Slots(budget.pinnedPushes)
         waitingSlots = Slots(budget.waitingPushes)
+        unverifiedWaitingSlots = Slots(budget.waitingPushes)
         // These start at zero, or Prometheus's `increase` would miss the first of each.
         let outcomes = Outcome.allCases.map(\.rawValue) + CallbackRefusal.allCases.map(\.rawValue)
         currentCounts = Mutex(Dictionary(uniqueKeysWithValues: outcomes.map { ($0, 0) }))
@@ -105,7 +108,8 @@ package final class CallbackReceiver: Sendable {
 
         var bodySlot: Slots.Slot?
         if Self.isLarge(request) {
-            bodySlot = try await takeSlot(of: largeBodySlots, as: requester.address.description, for: requester)
+            let address = requester.address.description
+            bodySlot = try await takeSlot(of: largeBodySlots, as: address, waitingIn: unverifiedWaitingSlots, requester)
         }
         defer { extendLifetime(bodySlot) }
         requester.connection.inviteBody()
@@ -118,8 +122,8 @@ package final class CallbackReceiver: Sendable {
             return refusePush(request, because: error, app: app, from: requester)
         }
 
-        let copySlot = try await takeSlot(of: copySlots, as: signature, for: requester)
-        let pushSlot = try await takeSlot(of: pushSlots, as: app.id.rawValue, for: requester)
+        let copySlot = try await takeSlot(of: copySlots, as: signature, waitingIn: waitingSlots, requester)
+        let pushSlot = try await takeSlot(of: pushSlots, as: app.id.rawValue, waitingIn: waitingSlots, requester)
         defer { extendLifetime((copySlot, pushSlot)) }
         // An evicted connection only makes WeChat try again, so a push goes on without this protection if it must.
         if let pinSlot = pinSlots.take(for: app.id.rawValue) {
@@ -175,7 +179,8 @@ package final class CallbackReceiver: Sendable {
     private func takeSlot(
         of slots: Slots,
         as holder: String,
-        for requester: Requester
+        waitingIn waitingSlots: Slots,
+        _ requester: Requester
     ) async throws(Failure) -> Slots.Slot {
         if let slot = slots.take(for: holder) { return slot }
 

@@ -2,6 +2,7 @@ import Basics
 import HTTPTypes
 import KeeperConfiguration
 import KeeperHTTP
+import KeeperMessages
 
 // Keys and passes must not reach WeChat. `QueryField` keeps them out of a query, and this file out of the rest.
 
@@ -27,21 +28,25 @@ extension [UInt8] {
     ///
     /// Some SDKs repeat `access_token` or `secret` in a form or in JSON. Only a small body that mentions one of the
     /// two is parsed, so that ordinary calls and uploads cost nothing more and keep their bytes.
-    func withoutCredentials(knownTo directory: Directory) -> [UInt8] {
+    /// - Throws: 403 if one is escaped in a way that we do not recognize.
+    func withoutCredentials(knownTo directory: Directory) throws(Failure) -> [UInt8] {
         guard count <= RequestParameters.maxBodyBytes else { return self }
         guard mentions("access_token") || mentions("secret") else { return self }
-        guard let fields = try? RequestParameters(query: RequestParameters(), method: .post, body: self) else {
-            return self
-        }
 
         var body = self
-        for field in fields.pairs where directory.isCredential(field.value) {
-            let credential = field.value.trimmed
-            for spelling in [credential, credential.percentEncoded()] {
+        for credential in credentials(knownTo: directory) {
+            // PHP's `json_encode` escapes slashes.
+            for spelling in [credential, credential.percentEncoded(), credential.replacing("/", with: "\\/")] {
                 body.replace(spelling.utf8, with: [])
             }
         }
+        guard body.credentials(knownTo: directory).isEmpty else { throw Failure(.forbidden, .keyInBody) }
         return body
+    }
+
+    private func credentials(knownTo directory: Directory) -> [String] {
+        let fields = try? RequestParameters(query: RequestParameters(), method: .post, body: self)
+        return fields?.pairs.map(\.value).filter(directory.isCredential).map(\.trimmed) ?? []
     }
 
     private func mentions(_ name: String) -> Bool {

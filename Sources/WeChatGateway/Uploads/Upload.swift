@@ -118,7 +118,9 @@ final class Upload {
     private func needsMore(_ chunk: [UInt8], before deadline: ContinuousClock.Instant) -> Bool {
         // One more read finds the end of the body, so that `remainder` can say that this chunk is the last.
         let hasLastByte = receivedBytes + chunk.count == contentLength
-        if chunk.isEmpty || hasLastByte { return true }
+        // A small body must come in one chunk however slow it is, so that keys can be removed from it.
+        let mayBeSmallBody = receivedBytes == 0 && chunk.count <= RequestParameters.maxBodyBytes
+        if chunk.isEmpty || hasLastByte || mayBeSmallBody { return true }
 
         return chunk.count < CurlStream.chunkSize && .now < deadline
     }

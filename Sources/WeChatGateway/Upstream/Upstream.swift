@@ -44,8 +44,15 @@ final class Upstream: Sendable {
     ///   has lost its access meanwhile, nothing is sent and that is the error.
     func send(_ call: Call, _ upload: Upload, token: Token?) async throws(Failure) -> Answer {
         try call.requester.confirmAccess()
+        guard var body = await upload.next() else {
+            throw failure(of: call, after: Self.incompleteBody(wasSent: false))
+        }
+        if upload.remainder == .nothing {
+            body = try body.withoutCredentials(knownTo: call.requester.directory)
+        }
+
         do {
-            let (response, rest) = try await transfer(call, upload, token: token)
+            let (response, rest) = try await transfer(call, upload, startingWith: body, token: token)
             return answer(to: call, from: response, rest: rest, token: token)
         } catch {
             throw failure(of: call, after: error)
@@ -69,11 +76,9 @@ final class Upstream: Sendable {
     private func transfer(
         _ call: Call,
         _ upload: Upload,
+        startingWith body: [UInt8],
         token: Token?
     ) async throws(CurlError) -> (response: CurlResponse, stream: CurlStream) {
-        guard let firstChunk = await upload.next() else { throw Self.incompleteBody(wasSent: false) }
-        let isWholeBody = upload.remainder == .nothing
-        let body = isWholeBody ? firstChunk.withoutCredentials(knownTo: call.requester.directory) : firstChunk
         let deadline = ContinuousClock.now + timeout + Self.maxTransferTime
         return try await route.call(to: call.destination, with: curl, before: deadline, isRelayed: true) { server in
             var request = call.request(to: server, token: token, body: body)

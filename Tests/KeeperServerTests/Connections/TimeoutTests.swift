@@ -52,7 +52,7 @@ import Testing
     @Test func `an upload to WeChat lasts while it moves, and ends with an error when it stalls`() throws {
         try EmbeddedConnection.with { caller in
             caller.send(upload)
-            try caller.connection.keepOpen()
+            try caller.connection.keepOpen(holding: nil)
             caller.drip(times: 100, every: .seconds(20))
             #expect(caller.isOpen)
 
@@ -84,7 +84,7 @@ import Testing
     @Test func `a call may take as long as the gateway allows`() throws {
         try EmbeddedConnection.with { caller in
             caller.send(http("GET /cgi-bin/media/get"))
-            try caller.connection.keepOpen()
+            try caller.connection.keepOpen(holding: nil)
             caller.wait(.hours(1))
             caller.respond()
 
@@ -111,7 +111,7 @@ import Testing
     @Test func `a download lasts while the caller reads, and ends when it stops`() throws {
         try EmbeddedConnection.with { caller in
             caller.send(http("GET /cgi-bin/media/get"))
-            try caller.connection.keepOpen()
+            try caller.connection.keepOpen(holding: nil)
             caller.beginResponse()
             for _ in 0..<100 {
                 caller.setWritable(false)

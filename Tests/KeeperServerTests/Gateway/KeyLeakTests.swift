@@ -30,6 +30,25 @@ import Testing
         }
     }
 
+    @Test func `a redirect does not make the caller repeat the body of a GET`() async throws {
+        try await TestServer.withScriptedWeChat(clients: client) { node, _ in
+            let headers = ["X-Forwarded-For: 203.0.113.9"]
+            let reply = try await node.send(http("GET \(refresh)", headers, body: "secret=\(Self.key)"))
+
+            #expect(reply.status == 303)
+        }
+    }
+
+    @Test func `a key that is escaped in an unusual way is not passed on`() async throws {
+        try await TestServer.withScriptedWeChat(clients: client) { node, wechat in
+            let escapedKey = Self.key.replacing("-", with: "%2d")
+            let reply = try await node.post("/wxa/x", "secret=\(escapedKey)", key: Self.key)
+
+            #expect(reply.status == 403)
+            #expect(wechat.targets.isEmpty)
+        }
+    }
+
     @Test(arguments: [
         ("/wxa/x", "a=1&access_token=\(key)&b=2", "a=1&access_token=&b=2"),
         ("/wxa/x", #"{"a":1,"access_token":"\#(key)"}"#, #"{"a":1,"access_token":""}"#),

@@ -26,6 +26,8 @@ package struct StormResult: Sendable {
 
     /// A longer list would bury the other findings.
     private static let maxExamples = 10
+    /// Forced refreshes, renewals and repairs take about six. This limit is for a loop that would burn the daily quota.
+    private static let maxRotationsPerMinute = 15
 
     let storm: StormDrill
     /// When the load began, for finding a step in the nodes' logs.
@@ -101,8 +103,8 @@ package struct StormResult: Sendable {
     private var lostEventCount: Int { lostEvents.values.reduce(0, +) }
 
     private var violations: [String] {
-        // A fault in the middle of a call costs extra rotations, so a storm does not limit their number.
-        let recorded = recording.violations(neededRotations: recording.rotations)
+        let minutes = Int(recording.length.wholeSeconds) / 60 + 1
+        let recorded = recording.violations(neededRotations: minutes * Self.maxRotationsPerMinute)
         var violations = errors + recorded.map { $0.text(in: .english) }
 
         for (subscriber, count) in lostEvents.sorted(by: { $0.key < $1.key }) where count > 0 {

@@ -41,11 +41,13 @@ struct DemoTraffic: Sendable {
                 await sendRequest(of: player, to: cluster)
             }
         }
-        // The page should show every program at once, and not only after its first pause.
-        for player in players {
-            await sendRequest(of: player, to: cluster)
+        // On a busy machine a request can fail or go unrecorded, so the programs try again.
+        try await eventually("the console shows what the greeting describes", every: .seconds(1)) {
+            for player in players {
+                await sendRequest(of: player, to: cluster)
+            }
+            return try await isStageShown(in: cluster)
         }
-        try await waitUntilStageShows(in: cluster)
         return players
     }
 
@@ -60,17 +62,16 @@ struct DemoTraffic: Sendable {
     }
 
     /// Nodes record calls in batches, so what the greeting describes takes a second or two to appear.
-    private func waitUntilStageShows(in cluster: Cluster) async throws {
+    private func isStageShown(in cluster: Cluster) async throws -> Bool {
         let signs = [
             "/status": "quota-used-up",
             "/calls?client=orders&errcode=45009": "orders",
             "/admin/clients/\(DemoProgram.crm.client)": DemoProgram.forgottenCRM.address,
         ]
         for (target, sign) in signs {
-            try await eventually("\(target) shows \(sign)", every: .milliseconds(250)) {
-                try await cluster.front.get(target).text.contains(sign)
-            }
+            guard try await cluster.front.get(target).text.contains(sign) else { return false }
         }
+        return true
     }
 
     private func newKey(_ method: String, _ path: String, json: String, in cluster: Cluster) async throws -> String {

@@ -38,7 +38,7 @@ package final class HostNames: Sendable {
     }
 
     /// Uses the system's resolver, including `/etc/hosts`.
-    package static let shared = HostNames(resolve: resolveWithSystem)
+    package static let shared = HostNames()
 
     /// A Redis Sentinel can name any number of hosts, so old answers are forgotten when there are this many.
     private static let maxEntries = 100
@@ -47,6 +47,11 @@ package final class HostNames: Sendable {
 
     private let entries = Mutex<[String: Entry]>([:])
     private let resolve: @Sendable (String) -> Answer
+
+    /// Uses the system's resolver, with a cache of its own.
+    package convenience init() {
+        self.init(resolve: Self.resolveWithSystem)
+    }
 
     /// Takes a function that resolves a name; it runs on a thread of its own and may block.
     package init(resolve: @escaping @Sendable (String) -> Answer) {

@@ -46,7 +46,7 @@ import Threads
         before deadline: ContinuousClock.Instant = .now + RedisConnection.timeout
     ) async throws(RedisError) -> RedisConnection {
         let connection = try await openConnection(before: deadline)
-        // A replica is still better than nothing for a read. A later call replaces the connection.
+        // If the probe finds a replica, the next call replaces the connection. This one may still use it for a read.
         if case .sameServer(_, let probeKey) = destination {
             try await connection.probeIfDue(deleting: probeKey, before: deadline)
         }
