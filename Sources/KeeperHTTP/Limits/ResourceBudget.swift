@@ -93,7 +93,7 @@ package struct ResourceBudget: Sendable {
     package let pushes = Cap(total: 768, perHolder: 512)
     /// Pushes with a body larger than any connection may hold, per address.
     package let largePushes = Cap(total: 64, perHolder: 8)
-    /// Pushes that wait because another cap is reached, per address. Verified and unverified ones are counted apart.
+    /// Pushes that wait because another cap is reached, per address, with verified and unverified ones counted apart.
     package let waitingPushes = Cap(total: 256, perHolder: 128)
     /// Requests to `/events/ack`, per client; the ids take many times the size of the body on their way to the store.
     package let acknowledgements = Cap(total: 128, perHolder: 64)

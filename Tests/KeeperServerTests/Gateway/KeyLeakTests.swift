@@ -44,7 +44,7 @@ import Testing
             let escapedKey = Self.key.replacing("-", with: "%2d")
             let reply = try await node.post("/wxa/x", "secret=\(escapedKey)", key: Self.key)
 
-            #expect(reply.status == 403)
+            #expect(reply.errcode == 48001)
             #expect(wechat.targets.isEmpty)
         }
     }

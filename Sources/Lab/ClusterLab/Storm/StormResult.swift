@@ -26,7 +26,7 @@ package struct StormResult: Sendable {
 
     /// A longer list would bury the other findings.
     private static let maxExamples = 10
-    /// Forced refreshes, renewals and repairs take about six. This limit is for a loop that would burn the daily quota.
+    /// Catches a loop that would burn the daily quota, since refreshes, renewals and repairs need only about six.
     private static let maxRotationsPerMinute = 15
 
     let storm: StormDrill
