@@ -209,7 +209,7 @@ private let hello = SimulatedPusher.text("confidential")
         try await Stage.with { stage in
             let node = stage.cluster.nodes[0]
             try await stage.push(hello)
-            try node.configure(replacing: "{ id: worker, client: worker }", with: "{ id: other, client: nobody }")
+            try node.configure(replacing: "id: worker, client: worker", with: "id: other, client: nobody")
             try await Finished(running: "wxkeeper", ["reload", "--config", node.file]).checked()
 
             try await eventually(node.http, shows: #""removed":true"#, at: "/inbox")
