@@ -3,7 +3,7 @@
 ///     Localized(en: "node \(name) has been missing for \(time)", zh: "节点 \(name) 已失联 \(time)")
 ///
 /// Whatever is `Localizable` can be interpolated, and appears in the language of the text around it.
-package struct Localized: Localizable, Hashable, Sendable {
+package struct Localized: Localizable, Hashable, Codable, Sendable {
     private let english: String
     private let chinese: String
 

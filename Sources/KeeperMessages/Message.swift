@@ -1,12 +1,11 @@
 /// Something to tell a person: in `errmsg`, on the status page, in an alarm, in the history or in the log.
 ///
 /// A message is only words, and never contains a secret. Code that has to decide something looks at the value behind
-/// it, such as a `FetchFailure` or a `StoreError`. The folder `Core` words those values; each of the other folders has
-/// what one part of the program says by itself.
-package struct Message: Error, Localizable, Hashable, Sendable {
+/// it, such as a `FetchFailure` or a `StoreError`. Each module keeps its own messages in a folder `Messages`.
+package struct Message: Error, Localizable, Hashable, Codable, Sendable {
     /// Names the message in the log and in `/status`; people search and alert by it, so it does not change.
     ///
-    /// It names the words, so it can differ from the `Alarm.Kind`: `stopped` and `failing` are both `failing`.
+    /// It names the words, so it can differ from the `Alarm.kind`: `stopped` and `failing` are both `failing`.
     package let code: String
     package let severity: Severity
     /// What happened, without a full stop.
@@ -21,7 +20,7 @@ package struct Message: Error, Localizable, Hashable, Sendable {
     /// Makes a message, which takes the advice and the errcode of its `cause` because those are more specific.
     ///
     /// The summary has to mention the cause itself.
-    init(
+    package init(
         code: String,
         severity: Severity,
         summary: Localized,

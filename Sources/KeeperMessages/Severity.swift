@@ -1,5 +1,5 @@
 /// How urgently a message needs a person.
-package enum Severity: String, Comparable, Sendable {
+package enum Severity: String, Comparable, Codable, Sendable {
     case info
     case warning
     case critical

@@ -31,17 +31,16 @@ package final class NodeService: Sendable {
     private let changes: ChangeMaker
     private let clock = NodeClock()
     private let inbox = LoopInbox()
-    private let shellAlarms: ShellAlarms
+    private let alarms: NodeAlarms
     private let facts: ProcessFacts
     private let peers: PeerClient
-    private let alarmSender: AlarmSender?
     private let table: ReadTable
     private let reporter: Reporter
     private let historyWriter: HistoryWriter
     private let historyReader: HistoryReader
     private let mirrors: MirrorWriter
     private let inventories: InventoryMonitor
-    private let alarms: AlarmMonitor
+    private let alarmMonitor: AlarmMonitor
     /// `run` moves the loop out of here.
     ///
     /// A second reference would keep a copy of every app's first state alive.
@@ -65,13 +64,10 @@ package final class NodeService: Sendable {
         snapshot.isSingleNode = isSingleNode
 
         directory = CurrentDirectory(initial.directory)
-        shellAlarms = ShellAlarms(directory: directory, clock: clock)
-        table = ReadTable(snapshot, shellAlarms: shellAlarms, overlap: schedule.overlap, clock: clock)
+        alarms = NodeAlarms(directory: directory, clock: clock)
+        table = ReadTable(snapshot, overlap: schedule.overlap, clock: clock)
 
         peers = PeerClient(secret: secret, caFile: configuration.node.peersCA)
-        alarmSender = Webhook(configuration, directory: directory).map { [name, shellAlarms] webhook in
-            AlarmSender(webhook: webhook, node: name, shellAlarms: shellAlarms, logger: logger)
-        }
         historyWriter = HistoryWriter(store: store, logger: logger)
         historyReader = HistoryReader(store: store)
         reporter = Reporter(
@@ -83,7 +79,7 @@ package final class NodeService: Sendable {
         )
         mirrors = MirrorWriter(table: table, directory: directory, store: store, clock: clock, logger: logger)
         inventories = InventoryMonitor(initial.registry.file.configuration, secret: secret, peers: peers, table: table)
-        alarms = AlarmMonitor(table: table, directory: directory, clock: clock, sender: alarmSender, logger: logger)
+        alarmMonitor = AlarmMonitor(directory: directory, board: alarms.board, logger: logger)
 
         let weChat = WeChatAPI(WeChatRoute(configuration))
         changes = ChangeMaker(
@@ -101,7 +97,7 @@ package final class NodeService: Sendable {
             directory: directory,
             secret: secret,
             inventories: inventories,
-            shellAlarms: shellAlarms,
+            alarms: alarms,
             facts: facts,
             schedule: schedule,
             clock: clock,
@@ -172,32 +168,11 @@ package final class NodeService: Sendable {
 
     // MARK: Reloading
 
-    /// Replaces the file's apps and clients, and clears the alarm about a failed reload; returns once reads show it.
+    /// Replaces the file's apps and clients, and returns once reads show the change.
     package func reload(_ configuration: Configuration) async {
         await registrar.reload(configuration)
         inventories.configure(configuration)
-        shellAlarms.setReloadAlarm(nil)
         facts.noteReload()
-    }
-
-    /// Raises an alarm that lasts until the next `reload`.
-    package func noteFailedReload(_ failure: ReloadFailure) {
-        shellAlarms.setReloadAlarm(.reloadFailed(name, failure))
-    }
-
-    /// Replaces the alarms about one role's certificates; an empty list clears them.
-    package func setCertificateAlarms(_ alarms: [Alarm], for role: CertificateRole) {
-        shellAlarms.setCertificateAlarms(alarms, for: role)
-    }
-
-    /// Replaces the alarms about calls: those that every node knows of, and those that this node has to send itself.
-    package func setTrafficAlarms(shared: [Alarm], own: [Alarm]) {
-        shellAlarms.setTrafficAlarms(shared: shared, own: own)
-    }
-
-    /// The same for the alarms about callbacks.
-    package func setCallbackAlarms(shared: [CallbackAlarm], own: [CallbackAlarm]) {
-        shellAlarms.setCallbackAlarms(shared: shared, own: own)
     }
 
     // MARK: Details
@@ -235,12 +210,16 @@ package final class NodeService: Sendable {
     }
 
     private func watchRegistry() async {
-        await RegistryMonitor(registrar: registrar, table: table, shellAlarms: shellAlarms).run()
+        await RegistryMonitor(registrar: registrar, table: table, board: alarms.board).run()
     }
 
     private func watchAlarms() async {
-        var monitor = alarms
-        await monitor.run()
+        await alarmMonitor.run(now: { clock.now }) {
+            let diagnosis = diagnosis
+            // A node that is leaving shows no alarms, which must not count as an all-clear.
+            if diagnosis.snapshot.node.isDraining { return nil }
+            return AlarmMonitor.Observation(alarms: diagnosis.alarms, unowned: diagnosis.unownedAlarms)
+        }
     }
 
     private func compareInventories() async {
@@ -254,6 +233,8 @@ extension NodeService: Provider {
     package var now: Instant { clock.now }
     package var state: NodeState { table.node }
     package var snapshot: Snapshot { table.snapshot }
+    package var diagnosis: Diagnosis { alarms.diagnosis(of: table.snapshot) }
+    package var alarmBoard: AlarmBoard { alarms.board }
     package var isDraining: Bool { table.isDraining }
     package var inventory: Inventory { inventories.inventory }
     package var inventoryDigest: Fingerprint { inventories.digest }
@@ -288,7 +269,7 @@ extension NodeService: Provider {
     }
 
     package func noteAddressRefusal(_ failure: FetchFailure?, app: AppID) {
-        shellAlarms.setAddressRefusal(failure?.naming(name), of: app)
+        alarms.setAddressRefusal(failure?.naming(name), of: app)
     }
 
     package func history(of app: AppID?, limit: Int) async throws(StoreError) -> History {
@@ -320,7 +301,7 @@ extension NodeService: Provider {
     }
 
     package func sendTestAlarm() async -> Webhook.Delivery? {
-        await alarmSender?.send(.test)
+        await alarmMonitor.sendTest()
     }
 
     package func noteForcedRefresh(of app: AppID, by client: String) {

@@ -50,6 +50,9 @@ package protocol Provider: Sendable {
     /// Release it soon: while it is held, the next change copies all apps.
     var snapshot: Snapshot { get }
 
+    /// The snapshot together with all alarms. Release it soon too.
+    var diagnosis: Diagnosis { get }
+
     /// The hashes of the node's apps and clients; takes time in proportion to their number.
     var inventory: Inventory { get }
 
@@ -63,6 +66,9 @@ package protocol Provider: Sendable {
     ///
     /// With an app, the rotations are only those of its token and tickets.
     func history(of app: AppID?, limit: Int) async throws(StoreError) -> History
+
+    /// Where the rest of the program posts its alarms.
+    var alarmBoard: AlarmBoard { get }
 
     // MARK: Operating
 

@@ -8,13 +8,11 @@ final class ReadTable: Sendable {
     private let latest: Mutex<Snapshot>
     /// A copy of `node.isDraining`, because the server asks with every response and should not need the lock.
     private let draining = Atomic(false)
-    private let shellAlarms: ShellAlarms
     private let overlap: Duration
     private let clock: NodeClock
 
-    init(_ snapshot: Snapshot, shellAlarms: ShellAlarms, overlap: Duration, clock: NodeClock) {
+    init(_ snapshot: Snapshot, overlap: Duration, clock: NodeClock) {
         latest = Mutex(snapshot)
-        self.shellAlarms = shellAlarms
         self.overlap = overlap
         self.clock = clock
     }
@@ -43,12 +41,7 @@ final class ReadTable: Sendable {
     /// A copy to work on outside the lock.
     ///
     /// Release it soon: while it is held, the next change copies all apps.
-    var snapshot: Snapshot {
-        var snapshot = latest.withLock { $0 }
-        snapshot.shellAlarms = shellAlarms.all
-        snapshot.sharedAlarms = shellAlarms.shared
-        return snapshot
-    }
+    var snapshot: Snapshot { latest.withLock { $0 } }
 
     // MARK: Writing
 

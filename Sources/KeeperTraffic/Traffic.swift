@@ -1,6 +1,7 @@
 package import Basics
 package import KeeperConfiguration
 package import KeeperCore
+package import KeeperMessages
 package import KeeperStore
 package import Logging
 import Threads
@@ -44,7 +45,7 @@ package final class Traffic: Sendable {
     package func run(
         directory: CurrentDirectory,
         isStoreWorking: () -> Bool = { true },
-        onAlarms: (TrafficAlarms) -> Void = { _ in }
+        alarms board: AlarmBoard = AlarmBoard()
     ) async {
         var writer = TrafficWriter(store: store, seal: seal, recorder: recorder, logger: logger)
         var monitor = TrafficMonitor(node: node, store: store, seal: seal, usageReader: usageReader)
@@ -57,7 +58,7 @@ package final class Traffic: Sendable {
                 isStoreWorking: isStoreWorking(),
                 isWeCom: { directory.value.app(id: $0.rawValue)?.tokenType == .wecom }
             )
-            onAlarms(alarms)
+            board.set(alarms, from: "calls")
             await callReader.forgetIfUnused()
             await usageReader.forgetWhatIsStale()
         }

@@ -3,7 +3,7 @@ package import FoundationEssentials
 package import KeeperConfiguration
 package import KeeperCore
 import KeeperHTTP
-import KeeperMessages
+package import KeeperMessages
 import KeeperStore
 package import Logging
 import Synchronization
@@ -112,11 +112,7 @@ package final class EventBroker: Sendable {
     /// Delivers and watches until the task is cancelled, and then closes the stores.
     ///
     /// A node that has never had a subscriber touches neither Redis nor the disk.
-    /// - Parameter onAlarms: Gets those that every node knows of, and those that this node has to send itself.
-    package func run(
-        role: @escaping @Sendable () -> Role,
-        onAlarms: @escaping @Sendable (_ shared: [CallbackAlarm], _ own: [CallbackAlarm]) -> Void
-    ) async {
+    package func run(role: @escaping @Sendable () -> Role, alarms board: AlarmBoard) async {
         let isOnDuty: @Sendable () -> Bool = { self.isOnDuty(as: role()) }
         await withDiscardingTaskGroup { group in
             group.addTask { await self.dispatcher.run(.disk, isPolling: { self.isInUse }, isOnDuty: isOnDuty) }
@@ -134,8 +130,7 @@ package final class EventBroker: Sendable {
             group.addTask { await self.everySecond(self.monitor.refresh) }
             group.addTask {
                 while await Task.pause(for: Self.roundPeriod) {
-                    let alarms = self.alarms(isStoreWorking: role().isStoreWorking)
-                    onAlarms(alarms.shared, alarms.own)
+                    board.set(self.alarms(isStoreWorking: role().isStoreWorking), from: "callbacks")
                 }
             }
             for await job in jobs.stream {
@@ -360,7 +355,7 @@ package final class EventBroker: Sendable {
         await relay.reconcile(unreadable: overview.subscribersWithUnreadableEvents(at: .now))
     }
 
-    private func alarms(isStoreWorking: Bool) -> (shared: [CallbackAlarm], own: [CallbackAlarm]) {
+    private func alarms(isStoreWorking: Bool) -> AlarmBoard.Alarms {
         let overview = overview
         var own = overview.diskAlarms(on: node, at: .now)
         if store.shared?.budget.isSuspended == true, isInUse {
@@ -372,6 +367,7 @@ package final class EventBroker: Sendable {
 
         // Without Redis, the leader does not know about this node's events.
         let aboutEvents = overview.eventAlarms(in: directory.value, at: .now)
-        return overview.redisError == nil ? (aboutEvents, own) : ([], own + aboutEvents)
+        guard overview.redisError == nil else { return AlarmBoard.Alarms(own: own + aboutEvents) }
+        return AlarmBoard.Alarms(own: own, shared: aboutEvents)
     }
 }

@@ -61,7 +61,7 @@ final class SimulatedCluster {
     /// When the rotating calls were made.
     var rotations: [Double] { calls.filter(\.kind.rotates).map(\.time) }
     /// The alarms of all running nodes together.
-    var alarms: [Alarm.Kind] { running.flatMap { $0.snapshot.alarms(at: $0.now) }.map(\.kind) }
+    var alarms: [ClusterAlarm.Kind] { running.flatMap { $0.snapshot.alarms(at: $0.now) }.map(\.kind) }
     var isHealthy: Bool { running.allSatisfy(\.isHealthy) }
     var isReady: Bool { running.allSatisfy(\.health.isReady) }
 

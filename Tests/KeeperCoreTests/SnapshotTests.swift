@@ -118,7 +118,7 @@ struct SnapshotTests {
         let others = (1...8).map { Difference.Kind.onlyHere(.app(AppID("another\($0)"))) }
 
         let reading = readMissingToken(in: cluster, differences: others + [own])
-        let alarm = Alarm.differs(own, node: cluster.follower.name, peers: [cluster.leader.name])
+        let alarm = ClusterAlarm.differs(own, node: cluster.follower.name, peers: [cluster.leader.name])
         #expect(reading == .missing(.alarm(alarm), retryAfter: .seconds(1)))
     }
 

@@ -26,7 +26,7 @@ import Testing
     }
 
     @Test func `a message takes the advice and the errcode of its cause`() {
-        let message = Alarm.noToken(CredentialID(shop), quotaExhausted).message
+        let message = ClusterAlarm.noToken(CredentialID(shop), quotaExhausted).message
 
         #expect(message.code == "no-token")
         #expect(message.errcode == 45009)
@@ -34,7 +34,7 @@ import Testing
     }
 
     @Test func `a message without a cause has its own advice`() {
-        let message = Alarm.noToken(CredentialID(shop, ticket: .jsapi), nil).message
+        let message = ClusterAlarm.noToken(CredentialID(shop, ticket: .jsapi), nil).message
 
         #expect(message.text() == "no valid jsapi ticket")
         #expect(message.advice()?.hasPrefix("getting one takes a few seconds") == true)
@@ -60,12 +60,12 @@ import Testing
     }
 
     @Test func `a state file that cannot be saved is critical, whatever the reason`() {
-        #expect(Alarm.stateFile(.systemError(Excerpt("Input/output error"))).message.severity == .critical)
+        #expect(ClusterAlarm.stateFile(.systemError(Excerpt("Input/output error"))).message.severity == .critical)
     }
 
     @Test func `a difference names the node that has the app first`() {
-        let here = Alarm.differs(.onlyHere(.app(shop)), node: NodeName("a"), peers: [NodeName("b"), NodeName("c")])
-        let there = Alarm.differs(.onlyThere(.app(shop)), node: NodeName("a"), peers: [NodeName("b")])
+        let here = ClusterAlarm.differs(.onlyHere(.app(shop)), node: NodeName("a"), peers: [NodeName("b"), NodeName("c")])
+        let there = ClusterAlarm.differs(.onlyThere(.app(shop)), node: NodeName("a"), peers: [NodeName("b")])
 
         #expect(here.message.text() == "app wx1 is configured on node a, but not on b, c")
         #expect(there.message.text() == "app wx1 is configured on node b, but not on a")

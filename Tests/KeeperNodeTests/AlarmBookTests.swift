@@ -1,13 +1,14 @@
 import KeeperCore
+import KeeperMessages
 import Testing
 
 @testable import KeeperNode
 
 /// The book is tested directly, because its promises span hours.
 @Suite struct AlarmBookTests {
-    private let noToken = Alarm.noToken(shopToken, nil)
-    private let stopped = Alarm.stopped(shopToken, FetchFailure(refusedWith: WeChatError(.wrongSecret, errcode: 40125)))
-    private let busy = Alarm.failing(shopToken, FetchFailure(refusedWith: WeChatError(.busy, errcode: -1)))
+    private let noToken = ClusterAlarm.noToken(shopToken, nil)
+    private let stopped = ClusterAlarm.stopped(shopToken, FetchFailure(refusedWith: WeChatError(.wrongSecret, errcode: 40125)))
+    private let busy = ClusterAlarm.failing(shopToken, FetchFailure(refusedWith: WeChatError(.busy, errcode: -1)))
 
     // MARK: Raising and clearing
 
@@ -38,7 +39,7 @@ import Testing
     @Test func anExpiringCertificateIsReportedAtOnceAndThenDaily() {
         let expiring = Alarm.certificateExpiring(NodeName("a"), .server, timeLeft: .seconds(1_000_000))
 
-        let sent = messages(until: 90_000) { _ in [expiring] }
+        let sent = messages(until: 90_000, posted: { _ in [expiring] })
 
         #expect(sent == ["0 raised certificate-expiring", "86400 lasting certificate-expiring"])
     }
@@ -58,8 +59,8 @@ import Testing
     }
 
     @Test func eachMissingNodeIsAnAlarmOfItsOwn() {
-        let first = Alarm.nodeMissing(NodeName("b"), silence: .seconds(10))
-        let another = Alarm.nodeMissing(NodeName("c"), silence: .seconds(10))
+        let first = ClusterAlarm.nodeMissing(NodeName("b"), silence: .seconds(10))
+        let another = ClusterAlarm.nodeMissing(NodeName("c"), silence: .seconds(10))
 
         let sent = messages { second in second < 100 ? [first] : [first, another] }
 
@@ -67,9 +68,9 @@ import Testing
     }
 
     @Test func aRefusalFromRedisIsNewsForAnotherReasonButNotForAnotherCommand() {
-        let first = Alarm.storeRefuses(.redis(.noPermission, command: "HSET"))
-        let otherCommand = Alarm.storeRefuses(.redis(.noPermission, command: "ZADD"))
-        let otherReason = Alarm.storeRefuses(.redis(.outOfMemory))
+        let first = ClusterAlarm.storeRefuses(.redis(.noPermission, command: "HSET"))
+        let otherCommand = ClusterAlarm.storeRefuses(.redis(.noPermission, command: "ZADD"))
+        let otherReason = ClusterAlarm.storeRefuses(.redis(.outOfMemory))
 
         let afterOtherCommand = messages(about: first, replacedBy: otherCommand)
         let afterOtherReason = messages(about: first, replacedBy: otherReason)
@@ -80,8 +81,9 @@ import Testing
 
     @Test func aCertificateThatExpiresIsNewsAndNoAllClear() {
         let expiring = Alarm.certificateExpiring(NodeName("a"), .server, timeLeft: .seconds(100))
+        let expired = Alarm.certificateExpired(NodeName("a"), .server)
 
-        let sent = messages(about: expiring, replacedBy: .certificateExpired(NodeName("a"), .server))
+        let sent = messages(posted: { second in second < 100 ? [expiring] : [expired] })
 
         #expect(sent == ["0 raised certificate-expiring", "100 raised certificate-expired"])
     }
@@ -89,7 +91,7 @@ import Testing
     // MARK: What a node cannot see, or has handed over
 
     @Test func formerLeaderSendsOnlyTheAllClear() {
-        let neverRaised = Alarm.noToken(CredentialID(blog), nil)
+        let neverRaised = ClusterAlarm.noToken(CredentialID(blog), nil)
 
         let sent = messages(until: 5000, following: 30..<5000) { second in
             second <= 4000 ? [stopped, neverRaised] : []
@@ -135,7 +137,7 @@ import Testing
             let app = AppID("wx\(number)")
             var error = WeChatError(.busy, errcode: -1, app: app)
             error.requestID = Excerpt("\(number)")
-            return Alarm.failing(CredentialID(app), FetchFailure(refusedWith: error))
+            return ClusterAlarm.failing(CredentialID(app), FetchFailure(refusedWith: error))
         }
 
         let sent = messages(until: 400) { second in
@@ -155,23 +157,26 @@ import Testing
     ///   - end: The second at which to stop.
     ///   - following: The seconds in which another node leads, and so owns the alarms.
     ///   - failingBefore: The second from which the webhook works.
-    ///   - alarms: The alarms at each second.
+    ///   - alarms: The core's alarms at each second.
+    ///   - posted: The other alarms at each second.
     private func messages(
         until end: Int = 600,
         following: Range<Int> = 0..<0,
         failingBefore: Int = 0,
-        alarms: (_ second: Int) -> [Alarm]
+        alarms: (_ second: Int) -> [ClusterAlarm] = { _ in [] },
+        posted: (_ second: Int) -> [Alarm] = { _ in [] }
     ) -> [String] {
         var book = AlarmBook()
         var messages: [String] = []
 
         for second in stride(from: 0, to: end, by: 5) {
             let now = Instant(.seconds(second))
+            let current = alarms(second).described + posted(second)
             let reports =
                 if following.contains(second) {
-                    book.due([], unowned: alarms(second), at: now)
+                    book.due([], unowned: current, at: now)
                 } else {
-                    book.due(alarms(second), unowned: [], at: now)
+                    book.due(current, unowned: [], at: now)
                 }
             guard !reports.isEmpty else { continue }
 
@@ -180,13 +185,13 @@ import Testing
             } else {
                 book.noteSent(reports, at: now)
             }
-            messages += reports.map { "\(second) \($0.state) \($0.group.representative.kind.rawValue)" }
+            messages += reports.map { "\(second) \($0.state) \($0.kind)" }
         }
         return messages
     }
 
     /// The messages if one alarm gives way to another after 100 seconds.
-    private func messages(about first: Alarm, replacedBy next: Alarm) -> [String] {
+    private func messages(about first: ClusterAlarm, replacedBy next: ClusterAlarm) -> [String] {
         messages { second in second < 100 ? [first] : [next] }
     }
 }

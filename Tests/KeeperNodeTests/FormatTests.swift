@@ -23,30 +23,25 @@ import Testing
          "line": {"ticket": {"_0": "wx_card"}}, "token": {"secret": "t"}, "version": 5}
         """
 
-    private static let reloadAlarm = #"{"reloadFailed": {"_0": "a", "_1": {"noClients": {}}}}"#
-
     // MARK: What this version writes
 
-    @Test(arguments: [
-        reloadAlarm,
-        #"{"reloadFailed": {"_0": "a", "_1": {"mistakes": {"count": 2, "firstPlace": {"text": "a.yaml:1"}}}}}"#,
-        #"{"certificateExpiring": {"_0": "a", "_1": "node.tls", "timeLeft": \#(second)}}"#,
-        #"{"certificateExpired": {"_0": "a", "_1": "cluster.redis-tls"}}"#,
-        #"{"certificateUnusable": {"_0": "a", "_1": "node.tls", "_2": {"malformed": {"_0": "key"}}}}"#,
-        #"{"webhookFailing": {"_0": "a", "error": {"text": "timeout"}}}"#,
-        #"{"addressRefused": {"_0": "wx1", "_1": \#(failure)}}"#,
-    ])
-    func aMemberKeepsItsFormat(alarm: String) throws {
-        try expectRoundTrip(of: Member.self, member(alarms: alarm))
-    }
-
-    @Test func aMemberWithFactsAboutItsProcessKeepsItsFormat() throws {
+    @Test func aMemberKeepsItsFormat() throws {
         let member = """
-            {"address": "http://a", "appsDigest": 4, "callWindow": \(Self.second), "hasProvisional": true,
-             "incarnation": 2, "name": "a", "reachesWeChat": false, "reloadedAt": {"nanoseconds": 8},
-             "shellAlarms": [], "startedAt": {"nanoseconds": 7}, "tickedAt": {"nanoseconds": 6}, "version": "0.1.0"}
+            {"address": "http://a", "appsDigest": 4, "callWindow": \(Self.second), "concerns": ["c"],
+             "hasProvisional": true, "incarnation": 2, "inventoryDigest": "dd", "name": "a", "reachesWeChat": false,
+             "reloadedAt": {"nanoseconds": 8}, "startedAt": {"nanoseconds": 7}, "tickedAt": {"nanoseconds": 6},
+             "version": "0.1.0"}
             """
         try expectRoundTrip(of: Member.self, member)
+    }
+
+    @Test func aConcernKeepsItsFormat() throws {
+        let concern = """
+            {"credentialIDs": ["wx1"],
+             "message": {"advice": {"chinese": "做", "english": "do"}, "code": "c", "errcode": 1, "severity": "warning",
+               "summary": {"chinese": "错", "english": "wrong"}}}
+            """
+        try expectRoundTrip(of: Concern.self, concern)
     }
 
     @Test func aRecordKeepsItsFormat() throws {
@@ -108,11 +103,6 @@ import Testing
 
     // MARK: What a later version may write
 
-    @Test func aMemberLosesOnlyTheAlarmThatIsUnknown() throws {
-        let member = try decode(Member.self, member(alarms: #"{"unheardOf": {}}, \#(Self.reloadAlarm)"#))
-        #expect(member.shellAlarms == [.reloadFailed(NodeName("a"), .noClients)])
-    }
-
     @Test func aRecordKeepsItsTokenIfItsFailureIsUnknown() throws {
         let failure = #"{"contact": "met", "isTokenDead": false, "reason": {"unheardOf": {}}}"#
         let record = try decode(Record.self, record(failure: failure))
@@ -120,14 +110,6 @@ import Testing
     }
 
     // MARK: Helpers
-
-    private func member(alarms: String) -> String {
-        """
-        {"address": "http://a", "appsDigest": 4, "callWindow": \(Self.second), "hasProvisional": true,
-         "incarnation": 2, "inventoryDigest": "dd", "name": "a", "reachesWeChat": false,
-         "shellAlarms": [\(alarms)], "tickedAt": {"nanoseconds": 6}}
-        """
-    }
 
     private func record(failure: String) -> String {
         """

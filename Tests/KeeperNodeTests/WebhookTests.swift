@@ -35,11 +35,11 @@ import Testing
         let formatter = try makeWebhook("language: en").formatter
         let alarms = appIDs(count: appCount).map { app in
             let error = WeChatError(.quotaExhausted, errcode: 45009, app: app)
-            return Alarm.stopped(CredentialID(app), FetchFailure(refusedWith: error))
+            return ClusterAlarm.stopped(CredentialID(app), FetchFailure(refusedWith: error))
         }
         var book = AlarmBook()
 
-        let due = book.due(alarms, unowned: [], at: .origin)
+        let due = book.due(alarms.described, unowned: [], at: .origin)
 
         #expect(formatter.text(of: formatter.batch(from: due)).contains(command))
     }
@@ -47,10 +47,8 @@ import Testing
     @Test func failedCallIsNotToldBesideTheMissingTokenThatItCauses() throws {
         let formatter = try makeWebhook("language: en").formatter
         let failure = FetchFailure(refusedWith: WeChatError(.wrongSecret, errcode: 40125))
-        let reports = AlarmReport.reports(
-            of: [.stopped(shopToken, failure), .noToken(shopToken, failure)],
-            in: .raised
-        )
+        let alarms: [ClusterAlarm] = [.stopped(shopToken, failure), .noToken(shopToken, failure)]
+        let reports = AlarmReport.reports(of: alarms.described, in: .raised)
 
         let text = formatter.text(of: formatter.batch(from: reports))
 
@@ -183,8 +181,8 @@ private func makeWebhook(
 }
 
 private func makeReport(_ state: AlarmReport.State = .raised, appCount: Int = 1) -> AlarmReport {
-    let alarms = appIDs(count: appCount).map { Alarm.externalRotation(CredentialID($0), isSingleNode: false) }
-    return AlarmReport(state: state, group: AlarmGroup.groups(of: alarms)[0])
+    let alarms = appIDs(count: appCount).map { ClusterAlarm.externalRotation(CredentialID($0), isSingleNode: false) }
+    return AlarmReport(state: state, alarms: alarms.described)
 }
 
 private func appIDs(count: Int) -> [AppID] {

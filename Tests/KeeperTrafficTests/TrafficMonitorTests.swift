@@ -1,4 +1,5 @@
 import KeeperCore
+import KeeperMessages
 import KeeperStore
 import Testing
 
@@ -12,7 +13,7 @@ import Testing
             await other.writer.flush()
 
             let alarms = await alarms(in: store, adding: [], outage: nil)
-            #expect(alarms.shared.map(\.kind) == [.quotaUsedUp])
+            #expect(alarms.shared.map(\.kind) == ["quota-used-up"])
             #expect(alarms.own.isEmpty)
         }
     }
@@ -42,7 +43,7 @@ import Testing
 
             let alarms = await alarms(in: store, adding: [], outage: outage, isStoreWorking: isStoreWorking)
 
-            #expect(alarms.own.map(\.kind) == (isStoreWorking ? [.callsUnrecorded] : []))
+            #expect(alarms.own.map(\.kind) == (isStoreWorking ? ["calls-unrecorded"] : []))
         }
     }
 
@@ -51,7 +52,7 @@ import Testing
         adding own: [CallRecord],
         outage: TrafficWriter.Outage?,
         isStoreWorking: Bool = true
-    ) async -> TrafficAlarms {
+    ) async -> AlarmBoard.Alarms {
         let usageReader = UsageReader(store: store, seal: seal)
         var monitor = TrafficMonitor(node: NodeName("a"), store: store, seal: seal, usageReader: usageReader)
         return await monitor.alarms(

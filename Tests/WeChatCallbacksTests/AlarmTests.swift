@@ -1,6 +1,7 @@
 import FoundationEssentials
 import KeeperConfiguration
 import KeeperCore
+import KeeperMessages
 import Testing
 
 @testable import WeChatCallbacks
@@ -15,7 +16,7 @@ import Testing
         for id: Subscriber.ID,
         replies: Subscriber.Replies = .ifInTime,
         _ change: (inout QueueReport) -> Void
-    ) throws -> [CallbackAlarm] {
+    ) throws -> [Alarm] {
         let subscribers = """
             { id: crm, url: 'http://a' }, { id: bot, url: 'http://b', replies: \(replies.rawValue) }, \
             { id: worker, client: worker }

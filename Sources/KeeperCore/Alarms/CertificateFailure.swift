@@ -1,7 +1,5 @@
 /// What a node uses a set of certificate files for; the raw value is the section of the configuration that names them.
-///
-/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
-package enum CertificateRole: String, Codable, Sendable, CaseIterable {
+package enum CertificateRole: String, Sendable, CaseIterable {
     /// What the node shows to its callers.
     case server = "node.tls"
     /// What the node shows to WeChat's callbacks at `node.public`.
@@ -11,13 +9,9 @@ package enum CertificateRole: String, Codable, Sendable, CaseIterable {
 }
 
 /// Why a node has kept its previous certificates instead of those that are in the files now.
-///
-/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
-package enum CertificateFailure: Error, Hashable, Codable, Sendable {
+package enum CertificateFailure: Error, Hashable, Sendable {
     /// One file of a role, by its key in the configuration.
-    ///
-    /// Paths could be too long for a `Member`.
-    package enum File: String, Codable, Sendable {
+    package enum File: String, Sendable {
         case certificate
         case key
         case ca

@@ -1,9 +1,7 @@
 /// The calls through the gateway that an alarm is about.
-///
-/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
-package struct FailedCalls: Hashable, Codable, Sendable {
+package struct FailedCalls: Hashable, Sendable {
     /// One client's part in them.
-    package struct Share: Hashable, Codable, Sendable {
+    package struct Share: Hashable, Sendable {
         package let client: String
         package let calls: Int
         package let failed: Int
@@ -16,7 +14,7 @@ package struct FailedCalls: Hashable, Codable, Sendable {
     }
 
     /// Why a call has failed.
-    package enum Cause: Hashable, Codable, Sendable {
+    package enum Cause: Hashable, Sendable {
         case errcode(Int)
         /// WeChat answered with an HTTP error.
         case status(Int)

@@ -1,7 +1,5 @@
 /// What is wrong at one node with the apps and clients that are changed at run time.
-///
-/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
-package enum RegistryFailure: Hashable, Codable, Sendable {
+package enum RegistryFailure: Hashable, Sendable {
     /// The node cannot exchange changes with a store that otherwise works.
     case outOfStep(StoreError)
     /// The node cannot write its own copy.
@@ -10,14 +8,4 @@ package enum RegistryFailure: Hashable, Codable, Sendable {
     case conflict(Inventory.Item)
     /// The node does not understand the item's settings, which a later version has written, and so leaves it out.
     case unusable(Inventory.Item)
-
-    /// Tells the cases apart, whatever their details.
-    var topic: String {
-        switch self {
-        case .outOfStep: "out of step"
-        case .unsaved: "unsaved"
-        case .conflict: "conflict"
-        case .unusable: "unusable"
-        }
-    }
 }

@@ -1,8 +1,6 @@
 /// Why a node has kept its previous configuration.
-///
-/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
-package enum ReloadFailure: Hashable, Codable, Sendable {
-    /// The place is the file, line and key of the first mistake. The mistakes themselves would not fit in a `Member`.
+package enum ReloadFailure: Hashable, Sendable {
+    /// The place is the file, line and key of the first mistake.
     case mistakes(firstPlace: Excerpt, count: Int)
     /// Reading the files did not end.
     case timedOut(after: Duration)

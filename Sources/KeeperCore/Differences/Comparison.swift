@@ -4,9 +4,9 @@ package struct Comparison: Equatable, Sendable {
     private static let maxListed = 5
 
     /// The alarms about all peers together.
-    package private(set) var alarms: [Alarm] = []
+    package private(set) var alarms: [ClusterAlarm] = []
     /// The alarms about each peer that differs.
-    package private(set) var alarmsByPeer: [NodeName: [Alarm]] = [:]
+    package private(set) var alarmsByPeer: [NodeName: [ClusterAlarm]] = [:]
     /// For each app, the peers that have another AppSecret for it, with the hash of that.
     private(set) var otherSecrets: [AppID: [NodeName: Fingerprint]] = [:]
     /// How each app differs from each peer; the alarms name only the first few.
@@ -43,13 +43,13 @@ package struct Comparison: Equatable, Sendable {
     }
 
     /// The same difference from several peers makes one alarm, which names them all.
-    private static func alarms(for differences: [Difference], on node: NodeName) -> [Alarm] {
+    private static func alarms(for differences: [Difference], on node: NodeName) -> [ClusterAlarm] {
         let byKind = Dictionary(grouping: differences, by: \.kind)
         var seen: Set<Difference.Kind> = []
         let distinct = differences.map(\.kind).filter { seen.insert($0).inserted }
 
-        var alarms: [Alarm] = []
-        for alarmKind in [Alarm.Kind.clientsDiffer, .appsDiffer] {
+        var alarms: [ClusterAlarm] = []
+        for alarmKind in [ClusterAlarm.Kind.clientsDiffer, .appsDiffer] {
             let kinds = distinct.filter { $0.alarmKind == alarmKind }
             for kind in kinds.prefix(maxListed) {
                 let peers = byKind[kind, default: []].map(\.peer)

@@ -1,6 +1,6 @@
 /// One way in which another node's configuration differs from this node's.
 package struct Difference: Hashable, Sendable {
-    package enum Kind: Hashable, Codable, Sendable {
+    package enum Kind: Hashable, Sendable {
         case onlyHere(Inventory.Item)
         case onlyThere(Inventory.Item)
         /// Both nodes have the item; this is the gravest aspect in which it differs.
@@ -22,7 +22,7 @@ package struct Difference: Hashable, Sendable {
 }
 
 extension Difference.Kind {
-    var alarmKind: Alarm.Kind {
+    var alarmKind: ClusterAlarm.Kind {
         guard case .client = item else { return .appsDiffer }
         return .clientsDiffer
     }

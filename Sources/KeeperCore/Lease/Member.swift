@@ -21,10 +21,8 @@ package struct Member: Hashable, Codable, Sendable {
     var hasProvisional = false
     /// False for a while after it could not reach WeChat, or WeChat refused its address.
     package var reachesWeChat = true
-    /// Its `Snapshot.shellAlarms` about the node, and the first refused address, so that every node's page shows them.
-    ///
-    /// The shell fills it in.
-    package var shellAlarms: [Alarm] = []
+    /// Its other alarms, which the shell encodes and the core only passes on, so that every console shows them.
+    package var concerns: [String] = []
     /// When it ticked, on the store's clock; coarse, so that a seal serves many ticks.
     var tickedAt = Instant.origin
 
@@ -42,36 +40,6 @@ package struct Member: Hashable, Codable, Sendable {
         self.name = name
         self.incarnation = incarnation
         self.address = address
-    }
-}
-
-extension Member {
-    /// Skips the alarms that only a later version knows.
-    ///
-    /// A member that does not decode counts as a stranger's, so one such alarm would leave this node without a leader.
-    package init(from decoder: any Decoder) throws {
-        let container = try decoder.container(keyedBy: CodingKeys.self)
-        name = try container.decode(NodeName.self, forKey: .name)
-        incarnation = try container.decode(Incarnation.self, forKey: .incarnation)
-        address = try container.decode(String.self, forKey: .address)
-        callWindow = try container.decode(Duration.self, forKey: .callWindow)
-        appsDigest = try container.decode(UInt64.self, forKey: .appsDigest)
-        inventoryDigest = try container.decodeIfPresent(Fingerprint.self, forKey: .inventoryDigest)
-        hasProvisional = try container.decode(Bool.self, forKey: .hasProvisional)
-        reachesWeChat = try container.decode(Bool.self, forKey: .reachesWeChat)
-        shellAlarms = try container.decode([AlarmIfKnown].self, forKey: .shellAlarms).compactMap(\.alarm)
-        tickedAt = try container.decode(Instant.self, forKey: .tickedAt)
-        version = try container.decodeIfPresent(String.self, forKey: .version)
-        startedAt = try container.decodeIfPresent(Instant.self, forKey: .startedAt)
-        reloadedAt = try container.decodeIfPresent(Instant.self, forKey: .reloadedAt)
-    }
-
-    private struct AlarmIfKnown: Decodable {
-        let alarm: Alarm?
-
-        init(from decoder: any Decoder) {
-            alarm = try? Alarm(from: decoder)
-        }
     }
 }
 

@@ -125,8 +125,8 @@ package struct CredentialState: Equatable, Sendable {
         )
     }
 
-    func alarms(isSingleNode: Bool, at now: Instant) -> [Alarm] {
-        var alarms: [Alarm] = []
+    func alarms(isSingleNode: Bool, at now: Instant) -> [ClusterAlarm] {
+        var alarms: [ClusterAlarm] = []
         let waitsForRedis = policy.fetchRotates && isWithoutStore && !isSingleNode
         if !works(at: now) {
             alarms.append(.noToken(id, waitsForRedis ? FetchFailure(.needsStore) : reasonForNoToken))

@@ -7,7 +7,7 @@ package struct NodeStatus: Equatable, Sendable {
     package var members: [SeenMember]
     /// Every token and ticket, by id.
     package var credentials: [CredentialStatus]
-    package var alarms: [Alarm]
+    package var alarms: [ClusterAlarm]
 }
 
 /// A token or ticket without its secret.

@@ -10,10 +10,6 @@ package struct Snapshot: Sendable {
     package private(set) var credentials: [CredentialID: CredentialState] = [:]
     /// Whether the store is a file, so that alarms must not mention Redis.
     package var isSingleNode = false
-    /// Alarms about what the core does not see: gateway calls, reloads, certificates and the webhook.
-    package var shellAlarms: [Alarm] = []
-    /// Alarms about the calls and callbacks of the whole cluster, which every node works out alike.
-    package var sharedAlarms: [Alarm] = []
 
     /// The app of each current and previous token; keyed by fingerprint, so that previous tokens need not be kept.
     private var tokenOwners: [Fingerprint: AppID] = [:]
@@ -172,15 +168,14 @@ package struct Snapshot: Sendable {
 
     /// What a person should look at; see `NodeState.reportsOnApps` for who reports on apps and missing nodes.
     ///
-    /// Wherever one alarm hides another here, `AlarmSubject.hiddenSubjects` has to say so.
-    package func alarms(at now: Instant) -> [Alarm] {
+    /// Wherever one alarm hides another here, `Alarm.hiddenSubjects` has to say so.
+    package func alarms(at now: Instant) -> [ClusterAlarm] {
         guard !node.isDraining else { return [] }
 
-        var alarms: [Alarm] = []
+        var alarms: [ClusterAlarm] = []
         if let reason = reasonsNotReady(at: now).first {
             alarms.append(.notReady(reason))
         }
-        alarms += shellAlarms
         if let alarm = storeOrLeaseAlarm(at: now) {
             alarms.append(alarm)
         }
@@ -197,10 +192,10 @@ package struct Snapshot: Sendable {
     }
 
     /// The alarms about apps and missing nodes, whether or not this node leads.
-    package func clusterAlarms(at now: Instant) -> [Alarm] {
-        let nodeAlarms = node.members.filter(\.isMissing).map { Alarm.nodeMissing($0.member.name, silence: $0.silence) }
+    package func clusterAlarms(at now: Instant) -> [ClusterAlarm] {
+        let nodeAlarms = node.members.filter(\.isMissing).map { ClusterAlarm.nodeMissing($0.member.name, silence: $0.silence) }
 
-        var alarmsByID: [CredentialID: [Alarm]] = [:]
+        var alarmsByID: [CredentialID: [ClusterAlarm]] = [:]
         for (id, state) in credentials {
             // A ticket cannot be fetched without its app's token, and one alarm is enough for both.
             if let parent = id.parent, credentials[parent]?.works(at: now) == false { continue }
@@ -210,10 +205,10 @@ package struct Snapshot: Sendable {
                 alarmsByID[id] = alarms
             }
         }
-        return nodeAlarms + alarmsByID.sorted { $0.key < $1.key }.flatMap(\.value) + sharedAlarms
+        return nodeAlarms + alarmsByID.sorted { $0.key < $1.key }.flatMap(\.value)
     }
 
-    private func storeOrLeaseAlarm(at now: Instant) -> Alarm? {
+    private func storeOrLeaseAlarm(at now: Instant) -> ClusterAlarm? {
         if let refusal = node.storeRefusal {
             return isSingleNode ? .stateFile(refusal) : .storeRefuses(refusal)
         }
@@ -224,7 +219,7 @@ package struct Snapshot: Sendable {
     }
 
     /// The leader's configuration is the yardstick, so it is the node that differs from it that raises the alarm.
-    private var differencesFromLeader: [Alarm] {
+    private var differencesFromLeader: [ClusterAlarm] {
         guard let leader = node.holder else { return [] }
         return node.comparison.alarmsByPeer[leader.name, default: []]
     }

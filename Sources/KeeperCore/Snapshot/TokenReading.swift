@@ -20,5 +20,5 @@ package enum Obstacle: Hashable, Sendable {
     /// The last call for the credential failed.
     case fetchFailed(FetchFailure)
     /// Something is wrong with the node or the cluster, so that no call is made.
-    case alarm(Alarm)
+    case alarm(ClusterAlarm)
 }

@@ -1,7 +1,7 @@
 /// Why a request to a callback URL was refused; the operator is told, and the caller never.
 ///
 /// The raw values are labels of a metric.
-package enum CallbackRefusal: String, Error, CaseIterable, Codable, Sendable {
+package enum CallbackRefusal: String, Error, CaseIterable, Sendable {
     /// There is no such app, or it has no `callback`.
     case unknownApp = "unknown-app"
     /// It lacks a parameter or an envelope.

@@ -62,3 +62,30 @@ extension Localized {
         return Localized(en: "\(list) (\(total) in all)", zh: "\(list) 等 \(total) 个应用")
     }
 }
+
+extension Alarm {
+    /// The webhook gets this alarm too once it works again, so the text has to be true then.
+    package static func webhookFailing(on node: NodeName, error: String) -> Alarm {
+        let message = Message(
+            code: "webhook-failing",
+            severity: .warning,
+            summary: Localized(
+                en: "node \(node) could not deliver its last message to the alarms' webhook: \(error)",
+                zh: "节点 \(node) 上一条告警没有发出去：\(error)"
+            ),
+            advice: Localized(
+                en: """
+                    check alarms.webhook, alarms.format, alarms.secret and the robot's security settings; \
+                    then run wxkeeper alarm test
+                    """,
+                zh: """
+                    请检查 alarms.webhook、alarms.format、alarms.secret 和机器人的安全设置。\
+                    改好后用 wxkeeper alarm test 验证
+                    """
+            )
+        )
+        var alarm = Alarm(message)
+        alarm.isLogged = false
+        return alarm
+    }
+}

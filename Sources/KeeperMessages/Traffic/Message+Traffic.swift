@@ -1,6 +1,28 @@
 package import KeeperCore
 
 /// What is said about the call log, the usage and the alarms that follow from calls.
+extension Alarm {
+    /// WeChat rejects a path because it was called too often: today, or else in this minute or hour.
+    package static func quotaUsedUp(_ calls: FailedCalls, isDaily: Bool) -> Alarm {
+        let message: Message = isDaily ? .quotaUsedUp(by: calls) : .calledTooOften(by: calls)
+        var alarm = Alarm(message, about: CredentialID(calls.app), name: calls.path, isUrgent: isDaily)
+        alarm.remedy = isDaily ? "daily" : nil
+        return alarm
+    }
+
+    /// Most calls of an app have already failed for five minutes.
+    package static func callsFailing(_ calls: FailedCalls, percent: Int) -> Alarm {
+        Alarm(.callsFailing(calls, percent: percent), about: CredentialID(calls.app), isUrgent: true)
+    }
+
+    /// The store rejects the call log and the usage.
+    package static func callsUnrecorded(_ node: NodeName, _ error: StoreError) -> Alarm {
+        var alarm = Alarm(.callsUnrecorded(on: node, because: error))
+        alarm.isLogged = false
+        return alarm
+    }
+}
+
 extension Message {
     static func quotaUsedUp(by calls: FailedCalls) -> Message {
         let clients = calls.clientList

@@ -1,4 +1,5 @@
 import KeeperCore
+import KeeperMessages
 
 /// Decides which alarms go to the webhook, and when.
 ///
@@ -15,6 +16,8 @@ struct AlarmBook {
     private struct Entry {
         /// Its latest form.
         var alarm: Alarm
+        /// Its place in the list in which it was last seen.
+        var position = 0
         let firstSeen: Instant
         var lastSeen: Instant
         var lastDelivery: Delivery?
@@ -23,14 +26,14 @@ struct AlarmBook {
     }
 
     private struct Delivery {
-        let alarm: Alarm
+        let remedy: String?
         let sentAt: Instant
     }
 
-    private var entries: [AlarmSubject: Entry] = [:]
+    private var entries: [Alarm.Subject: Entry] = [:]
     private var pacer = AlarmPacer()
 
-    /// Takes note of the current alarms, and returns what is to be sent now, the gravest first.
+    /// Takes note of the current alarms, and returns what is to be sent now, in the same order.
     ///
     /// After an attempt to send it, call `noteSent` or `noteFailed` before you ask again.
     /// - Parameters:
@@ -42,15 +45,13 @@ struct AlarmBook {
         updateEntries(alarms, unowned: unowned, at: now)
         guard !entries.isEmpty, pacer.allowsMessage(at: now) else { return [] }
 
-        let hidden = (alarms + unowned).flatMap(\.subject.hiddenSubjects)
+        let hidden = (alarms + unowned).flatMap(\.hiddenSubjects)
         let muted = Set(hidden + unowned.map(\.subject))
-        let stoppedIDs = Set(alarms.filter { $0.kind == .stopped }.map(\.credentialID))
+        let audible = entries.filter { !muted.contains($0.key) }.values
 
         var dueAlarms: [AlarmReport.State: [Alarm]] = [:]
-        for (subject, entry) in entries where !muted.contains(subject) {
-            // If a stopped app has no token either, the first message must say so.
-            let accompaniesStop = entry.alarm.kind == .noToken && stoppedIDs.contains(entry.alarm.credentialID)
-            if let state = dueState(of: entry, isUrgent: entry.alarm.isUrgent || accompaniesStop, at: now) {
+        for entry in audible.sorted(by: { $0.position < $1.position }) {
+            if let state = dueState(of: entry, at: now) {
                 dueAlarms[state, default: []].append(entry.alarm)
             }
         }
@@ -61,11 +62,11 @@ struct AlarmBook {
 
     mutating func noteSent(_ reports: [AlarmReport], at now: Instant) {
         for report in reports {
-            for alarm in report.group.alarms {
+            for alarm in report.alarms {
                 if report.state == .cleared {
                     entries[alarm.subject] = nil
                 } else {
-                    entries[alarm.subject]?.lastDelivery = Delivery(alarm: alarm, sentAt: now)
+                    entries[alarm.subject]?.lastDelivery = Delivery(remedy: alarm.remedy, sentAt: now)
                     entries[alarm.subject]?.needsAllClear = true
                 }
             }
@@ -75,7 +76,7 @@ struct AlarmBook {
 
     mutating func noteFailed(_ reports: [AlarmReport], at now: Instant) {
         for report in reports {
-            for alarm in report.group.alarms {
+            for alarm in report.alarms {
                 entries[alarm.subject]?.needsAllClear = true
                 if report.state == .cleared {
                     // The all-clear may have arrived, so the alarm has to be raised again if it comes back.
@@ -90,9 +91,10 @@ struct AlarmBook {
         for alarm in unowned {
             entries[alarm.subject]?.lastSeen = now
         }
-        for alarm in alarms {
+        for (position, alarm) in alarms.enumerated() {
             var entry = entries[alarm.subject] ?? Entry(alarm: alarm, firstSeen: now, lastSeen: now)
             entry.alarm = alarm
+            entry.position = position
             entry.lastSeen = now
             entries[alarm.subject] = entry
         }
@@ -101,17 +103,18 @@ struct AlarmBook {
     }
 
     /// What is to be said about an alarm now; nil if nothing is.
-    private func dueState(of entry: Entry, isUrgent: Bool, at now: Instant) -> AlarmReport.State? {
+    private func dueState(of entry: Entry, at now: Instant) -> AlarmReport.State? {
         let isGone = entry.lastSeen < now
         if isGone {
             return now - entry.lastSeen >= Self.patience ? .cleared : nil
         }
 
-        if let delivery = entry.lastDelivery, !entry.alarm.isNews(after: delivery.alarm) {
+        let needsAnotherRemedy = entry.alarm.remedy != nil && entry.alarm.remedy != entry.lastDelivery?.remedy
+        if let delivery = entry.lastDelivery, !needsAnotherRemedy {
             return now - delivery.sentAt >= entry.alarm.reminderInterval ? .lasting : nil
         }
 
         let hasLasted = now - entry.firstSeen >= Self.patience
-        return isUrgent || hasLasted ? .raised : nil
+        return entry.alarm.isUrgent || hasLasted ? .raised : nil
     }
 }

@@ -58,7 +58,7 @@ struct AlarmFormatter {
         while count < reports.count, fits(reports.prefix(count + 1)) {
             count += 1
         }
-        let omitted = reports.dropFirst(count).flatMap(\.group.alarms)
+        let omitted = reports.dropFirst(count).flatMap(\.alarms)
         return Batch(reports: Array(reports.prefix(count)), omittedCount: omitted.count)
     }
 
@@ -69,9 +69,9 @@ struct AlarmFormatter {
 
     func document(of batch: Batch) -> Document {
         let entries = batch.reports.flatMap { report in
-            report.group.alarms.prefix(Self.maxEntriesPerReport).map { entry(for: $0, in: report.state) }
+            report.alarms.prefix(Self.maxEntriesPerReport).map { entry(for: $0, in: report.state) }
         }
-        let unlistedCount = batch.reports.flatMap(\.group.alarms).count - entries.count
+        let unlistedCount = batch.reports.flatMap(\.alarms).count - entries.count
         return Document(
             cluster: cluster,
             node: node.rawValue,
@@ -120,14 +120,16 @@ struct AlarmFormatter {
     private func withoutRepeatedCauses(_ reports: [AlarmReport]) -> [AlarmReport] {
         AlarmReport.State.allCases.flatMap { state in
             let inThisState = reports.filter { $0.state == state }
-            let worthTelling = Set(inThisState.flatMap(\.group.alarms).withoutRepeatedCauses)
-            return inThisState.filter { $0.group.alarms.contains(where: worthTelling.contains) }
+            let subjects = Set(inThisState.flatMap(\.alarms).map(\.subject))
+            return inThisState.filter { report in
+                !report.alarms.allSatisfy { $0.explainedBy.map(subjects.contains) == true }
+            }
         }
     }
 
     private func headline(of report: AlarmReport) -> Localized {
-        let message = report.group.representative.message
-        let ids = report.group.credentialIDs
+        let message = report.message
+        let ids = report.credentialIDs
         let labels = ids.prefix(Self.maxAppsInHeadline).map { directory[$0.app]?.label ?? $0.description }
         let appList = ids.isEmpty ? nil : Localized.appList(labels, total: ids.count)
 
@@ -139,14 +141,14 @@ struct AlarmFormatter {
     }
 
     private func advice(for report: AlarmReport) -> Localized? {
-        report.state == .cleared ? nil : Localized.whatToDo(about: report.group.representative.message)
+        report.state == .cleared ? nil : Localized.whatToDo(about: report.message)
     }
 
     private func entry(for alarm: Alarm, in state: AlarmReport.State) -> Document.Entry {
         let message = alarm.message
         return Document.Entry(
             state: state.rawValue,
-            kind: alarm.kind.rawValue,
+            kind: alarm.kind,
             severity: message.severity.rawValue,
             summary: message.text(in: language),
             advice: message.advice(in: language),

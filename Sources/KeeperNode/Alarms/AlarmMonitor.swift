@@ -1,81 +1,77 @@
-import KeeperConfiguration
-import KeeperCore
-import KeeperMessages
-import Logging
+package import KeeperConfiguration
+package import KeeperCore
+package import KeeperMessages
+package import Logging
 import Threads
 
-/// Checks the node's alarms every two seconds, logs new ones, and posts those that the `AlarmBook` selects.
+/// Checks a node's alarms every two seconds, logs new ones, and posts those that the `AlarmBook` selects.
 ///
 /// It polls because most alarms mean that something has not happened, and there is no event for that.
-struct AlarmMonitor {
-    private struct Observation {
-        let time: Instant
+package struct AlarmMonitor: Sendable {
+    /// A node's alarms at one moment.
+    package struct Observation {
         let alarms: [Alarm]
-        /// The alarms that another node has to raise.
         let unowned: [Alarm]
+
+        /// - Parameters:
+        ///   - alarms: Those that this node has to send, the most serious first.
+        ///   - unowned: Those that another node has to send.
+        package init(alarms: [Alarm], unowned: [Alarm]) {
+            self.alarms = alarms
+            self.unowned = unowned
+        }
     }
 
     private static let period = Duration.seconds(2)
 
-    private let table: ReadTable
     private let directory: CurrentDirectory
-    private let clock: NodeClock
+    /// Nil without a webhook.
     private let sender: AlarmSender?
     private let logger: Logger
 
-    private var book = AlarmBook()
-    private var loggedSubjects: Set<AlarmSubject> = []
-
-    init(table: ReadTable, directory: CurrentDirectory, clock: NodeClock, sender: AlarmSender?, logger: Logger) {
-        self.table = table
+    /// Prepares a monitor, which posts on `board` if the webhook fails.
+    package init(directory: CurrentDirectory, board: AlarmBoard, logger: Logger) {
+        let configuration = directory.value.configuration
         self.directory = directory
-        self.clock = clock
-        self.sender = sender
         self.logger = logger
+        sender = Webhook(configuration, directory: directory).map { webhook in
+            AlarmSender(webhook: webhook, node: configuration.node.id, board: board, logger: logger)
+        }
     }
 
-    /// Runs until the node leaves or the task is cancelled.
-    mutating func run() async {
-        while await Task.pause(for: Self.period) {
-            let observation = observe()
-            // A node that is leaving shows no alarms, which must not count as an all-clear. This check comes after the
-            // observation, because the node may begin to leave at any moment.
-            if table.isDraining { return }
+    /// Runs until `observe` returns nil or the task is cancelled.
+    package func run(now: () -> Instant, observe: () -> Observation?) async {
+        var book = AlarmBook()
+        var loggedSubjects: Set<Alarm.Subject> = []
 
-            logNewAlarms(among: observation.alarms)
-            if let sender {
-                await postDueAlarms(of: observation, with: sender)
+        while await Task.pause(for: Self.period), let observation = observe() {
+            let loggable = observation.alarms.filter(\.isLogged)
+            for alarm in loggable where !loggedSubjects.contains(alarm.subject) {
+                logger.log(alarm.message, metadata: directory.logMetadata(for: alarm.credentialID))
             }
+            loggedSubjects = Set(loggable.map(\.subject))
+
+            await postDueAlarms(of: observation, book: &book, now: now)
         }
     }
 
-    /// Holds the snapshot only for this call, and not while we wait for the webhook.
-    private func observe() -> Observation {
-        let snapshot = table.snapshot
-        let now = clock.now
-        let unowned = snapshot.node.reportsOnApps(at: now) ? [] : snapshot.clusterAlarms(at: now)
-        return Observation(time: now, alarms: snapshot.alarms(at: now), unowned: unowned)
+    /// Posts a test message, or returns nil without a webhook. A failure raises an alarm, and a success clears it.
+    package func sendTest() async -> Webhook.Delivery? {
+        await sender?.send(.test)
     }
 
-    private mutating func logNewAlarms(among alarms: [Alarm]) {
-        let loggable = alarms.filter(\.needsLogLine)
-        for alarm in loggable where !loggedSubjects.contains(alarm.subject) {
-            logger.log(alarm.message, metadata: directory.logMetadata(for: alarm.credentialID))
-        }
-        loggedSubjects = Set(loggable.map(\.subject))
-    }
-
-    private mutating func postDueAlarms(of observation: Observation, with sender: AlarmSender) async {
-        let due = book.due(observation.alarms, unowned: observation.unowned, at: observation.time)
+    private func postDueAlarms(of observation: Observation, book: inout AlarmBook, now: () -> Instant) async {
+        guard let sender else { return }
+        let due = book.due(observation.alarms, unowned: observation.unowned, at: now())
         guard !due.isEmpty else { return }
 
         // What does not fit stays due, and goes out with a later message.
         let batch = sender.webhook.formatter.batch(from: due)
         let delivery = await sender.send(batch)
         if delivery.isDelivered {
-            book.noteSent(batch.reports, at: clock.now)
+            book.noteSent(batch.reports, at: now())
         } else {
-            book.noteFailed(batch.reports, at: clock.now)
+            book.noteFailed(batch.reports, at: now())
         }
     }
 }

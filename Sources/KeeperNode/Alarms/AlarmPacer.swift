@@ -7,11 +7,11 @@ import KeeperCore
 struct AlarmPacer {
     /// Each topic has a back-off of its own.
     private enum Topic: Hashable {
-        case raised(Alarm.Kind)
+        case raised(kind: String)
         case remindersAndAllClears
 
         init(_ report: AlarmReport) {
-            self = report.state == .raised ? .raised(report.group.representative.kind) : .remindersAndAllClears
+            self = report.state == .raised ? .raised(kind: report.kind) : .remindersAndAllClears
         }
     }
 

@@ -7,9 +7,11 @@ import Logging
 /// That alarm is sent like any other. So the node keeps trying even if only a test has failed, and the alarm ends by
 /// itself once the webhook works, whichever node the operator's next test reaches.
 struct AlarmSender: Sendable {
+    private static let source = "webhook"
+
     let webhook: Webhook
     let node: NodeName
-    let shellAlarms: ShellAlarms
+    let board: AlarmBoard
     let logger: Logger
 
     /// Posts one message, once, and logs a failure unless it repeats the previous one.
@@ -17,13 +19,13 @@ struct AlarmSender: Sendable {
         let delivery = await webhook.post(batch)
 
         if delivery.isDelivered {
-            shellAlarms.replaceWebhookAlarm(with: nil)
+            board.set([], from: Self.source)
         } else if !Task.isCancelled {
-            let alarm = Alarm.webhookFailing(node, error: Excerpt(delivery.answer))
-            let previous = shellAlarms.replaceWebhookAlarm(with: alarm)
-            if alarm != previous {
+            let alarms = [Alarm.webhookFailing(on: node, error: delivery.answer)]
+            if board[Self.source]?.own != alarms {
                 logger.log(.webhookFailed(error: delivery.answer))
             }
+            board.set(alarms, from: Self.source)
         }
         return delivery
     }

@@ -1,4 +1,5 @@
 import KeeperCore
+import KeeperMessages
 import KeeperRegistry
 import Threads
 
@@ -10,7 +11,7 @@ struct RegistryMonitor: Sendable {
 
     let registrar: Registrar
     let table: ReadTable
-    let shellAlarms: ShellAlarms
+    let board: AlarmBoard
 
     /// Runs until the task is cancelled.
     func run() async {
@@ -33,7 +34,7 @@ struct RegistryMonitor: Sendable {
                 failureCount = 0
             }
 
-            shellAlarms.setRegistryAlarms(failures.map { .registry(node.me.name, $0) })
+            board.set(failures.map { $0.alarm(on: node.me.name) }, from: "registry")
         } while await Task.pause(for: Self.period)
     }
 }

@@ -11,7 +11,7 @@ struct ActionPerformer: Sendable {
     let directory: CurrentDirectory
     let secret: ClusterSecret
     let inventories: InventoryMonitor
-    let shellAlarms: ShellAlarms
+    let alarms: NodeAlarms
     let facts: ProcessFacts
     let schedule: Schedule
     let clock: NodeClock
@@ -47,7 +47,7 @@ struct ActionPerformer: Sendable {
     private func addingShellState(to command: StoreCommand) -> StoreCommand {
         guard case .tick(var tick) = command else { return command }
         tick.member.inventoryDigest = inventories.digest
-        tick.member.shellAlarms = shellAlarms.forHeartbeat
+        tick.member.concerns = alarms.forHeartbeat
         facts.fillIn(&tick.member)
         return .tick(tick)
     }

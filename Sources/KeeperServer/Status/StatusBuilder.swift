@@ -13,22 +13,22 @@ struct StatusBuilder {
     private static let maxAppsPerConcern = 5
     private static let configurationDigits = 8
 
+    private let diagnosis: Diagnosis
     private let snapshot: Snapshot
     private let me: Member
     private let status: NodeStatus
-    private let now: Instant
     private let language: Language
     private let registryState: Registrar.State
     private let directory: Directory
 
-    init(snapshot: Snapshot, me: Member, now: Instant, language: Language, registryState: Registrar.State) {
-        self.snapshot = snapshot
+    init(diagnosis: Diagnosis, me: Member, language: Language, registryState: Registrar.State) {
+        self.diagnosis = diagnosis
         self.me = me
-        self.now = now
         self.language = language
         self.registryState = registryState
         directory = registryState.directory
-        status = snapshot.status(at: now)
+        snapshot = diagnosis.snapshot
+        status = snapshot.status(at: diagnosis.now)
     }
 
     func document(
@@ -38,7 +38,7 @@ struct StatusBuilder {
         for client: Client
     ) -> StatusDocument {
         let health = status.health
-        let findings = Diagnosis(snapshot: snapshot, status: status, now: now).findings()
+        let findings = diagnosis.concerns(in: status)
         let concerns = findings.prefix(Self.maxConcerns).map(concern)
         let alarmed = Set(findings.flatMap(\.credentialIDs))
         let page = selection.page(of: status.credentials, alarmed: alarmed, appName: directory.appName)
@@ -79,7 +79,7 @@ struct StatusBuilder {
         )
     }
 
-    private func concern(from finding: Diagnosis.Finding) -> StatusDocument.Concern {
+    private func concern(from finding: Concern) -> StatusDocument.Concern {
         let message = finding.message
         let shownIDs = Set(finding.credentialIDs.prefix(Self.maxAppsPerConcern))
         return StatusDocument.Concern(

@@ -25,9 +25,8 @@ struct StatusController: Sendable {
 
         return await renderQueue.render(in: slot) {
             let builder = StatusBuilder(
-                snapshot: provider.snapshot,
+                diagnosis: provider.diagnosis,
                 me: provider.me,
-                now: provider.now,
                 language: request.language,
                 registryState: provider.registryState
             )

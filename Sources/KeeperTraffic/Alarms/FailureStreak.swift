@@ -1,5 +1,6 @@
 import Basics
 import KeeperCore
+import KeeperMessages
 
 /// The calls of one app, from a failure on and for as long as most of them fail.
 struct FailureStreak {

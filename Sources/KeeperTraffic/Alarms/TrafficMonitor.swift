@@ -1,13 +1,6 @@
-package import KeeperCore
+import KeeperCore
+import KeeperMessages
 import KeeperStore
-
-/// The alarms about calls, by who has to send them to the chat.
-package struct TrafficAlarms: Sendable {
-    /// Those that every node knows of, and the leader sends.
-    package var shared: [Alarm] = []
-    /// Those that only this node may know of.
-    package var own: [Alarm] = []
-}
 
 /// Feeds the `TrafficWatch` with the calls of this node and, as far as the store has them, with those of the others.
 struct TrafficMonitor {
@@ -45,7 +38,7 @@ struct TrafficMonitor {
         outage: TrafficWriter.Outage?,
         isStoreWorking: Bool,
         isWeCom: (AppID) -> Bool
-    ) async -> TrafficAlarms {
+    ) async -> AlarmBoard.Alarms {
         let isReadable = await readSummaries(isWeCom: isWeCom)
         // The watch skips these if the store has just returned them.
         watch.observe(own, at: .now, isWeCom: isWeCom)
@@ -56,10 +49,10 @@ struct TrafficMonitor {
         if !isStoreWorking {
             lastStoreFailure = .now
         }
-        guard let outage else { return TrafficAlarms(shared: alarms) }
+        guard let outage else { return AlarmBoard.Alarms(shared: alarms) }
         let start = max(outage.start, lastStoreFailure ?? outage.start)
-        guard .now - start >= Self.patience else { return TrafficAlarms(shared: alarms) }
-        return TrafficAlarms(own: alarms + [.callsUnrecorded(node, outage.error)])
+        guard .now - start >= Self.patience else { return AlarmBoard.Alarms(shared: alarms) }
+        return AlarmBoard.Alarms(own: alarms + [.callsUnrecorded(node, outage.error)])
     }
 
     /// Returns false if the store does not answer.

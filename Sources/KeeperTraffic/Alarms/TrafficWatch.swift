@@ -1,4 +1,5 @@
 import KeeperCore
+import KeeperMessages
 
 /// Decides the alarms about calls from their summaries.
 ///

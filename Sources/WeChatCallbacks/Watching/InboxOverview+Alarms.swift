@@ -2,6 +2,7 @@ import Basics
 import FoundationEssentials
 import KeeperConfiguration
 import KeeperCore
+import KeeperMessages
 
 extension InboxOverview {
     static let lossMemory = Duration.seconds(3600)
@@ -14,8 +15,8 @@ extension InboxOverview {
     private static let maxAlarms = 20
 
     /// What is wrong with this node's outbox, gravest first.
-    func diskAlarms(on node: NodeName, at now: Date) -> [CallbackAlarm] {
-        var alarms: [CallbackAlarm] = []
+    func diskAlarms(on node: NodeName, at now: Date) -> [Alarm] {
+        var alarms: [Alarm] = []
         if let diskError {
             alarms.append(.outboxFailing(node, diskError))
         }
@@ -30,8 +31,8 @@ extension InboxOverview {
     }
 
     /// What is wrong with the events of the subscribers that still exist, gravest first.
-    func eventAlarms(in directory: Directory, at now: Date) -> [CallbackAlarm] {
-        var alarms: [CallbackAlarm] = []
+    func eventAlarms(in directory: Directory, at now: Date) -> [Alarm] {
+        var alarms: [Alarm] = []
         for peer in peers where peer.content.unqueuedCount > 0 {
             if peer.isReplaced {
                 alarms.append(.outboxReplaced(peer.content.node, count: peer.content.unqueuedCount))
@@ -44,8 +45,7 @@ extension InboxOverview {
             alarms += Self.backlogAlarms(about: queue, of: subscriber, at: now)
             alarms += Self.replyAlarm(about: queue, of: subscriber, at: now).map { [$0] } ?? []
         }
-        let gravestFirst = Alarm.Kind.allCases.flatMap { kind in alarms.filter { $0.kind == kind } }
-        return Array(gravestFirst.prefix(Self.maxAlarms))
+        return Array(alarms.mostSeriousFirst.prefix(Self.maxAlarms))
     }
 
     /// The subscribers that recently had an event which did not decrypt.
@@ -53,8 +53,8 @@ extension InboxOverview {
         Set(queues.filter { Self.recent($0.value.lastFailure, at: now) == .unreadable }.keys)
     }
 
-    private static func backlogAlarms(about queue: Queue, of subscriber: Subscriber, at now: Date) -> [CallbackAlarm] {
-        var alarms: [CallbackAlarm] = []
+    private static func backlogAlarms(about queue: Queue, of subscriber: Subscriber, at now: Date) -> [Alarm] {
+        var alarms: [Alarm] = []
         if isWithin(lossMemory, queue.lastLostAt, of: now) {
             alarms.append(.eventsLost(subscriber.id, count: queue.lostCount))
         }
@@ -72,10 +72,10 @@ extension InboxOverview {
         return alarms
     }
 
-    private static func replyAlarm(about queue: Queue, of subscriber: Subscriber, at now: Date) -> CallbackAlarm? {
+    private static func replyAlarm(about queue: Queue, of subscriber: Subscriber, at now: Date) -> Alarm? {
         guard subscriber.replies != .never else { return nil }
         if let missed = recent(queue.deliveries.lastMissedReply, at: now) {
-            let weRespondedInstead = subscriber.replies == .ifInTime && missed.concernsReply
+            let weRespondedInstead = subscriber.replies == .ifInTime && (missed.concernsReply || missed == .busy)
             return weRespondedInstead ? .replyDropped(subscriber.id, missed) : .pushesUnanswered(subscriber.id, missed)
         }
 

@@ -1,5 +1,6 @@
 import FoundationEssentials
 import KeeperCore
+import KeeperMessages
 
 /// Notices that an app's pushes keep being refused, as after somebody has changed the Token in WeChat's console.
 ///
@@ -29,7 +30,7 @@ struct RefusalWatch {
         streaks[app] = nil
     }
 
-    mutating func alarms(on node: NodeName, at now: Date) -> [CallbackAlarm] {
+    mutating func alarms(on node: NodeName, at now: Date) -> [Alarm] {
         for app in streaks.keys {
             forgetOldStreak(of: app, at: now)
         }

@@ -137,14 +137,14 @@ final class Reloader: Service {
         // The end of a place has the line and the key, which say more than the beginning of a long path.
         let firstPlace = problems.first?.place.withoutControls() ?? ""
         let shortened = String(utf8: firstPlace.utf8.suffix(Self.maxPlaceBytes))
-        node.noteFailedReload(.mistakes(firstPlace: Excerpt(shortened), count: problems.count))
+        activeConfiguration.noteFailedReload(.mistakes(firstPlace: Excerpt(shortened), count: problems.count))
 
         return .refused(reasons: listed.map { $0.text(in: language) })
     }
 
     private func refuse(_ failure: ReloadFailure, in language: Language) -> ReloadVerdict {
         logger.log(.reloadFailed(cause: failure.message))
-        node.noteFailedReload(failure)
+        activeConfiguration.noteFailedReload(failure)
         return .refused(reasons: [failure.message.sentence(in: language)])
     }
 }

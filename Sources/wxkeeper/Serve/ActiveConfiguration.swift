@@ -1,6 +1,7 @@
 import Certificates
 import KeeperConfiguration
 import KeeperCore
+import KeeperMessages
 import KeeperNode
 import KeeperServer
 import KeeperStore
@@ -17,6 +18,8 @@ final class ActiveConfiguration: Sendable {
         /// Has the same roles for as long as the node runs, because turning TLS on or off needs a restart.
         var certificates: [CertificateRole: LoadedCertificates]
     }
+
+    private static let alarmSource = "reload"
 
     private let state: Mutex<State>
     private let node: NodeService
@@ -52,7 +55,15 @@ final class ActiveConfiguration: Sendable {
             return state.configuration
         }
         await node.reload(applied)
+        node.alarmBoard.set([], from: Self.alarmSource)
         return alarms
+    }
+
+    /// Raises an alarm that lasts until the next `apply`.
+    func noteFailedReload(_ failure: ReloadFailure) {
+        var alarm = Alarm(.reloadFailed(on: node.state.me.name, cause: failure.message), isUrgent: true)
+        alarm.isLogged = false
+        node.alarmBoard.set([alarm], from: Self.alarmSource)
     }
 
     /// The sections in which `next` differs by more than `apply` can change.

@@ -1,5 +1,6 @@
 import KeeperConfiguration
 import KeeperCore
+import KeeperMessages
 import KeeperNode
 import TestSupport
 import Testing
@@ -18,7 +19,7 @@ struct TestNode {
     let task: Task<Void, Never>
 
     var status: NodeStatus { service.snapshot.status(at: service.now) }
-    var alarmKinds: [Alarm.Kind] { status.alarms.map(\.kind) }
+    var alarmKinds: [ClusterAlarm.Kind] { service.diagnosis.alarms.compactMap { ClusterAlarm.Kind(rawValue: $0.kind) } }
 
     /// What the node serves right now.
     func credential(_ id: CredentialID = shopToken) -> Credential? {

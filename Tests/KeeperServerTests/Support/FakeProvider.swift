@@ -190,6 +190,9 @@ final class FakeProvider: Provider {
         return outcome
     }
 
+    let alarmBoard = AlarmBoard()
+    var diagnosis: Diagnosis { Diagnosis(snapshot, at: now) }
+
     func sendTestAlarm() async -> Webhook.Delivery? { nil }
 
     func history(of app: AppID?, limit: Int) async -> History {

@@ -48,12 +48,14 @@ struct MetricsController: Sendable {
     }
 
     private func text(scope: Scope, directory: Directory) -> String {
-        let status = provider.snapshot.status(at: provider.now)
+        let diagnosis = provider.diagnosis
+        let status = diagnosis.snapshot.status(at: diagnosis.now)
         let measurements = provider.measurements
         let detailed = scope == .all ? status.credentials : unhealthy(among: status.credentials)
 
         var metrics = MetricsText()
         metrics.addState(of: status)
+        metrics.add(diagnosis.alarms)
         metrics.addSummary(of: status.credentials)
         metrics.addDetails(of: detailed, appName: directory.appName)
         metrics.addCounters(of: measurements)

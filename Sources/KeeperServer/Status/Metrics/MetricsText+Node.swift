@@ -1,5 +1,6 @@
 import Basics
 import KeeperCore
+import KeeperMessages
 import KeeperNode
 
 /// The metrics that come from the node; `MetricsController` adds those of the server.
@@ -18,12 +19,14 @@ extension MetricsText {
         add("uptime_seconds", "Time since this node started.", status.uptime.inSeconds)
         add("sync_age_seconds", "Time since Redis last confirmed this node's data.", health.syncAge?.inSeconds)
         add("lease_left_seconds", "Time left on the leader's lease.", health.leaseLeft?.inSeconds)
+    }
 
-        var alarms = Tally<Alarm.Kind>()
-        for alarm in status.alarms {
-            alarms.increment(alarm.kind)
+    mutating func add(_ alarms: [Alarm]) {
+        var counts = Tally<ClusterAlarm.Kind>().counts
+        for alarm in alarms {
+            counts[alarm.kind, default: 0] += 1
         }
-        add("alarms", "Current alarms; only the leader has those about apps.", by: "kind", alarms.counts)
+        add("alarms", "Current alarms; only the leader has those about apps.", by: "kind", counts)
     }
 
     /// Sums up the credentials by their token type, whose label is `line`.

@@ -35,7 +35,7 @@ final class CertificateWatcher: Service {
 
     func run() async throws {
         var lastSuccess = ContinuousClock.now
-        var loggedKinds: Set<Alarm.Kind> = []
+        var loggedKinds: Set<String> = []
 
         while true {
             var alarms: [Alarm] = []
@@ -51,7 +51,7 @@ final class CertificateWatcher: Service {
                 alarms.append(expiryAlarm)
             }
 
-            node.setCertificateAlarms(alarms, for: role)
+            node.alarmBoard.set(alarms, from: role.rawValue)
             for alarm in alarms where !loggedKinds.contains(alarm.kind) {
                 logger.log(alarm.message)
             }

@@ -14,7 +14,7 @@ struct BrokerRunner: Service {
     func run() async throws {
         await withDiscardingTaskGroup { group in
             group.addTask {
-                await broker.run(role: { role }, onAlarms: { node.setCallbackAlarms(shared: $0, own: $1) })
+                await broker.run(role: { role }, alarms: node.alarmBoard)
             }
             try? await gracefulShutdown()
             await broker.finish(within: Self.gracePeriod)

@@ -12,7 +12,7 @@ struct TrafficRunner: Service {
         await traffic.run(
             directory: node.directory,
             isStoreWorking: { node.state.isStoreWorking },
-            onAlarms: { node.setTrafficAlarms(shared: $0.shared, own: $0.own) }
+            alarms: node.alarmBoard
         )
     }
 }

@@ -1,6 +1,6 @@
 package import KeeperCore
 
-extension Alarm {
+extension ClusterAlarm {
     package var message: Message {
         switch self {
         case .notReady(let reason):
@@ -40,16 +40,6 @@ extension Alarm {
                     zh: "如果超过 10 秒仍未恢复，请查看各节点的日志"
                 )
             )
-        case .reloadFailed(let node, let failure):
-            .reloadFailed(on: node, cause: failure.message)
-        case .certificateExpiring(let node, let role, let timeLeft):
-            .certificateExpiring(on: node, role: role, timeLeft: timeLeft)
-        case .certificateExpired(let node, let role):
-            .certificateExpired(on: node, role: role)
-        case .certificateUnusable(let node, let role, let failure):
-            .certificateUnusable(on: node, role: role, failure: failure)
-        case .registry(let node, let failure):
-            failure.message(on: node)
         case .nameContested(let address):
             Message(
                 code: "name-contested",
@@ -90,26 +80,6 @@ extension Alarm {
                     zh: "如果进程已退出，请重新启动；如果仍在运行，请检查该节点的网络和 cluster.redis 配置"
                 )
             )
-        case .webhookFailing(let node, let error):
-            // The chat gets these words too, once the webhook works again; so they have to be true then.
-            Message(
-                code: "webhook-failing",
-                severity: .warning,
-                summary: Localized(
-                    en: "node \(node) could not deliver its last message to the alarms' webhook: \(error)",
-                    zh: "节点 \(node) 上一条告警没有发出去：\(error)"
-                ),
-                advice: Localized(
-                    en: """
-                        check alarms.webhook, alarms.format, alarms.secret and the robot's security settings; \
-                        then run wxkeeper alarm test
-                        """,
-                    zh: """
-                        请检查 alarms.webhook、alarms.format、alarms.secret 和机器人的安全设置。\
-                        改好后用 wxkeeper alarm test 验证
-                        """
-                )
-            )
         case .noToken(let app, let failure):
             .noToken(app, cause: failure?.message)
         case .classicExpiring(_, let timeLeft):
@@ -138,14 +108,6 @@ extension Alarm {
             failure.message
         case .externalRotation(_, let isSingleNode):
             isSingleNode ? .externalRotationOnSingleNode : .externalRotation
-        case .quotaUsedUp(let calls, let isDaily):
-            isDaily ? .quotaUsedUp(by: calls) : .calledTooOften(by: calls)
-        case .callsFailing(let calls, let percent):
-            .callsFailing(calls, percent: percent)
-        case .callsUnrecorded(let node, let error):
-            .callsUnrecorded(on: node, because: error)
-        case .callbacks(let alarm):
-            alarm.message
         }
     }
 }

@@ -1,11 +1,12 @@
 import Basics
 package import KeeperCore
 
-/// The alarms about a node's certificates.
-extension Message {
-    static func certificateExpiring(on node: NodeName, role: CertificateRole, timeLeft: Duration) -> Message {
+/// The alarms about a node's certificates, which `CertificateWatcher` logs itself.
+extension Alarm {
+    /// A certificate that the node presents, or one in its chain, expires soon.
+    package static func certificateExpiring(_ node: NodeName, _ role: CertificateRole, timeLeft: Duration) -> Alarm {
         let time = daysOrLess(timeLeft)
-        return Message(
+        let message = Message(
             code: "certificate-expiring",
             severity: .warning,
             summary: Localized(
@@ -14,10 +15,14 @@ extension Message {
             ),
             advice: renewalAdvice
         )
+        var alarm = aboutExpiry(message, of: role)
+        // It comes two weeks ahead, and hourly reminders would teach people to ignore the chat.
+        alarm.reminderInterval = Schedule.day
+        return alarm
     }
 
-    static func certificateExpired(on node: NodeName, role: CertificateRole) -> Message {
-        Message(
+    package static func certificateExpired(_ node: NodeName, _ role: CertificateRole) -> Alarm {
+        let message = Message(
             code: "certificate-expired",
             severity: .critical,
             summary: Localized(
@@ -26,11 +31,15 @@ extension Message {
             ),
             advice: renewalAdvice
         )
+        var alarm = aboutExpiry(message, of: role)
+        alarm.remedy = "expired"
+        return alarm
     }
 
-    static func certificateUnusable(on node: NodeName, role: CertificateRole, failure: CertificateFailure) -> Message {
+    /// The node keeps its previous certificates, and would not start again.
+    package static func certificateUnusable(_ node: NodeName, _ role: CertificateRole, _ failure: CertificateFailure) -> Alarm {
         let cause = failure.summary(for: role)
-        return Message(
+        let message = Message(
             code: "certificate-unusable",
             severity: .warning,
             summary: Localized(
@@ -43,6 +52,16 @@ extension Message {
                 zh: "节点会自动重试；修复之前不要重启，否则无法启动"
             )
         )
+        var alarm = Alarm(message, name: role.rawValue)
+        alarm.isLogged = false
+        return alarm
+    }
+
+    private static func aboutExpiry(_ message: Message, of role: CertificateRole) -> Alarm {
+        var alarm = Alarm(message, name: role.rawValue, isUrgent: true)
+        alarm.subject.topic = "certificate-expiry"
+        alarm.isLogged = false
+        return alarm
     }
 
     private static let renewalAdvice = Localized(

@@ -1,7 +1,12 @@
 package import KeeperCore
 
 extension RegistryFailure {
-    func message(on node: NodeName) -> Message {
+    package func alarm(on node: NodeName) -> Alarm {
+        let message = message(on: node)
+        return Alarm(message, kind: "registry", name: message.code)
+    }
+
+    private func message(on node: NodeName) -> Message {
         switch self {
         case .outOfStep(let error):
             Message(

@@ -1,0 +1,114 @@
+/// A problem with the lease, the store or a credential that an operator should look at.
+package enum ClusterAlarm: Hashable, Sendable {
+    // About the node or the cluster.
+
+    case notReady(NodeHealth.ReasonNotReady)
+    /// The cause is nil until the first command has failed.
+    case storeUnreachable(cause: StoreError?)
+    case storeRefuses(StoreRefusal)
+    /// A single node cannot use its disk. Nil means that the disk is too slow.
+    case stateFile(StoreRefusal?)
+    /// The store holds something that was written without this cluster's secret.
+    case foreignWriting
+    case noLeader
+    /// The node at this address has our name.
+    case nameContested(address: String)
+    /// The configuration of `node` differs from those of all `peers` in the same way.
+    case differs(Difference.Kind, node: NodeName, peers: [NodeName])
+    /// Counts the differences that got no alarm of their own. The kind is `appsDiffer` or `clientsDiffer`.
+    case moreDifferences(Kind, count: Int)
+    case nodeMissing(NodeName, silence: Duration)
+
+    // About one token or ticket.
+
+    /// There is none to serve. Without a failure, it is being fetched.
+    case noToken(CredentialID, FetchFailure?)
+    /// A classic token cannot be renewed while the store is unavailable.
+    case classicExpiring(CredentialID, timeLeft: Duration)
+    /// WeChat rejects the app's configuration, so retrying cannot help.
+    case stopped(CredentialID, FetchFailure)
+    /// The last call failed, and will be retried.
+    case failing(CredentialID, FetchFailure)
+    /// WeChat rejects calls that use the token, because the node's address is not on the allow-list.
+    case addressRefused(CredentialID, FetchFailure)
+    /// The token became invalid although no node of this cluster replaced it.
+    case externalRotation(CredentialID, isSingleNode: Bool)
+
+    /// The names that monitoring sees, the most serious first.
+    package enum Kind: String, Sendable, CaseIterable {
+        case notReady = "not-ready"
+        case storeUnreachable = "redis-unreachable"
+        case storeRefuses = "redis-refusing"
+        case stateFile = "state-file"
+        case foreignWriting = "redis-foreign"
+        case noLeader = "no-leader"
+        case noToken = "no-token"
+        case classicExpiring = "classic-expiring"
+        case nameContested = "name-contested"
+        case clientsDiffer = "clients-differ"
+        case appsDiffer = "apps-differ"
+        case stopped
+        case addressRefused = "address-refused"
+        case externalRotation = "external-rotation"
+        case nodeMissing = "node-missing"
+        case failing
+    }
+
+    package var kind: Kind {
+        switch self {
+        case .notReady: .notReady
+        case .storeUnreachable: .storeUnreachable
+        case .storeRefuses: .storeRefuses
+        case .stateFile: .stateFile
+        case .foreignWriting: .foreignWriting
+        case .noLeader: .noLeader
+        case .nameContested: .nameContested
+        case .differs(let difference, _, _): difference.alarmKind
+        case .moreDifferences(let kind, _): kind
+        case .nodeMissing: .nodeMissing
+        case .noToken: .noToken
+        case .classicExpiring: .classicExpiring
+        case .stopped: .stopped
+        case .failing: .failing
+        case .addressRefused: .addressRefused
+        case .externalRotation: .externalRotation
+        }
+    }
+
+    /// The token or ticket, or nil if the alarm is about the node or the cluster.
+    package var credentialID: CredentialID? {
+        switch self {
+        case .noToken(let id, _), .classicExpiring(let id, _), .stopped(let id, _), .failing(let id, _),
+            .addressRefused(let id, _), .externalRotation(let id, _):
+            id
+        default:
+            nil
+        }
+    }
+
+    /// The failed call behind the alarm, if there is one.
+    package var failure: FetchFailure? {
+        switch self {
+        case .noToken(_, let failure): failure
+        case .stopped(_, let failure), .failing(_, let failure), .addressRefused(_, let failure): failure
+        default: nil
+        }
+    }
+
+    /// Returns the same alarm with another `failure`, or unchanged if its kind has none.
+    package func replacingFailure(with failure: FetchFailure) -> ClusterAlarm {
+        switch self {
+        case .noToken(let id, _): .noToken(id, failure)
+        case .stopped(let id, _): .stopped(id, failure)
+        case .failing(let id, _): .failing(id, failure)
+        case .addressRefused(let id, _): .addressRefused(id, failure)
+        default: self
+        }
+    }
+
+    /// How long the token has left, if the alarm is `classicExpiring`.
+    package var timeLeft: Duration? {
+        guard case .classicExpiring(_, let timeLeft) = self else { return nil }
+        return timeLeft
+    }
+}

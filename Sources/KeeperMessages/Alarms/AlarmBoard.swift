@@ -1,0 +1,42 @@
+import Synchronization
+
+/// Where the parts of a node post their current alarms. Any thread may use it.
+package final class AlarmBoard: Sendable {
+    /// Alarms, divided by which node has to send them to the webhook.
+    package struct Alarms: Sendable {
+        /// Those that perhaps only this node knows of, and that it sends itself.
+        package var own: [Alarm]
+        /// Those that every node works out alike, and that the leader sends.
+        package var shared: [Alarm]
+
+        package init(own: [Alarm] = [], shared: [Alarm] = []) {
+            self.own = own
+            self.shared = shared
+        }
+    }
+
+    private let bySource = Mutex<[String: Alarms]>([:])
+
+    package init() {}
+
+    /// The alarms of all sources.
+    package var all: Alarms {
+        let sources = bySource.withLock { $0 }.sorted { $0.key < $1.key }.map(\.value)
+        return Alarms(own: sources.flatMap(\.own), shared: sources.flatMap(\.shared))
+    }
+
+    /// Replaces the alarms of one source, which has to bound their number.
+    package func set(_ alarms: Alarms, from source: String) {
+        bySource.withLock { $0[source] = alarms }
+    }
+
+    /// Replaces the alarms of a source that has only alarms about this node. An empty list clears them.
+    package func set(_ own: [Alarm], from source: String) {
+        set(Alarms(own: own), from: source)
+    }
+
+    /// The current alarms of one source.
+    package subscript(source: String) -> Alarms? {
+        bySource.withLock { $0[source] }
+    }
+}

@@ -1,0 +1,20 @@
+extension Sequence {
+    /// Groups the elements that have equal keys, in linear time.
+    ///
+    /// The groups are in the order of their first elements, and each keeps the order of its elements.
+    package func grouped<Key: Hashable>(by key: (Element) -> Key) -> [[Element]] {
+        var groups: [[Element]] = []
+        var positions: [Key: Int] = [:]
+
+        for element in self {
+            let key = key(element)
+            if let position = positions[key] {
+                groups[position].append(element)
+            } else {
+                positions[key] = groups.count
+                groups.append([element])
+            }
+        }
+        return groups
+    }
+}
