@@ -93,84 +93,150 @@ let package = Package(
             swiftSettings: settings
         ),
 
-        // The product.
-        .target(name: "KeeperCore", dependencies: ["Basics"], swiftSettings: settings),
-        .target(name: "KeeperMessages", dependencies: ["Basics", "KeeperCore", .logging], swiftSettings: settings),
+        // The core, which decides about the lease and the tokens, and has the plain values that all other modules use.
+        .target(
+            name: "KeeperCore",
+            dependencies: ["Basics"],
+            path: "Sources/Cluster/KeeperCore",
+            swiftSettings: settings
+        ),
+
+        // The platform, which the cluster and the features share.
+        .target(
+            name: "Localization",
+            dependencies: ["Basics", "KeeperCore", .logging],
+            path: "Sources/Platform/Localization",
+            swiftSettings: settings
+        ),
         .target(
             name: "KeeperConfiguration",
             dependencies: [
-                "Basics", "Certificates", "CLibYAML", "CLinux", "KeeperCore", "KeeperMessages", "RedisClient",
+                "Basics", "Certificates", "CLibYAML", "CLinux", "KeeperCore", "Localization", "RedisClient", .logging,
             ],
+            path: "Sources/Platform/KeeperConfiguration",
             swiftSettings: settings
         ),
-        .target(name: "WeChatAPI", dependencies: ["Basics", "CurlClient", "KeeperCore"], swiftSettings: settings),
+        .target(
+            name: "Storage",
+            dependencies: [
+                "Basics", "Certificates", "KeeperConfiguration", "KeeperCore", "Localization", "RedisClient", "Threads",
+                .grdb, .nioCore, .nioPosix,
+            ],
+            path: "Sources/Platform/Storage",
+            swiftSettings: settings
+        ),
+        .target(
+            name: "WeChatAPI",
+            dependencies: ["Basics", "CurlClient", "KeeperConfiguration", "KeeperCore", "Localization", "Storage"],
+            path: "Sources/Platform/WeChatAPI",
+            swiftSettings: settings
+        ),
+        .target(
+            name: "Alarms",
+            dependencies: [
+                "Basics", "CurlClient", "KeeperConfiguration", "KeeperCore", "Localization", "Threads", .logging,
+            ],
+            path: "Sources/Platform/Alarms",
+            swiftSettings: settings
+        ),
+        .target(
+            name: "HTTPServer",
+            dependencies: [
+                "Basics", "Certificates", "KeeperConfiguration", "KeeperCore", "Localization", "Threads", .httpTypes,
+                .hummingbird, .hummingbirdCore, .logging, .nioCore, .nioHTTP1, .nioHTTPTypes, .nioHTTPTypesHTTP1,
+                .nioPosix, .nioSSL, .nioTLS,
+            ],
+            path: "Sources/Platform/HTTPServer",
+            swiftSettings: settings
+        ),
+
+        // The rest of the token cluster.
         .target(
             name: "KeeperStore",
             dependencies: [
-                "Basics", "Certificates", "KeeperCore", "KeeperMessages", "RedisClient", "Threads", .grdb, .logging,
-                .nioCore, .nioPosix,
+                "Basics", "Certificates", "KeeperCore", "Localization", "RedisClient", "Storage", "Threads", .logging,
+                .nioCore,
             ],
-            resources: [
-                .embedInCode("Redis/scripts.lua"), .embedInCode("Traffic/traffic.lua"),
-            ],
+            path: "Sources/Cluster/KeeperStore",
+            resources: [.embedInCode("Redis/scripts.lua")],
             swiftSettings: settings
         ),
         .target(
             name: "KeeperRegistry",
-            dependencies: ["Basics", "KeeperConfiguration", "KeeperCore", "KeeperStore", "Threads"],
+            dependencies: [
+                "Alarms", "Basics", "KeeperConfiguration", "KeeperCore", "KeeperStore", "Localization", "Storage",
+                "Threads",
+            ],
+            path: "Sources/Cluster/KeeperRegistry",
             swiftSettings: settings
         ),
         .target(
             name: "KeeperNode",
             dependencies: [
-                "Basics", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperMessages", "KeeperRegistry",
-                "KeeperStore", "Threads", "WeChatAPI", .logging, .nioCore,
+                "Alarms", "Basics", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperRegistry", "KeeperStore",
+                "Localization", "Storage", "Threads", "WeChatAPI", .logging, .nioCore,
             ],
+            path: "Sources/Cluster/KeeperNode",
             swiftSettings: settings
         ),
         .target(
-            name: "KeeperTraffic",
+            name: "TokenAPI",
             dependencies: [
-                "Basics", "KeeperConfiguration", "KeeperCore", "KeeperMessages", "KeeperStore", "Threads", .logging,
+                "Alarms", "Basics", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperNode", "Localization",
+                "WeChatAPI", .httpTypes, .hummingbird, .hummingbirdCore, .logging,
             ],
+            path: "Sources/Cluster/TokenAPI",
+            swiftSettings: settings
+        ),
+
+        // The optional features.
+        .target(
+            name: "CallLog",
+            dependencies: [
+                "Alarms", "Basics", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperNode", "Localization",
+                "RedisClient", "Storage", "Threads", .grdb, .httpTypes, .hummingbirdCore, .logging, .serviceLifecycle,
+            ],
+            path: "Sources/Features/CallLog",
+            resources: [.embedInCode("Storing/traffic.lua")],
             swiftSettings: settings
         ),
         .target(
-            name: "KeeperHTTP",
+            name: "Gateway",
             dependencies: [
-                "Basics", "KeeperConfiguration", "KeeperCore", "KeeperMessages", .httpTypes, .hummingbirdCore, .logging,
-                .nioCore,
+                "Basics", "CallLog", "CurlClient", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperNode",
+                "Localization", "TokenAPI", "WeChatAPI", .httpTypes, .hummingbirdCore, .logging, .nioCore, .nioPosix,
             ],
+            path: "Sources/Features/Gateway",
             swiftSettings: settings
         ),
         .target(
-            name: "WeChatGateway",
+            name: "Callbacks",
             dependencies: [
-                "Basics", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperHTTP", "KeeperMessages",
-                "KeeperTraffic", "WeChatAPI", .httpTypes, .hummingbirdCore, .logging, .nioCore, .nioPosix,
+                "Alarms", "Basics", "CExpat", "CurlClient", "HTTPServer", "KeeperConfiguration", "KeeperCore",
+                "KeeperNode", "Localization", "RedisClient", "Storage", "Threads", .grdb, .httpTypes, .hummingbird,
+                .hummingbirdCore, .logging, .serviceLifecycle,
             ],
-            swiftSettings: settings
-        ),
-        .target(
-            name: "WeChatCallbacks",
-            dependencies: [
-                "Basics", "CExpat", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperHTTP", "KeeperMessages",
-                "KeeperStore", "RedisClient", "Threads", .grdb, .httpTypes, .hummingbirdCore, .logging,
-            ],
+            path: "Sources/Features/Callbacks",
             resources: [.embedInCode("Storing/queue.lua")],
             swiftSettings: settings
         ),
         .target(
-            name: "KeeperServer",
+            name: "Admin",
             dependencies: [
-                "Basics", "Certificates", "KeeperConfiguration", "KeeperCore", "KeeperHTTP", "KeeperMessages",
-                "KeeperNode", "KeeperRegistry", "KeeperStore", "KeeperTraffic", "Threads", "WeChatAPI",
-                "WeChatCallbacks",
-                "WeChatGateway", .httpTypes, .hummingbird, .hummingbirdCore, .logging, .nioCore, .nioHTTP1,
-                .nioHTTPTypes, .nioHTTPTypesHTTP1, .nioPosix, .nioSSL, .nioTLS,
+                "Basics", "CallLog", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperNode", "KeeperRegistry",
+                "Localization", "Storage", "WeChatAPI", .httpTypes, .hummingbird,
             ],
+            path: "Sources/Features/Admin",
+            swiftSettings: settings
+        ),
+        .target(
+            name: "Console",
+            dependencies: [
+                "Basics", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperNode", "KeeperRegistry",
+                "Localization", "Storage", "TokenAPI", "WeChatAPI", .httpTypes, .hummingbird, .hummingbirdCore,
+            ],
+            path: "Sources/Features/Console",
             resources: [
-                .embedInCode("openapi.yaml"),
                 .embedInCode("Page/page.html"),
                 .embedInCode("Page/page.css"),
                 .embedInCode("Page/Parts/dom.js"),
@@ -200,13 +266,24 @@ let package = Package(
             ],
             swiftSettings: settings
         ),
+
+        // The wiring and the commands.
+        .target(
+            name: "KeeperServer",
+            dependencies: [
+                "Admin", "Basics", "Callbacks", "CallLog", "Console", "Gateway", "HTTPServer", "KeeperNode", "TokenAPI",
+                .httpTypes, .hummingbirdCore, .logging,
+            ],
+            resources: [.embedInCode("openapi.yaml")],
+            swiftSettings: settings
+        ),
         .executableTarget(
             name: "wxkeeper",
             dependencies: [
-                "Basics", "Certificates", "CLinux", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperHTTP",
-                "KeeperMessages", "KeeperNode", "KeeperRegistry", "KeeperServer", "KeeperStore", "KeeperTraffic",
-                "RedisClient", "Threads", "WeChatAPI", "WeChatCallbacks", .argumentParser, .logging, .nioCore,
-                .serviceLifecycle, .unixSignals,
+                "Admin", "Alarms", "Basics", "Callbacks", "CallLog", "Certificates", "CLinux", "Console", "CurlClient",
+                "Gateway", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperNode", "KeeperRegistry",
+                "KeeperServer", "KeeperStore", "Localization", "RedisClient", "Storage", "Threads", "TokenAPI",
+                "WeChatAPI", .argumentParser, .logging, .nioCore, .serviceLifecycle, .unixSignals,
             ],
             swiftSettings: settings,
             plugins: ["CommitPlugin"]
@@ -227,7 +304,7 @@ let package = Package(
         .target(
             name: "ClusterLab",
             dependencies: [
-                "Basics", "CurlClient", "KeeperCore", "KeeperMessages", "WeChatSimulator", .nioCore, .nioPosix,
+                "Basics", "CurlClient", "KeeperCore", "Localization", "WeChatSimulator", .nioCore, .nioPosix,
                 .subprocess, .systemPackage,
             ],
             path: "Sources/Lab/ClusterLab",
@@ -246,8 +323,8 @@ let package = Package(
         .executableTarget(
             name: "wxkeeper-lab",
             dependencies: [
-                "Basics", "ClusterLab", "ClusterSimulation", "CurlClient", "KeeperConfiguration", "KeeperCore",
-                "KeeperMessages", "KeeperStore", "KeeperTraffic", "WeChatSimulator", .argumentParser, .logging,
+                "Basics", "CallLog", "ClusterLab", "ClusterSimulation", "CurlClient", "KeeperConfiguration",
+                "KeeperCore", "KeeperStore", "Localization", "WeChatSimulator", .argumentParser, .logging,
                 .systemPackage, .unixSignals,
             ],
             path: "Sources/Lab/wxkeeper-lab",
@@ -261,95 +338,188 @@ let package = Package(
             path: "Tests/TestSupport",
             swiftSettings: settings
         ),
-        .testTarget(name: "BasicsTests", dependencies: ["Basics"], swiftSettings: settings),
+        // Fixtures that several test targets share. They are test targets too, so that they can use `@testable`.
+        .testTarget(
+            name: "NodeFixtures",
+            dependencies: ["Basics", "KeeperConfiguration", "KeeperCore"],
+            path: "Tests/Support/NodeFixtures",
+            swiftSettings: settings
+        ),
+        .testTarget(
+            name: "ServerFixtures",
+            dependencies: [
+                "Alarms", "Basics", "Callbacks", "CallLog", "Certificates", "Console", "CurlClient", "HTTPServer",
+                "KeeperConfiguration", "KeeperCore", "KeeperNode", "KeeperRegistry", "KeeperServer", "Localization",
+                "TestSupport", "WeChatAPI", "WeChatSimulator", .logging, .nioCore, .nioEmbedded, .nioHTTP1, .nioPosix,
+                .nioSSL, .serviceLifecycle,
+            ],
+            path: "Tests/Support/ServerFixtures",
+            swiftSettings: settings
+        ),
+        .testTarget(
+            name: "StoreFixtures",
+            dependencies: ["Basics", "KeeperCore", "KeeperStore", "RedisClient", "Storage", "TestSupport"],
+            path: "Tests/Support/StoreFixtures",
+            swiftSettings: settings
+        ),
+
+        // One test target for each module, in the same folders.
+        .testTarget(
+            name: "BasicsTests",
+            dependencies: ["Basics"],
+            path: "Tests/Libraries/BasicsTests",
+            swiftSettings: settings
+        ),
         .testTarget(
             name: "CurlClientTests",
             dependencies: ["Basics", "CurlClient", "TestSupport", "WeChatSimulator"],
+            path: "Tests/Libraries/CurlClientTests",
             swiftSettings: settings
         ),
         .testTarget(
             name: "RedisClientTests",
             dependencies: ["RedisClient", "TestSupport", .nioCore, .nioPosix],
+            path: "Tests/Libraries/RedisClientTests",
             swiftSettings: settings
         ),
         .testTarget(
-            name: "KeeperCoreTests",
-            dependencies: ["Basics", "ClusterSimulation", "KeeperCore", "TestSupport"],
-            swiftSettings: settings
-        ),
-        .testTarget(
-            name: "KeeperMessagesTests",
-            dependencies: ["KeeperCore", "KeeperMessages"],
-            swiftSettings: settings
-        ),
-        .testTarget(
-            name: "KeeperStoreTests",
+            name: "AlarmsTests",
             dependencies: [
-                "Basics", "Certificates", "KeeperCore", "KeeperMessages", "KeeperStore", "RedisClient", "TestSupport",
+                "Alarms", "Basics", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperNode", "Localization",
+                "NodeFixtures", "TestSupport",
             ],
+            path: "Tests/Platform/AlarmsTests",
             swiftSettings: settings
         ),
         .testTarget(
-            name: "WeChatAPITests",
-            dependencies: ["Basics", "KeeperCore", "KeeperMessages", "TestSupport", "WeChatAPI", "WeChatSimulator"],
+            name: "HTTPServerTests",
+            dependencies: [
+                "Basics", "Gateway", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperServer", "Localization",
+                "ServerFixtures", "TestSupport", "TokenAPI", .nioCore, .nioEmbedded, .nioHTTP1, .nioSSL,
+                .serviceLifecycle,
+            ],
+            path: "Tests/Platform/HTTPServerTests",
             swiftSettings: settings
         ),
         .testTarget(
             name: "KeeperConfigurationTests",
             dependencies: [
-                "Basics", "Certificates", "KeeperConfiguration", "KeeperCore", "KeeperMessages", "RedisClient",
+                "Basics", "Certificates", "KeeperConfiguration", "KeeperCore", "Localization", "RedisClient",
                 "TestSupport",
             ],
+            path: "Tests/Platform/KeeperConfigurationTests",
             swiftSettings: settings
         ),
         .testTarget(
-            name: "KeeperRegistryTests",
+            name: "LocalizationTests",
+            dependencies: ["Localization"],
+            path: "Tests/Platform/LocalizationTests",
+            swiftSettings: settings
+        ),
+        .testTarget(
+            name: "WeChatAPITests",
             dependencies: [
-                "Basics", "KeeperConfiguration", "KeeperCore", "KeeperRegistry", "KeeperStore",
-                "RedisClient", "TestSupport",
+                "Basics", "KeeperConfiguration", "KeeperCore", "Localization", "TestSupport", "WeChatAPI",
+                "WeChatSimulator",
             ],
+            path: "Tests/Platform/WeChatAPITests",
+            swiftSettings: settings
+        ),
+        .testTarget(
+            name: "KeeperCoreTests",
+            dependencies: ["Basics", "ClusterSimulation", "KeeperConfiguration", "KeeperCore", "TestSupport"],
+            path: "Tests/Cluster/KeeperCoreTests",
             swiftSettings: settings
         ),
         .testTarget(
             name: "KeeperNodeTests",
             dependencies: [
-                "Basics", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperMessages", "KeeperNode",
-                "KeeperRegistry", "KeeperStore", "TestSupport", "Threads", "WeChatSimulator",
+                "Alarms", "Basics", "KeeperConfiguration", "KeeperCore", "KeeperNode", "KeeperRegistry", "KeeperStore",
+                "Localization", "NodeFixtures", "Storage", "TestSupport", "Threads", "WeChatAPI", "WeChatSimulator",
             ],
+            path: "Tests/Cluster/KeeperNodeTests",
             swiftSettings: settings
         ),
         .testTarget(
-            name: "KeeperTrafficTests",
-            dependencies: ["Basics", "KeeperCore", "KeeperMessages", "KeeperStore", "KeeperTraffic", "TestSupport"],
-            swiftSettings: settings
-        ),
-        .testTarget(
-            name: "WeChatCallbacksTests",
+            name: "KeeperRegistryTests",
             dependencies: [
-                "Basics", "KeeperConfiguration", "KeeperCore", "KeeperHTTP", "KeeperStore", "RedisClient",
+                "Basics", "KeeperConfiguration", "KeeperCore", "KeeperRegistry", "KeeperStore", "RedisClient",
                 "TestSupport",
-                "WeChatCallbacks",
             ],
+            path: "Tests/Cluster/KeeperRegistryTests",
             swiftSettings: settings
         ),
         .testTarget(
-            name: "KeeperServerTests",
+            name: "KeeperStoreTests",
             dependencies: [
-                "Basics", "Certificates", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperHTTP",
-                "KeeperMessages", "KeeperNode", "KeeperRegistry", "KeeperServer", "KeeperStore", "KeeperTraffic",
-                "TestSupport", "WeChatAPI", "WeChatCallbacks", "WeChatGateway", "WeChatSimulator", .httpTypes,
-                .hummingbirdCore, .logging, .nioCore, .nioEmbedded, .nioHTTP1, .nioPosix, .nioSSL, .serviceLifecycle,
+                "Basics", "Certificates", "KeeperConfiguration", "KeeperCore", "KeeperStore", "Localization",
+                "RedisClient", "Storage", "StoreFixtures", "TestSupport",
             ],
+            path: "Tests/Cluster/KeeperStoreTests",
             swiftSettings: settings
         ),
         .testTarget(
-            name: "WeChatSimulatorTests",
-            dependencies: ["Basics", "CurlClient", "KeeperCore", "WeChatSimulator"],
+            name: "TokenAPITests",
+            dependencies: [
+                "Basics", "Console", "HTTPServer", "KeeperCore", "KeeperServer", "Localization", "ServerFixtures",
+                "TestSupport", "TokenAPI", "WeChatAPI",
+            ],
+            path: "Tests/Cluster/TokenAPITests",
+            swiftSettings: settings
+        ),
+        .testTarget(
+            name: "CallLogTests",
+            dependencies: [
+                "Alarms", "Basics", "CallLog", "KeeperCore", "KeeperServer", "KeeperStore", "Localization",
+                "RedisClient", "ServerFixtures", "Storage", "StoreFixtures", "TestSupport",
+            ],
+            path: "Tests/Features/CallLogTests",
+            swiftSettings: settings
+        ),
+        .testTarget(
+            name: "CallbacksTests",
+            dependencies: [
+                "Alarms", "Basics", "Callbacks", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperServer",
+                "KeeperStore", "RedisClient", "ServerFixtures", "Storage", "TestSupport", .nioCore, .nioPosix,
+            ],
+            path: "Tests/Features/CallbacksTests",
+            swiftSettings: settings
+        ),
+        .testTarget(
+            name: "ConsoleTests",
+            dependencies: [
+                "Basics", "Console", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperNode", "KeeperServer",
+                "Localization", "ServerFixtures", "TestSupport", .httpTypes, .hummingbirdCore, .nioHTTP1,
+            ],
+            path: "Tests/Features/ConsoleTests",
+            swiftSettings: settings
+        ),
+        .testTarget(
+            name: "GatewayTests",
+            dependencies: [
+                "Basics", "CurlClient", "Gateway", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperNode",
+                "KeeperServer", "ServerFixtures", "TestSupport", "WeChatSimulator", .nioCore,
+            ],
+            path: "Tests/Features/GatewayTests",
             swiftSettings: settings
         ),
         .testTarget(
             name: "ClusterSimulationTests",
             dependencies: ["ClusterSimulation", "KeeperCore"],
+            path: "Tests/Lab/ClusterSimulationTests",
+            swiftSettings: settings
+        ),
+        .testTarget(
+            name: "WeChatSimulatorTests",
+            dependencies: ["Basics", "CurlClient", "KeeperCore", "WeChatSimulator"],
+            path: "Tests/Lab/WeChatSimulatorTests",
+            swiftSettings: settings
+        ),
+        .testTarget(
+            name: "KeeperServerTests",
+            dependencies: [
+                "HTTPServer", "KeeperConfiguration", "KeeperNode", "KeeperServer", "ServerFixtures", .httpTypes,
+            ],
             swiftSettings: settings
         ),
         .testTarget(name: "TidyTests", dependencies: [], swiftSettings: settings),

@@ -2,7 +2,6 @@ import ArgumentParser
 import Basics
 import CLinux
 import Glibc
-import KeeperMessages
 
 /// Prepares the process and runs the command in a task, which leaves the main thread free for `StopSignals`.
 ///
@@ -50,7 +49,7 @@ enum EntryPoint {
     }
 
     private static func exit(with error: CommandError) -> Never {
-        Console.error(error.message)
+        Terminal.error(error.message)
         _exit(error.status.rawValue)
     }
 }

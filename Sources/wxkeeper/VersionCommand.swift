@@ -1,6 +1,6 @@
 import ArgumentParser
 import Basics
-import KeeperMessages
+import Localization
 
 struct VersionCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -13,9 +13,9 @@ struct VersionCommand: ParsableCommand {
     func run() throws {
         let version = Wxkeeper.configuration.version
         if output.json {
-            try Console.print(json: ["wxkeeper": version, "commit": Commit.id])
+            try Terminal.print(json: ["wxkeeper": version, "commit": Commit.id])
         } else {
-            try Console.print("wxkeeper \(version)\ncommit \(Commit.id)")
+            try Terminal.print("wxkeeper \(version)\ncommit \(Commit.id)")
         }
     }
 }

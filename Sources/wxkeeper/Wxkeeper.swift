@@ -1,5 +1,5 @@
 import ArgumentParser
-import KeeperMessages
+import Localization
 
 struct Wxkeeper: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

@@ -21,13 +21,19 @@ extension CredentialSpec {
 
 extension [CredentialSpec] {
     /// The apps that have these tokens and tickets.
-    var apps: [App] {
+    var apps: [AppSpec] {
         let ids = Set(map(\.id))
         let tokens = filter { !$0.id.isTicket }
         return tokens.map { token in
             let app = token.id.app
             let tickets = TicketType.allCases.filter { ids.contains(CredentialID(app, ticket: $0)) }
-            return App(id: app, secret: Secret(""), tokenType: token.tokenType, tickets: tickets)
+            return AppSpec(
+                id: app,
+                secret: Secret(""),
+                tokenType: token.tokenType,
+                tickets: tickets,
+                accountIdentity: token.tokenType == .wecom ? "" : nil
+            )
         }
     }
 }

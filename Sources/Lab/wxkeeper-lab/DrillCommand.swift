@@ -2,7 +2,7 @@ import ArgumentParser
 import Basics
 import ClusterLab
 import FoundationEssentials
-import KeeperMessages
+import Localization
 
 struct DrillCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

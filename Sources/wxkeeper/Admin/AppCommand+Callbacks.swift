@@ -1,9 +1,9 @@
+import Admin
 import ArgumentParser
 import Basics
 import CurlClient
 import KeeperConfiguration
-import KeeperMessages
-import KeeperServer
+import Localization
 
 extension AppCommand {
     /// The keys of a callback; they are never arguments, which other users could see.

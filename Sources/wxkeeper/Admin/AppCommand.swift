@@ -1,9 +1,8 @@
+import Admin
 import ArgumentParser
 import Basics
-import KeeperConfiguration
-import KeeperMessages
 import KeeperRegistry
-import KeeperServer
+import Localization
 
 struct AppCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,6 +1,6 @@
 import ArgumentParser
 import KeeperConfiguration
-import KeeperMessages
+import Localization
 
 /// The settings of an app apart from its secret; the node checks them.
 struct AppOptions: ParsableArguments {

@@ -1,10 +1,9 @@
+import Admin
 import ArgumentParser
 import Basics
 import FoundationEssentials
-import KeeperConfiguration
-import KeeperMessages
 import KeeperRegistry
-import KeeperServer
+import Localization
 
 struct ClientCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -53,7 +52,7 @@ struct ClientCommand: ParsableCommand {
         func run() async throws {
             let response = try await node.put(path(of: id), try options.settings(), onlyIf: .isNew)
             try node.printChange(response) { (client: ClientDocument) in
-                Console.error(AdminPhrase.addedClient(id).translated)
+                Terminal.error(AdminPhrase.addedClient(id).translated)
                 return client.key ?? ""
             }
         }
@@ -108,7 +107,7 @@ struct ClientCommand: ParsableCommand {
             )
             try node.printChange(response) { (client: ClientDocument) in
                 let oldKeyEnd = client.keys.first { $0.state == .ending }?.until.map(localTime)
-                Console.error(AdminPhrase.rotatedKey(of: id, oldKeyEnd: oldKeyEnd).translated)
+                Terminal.error(AdminPhrase.rotatedKey(of: id, oldKeyEnd: oldKeyEnd).translated)
                 return client.key ?? ""
             }
         }

@@ -1,6 +1,6 @@
 import ArgumentParser
 import KeeperConfiguration
-import KeeperMessages
+import Localization
 
 /// The settings of a client; the node checks them.
 struct ClientOptions: ParsableArguments {

@@ -1,7 +1,6 @@
 import Basics
 import CurlClient
 import KeeperConfiguration
-import KeeperMessages
 
 /// What the answers to all changes have in common.
 struct ChangeReply: Decodable {
@@ -47,7 +46,7 @@ extension RemoteOptions {
     func printChange<Body: Decodable>(_ response: CurlResponse, describe: (Body) -> String) throws(CommandError) {
         try print(response, describe: describe)
         if let reply = try? JSON.decode(ChangeReply.self, from: response.body), !reply.pending.isEmpty {
-            Console.warn(AdminPhrase.pending(nodes: reply.pending).translated)
+            Terminal.warn(AdminPhrase.pending(nodes: reply.pending).translated)
         }
     }
 

@@ -2,7 +2,7 @@ import ArgumentParser
 import Basics
 import Glibc
 import KeeperConfiguration
-import KeeperMessages
+import Localization
 
 /// Where a new AppSecret comes from; it is never an argument, which other users could see.
 struct SecretOptions: ParsableArguments {

@@ -1,6 +1,6 @@
 import ArgumentParser
 import KeeperConfiguration
-import KeeperMessages
+import Localization
 
 /// Lets `client set` and `app set` take settings away.
 struct UnsetOption: ParsableArguments {

@@ -1,7 +1,7 @@
 import ArgumentParser
 import Glibc
 import KeeperConfiguration
-import KeeperMessages
+import Localization
 
 struct ReloadCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -32,7 +32,7 @@ struct ReloadCommand: ParsableCommand {
         }
 
         for failure in failures {
-            Console.error(failure.message)
+            Terminal.error(failure.message)
         }
         if let exitCode = ExitCode(gravestOf: failures) { throw exitCode }
     }
@@ -61,9 +61,9 @@ struct ReloadCommand: ParsableCommand {
             // Whoever cannot read the file has not applied it, and only poses as the node.
             guard node.canReadFile else { throw noNode }
             for warning in warnings {
-                Console.warn(warning)
+                Terminal.warn(warning)
             }
-            try Console.print(summary)
+            try Terminal.print(summary)
 
         case .refused(let reasons):
             let outcome = ReloadPhrase.keepsPreviousConfiguration(user: node.user.name)

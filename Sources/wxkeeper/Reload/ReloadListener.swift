@@ -2,7 +2,7 @@ import Basics
 import CLinux
 import Glibc
 import KeeperConfiguration
-import KeeperMessages
+import Localization
 import ServiceLifecycle
 
 /// Answers `wxkeeper reload` on the node's `ReloadSocket`, for root and the node's own user, one caller at a time.

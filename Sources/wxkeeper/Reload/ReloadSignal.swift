@@ -1,4 +1,4 @@
-import KeeperMessages
+import Localization
 import ServiceLifecycle
 import UnixSignals
 

@@ -1,9 +1,10 @@
+import Alarms
 import Basics
 import KeeperConfiguration
 import KeeperCore
-import KeeperMessages
 import KeeperNode
 import KeeperRegistry
+import Localization
 import Logging
 import ServiceLifecycle
 

@@ -1,6 +1,6 @@
 import Basics
 import KeeperConfiguration
-import KeeperMessages
+import Localization
 
 /// A process on this machine that listens on the `ReloadSocket` of a configuration.
 struct RunningNode {

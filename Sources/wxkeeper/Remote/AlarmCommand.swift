@@ -1,8 +1,8 @@
+import Alarms
 import ArgumentParser
 import KeeperConfiguration
 import KeeperCore
-import KeeperMessages
-import KeeperNode
+import Localization
 
 struct AlarmCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -61,9 +61,9 @@ struct AlarmCommand: AsyncParsableCommand {
 
             let name = configuration.node.id.rawValue
             if node.output.json {
-                try Console.print(json: ["node": name, "answer": delivery.answer])
+                try Terminal.print(json: ["node": name, "answer": delivery.answer])
             } else {
-                try Console.print(RemotePhrase.testAlarmSent(node: name, answer: delivery.answer).translated)
+                try Terminal.print(RemotePhrase.testAlarmSent(node: name, answer: delivery.answer).translated)
             }
         }
     }

@@ -1,9 +1,9 @@
 import ArgumentParser
 import Basics
+import CallLog
 import CurlClient
 import FoundationEssentials
-import KeeperMessages
-import KeeperServer
+import Localization
 
 struct CallsCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -52,12 +52,12 @@ struct CallsCommand: AsyncParsableCommand {
             do {
                 latest = try await fetch(limit: Self.followLimit)
             } catch let error as CommandError {
-                Console.error(error.message)
+                Terminal.error(error.message)
                 continue
             }
             let news = Self.calls(in: latest, butNotIn: known)
             if news.count == Self.followLimit {
-                Console.warn(TrafficPhrase.callsSkipped.translated)
+                Terminal.warn(TrafficPhrase.callsSkipped.translated)
             }
             try printAsTheyCame(news)
             known = latest
@@ -94,7 +94,7 @@ struct CallsCommand: AsyncParsableCommand {
         guard !newestFirst.isEmpty else { return }
         let calls = Array(newestFirst.reversed())
         let json = calls.map { String(utf8: JSON.encode($0)) }
-        try Console.print(node.output.json ? json.joined(separator: "\n") : text(of: calls, in: TextTable()))
+        try Terminal.print(node.output.json ? json.joined(separator: "\n") : text(of: calls, in: TextTable()))
     }
 
     private func describe(_ document: CallsDocument) -> String {

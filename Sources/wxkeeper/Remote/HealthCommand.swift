@@ -1,7 +1,7 @@
 import ArgumentParser
 import Basics
 import CurlClient
-import KeeperMessages
+import Localization
 
 struct HealthCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -21,7 +21,7 @@ struct HealthCommand: AsyncParsableCommand {
 
     func run() async throws {
         let response = try await node.get(live ? "/livez" : "/health", needsKey: false)
-        try Console.print(response.text.trimmed)
+        try Terminal.print(response.text.trimmed)
         guard response.status == 200 else { throw ExitCode.failure }
     }
 }

@@ -1,9 +1,9 @@
 import ArgumentParser
 import Basics
+import Console
 import FoundationEssentials
-import KeeperMessages
-import KeeperServer
 import KeeperStore
+import Localization
 
 struct HistoryCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,12 +1,11 @@
 import ArgumentParser
 import Basics
+import Callbacks
 import CurlClient
 import FoundationEssentials
-import KeeperMessages
-import KeeperServer
+import Localization
 import Synchronization
 import Threads
-import WeChatCallbacks
 
 struct ListenCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -37,7 +36,7 @@ struct ListenCommand: AsyncParsableCommand {
         let program = CurlClient(keepsConnections: false)
         // The first answer comes at once, so a wrong key is reported before we claim to be listening.
         var events = try await fetch(waiting: .zero)
-        Console.error(ListenPhrase.started(appid: appid, url: "\(target)").translated)
+        Terminal.error(ListenPhrase.started(appid: appid, url: "\(target)").translated)
 
         let open = OpenEvents()
         try await withThrowingDiscardingTaskGroup { group in
@@ -102,7 +101,7 @@ struct ListenCommand: AsyncParsableCommand {
         }
 
         let fields = ["id": event.id, "received_at": event.receivedAt, "type": event.type, "status": statusText]
-        try Console.print(node.output.json ? String(utf8: JSON.encode(fields)) : words.joined(separator: "  "))
+        try Terminal.print(node.output.json ? String(utf8: JSON.encode(fields)) : words.joined(separator: "  "))
     }
 
     /// The node may be far away, so no event waits for the acknowledgement of the one before it.
@@ -209,7 +208,7 @@ private struct Pause {
 
     mutating func wait(because reason: String) async throws {
         if !hasWarned {
-            Console.warn(ListenPhrase.waiting(reason: reason).translated)
+            Terminal.warn(ListenPhrase.waiting(reason: reason).translated)
             hasWarned = true
         }
         try await Task.sleep(for: .seconds(1))

@@ -1,7 +1,7 @@
 import ArgumentParser
 import Basics
 import CurlClient
-import KeeperMessages
+import Localization
 
 struct RefreshCommand: AsyncParsableCommand {
     private struct Reply: Decodable {

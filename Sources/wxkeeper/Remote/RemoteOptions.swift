@@ -2,7 +2,7 @@ import ArgumentParser
 import Basics
 import CurlClient
 import KeeperConfiguration
-import KeeperMessages
+import Localization
 
 /// How a command reaches a running node over HTTP; the key is never an argument, which other users could see.
 struct RemoteOptions: ParsableArguments {
@@ -78,7 +78,7 @@ struct RemoteOptions: ParsableArguments {
     /// - Throws: The node's error, or one that says that the response is not a node's.
     func print<Body: Decodable>(_ response: CurlResponse, describe: (Body) -> String) throws(CommandError) {
         let body: Body = try body(of: response)
-        try Console.print(output.json ? response.text.trimmed : describe(body))
+        try Terminal.print(output.json ? response.text.trimmed : describe(body))
     }
 
     /// Decodes the body of a response; throws like `print`.

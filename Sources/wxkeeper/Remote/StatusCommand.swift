@@ -1,6 +1,6 @@
 import ArgumentParser
-import KeeperMessages
-import KeeperServer
+import Console
+import Localization
 
 struct StatusCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -28,7 +28,7 @@ struct StatusCommand: AsyncParsableCommand {
             do {
                 try await show()
             } catch let error as CommandError {
-                Console.error(error.message)
+                Terminal.error(error.message)
             }
         }
     }
@@ -36,7 +36,7 @@ struct StatusCommand: AsyncParsableCommand {
     private func show() async throws {
         let response = try await node.get("/status", query: ["search": search])
         if watch, !node.output.json {
-            Console.clearScreen()
+            Terminal.clearScreen()
         }
         try node.print(response, describe: \StatusDocument.consoleText)
     }

@@ -1,5 +1,5 @@
 import ArgumentParser
-import KeeperMessages
+import Localization
 
 struct StepDownCommand: AsyncParsableCommand {
     private struct Reply: Decodable {

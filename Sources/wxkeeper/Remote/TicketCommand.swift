@@ -1,5 +1,5 @@
 import ArgumentParser
-import KeeperMessages
+import Localization
 
 struct TicketCommand: AsyncParsableCommand {
     private struct Reply: Decodable {

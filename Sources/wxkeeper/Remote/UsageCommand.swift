@@ -1,6 +1,6 @@
 import ArgumentParser
-import KeeperMessages
-import KeeperServer
+import CallLog
+import Localization
 
 struct UsageCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,9 +1,9 @@
+import Alarms
 import Certificates
+import HTTPServer
 import KeeperConfiguration
 import KeeperCore
-import KeeperMessages
 import KeeperNode
-import KeeperServer
 import KeeperStore
 import Synchronization
 
@@ -23,11 +23,11 @@ final class ActiveConfiguration: Sendable {
 
     private let state: Mutex<State>
     private let node: NodeService
-    private let server: KeeperServer
+    private let server: NodeServer
     /// Nil on a single node.
     private let redisStore: RedisStore?
 
-    init(_ configuration: Configuration, node: NodeService, server: KeeperServer, redisStore: RedisStore?) {
+    init(_ configuration: Configuration, node: NodeService, server: NodeServer, redisStore: RedisStore?) {
         state = Mutex(State(configuration: configuration, certificates: configuration.certificatesByRole))
         self.node = node
         self.server = server

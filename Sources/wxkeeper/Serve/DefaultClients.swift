@@ -1,7 +1,8 @@
 import Basics
+import HTTPServer
 import KeeperConfiguration
 import KeeperCore
-import KeeperMessages
+import Localization
 import Logging
 
 /// Lets a node that was started without clients be used with the `DefaultKey`s; for any other node it does nothing.
@@ -64,7 +65,7 @@ struct DefaultClients {
         guard let greeting else { return }
 
         // Writing blocks if nobody reads standard output.
-        _ = startThread { try? Console.print(greeting) }
+        _ = startThread { try? Terminal.print(greeting) }
     }
 
     private static func isUnused(_ key: DefaultKey, by clients: [Client]) -> Bool {

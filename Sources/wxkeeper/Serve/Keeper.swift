@@ -1,17 +1,17 @@
 import ArgumentParser
 import Basics
+import CallLog
+import Callbacks
+import HTTPServer
 import KeeperConfiguration
 import KeeperCore
-import KeeperHTTP
-import KeeperMessages
 import KeeperNode
 import KeeperRegistry
 import KeeperServer
 import KeeperStore
-import KeeperTraffic
+import Localization
 import Logging
 import ServiceLifecycle
-import WeChatCallbacks
 
 /// A whole node: the only place that wires the store, the loop around the core and the HTTP server together.
 struct Keeper {
@@ -22,8 +22,6 @@ struct Keeper {
 
     private let node: NodeService
     private let server: KeeperServer
-    private let traffic: Traffic
-    private let broker: EventBroker
     private let activeConfiguration: ActiveConfiguration
     private let reloader: Reloader
     /// Nil if the system does not allow it.
@@ -52,11 +50,17 @@ struct Keeper {
         let secret = stores.secret
         let version = Wxkeeper.configuration.version
         node = NodeService(registrar: registrar, store: stores.tokens, secret: secret, version: version, logger: logger)
-        traffic = Traffic(configuration, store: stores.traffic, secret: secret, logsCalls: logsCalls, logger: logger)
-        broker = EventBroker(
+        let traffic = Traffic(
+            configuration,
+            store: stores.traffic,
+            secret: secret,
+            logsCalls: logsCalls,
+            logger: logger
+        )
+        let broker = EventBroker(
             directory: node.directory,
             folder: configuration.node.state,
-            queue: stores.redis.map(SharedQueue.init(beside:)),
+            queue: stores.redis.map { SharedQueue(in: $0.session) },
             secret: secret,
             olderSecrets: [configuration.cluster?.previousSecret, stores.formerSecret].compactMap(\.self),
             maxDeliveries: budget.deliveries,
@@ -64,8 +68,7 @@ struct Keeper {
         )
 
         server = try KeeperServer(
-            configuration,
-            provider: node,
+            node: node,
             traffic: traffic,
             broker: broker,
             limits: ConnectionLimits(budget),
@@ -73,7 +76,12 @@ struct Keeper {
             logger: logger
         )
 
-        activeConfiguration = ActiveConfiguration(configuration, node: node, server: server, redisStore: stores.redis)
+        activeConfiguration = ActiveConfiguration(
+            configuration,
+            node: node,
+            server: server.http,
+            redisStore: stores.redis
+        )
         reloader = Reloader(
             source: source,
             activeConfiguration: activeConfiguration,
@@ -107,9 +115,9 @@ struct Keeper {
 
         // The group stops its services one by one, from the last to the first. So the node hands over while it still
         // serves, and its loop runs until the last request has been answered and recorded.
-        var members = [essential(NodeRunner(node: node)), background(TrafficRunner(traffic: traffic, node: node))]
+        var members = [essential(NodeRunner(node: node)), background(server.callLog)]
         members += backgroundServices.map(background)
-        members += [essential(BrokerRunner(broker: broker, node: node)), essential(listener), essential(handover)]
+        members += [essential(server.callbacks), essential(listener), essential(handover)]
 
         let group = ServiceGroup(configuration: ServiceGroupConfiguration(services: members, logger: logger))
         try await group.run()

@@ -1,8 +1,8 @@
 import ArgumentParser
 import KeeperConfiguration
 import KeeperCore
-import KeeperMessages
 import KeeperStore
+import Localization
 import Logging
 
 struct ReleaseCommand: AsyncParsableCommand {

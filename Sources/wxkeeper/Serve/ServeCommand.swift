@@ -2,11 +2,12 @@ import ArgumentParser
 import Basics
 import CLinux
 import Glibc
+import HTTPServer
 import KeeperConfiguration
 import KeeperCore
-import KeeperHTTP
-import KeeperMessages
+import KeeperRegistry
 import KeeperStore
+import Localization
 import Logging
 import NIOCore
 

@@ -1,8 +1,10 @@
 import Basics
+import CallLog
 import KeeperConfiguration
 import KeeperCore
 import KeeperStore
 import Logging
+import Storage
 
 /// Where a node keeps things: in a cluster mostly in Redis, and on a single node all in `node.state`.
 struct Stores {
@@ -39,7 +41,7 @@ struct Stores {
         )
         tokens = store
         redis = store
-        traffic = RedisTrafficStore(beside: store)
+        traffic = RedisTrafficStore(in: store.session)
         secret = cluster.secret
         formerSecret = FileStore.secret(in: node.state)
 

@@ -3,8 +3,7 @@ import Basics
 import FoundationEssentials
 import Glibc
 import KeeperConfiguration
-import KeeperCore
-import KeeperMessages
+import Localization
 
 struct CheckCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -31,13 +30,13 @@ struct CheckCommand: AsyncParsableCommand {
     func run() async throws {
         let configuration = try loadForService()
         for warning in configuration.warnings {
-            Console.warn(warning.text(in: .user))
+            Terminal.warn(warning.text(in: .user))
         }
-        try Console.print(CheckPhrase.valid.translated)
-        try Console.print(summary(of: configuration).text)
+        try Terminal.print(CheckPhrase.valid.translated)
+        try Terminal.print(summary(of: configuration).text)
         guard live else { return }
 
-        try Console.print("")
+        try Terminal.print("")
         let failures = await LiveCheck(configuration: configuration).run()
         if let exitCode = ExitCode(gravestOf: failures) { throw exitCode }
     }
@@ -68,7 +67,7 @@ struct CheckCommand: AsyncParsableCommand {
             _ = try config.load(for: user)
         } catch {
             for problem in error.problems {
-                Console.warn(problem.text(in: .user))
+                Terminal.warn(problem.text(in: .user))
             }
         }
     }

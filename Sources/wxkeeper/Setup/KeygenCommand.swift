@@ -1,7 +1,7 @@
 import ArgumentParser
 import Basics
 import KeeperConfiguration
-import KeeperMessages
+import Localization
 
 struct KeygenCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -22,9 +22,9 @@ struct KeygenCommand: ParsableCommand {
 
         let key = Secret.random()
         if output.json {
-            try Console.print(json: ["id": id, "key": key.reveal(), "sha256": key.sha256])
+            try Terminal.print(json: ["id": id, "key": key.reveal(), "sha256": key.sha256])
         } else {
-            try Console.print(CommandPhrase.newKey(key, entry: key.clientEntry(id: id)).translated)
+            try Terminal.print(CommandPhrase.newKey(key, entry: key.clientEntry(id: id)).translated)
         }
     }
 }

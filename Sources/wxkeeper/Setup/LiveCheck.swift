@@ -1,13 +1,13 @@
 import Basics
+import CallLog
+import Callbacks
 import CurlClient
 import KeeperConfiguration
 import KeeperCore
-import KeeperMessages
-import KeeperNode
 import KeeperStore
+import Localization
 import Logging
 import WeChatAPI
-import WeChatCallbacks
 
 /// Tries what a node would do at its start, without disturbing one that is running.
 struct LiveCheck {
@@ -41,11 +41,11 @@ struct LiveCheck {
     private func report(_ subject: String, _ check: () async throws -> Localized) async -> CommandError? {
         do {
             let success = try await check()
-            try Console.print("✓ \(subject): \(success.translated)")
+            try Terminal.print("✓ \(subject): \(success.translated)")
             return nil
         } catch {
             let failure = CommandError(describing: error) ?? CommandError(.failed, translated: "\(error)")
-            Console.error("✗ \(subject): \(failure.message)")
+            Terminal.error("✗ \(subject): \(failure.message)")
             return failure
         }
     }
@@ -74,7 +74,7 @@ struct LiveCheck {
 
         let isOwnAddress = HostPort(host: host, port: 0).bindFailure() == nil
         if !isOwnAddress {
-            Console.warn(CheckPhrase.advertisesForeignHost(host).translated)
+            Terminal.warn(CheckPhrase.advertisesForeignHost(host).translated)
         }
     }
 
@@ -84,11 +84,9 @@ struct LiveCheck {
         let hasMirrors = configuration.apps.contains { !$0.mirrors.isEmpty }
         let redis = try await RedisInspection(cluster, hasMirrors: hasMirrors)
         for warning in redis.warnings {
-            Console.warn(warning.sentence(in: .user))
+            Terminal.warn(warning.sentence(in: .user))
         }
-        if configuration.apps.contains(where: { $0.callback?.subscribers.isEmpty == false }) {
-            await checkEventQueue(cluster)
-        }
+        await checkFeatures(in: cluster)
 
         let conflict = CheckPhrase.otherSecret(cluster: cluster.name)
         switch redis.clusterWithOtherSecret {
@@ -96,15 +94,15 @@ struct LiveCheck {
             throw CommandError(.configuration, conflict)
         case .stopped:
             // This may be intended, because stopping all nodes is how the secret is changed.
-            Console.warn(conflict.translated)
+            Terminal.warn(conflict.translated)
         case nil:
             break
         }
         return CheckPhrase.redisWorks(address: redis.address, version: redis.version)
     }
 
-    /// Nodes deliver from their disks without the queue, so a failure is only a warning.
-    private func checkEventQueue(_ cluster: ClusterSettings) async {
+    /// A node works without its call log and its event queue, so a failure is only a warning.
+    private func checkFeatures(in cluster: ClusterSettings) async {
         let silentLogger = Logger(label: "check") { _ in SwiftLogNoOpLogHandler() }
         let store = RedisStore(
             cluster: cluster.name,
@@ -113,9 +111,16 @@ struct LiveCheck {
             logger: silentLogger
         )
         do {
-            try await SharedQueue.check(beside: store)
+            try await RedisTrafficStore.check(in: store.session)
         } catch {
-            Console.warn(Message.inboxUnavailable(because: error).sentence(in: .user))
+            Terminal.warn(Message.callsUnrecorded(on: nil, because: error).sentence(in: .user))
+        }
+        if configuration.apps.contains(where: { $0.callback?.subscribers.isEmpty == false }) {
+            do {
+                try await SharedQueue.check(in: store.session)
+            } catch {
+                Terminal.warn(Message.inboxUnavailable(because: error).sentence(in: .user))
+            }
         }
         await store.close()
     }
@@ -145,7 +150,7 @@ struct LiveCheck {
         }
 
         if uncheckedCount > 0 {
-            Console.warn(CheckPhrase.appsNotChecked(count: uncheckedCount).translated)
+            Terminal.warn(CheckPhrase.appsNotChecked(count: uncheckedCount).translated)
         }
         return failures
     }

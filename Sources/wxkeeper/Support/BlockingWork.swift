@@ -1,5 +1,6 @@
 import Basics
 import Dispatch
+import KeeperConfiguration
 
 /// Runs work that may block for ever, such as reading from a disk that hangs, on a thread of its own.
 ///

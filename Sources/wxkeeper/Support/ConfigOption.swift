@@ -1,6 +1,6 @@
 import ArgumentParser
 import KeeperConfiguration
-import KeeperMessages
+import Localization
 
 struct ConfigOption: ParsableArguments {
     @Option(

@@ -1,7 +1,6 @@
 import Basics
 import CLinux
 import Glibc
-import KeeperMessages
 import NIOCore
 
 extension HostPort {

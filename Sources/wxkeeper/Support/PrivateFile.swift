@@ -25,7 +25,7 @@ enum PrivateFile {
             unsafe unlink(draft)
         }
 
-        guard Console.write(text + "\n", to: descriptor) else { throw .cannotWrite(path) }
+        guard Terminal.write(text + "\n", to: descriptor) else { throw .cannotWrite(path) }
         guard fsync(descriptor) == 0 else { throw .cannotWrite(path) }
 
         if unsafe link(draft, path) == 0 { return }

@@ -1,7 +1,6 @@
 import Basics
 import Glibc
 import KeeperConfiguration
-import KeeperMessages
 
 extension Secret {
     /// A new client key or cluster secret.

@@ -1,5 +1,5 @@
 import CurlClient
-import KeeperMessages
+import Localization
 import WeChatSimulator
 
 extension Drill {

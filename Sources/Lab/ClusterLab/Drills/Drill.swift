@@ -1,5 +1,5 @@
 import KeeperCore
-package import KeeperMessages
+package import Localization
 import WeChatSimulator
 
 /// One fault, rehearsed on a private cluster under load.

@@ -1,6 +1,6 @@
 import Basics
 import FoundationEssentials
-import KeeperMessages
+import Localization
 
 /// Drill results as one self-contained HTML page in both languages: the verdict, a table, and each run's timeline.
 package struct DrillReport {

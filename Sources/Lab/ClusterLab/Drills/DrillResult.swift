@@ -1,5 +1,5 @@
 import Basics
-import KeeperMessages
+import Localization
 
 /// All runs of one drill, and their figures: counts are sums, and times are the worst.
 package struct DrillResult: Sendable {

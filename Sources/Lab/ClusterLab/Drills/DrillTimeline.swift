@@ -1,5 +1,5 @@
 import Basics
-import KeeperMessages
+import Localization
 
 /// One run as a picture: a lane for each kind of event, with the notes' numbers above and the seconds below.
 ///

@@ -1,4 +1,4 @@
-import KeeperMessages
+import Localization
 
 extension Localized {
     /// The phrase in both languages, escaped; report.html shows one of them.

@@ -1,6 +1,6 @@
 import CurlClient
 import KeeperCore
-import KeeperMessages
+import Localization
 import Synchronization
 import WeChatSimulator
 

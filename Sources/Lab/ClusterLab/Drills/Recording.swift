@@ -1,5 +1,5 @@
 import Basics
-package import KeeperMessages
+package import Localization
 
 /// What callers and WeChat saw of a cluster under load.
 ///

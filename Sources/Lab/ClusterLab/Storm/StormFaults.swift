@@ -1,4 +1,4 @@
-import KeeperMessages
+import Localization
 import WeChatSimulator
 
 /// Applies the rounds of a ``StormSchedule`` to a cluster, and notes each step in the recording.

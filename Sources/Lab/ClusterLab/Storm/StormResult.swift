@@ -1,6 +1,6 @@
 import Basics
 import FoundationEssentials
-import KeeperMessages
+import Localization
 
 /// The figures of one storm, and the promises that it found broken.
 package struct StormResult: Sendable {

@@ -3,7 +3,7 @@ import Basics
 import ClusterLab
 import FoundationEssentials
 import KeeperCore
-import KeeperMessages
+import Localization
 import WeChatSimulator
 
 struct DemoCommand: AsyncParsableCommand {

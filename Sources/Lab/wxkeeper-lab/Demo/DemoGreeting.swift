@@ -1,6 +1,6 @@
 import ClusterLab
 import FoundationEssentials
-import KeeperMessages
+import Localization
 import WeChatSimulator
 
 /// What the demo prints once its cluster is up: the addresses, and commands to paste.

@@ -1,8 +1,8 @@
 import Basics
+import CallLog
 import ClusterLab
 import KeeperConfiguration
 import KeeperStore
-import KeeperTraffic
 import Logging
 
 /// Makes up the demo's last 24 hours, so that its chart and its usage are not empty at the start.
@@ -31,7 +31,7 @@ struct DemoPast {
         let redis = RedisStore(cluster: settings.name, route: settings.redis, secret: settings.secret, logger: logger)
         let traffic = Traffic(
             configuration,
-            store: RedisTrafficStore(beside: redis),
+            store: RedisTrafficStore(in: redis.session),
             secret: settings.secret,
             logsCalls: false,
             logger: logger

@@ -1,9 +1,10 @@
+import Alarms
 import Certificates
 import FoundationEssentials
 import KeeperConfiguration
 import KeeperCore
-import KeeperMessages
 import KeeperNode
+import Localization
 import Logging
 import ServiceLifecycle
 import Synchronization

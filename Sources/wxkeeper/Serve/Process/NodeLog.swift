@@ -64,7 +64,7 @@ final class NodeLog: Sendable {
             let message = "dropped \(taken.droppedCount) log lines because the reader was too slow"
             text += format.line(level: .warning, node: node, message: message, metadata: [:])
         }
-        Console.write(text, to: STDERR_FILENO)
+        Terminal.write(text, to: STDERR_FILENO)
     }
 
     private struct Handler: LogHandler {

@@ -1,7 +1,7 @@
 import Basics
 import CLinux
 import Glibc
-import KeeperMessages
+import Localization
 import Logging
 import Synchronization
 

@@ -1,6 +1,6 @@
 import Basics
-import KeeperMessages
 import KeeperNode
+import Localization
 import Logging
 import ServiceLifecycle
 

@@ -1,3 +1,5 @@
+import Gateway
+import HTTPServer
 import KeeperNode
 import KeeperServer
 import ServiceLifecycle
@@ -32,11 +34,11 @@ struct Listener: Service {
     private func serve() async throws {
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask {
-                try await server.run { _ in onListening() }
+                try await server.http.run { _ in onListening() }
             }
             group.addTask {
                 try await gracefulShutdown()
-                try await server.waitForCalls()
+                try await server.gateway.waitForCalls()
             }
             defer { group.cancelAll() }
             try await group.next()

@@ -1,5 +1,5 @@
 import Basics
-import KeeperCore
+import KeeperConfiguration
 
 /// Makes the files of a single node, or of the first node of a cluster.
 struct FirstNodeSetup {

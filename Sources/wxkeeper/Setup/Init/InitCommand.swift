@@ -2,8 +2,8 @@ import ArgumentParser
 import Basics
 import FoundationEssentials
 import KeeperConfiguration
-import KeeperMessages
 import KeeperStore
+import Localization
 
 struct InitCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -60,7 +60,7 @@ struct InitCommand: AsyncParsableCommand {
         do {
             try target.write(files)
             let configuration = try await check(target)
-            try Console.print(nextSteps(for: configuration, in: target, files: files.keys.sorted()))
+            try Terminal.print(nextSteps(for: configuration, in: target, files: files.keys.sorted()))
         } catch {
             // Otherwise the next attempt would fail, because the files exist.
             target.removeWhatWasWritten()
@@ -72,7 +72,7 @@ struct InitCommand: AsyncParsableCommand {
     private func check(_ target: NodeFolder) async throws -> Configuration {
         let configuration = try Configuration(file: target.configurationFile, environment: ProcessEnvironment.variables)
         for warning in configuration.warnings {
-            Console.warn(warning.text(in: .user))
+            Terminal.warn(warning.text(in: .user))
         }
 
         if let cluster = configuration.cluster, await isNameTaken(cluster) {
@@ -92,7 +92,7 @@ struct InitCommand: AsyncParsableCommand {
         do {
             return try await RedisInspection(cluster, hasMirrors: false).clusterWithOtherSecret != nil
         } catch {
-            Console.warn("Redis: " + CommandError(inspection: error).message)
+            Terminal.warn("Redis: " + CommandError(inspection: error).message)
             return false
         }
     }

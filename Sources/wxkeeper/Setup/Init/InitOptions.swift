@@ -1,5 +1,5 @@
 import ArgumentParser
-import KeeperMessages
+import Localization
 
 /// The answers to the questions of `wxkeeper init` that were given beforehand.
 struct InitOptions: ParsableArguments {

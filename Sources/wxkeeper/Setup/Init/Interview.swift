@@ -1,8 +1,6 @@
 import Basics
 import FoundationEssentials
 import KeeperConfiguration
-import KeeperCore
-import KeeperMessages
 
 /// The questions of `wxkeeper init`; each is asked only if no option answers it.
 struct Interview {

@@ -1,7 +1,6 @@
 import FoundationEssentials
 import KeeperConfiguration
 import KeeperCore
-import KeeperMessages
 
 /// Makes the files of a further node, which are another node's with a new name and address.
 struct JoiningNodeSetup {

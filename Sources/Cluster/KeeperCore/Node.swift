@@ -1,0 +1,504 @@
+import Basics
+
+/// Everything that one node decides, behind one gate: `handle(_:at:)` takes an event and returns actions.
+///
+/// It ticks, follows the store's changes, and passes each event to the part that it concerns: `Lease` decides who
+/// leads, `CredentialPool` whose turn it is, and each `CredentialKeeper` what to do for one token or ticket. There is
+/// no I/O and no clock here, so the server and the simulation run the same code. Whichever of them sends the events
+/// and carries out the actions is called the *shell*.
+package struct Node: Sendable {
+    /// The node's part of the snapshot, after the last event.
+    package private(set) var state: NodeState
+
+    private var context: NodeContext
+    private var lease = Lease()
+    private var handover = SecretHandover()
+    private var credentials = CredentialPool()
+    /// The situation that the credentials' current plans were made for.
+    ///
+    /// `context.situation` can be ahead of it: a reply from a new store must stop the call that it confirms, before
+    /// `updateSituation` has made anything plan again.
+    private var plannedFor: Situation
+    private var lastReload = Instant.origin
+
+    /// See `StoreReply.server`; nil until the store has answered.
+    private var server: UInt64?
+    private var storeHealth = StoreHealth()
+    private var reads = ReadQueue()
+
+    /// Ticks and releases go out one at a time; this is nil unless one is under way.
+    private var tickSentAt: Instant?
+    private var nextTick = Instant.origin
+    private var nextLeaderRetry = Instant.origin
+    /// Whether a node that is shutting down has tried to release the lease and to leave the list of nodes.
+    private var hasSaidGoodbye = false
+
+    /// A node that starts with its first event.
+    /// - Parameters:
+    ///   - me: its name, incarnation and address.
+    ///   - apps: the apps to keep, each once.
+    ///   - schedule: its times and limits.
+    ///   - seed: random, and different for every start; call ids are drawn from it.
+    ///   - fingerprint: the same function on every node of a cluster.
+    package init(
+        me: Member,
+        apps: [AppSpec],
+        schedule: Schedule,
+        seed: UInt64,
+        fingerprint: @escaping @Sendable (Token) -> Fingerprint
+    ) {
+        state = NodeState(me: me)
+        state.me.callWindow = schedule.callWindow
+        plannedFor = Situation(maxCallWindow: schedule.callWindow)
+        context = NodeContext(
+            schedule: schedule,
+            incarnation: me.incarnation,
+            fingerprint: fingerprint,
+            random: SplitMix64(seed: seed),
+            situation: plannedFor
+        )
+        configure(apps)
+    }
+
+    /// A whole snapshot, which `state` and `Snapshot.apply` then keep up to date.
+    package var snapshot: Snapshot {
+        Snapshot(node: state, credentials: credentials.states(of: credentials.ids, context))
+    }
+
+    /// When to send `woke` if nothing else happens; `.never` while only replies are awaited.
+    package var nextWakeUp: Instant {
+        let tick = tickSentAt == nil ? nextTick : .never
+        let leaderDeadline = context.situation.canAskLeader ? context.leaderAnswerDeadline : .never
+        return min(credentials.nextWakeUp, tick, leaderDeadline)
+    }
+
+    /// Whether, after `leave`, the node has tried once to release the lease and has closed its calls; may never hold.
+    package var hasLeft: Bool { hasSaidGoodbye && credentials.isIdle }
+
+    /// What the store's clock reads at `now`; nil before its first answer.
+    package func storeTime(at now: Instant) -> Instant? { context.storeTime(at: now) }
+
+    /// Takes in an event at `now`, which must never go backwards, and returns what to do.
+    package mutating func handle(_ event: Event, at now: Instant) -> [Action] {
+        context.now = now
+        updateSituation()
+        apply(event)
+
+        credentials.runTimers(&context)
+        if tickSentAt == nil, nextTick <= now {
+            sendTickOrRelease()
+        }
+
+        state.update(from: lease, and: storeHealth)
+        state.lastEventAt = now
+
+        let actions = context.actions
+        context.actions = []
+        return actions
+    }
+
+    private mutating func apply(_ event: Event) {
+        switch event {
+        case .woke:
+            break
+        case .hinted:
+            nextTick = context.now
+        case .replied(let command, let result):
+            replied(to: command, result)
+        case .called(let id, let outcome):
+            called(id, interpret(outcome, of: id))
+        case .probed(let id, let outcome):
+            probed(id, interpret(outcome))
+        case .forwarded(let forward, let answer):
+            forwarded(forward, answer)
+        case .asked(let waiter, let request, let isForwarded):
+            credentials.ask(waiter, request, isForwarded: isForwarded, &context)
+        case .configured(let apps, let changed):
+            reconfigure(apps, changed: changed)
+        case .compared(let comparison):
+            state.comparison = comparison
+            handover.otherSecrets = comparison.otherSecrets
+        case .stepDown:
+            resign(.requested)
+        case .leave:
+            state.isDraining = true
+            resign(.leaving)
+        }
+    }
+
+    /// Brings the situation up to date with the time, the lease and the store, and acts on what has changed.
+    private mutating func updateSituation() {
+        let old = plannedFor
+        // The wait for the last leader's answer starts afresh with each leader, and when the store leaves or returns.
+        if lease.holder?.incarnation != old.holder || storeHealth.isWithoutStore != old.isWithoutStore {
+            context.unansweredSince = nil
+        }
+        context.lastLeader = lease.holder
+        context.leaseEnd = lease.leadsUntil
+
+        let new = currentSituation()
+        context.situation = new
+        guard new != old else { return }
+        plannedFor = new
+
+        // A token may come from an old backup, or may have been replaced without this node seeing it.
+        let hasTakenOver = new.isLeader && (!old.isLeader || new.storeChangedAt != old.storeChangedAt)
+        let hasBecomeIsolated = new.isIsolated && !old.isIsolated
+        if hasTakenOver || hasBecomeIsolated {
+            credentials.check(credentials.ids, context)
+        }
+        credentials.settle(credentials.ids, &context)
+    }
+
+    private func currentSituation() -> Situation {
+        let now = context.now
+        let otherLeader = context.otherLastLeader
+        let lastConfirmation = state.confirmedAt ?? .origin
+
+        var situation = context.situation
+        situation.term = lease.isLeader(at: now) ? lease.epoch : nil
+        situation.termStart = lease.termStart
+        situation.holder = lease.holder?.incarnation
+        situation.canAskLeader = otherLeader != nil && now < context.leaderAnswerDeadline
+        situation.leaderHasProvisional = otherLeader?.hasProvisional == true
+        situation.isStoreReachable = storeHealth.isStoreReachable
+        situation.isWithoutStore = storeHealth.isWithoutStore
+        situation.isIsolated = now - lastConfirmation >= context.schedule.isolatedAfter
+        return situation
+    }
+
+    // MARK: The configuration
+
+    private mutating func reconfigure(_ apps: [AppSpec], changed: Set<AppID>?) {
+        lastReload = context.now
+        configure(apps, changed: changed)
+
+        let ids = credentials.ids(of: changed)
+        if changed != nil {
+            // A new secret usually means that the old one was reset, and that may have ended the token.
+            credentials.check(ids, context)
+        }
+        credentials.settle(ids, &context)
+    }
+
+    private mutating func configure(_ apps: [AppSpec], changed: Set<AppID>? = nil) {
+        let specs = apps.flatMap { $0.credentials(fingerprint: context.fingerprint) }.sorted { $0.id < $1.id }
+        let removed = credentials.configure(specs, changed: changed, isStarting: server == nil, &context)
+        for id in removed {
+            reads.remove(id)
+        }
+        reread(credentials.ids(of: changed))
+
+        handover.configure(apps)
+        context.checkRound = Schedule.checkSpacing * apps.count
+        state.me.appsDigest = Self.digest(of: specs)
+    }
+
+    /// A checksum with the steps of FNV-1a (RFC 9923), starting from zero: it catches mistakes, and proves nothing.
+    private static func digest(of specs: [CredentialSpec]) -> UInt64 {
+        var digest: UInt64 = 0
+        for spec in specs {
+            for byte in "\(spec.id) \(spec.tokenType.name) ".utf8 {
+                digest = (digest ^ UInt64(byte)) &* 0x100_0000_01B3
+            }
+        }
+        return digest
+    }
+
+    // MARK: WeChat's answers
+
+    /// Adds to a refusal what WeChat cannot know.
+    private func interpret(_ outcome: CallOutcome, of id: CredentialID) -> CallOutcome {
+        guard case .refused(var refusal) = outcome else { return outcome }
+        refusal.failure = refusal.failure.naming(state.me.name)
+
+        // A reload during the call may have brought the right secret.
+        if refusal.reaction == .stop, let start = credentials[id]?.activity.callStart, start < lastReload {
+            refusal.reaction = .backOff
+        }
+        return .refused(refusal)
+    }
+
+    private func interpret(_ outcome: ProbeOutcome) -> ProbeOutcome {
+        guard case .inconclusive(let failure) = outcome else { return outcome }
+        return .inconclusive(failure.naming(state.me.name))
+    }
+
+    private mutating func called(_ id: CredentialID, _ outcome: CallOutcome) {
+        noteContact(outcome.contact, for: id)
+        // The lease moves before the callers hear of the refusal, so that their requests follow it instead.
+        if case .refused(let refusal) = outcome, refusal.reaction == .stop, !id.isTicket {
+            handOverIfSecretsDiffer(for: id.app)
+        }
+        credentials.update(id, &context) { keeper, context in keeper.called(outcome, &context) }
+    }
+
+    private mutating func probed(_ id: CredentialID, _ outcome: ProbeOutcome) {
+        let isHarmlessRejection = outcome.contact == .addressRejected && credentials[id]?.dependsOnProbe != true
+        if !isHarmlessRejection {
+            noteContact(outcome.contact, for: id)
+        }
+        credentials.update(id, &context) { keeper, context in keeper.probed(outcome, &context) }
+    }
+
+    // MARK: Resigning
+
+    /// Resigns if WeChat does not serve this node, and may serve another.
+    private mutating func noteContact(_ contact: Contact, for id: CredentialID) {
+        // Allow-lists are per app. Once every node has had its try, the lease stops moving.
+        if contact == .addressRejected, credentials[id]?.isAddressRejectionKnown == true { return }
+
+        let isUnfit = lease.noteContact(contact, at: context.now)
+        if isUnfit, context.situation.isLeader, context.peers.contains(where: \.reachesWeChat) {
+            resign(.cannotReachWeChat)
+        }
+    }
+
+    /// A refusal may be older than the other node's new secret, or date from an outage of the store.
+    private mutating func handOverIfAnySecretIsRefused() {
+        let refused = handover.otherSecrets.keys.filter { credentials[CredentialID($0)]?.retry.isStopped == true }
+        for app in refused.sorted() {
+            handOverIfSecretsDiffer(for: app)
+        }
+    }
+
+    private mutating func handOverIfSecretsDiffer(for app: AppID) {
+        guard context.situation.isLeader, !context.situation.isWithoutStore else { return }
+        let token = credentials[CredentialID(app)]?.current?.fingerprint
+        if handover.shouldResign(over: app, token: token, peers: context.peers) {
+            resign(.secretRefused)
+        }
+    }
+
+    private mutating func resign(_ reason: Notice.Resignation) {
+        lease.resign(reason, &context)
+        nextTick = context.now
+        updateSituation()
+    }
+
+    // MARK: Asking the last leader
+
+    private mutating func forwarded(_ forward: Forward, _ answer: RefreshAnswer?) {
+        guard let policy = credentials[forward.request.credentialID]?.policy else { return }
+        credentials.forwarded(forward, answer, &context)
+
+        // Any node answers a lookup, and some a report of a classic token. That shows nothing about who fetches.
+        let showsWhoFetches = forward.request.reason != .lookup && !policy.fetchRotates
+        let isFromLeader = forward.node.incarnation == context.lastLeader?.incarnation
+        if showsWhoFetches, isFromLeader, answer?.isFinal == true {
+            context.unansweredSince = nil
+            updateSituation()
+        }
+    }
+
+    /// Keeps asking a silent leader for one credential, so that this node stops fetching when it answers again.
+    private mutating func retrySilentLeader() {
+        guard let leader = context.otherLastLeader, !context.situation.canAskLeader else { return }
+        guard context.now >= nextLeaderRetry else { return }
+        nextLeaderRetry = context.now + Schedule.answerWait
+
+        guard let keeper = credentials.first(withDuty: .standIn, context) else { return }
+        keeper.forward(RefreshRequest(credentialID: keeper.id, reason: .renewal), to: leader, &context)
+    }
+
+    // MARK: Ticking
+
+    private mutating func sendTickOrRelease() {
+        tickSentAt = context.now
+        if lease.needsRelease {
+            lease.releaseWasSent()
+            nextTick = context.now + Schedule.retryPause
+            context.send(.release(state.me.name))
+        } else {
+            nextTick = context.now + Schedule.tickPeriod
+            retrySilentLeader()
+            sendTick()
+        }
+    }
+
+    private mutating func sendTick() {
+        let now = context.now
+        state.me.hasProvisional = credentials.hasProvisional
+        state.me.reachesWeChat = lease.reachesWeChat(at: now)
+        if let time = storeTime(at: now), (time - state.me.tickedAt).isAbove(Schedule.stampPeriod) {
+            state.me.tickedAt = time
+        }
+        reads.sweep(credentials.ids, at: now)
+
+        var tick = Tick(member: state.me)
+        tick.isLeaving = state.isDraining
+        tick.cursor = reads.cursor
+        tick.reads = reads.nextPage(at: now)
+        lease.bid(with: &tick, peers: context.peers, defers: handover.defers(to: context.peers), at: now)
+        context.send(.tick(tick))
+    }
+
+    // MARK: The store's replies
+
+    private mutating func replied(to command: StoreCommand, _ result: Result<StoreReply, StoreError>) {
+        let isFromNewServer = observeServer(in: result)
+
+        switch command {
+        case .tick(let tick):
+            tickEnded(tick, result, isFromNewServer: isFromNewServer)
+        case .release:
+            tickSentAt = nil
+            hasSaidGoodbye = state.isDraining
+        case .begin, .store, .finish, .put:
+            writeEnded(command, result)
+        }
+        updateSituation()
+    }
+
+    /// Notices a restart or a failover of the store.
+    /// - Returns: whether this is the first reply from its server.
+    private mutating func observeServer(in result: Result<StoreReply, StoreError>) -> Bool {
+        guard case .success(let reply) = result, reply.server != server else { return false }
+        if server != nil {
+            recoverFromDataLoss()
+        }
+        server = reply.server
+        context.situation.storeChangedAt = context.now
+        return true
+    }
+
+    private mutating func writeEnded(_ command: StoreCommand, _ result: Result<StoreReply, StoreError>) {
+        guard let id = command.credentialID else { return }
+        if case .failure(.rejected(let refusal)) = result {
+            storeHealth.writeWasRefused(refusal, &context)
+        }
+
+        // The keeper has ignored the ticks that crossed its write.
+        markUnread(id)
+        let reply = try? result.get()
+        credentials.update(id, &context) { keeper, context in keeper.replied(to: command, reply, &context) }
+    }
+
+    private mutating func tickEnded(_ tick: Tick, _ result: Result<StoreReply, StoreError>, isFromNewServer: Bool) {
+        switch result {
+        case .success(let reply):
+            // A reply that waited while this process was frozen is old news.
+            if let sentAt = tickSentAt, context.now - sentAt <= context.schedule.maxTickAge {
+                tickSucceeded(tick, reply, sentAt: sentAt, isFromNewServer: isFromNewServer)
+            } else {
+                tickFailed(tick, .timedOut)
+            }
+        case .failure(let error):
+            tickFailed(tick, error)
+        }
+
+        tickSentAt = nil
+        hasSaidGoodbye = tick.isLeaving && !lease.needsRelease
+    }
+
+    private mutating func tickFailed(_ tick: Tick, _ error: StoreError) {
+        storeHealth.tickFailed(error, &context)
+        for id in tick.reads {
+            markUnread(id)
+        }
+    }
+
+    /// Takes in all that a tick has read.
+    ///
+    /// The order matters. What a keeper does with its record depends on who leads, so the lease comes before the
+    /// records. A loss of data makes every record unread, so it comes before the question whether any is left to read.
+    private mutating func tickSucceeded(_ tick: Tick, _ reply: StoreReply, sentAt: Instant, isFromNewServer: Bool) {
+        storeHealth.tickSucceeded(&context)
+
+        let wasLeader = context.situation.isLeader
+        let hasBegunTerm = lease.observe(reply, sentAt: sentAt, &context)
+        observeMembers(reply)
+        updateSituation()
+
+        context.storeOffset = reply.time - context.now
+        context.knowsStoreOffset = true
+        observeRecords(tick.reads, in: reply, sentAt: sentAt)
+
+        // `observeServer` has dealt with a new server. `FLUSHALL` leaves the server the same, but it cuts the list of
+        // changes short, and the leader has to take its own lease again.
+        let showsDataLoss = reads.isAhead(of: reply) || (wasLeader && hasBegunTerm)
+        if showsDataLoss, !isFromNewServer {
+            recoverFromDataLoss()
+        }
+
+        let isUpToDate = observeChanges(in: reply)
+        if isUpToDate, !reply.isLeaseForeign {
+            state.confirmedAt = sentAt
+        }
+        bringNextTickForward(isUpToDate: isUpToDate, lastSentAt: sentAt)
+        handOverIfAnySecretIsRefused()
+    }
+
+    /// Queues the records that have changed.
+    /// - Returns: whether nothing is left to read, neither a record nor more of the list of changes.
+    private mutating func observeChanges(in reply: StoreReply) -> Bool {
+        reads.advanceCursor(past: reply)
+        for id in reply.changes {
+            markUnread(id)
+        }
+        return reads.isEmpty && reply.changes.count < Tick.pageSize
+    }
+
+    /// Ticks before the regular time if there is a reason to.
+    private mutating func bringNextTickForward(isUpToDate: Bool, lastSentAt: Instant) {
+        if !isUpToDate || lease.needsRelease {
+            nextTick = context.now
+        }
+        // Ticking at the very moment when the lease can be taken shortens a takeover.
+        if lastSentAt < lease.takeableAt {
+            nextTick = min(nextTick, lease.takeableAt)
+        }
+    }
+
+    private mutating func observeMembers(_ reply: StoreReply) {
+        state.update(members: reply.members)
+        context.peers = state.peers
+        for seen in reply.members {
+            context.situation.maxCallWindow = max(context.situation.maxCallWindow, seen.member.callWindow)
+        }
+
+        // Our previous tick wrote the entry with our name, so another process in it must have written it since.
+        let hasTickedBefore = reads.cursor != nil
+        if hasTickedBefore, !state.isDraining, let other = reply.members.last(where: hasOurName) {
+            let until = context.now + Schedule.duplicateNameMemory
+            state.duplicateName = NodeState.DuplicateName(address: other.member.address, until: until)
+        }
+        if let holder = reply.holder, holder.appsDigest != state.me.appsDigest {
+            state.awaitsLeader = false
+        }
+    }
+
+    /// Whether the entry is that of another live process with this node's name.
+    private func hasOurName(_ seen: SeenMember) -> Bool {
+        seen.member.name == state.me.name && seen.member.incarnation != state.me.incarnation && !seen.isMissing
+    }
+
+    private mutating func observeRecords(_ ids: [CredentialID], in reply: StoreReply, sentAt: Instant) {
+        var hasForeignData = reply.isLeaseForeign
+        for (id, record) in zip(ids, reply.records) where credentials.contains(id) {
+            if record?.isForeign == true {
+                hasForeignData = true
+            }
+            credentials.read(RecordReading(record: record, storeTime: reply.time, sentAt: sentAt), of: id, &context)
+        }
+        if hasForeignData {
+            state.foreignDataUntil = context.now + Schedule.alarmMemory
+        }
+    }
+
+    private mutating func recoverFromDataLoss() {
+        context.note(.storeReplaced)
+        reread(credentials.ids)
+    }
+
+    private mutating func reread(_ ids: [CredentialID]) {
+        reads.addAll(ids, at: context.now)
+        nextTick = context.now
+    }
+
+    private mutating func markUnread(_ id: CredentialID) {
+        if credentials.contains(id) {
+            reads.addFirst(id)
+        }
+    }
+}

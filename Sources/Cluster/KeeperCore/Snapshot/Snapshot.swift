@@ -1,0 +1,228 @@
+import Basics
+
+/// What a node knows, copied out of its loop.
+///
+/// Reads, health checks, the status page and alarms are all computed from a snapshot on the asker's thread, so no
+/// number of questions can delay the lease. Whatever depends on time is judged at the moment of the question.
+package struct Snapshot: Sendable {
+    /// `Node.state` after the last event.
+    package var node: NodeState
+    package private(set) var credentials: [CredentialID: CredentialState] = [:]
+    /// Whether the store is a file, so that alarms must not mention Redis.
+    package var isSingleNode = false
+
+    /// The app of each current and previous token; keyed by fingerprint, so that previous tokens need not be kept.
+    private var tokenOwners: [Fingerprint: AppID] = [:]
+
+    package init(node: NodeState, credentials: [CredentialState]) {
+        self.node = node
+        self.credentials.reserveCapacity(credentials.count)
+        for state in credentials {
+            upsert(state)
+        }
+    }
+
+    // MARK: Writing
+
+    /// Carries out `publish`, `publishAll` and `unpublish`, and ignores every other action.
+    package mutating func apply(_ action: Action) {
+        switch action {
+        case .publish(let state):
+            upsert(state)
+        case .publishAll(let states):
+            for state in states {
+                upsert(state)
+            }
+        case .unpublish(let id):
+            remove(id)
+        case .send, .call, .probe, .forward, .answer, .note:
+            break
+        }
+    }
+
+    /// Writes only what has changed, because any write copies the whole table if a reader still holds a snapshot.
+    package mutating func upsert(_ state: CredentialState) {
+        if credentials[state.id] != state {
+            remove(state.id)
+            credentials[state.id] = state
+        }
+        // Two apps for the same WeCom application share their token. Claim it even if the state is unchanged, in case
+        // the other app owned it and has been removed.
+        for token in state.recentTokens where tokenOwners[token] == nil {
+            tokenOwners[token] = state.id.app
+        }
+    }
+
+    private mutating func remove(_ id: CredentialID) {
+        guard let state = credentials.removeValue(forKey: id) else { return }
+        for token in state.recentTokens where tokenOwners[token] == id.app {
+            tokenOwners[token] = nil
+        }
+    }
+
+    // MARK: Reading
+
+    /// The token or ticket to serve, or the reason why there is none; one dictionary lookup if there is one.
+    package func read(_ id: CredentialID, at now: Instant) -> TokenReading {
+        guard let state = credentials[id] else { return .unknownApp }
+        if let reading = state.reading(staleAt: node.staleAt, at: now) { return .token(reading) }
+
+        let blocked = missingParent(of: id, at: now) ?? state
+        let nextAttempt = blocked.nextAttempt ?? now
+        return .missing(obstacle(to: blocked, at: now), retryAfter: max(nextAttempt - now, .seconds(1)))
+    }
+
+    /// The app that has this token, or had it until less than `overlap` ago.
+    package func owner(of token: Fingerprint, overlap: Duration, at now: Instant) -> AppID? {
+        guard let app = tokenOwners[token], let state = credentials[CredentialID(app)] else { return nil }
+        guard let current = state.credential else { return nil }
+
+        let end = token == current.fingerprint ? current.expiresAt : state.firstFetchedAt + overlap
+        return now < end ? app : nil
+    }
+
+    /// For a ticket, the state of its app's token if that cannot be served either.
+    private func missingParent(of id: CredentialID, at now: Instant) -> CredentialState? {
+        guard let parentID = id.parent, let parent = credentials[parentID] else { return nil }
+        return parent.reading(staleAt: node.staleAt, at: now) == nil ? parent : nil
+    }
+
+    private func obstacle(to state: CredentialState, at now: Instant) -> Obstacle? {
+        if let failure = state.lastFailure { return .fetchFailed(failure) }
+        guard !node.isDraining else { return nil }
+        if let alarm = storeOrLeaseAlarm(at: now) { return .alarm(alarm) }
+
+        // A leader that differs in this app may never fetch it. Other apps explain nothing, and the caller may not be
+        // allowed to know of them.
+        guard let leader = node.holder?.name else { return nil }
+        guard let difference = node.comparison.difference(in: state.id.app, from: leader) else { return nil }
+        return .alarm(.differs(difference, node: node.me.name, peers: [leader]))
+    }
+
+    // MARK: Health
+
+    /// How the node is doing; takes time in proportion to the number of apps.
+    package func health(at now: Instant) -> NodeHealth {
+        let leader = node.leader(at: now)
+        let unhealthyApps = Set(credentials.values.lazy.filter { $0.condition(at: now) != .healthy }.map(\.id.app))
+        return NodeHealth(
+            node: node.me.name,
+            role: node.isLeader(at: now) ? .leader : .follower,
+            leader: leader?.name,
+            epoch: node.epoch,
+            leaseLeft: leader == nil ? nil : node.leaseEnd - now,
+            isStoreReachable: node.isStoreReachable,
+            storeRefusal: node.storeRefusal,
+            syncAge: node.confirmedAt.map { (now - $0).atLeastZero },
+            reasonsNotReady: reasonsNotReady(at: now),
+            isStale: now >= node.staleAt,
+            appCount: credentials.keys.count { !$0.isTicket },
+            unhealthyAppCount: unhealthyApps.count
+        )
+    }
+
+    /// The whole cluster as this node sees it.
+    package func status(at now: Instant) -> NodeStatus {
+        NodeStatus(
+            health: health(at: now),
+            me: node.me,
+            uptime: now.sinceOrigin,
+            members: node.members,
+            credentials: credentials.keys.sorted().compactMap { credentials[$0]?.status(at: now) },
+            alarms: alarms(at: now)
+        )
+    }
+
+    private func reasonsNotReady(at now: Instant) -> [NodeHealth.ReasonNotReady] {
+        NodeHealth.ReasonNotReady.allCases.filter { reason in
+            switch reason {
+            case .draining: node.isDraining
+            case .stuck: now - node.lastEventAt >= Schedule.stuckAfter
+            case .starting: node.confirmedAt == nil && (credentials.isEmpty || awaitsAnyToken(at: now))
+            case .appsNotAskedYet: node.awaitsLeader && awaitsAnyToken(at: now)
+            case .noValidToken: lacksEveryToken(at: now)
+            case .outOfStep: credentials.values.contains(where: \.isOutOfStep)
+            }
+        }
+    }
+
+    /// A node without apps lacks nothing, and a load balancer must let through the request that adds the first.
+    private func lacksEveryToken(at now: Instant) -> Bool {
+        let hasToken = credentials.values.contains { !$0.id.isTicket && $0.isValid(at: now) }
+        return !hasToken && !credentials.isEmpty
+    }
+
+    /// Whether the node has yet to hear of a token, or of a failure to get it.
+    ///
+    /// A node that starts during an outage of the store gets no classic token. Callers are better off at the other
+    /// nodes until those have none either.
+    private func awaitsAnyToken(at now: Instant) -> Bool {
+        let hasGivenUpOnStore = node.isWithoutStore && now.sinceOrigin >= Schedule.classicLife
+        return credentials.values.contains { state in
+            let isHopeless = hasGivenUpOnStore && state.policy.fetchRotates
+            return state.isAwaited && !isHopeless
+        }
+    }
+
+    // MARK: Alarms
+
+    /// What a person should look at; see `NodeState.reportsOnApps` for who reports on apps and missing nodes.
+    ///
+    /// Wherever one alarm hides another here, `Alarm.hiddenSubjects` has to say so.
+    package func alarms(at now: Instant) -> [ClusterAlarm] {
+        guard !node.isDraining else { return [] }
+
+        var alarms: [ClusterAlarm] = []
+        if let reason = reasonsNotReady(at: now).first {
+            alarms.append(.notReady(reason))
+        }
+        if let alarm = storeOrLeaseAlarm(at: now) {
+            alarms.append(alarm)
+        }
+        if now < node.foreignDataUntil {
+            alarms.append(.foreignWriting)
+        }
+        if let duplicate = node.duplicateName, now < duplicate.until {
+            alarms.append(.nameContested(address: duplicate.address))
+        }
+        if node.reportsOnApps(at: now) {
+            alarms += clusterAlarms(at: now)
+        }
+        return alarms + differencesFromLeader
+    }
+
+    /// The alarms about apps and missing nodes, whether or not this node leads.
+    package func clusterAlarms(at now: Instant) -> [ClusterAlarm] {
+        let nodeAlarms = node.members.filter(\.isMissing).map {
+            ClusterAlarm.nodeMissing($0.member.name, silence: $0.silence)
+        }
+
+        var alarmsByID: [CredentialID: [ClusterAlarm]] = [:]
+        for (id, state) in credentials {
+            // A ticket cannot be fetched without its app's token, and one alarm is enough for both.
+            if let parent = id.parent, credentials[parent]?.works(at: now) == false { continue }
+
+            let alarms = state.alarms(isSingleNode: isSingleNode, at: now)
+            if !alarms.isEmpty {
+                alarmsByID[id] = alarms
+            }
+        }
+        return nodeAlarms + alarmsByID.sorted { $0.key < $1.key }.flatMap(\.value)
+    }
+
+    private func storeOrLeaseAlarm(at now: Instant) -> ClusterAlarm? {
+        if let refusal = node.storeRefusal {
+            return isSingleNode ? .stateFile(refusal) : .storeRefuses(refusal)
+        }
+        if !node.isStoreReachable {
+            return isSingleNode ? .stateFile(nil) : .storeUnreachable(cause: node.tickError)
+        }
+        return node.leader(at: now) == nil ? .noLeader : nil
+    }
+
+    /// The leader's configuration is the yardstick, so it is the node that differs from it that raises the alarm.
+    private var differencesFromLeader: [ClusterAlarm] {
+        guard let leader = node.holder else { return [] }
+        return node.comparison.alarmsByPeer[leader.name, default: []]
+    }
+}

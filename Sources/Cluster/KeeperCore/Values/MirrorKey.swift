@@ -1,0 +1,19 @@
+/// A Redis key that holds a plain copy of a token, or its expiry.
+package struct MirrorKey: Hashable, Sendable {
+    package enum Content: Hashable, Sendable {
+        case token
+        /// The token as a JSON string.
+        case quotedToken
+        /// The token's expiry minus a margin, in Unix seconds.
+        case end(lessSeconds: Int)
+    }
+
+    /// The full name; no prefix is added.
+    package var name: String
+    package var content: Content
+
+    package init(_ name: String, _ content: Content) {
+        self.name = name
+        self.content = content
+    }
+}

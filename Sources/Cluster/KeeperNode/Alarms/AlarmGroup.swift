@@ -1,0 +1,71 @@
+import Alarms
+import Basics
+import KeeperCore
+
+/// Alarms of the core that differ only in their app, and so share one message.
+///
+/// Ten thousand apps may have the same alarm at once. An alarm about the node or the cluster is a group by itself.
+struct AlarmGroup {
+    /// What alarms must have in common for one message to be true of them all.
+    private enum Key: Hashable {
+        case single(ClusterAlarm)
+        case credentials(topic: ClusterAlarm.Kind, noun: String, FetchFailure.Reason?, NodeName?, address: Excerpt?)
+
+        init(_ alarm: ClusterAlarm) {
+            guard let id = alarm.credentialID else {
+                self = .single(alarm)
+                return
+            }
+            let error = alarm.failure?.weChatError
+            let reason = alarm.failure?.signature
+            self = .credentials(topic: alarm.topic, noun: id.noun, reason, error?.node, address: error?.address)
+        }
+    }
+
+    /// Never empty.
+    let alarms: [ClusterAlarm]
+
+    var credentialIDs: [CredentialID] { alarms.compactMap(\.credentialID) }
+
+    /// The alarm whose message stands for all: the first, without its app and rid if there are others.
+    ///
+    /// The advice would otherwise tell the operator to refresh only that app.
+    var representative: ClusterAlarm {
+        let first = alarms[0]
+        guard alarms.count > 1, var error = first.failure?.weChatError else { return first }
+        error.app = nil
+        error.requestID = nil
+        return first.replacingFailure(with: FetchFailure(refusedWith: error))
+    }
+
+    /// Divides alarms into groups. The groups, and the alarms within each, keep their order.
+    static func groups(of alarms: [ClusterAlarm]) -> [AlarmGroup] {
+        alarms.grouped(by: Key.init).map(AlarmGroup.init)
+    }
+}
+
+extension [ClusterAlarm] {
+    /// The alarms in the form that the webhook and the log take, the most serious first.
+    ///
+    /// Each group's message is made only once.
+    var described: [Alarm] {
+        let stoppedIDs = Set(filter { $0.kind == .stopped }.map(\.credentialID))
+        let ordered = ClusterAlarm.Kind.allCases.flatMap { kind in filter { $0.kind == kind }.leastTimeLeftFirst }
+
+        // Unlike the console, a chat message has no table that shows how long each app's token has left.
+        let groups = ordered.grouped(by: \.minutesLeft).flatMap(AlarmGroup.groups)
+        return groups.flatMap { group in
+            let message = group.representative.message
+            return group.alarms.map { Alarm($0, message: message, isAppStopped: stoppedIDs.contains($0.credentialID)) }
+        }.mostSeriousFirst
+    }
+
+    var leastTimeLeftFirst: [ClusterAlarm] {
+        sorted { $0.timeLeftOrZero < $1.timeLeftOrZero }
+    }
+}
+
+extension ClusterAlarm {
+    fileprivate var timeLeftOrZero: Duration { timeLeft ?? .zero }
+    fileprivate var minutesLeft: Int64? { timeLeft.map { $0.wholeSeconds / 60 } }
+}

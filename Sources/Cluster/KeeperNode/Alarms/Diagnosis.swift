@@ -1,0 +1,138 @@
+package import Alarms
+import Basics
+package import KeeperCore
+package import Localization
+
+/// One problem on the console, with all the tokens and tickets that it affects.
+///
+/// Other versions read its `Codable` form in `Member.concerns`. See "Change what is stored" in `docs/CONTRIBUTING.md`.
+package struct Concern: Hashable, Codable, Sendable {
+    package let message: Message
+    package var credentialIDs: [CredentialID] = []
+}
+
+/// Everything that a node knows to be wrong at one moment.
+///
+/// Alarms are divided among the nodes, so that the webhook gets each of them once. The console has to show them all,
+/// whichever node serves it, but leaves out what merely follows from something else.
+package struct Diagnosis: Sendable {
+    /// The other reasons not to be ready show as alarms about the store or the apps.
+    private static let reasonsOfTheNodeItself: Set<NodeHealth.ReasonNotReady> = [.draining, .stuck, .outOfStep]
+
+    package let snapshot: Snapshot
+    package let now: Instant
+    private let addressRefusals: [ClusterAlarm]
+    private let posted: AlarmBoard.Alarms
+
+    /// Combines the core's alarms in `snapshot` with those from the rest of the node.
+    package init(
+        _ snapshot: Snapshot,
+        at now: Instant,
+        addressRefusals: [ClusterAlarm] = [],
+        posted: AlarmBoard.Alarms = AlarmBoard.Alarms()
+    ) {
+        self.snapshot = snapshot
+        self.now = now
+        self.addressRefusals = addressRefusals
+        self.posted = posted
+    }
+
+    // MARK: The webhook
+
+    /// The alarms that this node has to send, the most serious first.
+    package var alarms: [Alarm] {
+        guard !snapshot.node.isDraining else { return [] }
+        let shared = reportsOnApps ? posted.shared : []
+        return ((snapshot.alarms(at: now) + addressRefusals).described + posted.own + shared).mostSeriousFirst
+    }
+
+    /// The alarms that the leader has to send, if this node is a follower.
+    var unownedAlarms: [Alarm] {
+        reportsOnApps ? [] : snapshot.clusterAlarms(at: now).described + posted.shared
+    }
+
+    private var reportsOnApps: Bool { snapshot.node.reportsOnApps(at: now) }
+
+    // MARK: The console
+
+    /// Everything that is wrong in the cluster, the most serious first.
+    ///
+    /// - Parameter status: The status of `snapshot` at `now`.
+    package func concerns(in status: NodeStatus) -> [Concern] {
+        let reasons = status.health.reasonsNotReady.filter(Self.reasonsOfTheNodeItself.contains)
+        var concerns = reasons.map { Concern(message: $0.message) }
+
+        let coreAlarms = coreAlarmsOfAllNodes(status)
+        concerns += AlarmGroup.groups(of: coreAlarms.leastTimeLeftFirst).map(Concern.init)
+        concerns += postedConcernsOfAllNodes
+
+        let uncertain = status.credentials.filter { $0.condition == .inDoubt }
+        if !uncertain.isEmpty {
+            concerns.append(Concern(message: .inDoubt, credentialIDs: uncertain.map(\.id)))
+        }
+
+        // That a node cannot reach WeChat is worth saying only if no alarm gives a more exact cause.
+        if !coreAlarms.contains(where: \.namesItsCause) {
+            let unfit = status.members.filter { !$0.isMissing && !$0.member.reachesWeChat }
+            concerns += unfit.map { Concern(message: .nodeUnfit($0.member.name)) }
+        }
+        return concerns.sorted { $0.message.severity > $1.message.severity }
+    }
+
+    private func coreAlarmsOfAllNodes(_ status: NodeStatus) -> [ClusterAlarm] {
+        var alarms = addressRefusals + status.alarms
+        if !reportsOnApps {
+            alarms += snapshot.clusterAlarms(at: now)
+        }
+
+        // A node raises an alarm only if it differs from the leader, but its console compares it with every other node.
+        alarms.removeAll { [.notReady, .appsDiffer, .clientsDiffer].contains($0.kind) }
+        alarms += snapshot.node.comparison.alarms
+
+        // The alarm about a missing token already says why the call failed.
+        let idsWithoutToken = Set(alarms.filter { $0.kind == .noToken }.map(\.credentialID))
+        alarms.removeAll { $0.topic == .failing && idsWithoutToken.contains($0.credentialID) }
+        return alarms
+    }
+
+    /// Several nodes may report the same problem, and a later version may send a form that does not decode.
+    private var postedConcernsOfAllNodes: [Concern] {
+        let local = (posted.own + posted.shared).map(Concern.init)
+        let encoded = snapshot.node.peers.flatMap(\.concerns)
+        let remote = encoded.compactMap { try? JSON.decode(Concern.self, from: Array($0.utf8)) }
+        return (local + remote).grouped(by: \.self).map { $0[0] }
+    }
+}
+
+extension Concern {
+    init(_ alarm: Alarm) {
+        self.init(message: alarm.message, credentialIDs: [alarm.credentialID].compactMap(\.self))
+    }
+
+    init(_ group: AlarmGroup) {
+        self.init(message: group.representative.withoutDetailsOfTheCall.message, credentialIDs: group.credentialIDs)
+    }
+}
+
+extension ClusterAlarm {
+    fileprivate var namesItsCause: Bool {
+        switch self {
+        case .noToken(_, let failure): failure != nil
+        case .storeUnreachable(let cause): cause != nil
+        case .stopped, .failing: true
+        default: false
+        }
+    }
+
+    /// The alarm without WeChat's rid and libcurl's English, which would fill the headline. The history has both.
+    fileprivate var withoutDetailsOfTheCall: ClusterAlarm {
+        if var error = failure?.weChatError {
+            error.requestID = nil
+            return replacingFailure(with: FetchFailure(refusedWith: error))
+        }
+        if case .unreachable = failure?.reason {
+            return replacingFailure(with: FetchFailure(.unreachable(detail: nil)))
+        }
+        return self
+    }
+}

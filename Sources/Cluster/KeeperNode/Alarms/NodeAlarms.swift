@@ -1,0 +1,75 @@
+import Alarms
+import Basics
+import KeeperConfiguration
+import KeeperCore
+import Synchronization
+
+/// The alarms about what the core does not see.
+final class NodeAlarms: Sendable {
+    /// WeChat rejected this node's address the last time that it used an app's token.
+    private struct AddressRefusal {
+        let app: AppID
+        let failure: FetchFailure
+        /// The alarm ends then, because there may never be another call that clears it.
+        let until: Instant
+
+        var alarm: ClusterAlarm { .addressRefused(CredentialID(app), failure) }
+    }
+
+    /// `scripts.lua` ignores a node whose entry exceeds 8 KB, which is about 6 KB before encryption and Base64.
+    static let maxHeartbeatBytes = 4500
+
+    let board = AlarmBoard()
+
+    private let addressRefusals = Mutex<[AppID: AddressRefusal]>([:])
+    private let directory: CurrentDirectory
+    private let clock: NodeClock
+
+    init(directory: CurrentDirectory, clock: NodeClock) {
+        self.directory = directory
+        self.clock = clock
+    }
+
+    func diagnosis(of snapshot: Snapshot) -> Diagnosis {
+        let refusals = currentRefusals.sorted { $0.app < $1.app }
+        return Diagnosis(snapshot, at: clock.now, addressRefusals: refusals.map(\.alarm), posted: posted)
+    }
+
+    /// The value of `Member.concerns`: the first of this node's own alarms on each topic, as far as they fit.
+    var forHeartbeat: [String] {
+        var concerns = posted.own.mostSeriousFirst.grouped(by: \.subject.topic).map { Concern($0[0]) }
+        if let refusal = currentRefusals.min(by: { $0.app < $1.app }) {
+            concerns.insert(Concern(AlarmGroup(alarms: [refusal.alarm])), at: 0)
+        }
+
+        var encoded = concerns.map { String(utf8: JSON.encode($0)) }
+        while !encoded.isEmpty, JSON.encode(encoded).count > Self.maxHeartbeatBytes {
+            encoded.removeLast()
+        }
+        return encoded
+    }
+
+    /// Raises an alarm for a day at most, or clears it with nil.
+    func setAddressRefusal(_ failure: FetchFailure?, of app: AppID) {
+        let refusal = failure.map { AddressRefusal(app: app, failure: $0, until: clock.now + Schedule.day) }
+        addressRefusals.withLock { $0[app] = refusal }
+    }
+
+    private var posted: AlarmBoard.Alarms {
+        let all = board.all
+        return AlarmBoard.Alarms(own: withoutRemovedApps(all.own), shared: withoutRemovedApps(all.shared))
+    }
+
+    private func withoutRemovedApps(_ alarms: [Alarm]) -> [Alarm] {
+        alarms.filter { alarm in
+            guard let app = alarm.credentialID?.app else { return true }
+            return directory[app] != nil
+        }
+    }
+
+    private var currentRefusals: [AddressRefusal] {
+        let refusals = addressRefusals.withLock { $0 }
+        let now = clock.now
+        return refusals.values.filter { now < $0.until && directory[$0.app] != nil }
+    }
+}

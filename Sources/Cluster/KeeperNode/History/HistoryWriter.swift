@@ -1,0 +1,81 @@
+import Basics
+import KeeperStore
+import Localization
+import Logging
+import Storage
+
+/// Adds this node's entries to the cluster's history in the background.
+///
+/// While the store is down, the entries wait in bounded queues that drop their oldest. Each list has a queue of its
+/// own, so that many rotations cannot push out the few terms.
+struct HistoryWriter: Sendable {
+    private static let timeout = Duration.seconds(2)
+    private static let retryPause = Duration.seconds(1)
+
+    private let store: any Store
+    private let logger: Logger
+    private let terms = AsyncStream<HistoryEntry>.makeStream(bufferingPolicy: .bufferingNewest(200))
+    private let rotations = AsyncStream<HistoryEntry>.makeStream(bufferingPolicy: .bufferingNewest(1000))
+    private let changes = AsyncStream<HistoryEntry>.makeStream(bufferingPolicy: .bufferingNewest(1000))
+    /// Ends when `run` returns.
+    private let completion = AsyncStream<Void>.makeStream()
+
+    init(store: any Store, logger: Logger) {
+        self.store = store
+        self.logger = logger
+    }
+
+    /// Queues an entry and returns at once.
+    func append(_ entry: HistoryEntry) {
+        if entry.kind == .change {
+            changes.continuation.yield(entry)
+        } else if entry.app == nil {
+            terms.continuation.yield(entry)
+        } else {
+            rotations.continuation.yield(entry)
+        }
+    }
+
+    /// Writes entries until `flush` has closed the queues and they are empty, or until the task is cancelled.
+    func run() async {
+        await withDiscardingTaskGroup { group in
+            group.addTask { await drain(terms.stream, into: .terms) }
+            group.addTask { await drain(rotations.stream, into: .rotations) }
+            group.addTask { await drain(changes.stream, into: .changes) }
+        }
+        completion.continuation.finish()
+    }
+
+    /// Closes the queues, and waits until `run` has emptied them.
+    func flush() async {
+        terms.continuation.finish()
+        rotations.continuation.finish()
+        changes.continuation.finish()
+        for await _ in completion.stream {}
+    }
+
+    private func drain(_ queue: AsyncStream<HistoryEntry>, into list: HistoryList) async {
+        for await entry in queue {
+            await write(entry, to: list)
+        }
+    }
+
+    /// Tries until the store takes the entry, and warns only of the first failure.
+    private func write(_ entry: HistoryEntry, to list: HistoryList) async {
+        let json = JSON.encode(entry)
+        var hasWarned = false
+
+        while !Task.isCancelled {
+            do {
+                try await store.append(json, to: list, before: .now + Self.timeout)
+                return
+            } catch {
+                if !hasWarned {
+                    logger.log(.historyUnwritten(cause: error.message))
+                    hasWarned = true
+                }
+                try? await Task.sleep(for: Self.retryPause)
+            }
+        }
+    }
+}

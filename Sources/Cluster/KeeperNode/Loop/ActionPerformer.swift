@@ -1,0 +1,90 @@
+import KeeperConfiguration
+import KeeperCore
+import KeeperStore
+import WeChatAPI
+
+/// Does the core's I/O: with the store, with WeChat and with other nodes.
+struct ActionPerformer: Sendable {
+    let store: any Store
+    let weChat: WeChatAPI
+    let peers: PeerClient
+    let directory: CurrentDirectory
+    let secret: ClusterSecret
+    let inventories: InventoryMonitor
+    let alarms: NodeAlarms
+    let facts: ProcessFacts
+    let schedule: Schedule
+    let clock: NodeClock
+    /// Throttled, because during an outage of the store a node may ask a dead leader for a whole day.
+    let forwardLogger: ThrottledLogger
+
+    /// Carries out an action that needs I/O, and returns the event that answers it.
+    func perform(_ action: Action, decidedAt start: Instant) async -> Event {
+        switch action {
+        case .send(let command):
+            .replied(to: command, await send(command, before: start + schedule.commandTimeout))
+        case .call(let call):
+            .called(call.credentialID, await fetch(call))
+        case .probe(let probe):
+            .probed(probe.credentialID, await check(probe))
+        case .forward(let forward):
+            .forwarded(forward, await send(forward))
+        case .answer, .note, .publish, .publishAll, .unpublish:
+            preconditionFailure("this action needs no I/O")
+        }
+    }
+
+    private func send(_ command: StoreCommand, before deadline: Instant) async -> Result<StoreReply, StoreError> {
+        do {
+            let reply = try await store.perform(addingShellState(to: command), before: clock.deadline(at: deadline))
+            return .success(reply)
+        } catch {
+            return .failure(error)
+        }
+    }
+
+    /// Adds to a tick what the core does not know about this node.
+    private func addingShellState(to command: StoreCommand) -> StoreCommand {
+        guard case .tick(var tick) = command else { return command }
+        tick.member.inventoryDigest = inventories.digest
+        tick.member.concerns = alarms.forHeartbeat
+        facts.fillIn(&tick.member)
+        return .tick(tick)
+    }
+
+    private func fetch(_ call: Action.Call) async -> CallOutcome {
+        guard let app = app(call.credentialID.app, ifStillOf: call.account) else {
+            return .notSent(FetchFailure(.appRemoved))
+        }
+        return await weChat.fetch(app, call.kind, before: clock.deadline(at: call.deadline))
+    }
+
+    private func check(_ probe: Action.Probe) async -> ProbeOutcome {
+        guard let app = app(probe.credentialID.app, ifStillOf: probe.account) else {
+            return .inconclusive(FetchFailure(.appRemoved))
+        }
+        return await weChat.probe(app, probe.token, before: clock.deadline(at: probe.deadline))
+    }
+
+    /// The app as it is configured now; nil if a reload has removed it or pointed it at another account.
+    ///
+    /// A reload can come between the core's plan and the call, for example while the store records the call. Calling
+    /// the new account then would store its token under the old one, and nodes that have not reloaded would serve it.
+    /// A probe would show the old account's token to the new account's server.
+    private func app(_ id: AppID, ifStillOf plannedAccount: Fingerprint?) -> App? {
+        guard let app = directory[id] else { return nil }
+        let account = app.spec.account { secret.fingerprint(of: $0) }
+        return account == plannedAccount ? app : nil
+    }
+
+    private func send(_ forward: Forward) async -> RefreshAnswer? {
+        do {
+            return try await peers.send(forward)
+        } catch {
+            if !Task.isCancelled {
+                forwardLogger.log(error)
+            }
+            return nil
+        }
+    }
+}

@@ -1,0 +1,186 @@
+package import KeeperCore
+package import Localization
+import Storage
+import WeChatAPI
+
+extension ClusterAlarm {
+    package var message: Message {
+        switch self {
+        case .notReady(let reason):
+            reason.message
+        case .storeUnreachable(let cause):
+            .redisUnreachable(cause: cause?.message)
+        case .storeRefuses(let refusal):
+            refusal.message
+        case .stateFile(let refusal):
+            refusal?.message ?? .diskSlow
+        case .foreignWriting:
+            Message(
+                code: "redis-foreign",
+                severity: .warning,
+                summary: Localized(
+                    en: "Redis holds data that no node of this cluster wrote",
+                    zh: "Redis 中存在非本集群写入的数据"
+                ),
+                advice: Localized(
+                    en: """
+                        check that all nodes with this cluster.name have the same cluster.secret; \
+                        if so, change the Redis password
+                        """,
+                    zh: "请确认 cluster.name 相同的节点都使用同一个 cluster.secret；如果确认无误，请更换 Redis 密码"
+                )
+            )
+        case .noLeader:
+            Message(
+                code: "no-leader",
+                severity: .critical,
+                summary: Localized(
+                    en: "there is no leader, so tokens are not being renewed",
+                    zh: "当前没有 leader，token 暂时无法刷新"
+                ),
+                advice: Localized(
+                    en: "if this lasts more than ten seconds, check each node's log",
+                    zh: "如果超过 10 秒仍未恢复，请查看各节点的日志"
+                )
+            )
+        case .nameContested(let address):
+            Message(
+                code: "name-contested",
+                severity: .warning,
+                summary: Localized(
+                    en: "another node, at \(address), has the same name as this one",
+                    zh: "\(address) 上的节点与本节点重名"
+                ),
+                advice: Localized(en: "give each node its own node.id", zh: "请为每个节点设置不同的 node.id")
+            )
+        case .differs(let difference, let node, let peers):
+            difference.message(between: node, and: peers)
+        case .moreDifferences(_, let count):
+            Message(
+                code: "more-differences",
+                severity: .warning,
+                summary: Localized(
+                    en: "the nodes' configurations have further differences (\(count))",
+                    zh: "各节点的配置另有 \(count) 处不一致"
+                ),
+                advice: Localized(
+                    en: """
+                        copy apps and clients from one node to all the others, then reload (systemctl reload wxkeeper)
+                        """,
+                    zh: "请以一个节点为准，把 apps 和 clients 复制到其他节点，然后重新加载（systemctl reload wxkeeper）"
+                )
+            )
+        case .nodeMissing(let node, let silence):
+            Message(
+                code: "node-missing",
+                severity: .warning,
+                summary: Localized(
+                    en: "node \(node) has been missing for \(silence)",
+                    zh: "节点 \(node) 已失联 \(silence)"
+                ),
+                advice: Localized(
+                    en: "start wxkeeper there; if it is running, check its network and its cluster.redis",
+                    zh: "如果进程已退出，请重新启动；如果仍在运行，请检查该节点的网络和 cluster.redis 配置"
+                )
+            )
+        case .noToken(let app, let failure):
+            .noToken(app, cause: failure?.message)
+        case .classicExpiring(_, let timeLeft):
+            Message(
+                code: "classic-expiring",
+                severity: .critical,
+                summary: Localized(
+                    en: "the classic token ends in \(timeLeft), and cannot be renewed without Redis",
+                    zh: "普通版 token 还有 \(timeLeft)过期，Redis 恢复前无法刷新"
+                ),
+                advice: Localized(
+                    en: """
+                        bring Redis back before then, and do not restart wxkeeper meanwhile; \
+                        a node that restarts has no classic token; \
+                        if Redis will take longer, switch the app to api: stable and reload every node
+                        """,
+                    zh: """
+                        请在过期前恢复 Redis，在此之前不要重启 wxkeeper。节点重启后会丢失普通版 token。\
+                        来不及恢复时，可把该应用改为 api: stable 并重新加载所有节点
+                        """
+                )
+            )
+        case .stopped(let app, let failure), .failing(let app, let failure):
+            .renewalFailed(app, cause: failure.message)
+        case .addressRefused(_, let failure):
+            failure.message
+        case .externalRotation(_, let isSingleNode):
+            isSingleNode ? .externalRotationOnSingleNode : .externalRotation
+        }
+    }
+}
+
+extension Message {
+    fileprivate static func noToken(_ app: CredentialID, cause: Message?) -> Message {
+        Message(
+            code: "no-token",
+            severity: .critical,
+            summary: Localized(
+                en: "no valid \(app.noun)\(optional: cause, prefix: ": ")",
+                zh: "没有可用的 \(app.noun)\(optional: cause, prefix: "：")"
+            ),
+            advice: Localized(
+                en: """
+                    getting one takes a few seconds, or up to a minute if the last one ended early; \
+                    if this lasts, check the leader's log
+                    """,
+                zh: "通常几秒内就能获取到，token 提前失效时最多等一分钟；如果一直没有，请查看 leader 的日志"
+            ),
+            cause: cause
+        )
+    }
+
+    fileprivate static func renewalFailed(_ app: CredentialID, cause: Message) -> Message {
+        Message(
+            code: "failing",
+            severity: .warning,
+            summary: Localized(en: "cannot renew the \(app.noun): \(cause)", zh: "\(app.noun) 刷新失败：\(cause)"),
+            cause: cause
+        )
+    }
+
+    static let externalRotation = Message(
+        code: "external-rotation",
+        severity: .warning,
+        summary: Localized(
+            en: "the token ended early, probably because another program fetches tokens for this app",
+            zh: "token 提前失效，可能有其他程序也在获取这个应用的 token"
+        ),
+        advice: Localized(
+            en: """
+                search your code for this appid, and switch that program to wxkeeper; \
+                also check that all nodes have the same cluster.redis, database number included; \
+                ignore this alarm if the AppSecret was just reset
+                """,
+            zh: """
+                请在代码里搜索这个 appid，把直接向微信获取 token 的程序改为接入 wxkeeper。\
+                各节点的 cluster.redis（含 db 编号）不一致时也会互相顶掉，请一并检查。\
+                如果刚重置过 AppSecret，本条告警可以忽略
+                """
+        )
+    )
+
+    static let externalRotationOnSingleNode = Message(
+        code: "external-rotation.single",
+        severity: .warning,
+        summary: Localized(
+            en: "the token ended early, probably because another program fetches tokens for this app",
+            zh: "token 提前失效，可能有其他程序也在获取这个应用的 token"
+        ),
+        advice: Localized(
+            en: """
+                search your code for this appid, and switch that program to wxkeeper; \
+                ignore this alarm if the AppSecret was just reset
+                """,
+            zh: """
+                请在代码里搜索这个 appid，把直接向微信获取 token 的程序改为接入 wxkeeper。\
+                如果刚重置过 AppSecret，本条告警可以忽略
+                """
+        )
+    )
+}

@@ -1,0 +1,45 @@
+import KeeperCore
+import Localization
+
+extension DirectoryChange {
+    /// The sentence for the history and the audit log.
+    func summary(by author: String) -> Localized {
+        switch self {
+        case .addedClient(let id):
+            Localized(en: "\(author) added client \(id)", zh: "\(author) 添加了客户端 \(id)")
+        case .editedClient(let id, let keys):
+            Localized(
+                en: "\(author) changed client \(id)\(Self.list(keys))",
+                zh: "\(author) 修改了客户端 \(id)\(Self.list(keys))"
+            )
+        case .rotatedKey(let id, grace: .zero):
+            Localized(
+                en: "\(author) rotated the key of client \(id), and ended the old one at once",
+                zh: "\(author) 更换了客户端 \(id) 的密钥，旧密钥立即失效"
+            )
+        case .rotatedKey(let id, let grace):
+            Localized(
+                en: "\(author) rotated the key of client \(id); the old one works for \(grace)",
+                zh: "\(author) 更换了客户端 \(id) 的密钥，旧密钥 \(grace)后失效"
+            )
+        case .revokedClient(let id):
+            Localized(en: "\(author) revoked client \(id)", zh: "\(author) 吊销了客户端 \(id)")
+        case .addedApp(let id):
+            Localized(en: "\(author) added app \(id)", zh: "\(author) 添加了应用 \(id)")
+        case .editedApp(let id, keys: ["secret"]):
+            Localized(en: "\(author) changed the secret of app \(id)", zh: "\(author) 更新了应用 \(id) 的 AppSecret")
+        case .editedApp(let id, let keys):
+            Localized(
+                en: "\(author) changed app \(id)\(Self.list(keys))",
+                zh: "\(author) 修改了应用 \(id)\(Self.list(keys))"
+            )
+        case .removedApp(let id):
+            Localized(en: "\(author) removed app \(id)", zh: "\(author) 删除了应用 \(id)")
+        }
+    }
+
+    private static func list(_ keys: [String]) -> Localized {
+        guard !keys.isEmpty else { return Localized(verbatim: "") }
+        return Localized(en: " (\(keys.joined(separator: ", ")))", zh: "（\(keys.joined(separator: "、"))）")
+    }
+}

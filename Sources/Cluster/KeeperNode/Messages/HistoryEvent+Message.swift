@@ -1,0 +1,147 @@
+package import KeeperCore
+package import Localization
+import WeChatAPI
+
+extension HistoryEvent {
+    /// What happened.
+    package var message: Message {
+        switch self {
+        case .tookLease:
+            Message(
+                code: "took-lease",
+                severity: .info,
+                summary: Localized(en: "took the lease", zh: "成为 leader")
+            )
+        case .resigned:
+            Message(
+                code: "resigned",
+                severity: .info,
+                summary: Localized(en: "released the lease", zh: "主动让出 leader")
+            )
+        case .lostLease:
+            Message(
+                code: "lost-lease",
+                severity: .warning,
+                summary: Localized(en: "lost the lease", zh: "租约已失效，不再是 leader")
+            )
+        case .fetched(let app, _, let life):
+            Message(
+                code: "fetched",
+                severity: .info,
+                summary: Localized(
+                    en: "fetched a new \(app.noun), valid for \(life)",
+                    zh: "获取 \(app.noun) 成功，有效期 \(life)"
+                )
+            )
+        case .fetchFailed(let app, _, let failure, let wait):
+            Message(
+                code: "fetch-failed",
+                severity: .warning,
+                summary: Localized(
+                    en: "got no \(app.noun), next attempt in \(wait): \(failure.message)",
+                    zh: "获取 \(app.noun) 失败，\(wait)后重试：\(failure.message)"
+                ),
+                cause: failure.message
+            )
+        case .diedEarly(let isSingleNode):
+            isSingleNode ? .externalRotationOnSingleNode : .externalRotation
+        case .storedLate:
+            Message(
+                code: "stored-late",
+                severity: .warning,
+                summary: Localized(
+                    en: "a token arrived too late to be stored, so another will be fetched",
+                    zh: "微信响应过慢，token 未能保存，将重新获取"
+                )
+            )
+        case .forcedRefresh(let client):
+            Message(
+                code: "ordered-refresh",
+                severity: .info,
+                summary: Localized(en: "\(client) ordered a refresh", zh: "\(client) 发起了手动刷新")
+            )
+        case .changed(let change, let author):
+            Message(code: "changed", severity: .info, summary: change.summary(by: author))
+        case .mayHaveChanged(let change, let author):
+            Message(
+                code: "may-have-changed",
+                severity: .warning,
+                summary: Localized(
+                    en: "unconfirmed, but possibly in force: \(change.summary(by: author))",
+                    zh: "未能确认，可能已生效：\(change.summary(by: author))"
+                )
+            )
+        case .requestedStepDown(let client):
+            Message(
+                code: "ordered-step-down",
+                severity: .info,
+                summary: Localized(en: "\(client) ordered a step-down", zh: "\(client) 发起了 leader 切换")
+            )
+        }
+    }
+
+    /// What led to it; nil if that is unknown or goes without saying.
+    package var reason: Localized? {
+        switch self {
+        case .tookLease(let previous, .expired):
+            Localized(
+                en: "the previous leader\(optional: previous, prefix: " (", suffix: ")") did not renew the lease",
+                zh: "原 leader\(optional: previous, prefix: " ") 续约超时"
+            )
+        case .tookLease(let previous, .released):
+            Localized(
+                en: "the previous leader\(optional: previous, prefix: " (", suffix: ")") released the lease",
+                zh: "原 leader\(optional: previous, prefix: " ") 主动让出"
+            )
+        case .resigned(let resignation):
+            resignation.reason
+        case .fetched(_, let cause, _), .fetchFailed(_, let cause, _, _):
+            cause.reason
+        case .tookLease(_, .unknown), .lostLease, .diedEarly, .storedLate:
+            nil
+        case .forcedRefresh, .requestedStepDown, .changed, .mayHaveChanged:
+            nil
+        }
+    }
+}
+
+extension Notice.Resignation {
+    fileprivate var reason: Localized {
+        switch self {
+        case .leaving:
+            Message.shuttingDown.summary
+        case .requested:
+            Localized(en: "an operator asked", zh: "手动切换 leader")
+        case .cannotReachWeChat:
+            Localized(en: "the node cannot reach WeChat, or its address is refused", zh: "该节点调用微信接口失败")
+        case .secretRefused:
+            Localized(
+                en: "WeChat refuses its AppSecret, and another node has a different one",
+                zh: "该节点的 AppSecret 被微信拒绝，而其他节点配置的 AppSecret 不同"
+            )
+        }
+    }
+}
+
+extension FetchCause {
+    fileprivate var reason: Localized {
+        switch self {
+        case .missing:
+            Localized(en: "there was none", zh: "无可用 token 时触发")
+        case .due:
+            Localized(en: "renewal was due", zh: "定时刷新")
+        case .doubt:
+            Localized(en: "the previous one was in doubt", zh: "无法确认原 token 是否有效")
+        case .diedEarly:
+            Localized(en: "the previous one ended early", zh: "原 token 提前失效")
+        case .invalid:
+            Localized(en: "the previous one counted as invalid", zh: "原 token 被判定为失效")
+        case .forced:
+            Localized(en: "an operator asked", zh: "手动刷新")
+        case .watch:
+            Localized(en: "routine check", zh: "定时校验 token")
+        case .reconcile:
+            Localized(en: "confirming what was fetched without Redis", zh: "核对 Redis 故障期间获取的 token")
+        }
+    }
+}

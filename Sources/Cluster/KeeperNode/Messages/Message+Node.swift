@@ -1,0 +1,155 @@
+package import KeeperCore
+package import Localization
+import Storage
+
+/// What the node's loop and its background work write to the log.
+extension Message {
+    // MARK: Other nodes
+
+    package static func follows(_ leader: Member) -> Message {
+        Message(
+            code: "follows",
+            severity: .info,
+            summary: Localized(
+                en: "follows \(leader.name) at \(leader.address)",
+                zh: "当前 leader 是 \(leader.name)（\(leader.address)）"
+            )
+        )
+    }
+
+    package static func forwardFailed(to peer: Member, error: String) -> Message {
+        Message(
+            code: "forward-failed",
+            severity: .warning,
+            summary: Localized(
+                en: "cannot ask node \(peer.name) at \(peer.address): \(error)",
+                zh: "请求节点 \(peer.name)（\(peer.address)）失败：\(error)"
+            ),
+            advice: Localized(
+                en: "if that node is running, check its node.advertise and the firewall",
+                zh: "如果该节点仍在运行，请检查它的 node.advertise 和防火墙"
+            )
+        )
+    }
+
+    // MARK: Credentials
+
+    package static let foundDead = Message(
+        code: "found-dead",
+        severity: .warning,
+        summary: Localized(en: "WeChat no longer accepts a token that was in doubt", zh: "经核实，该 token 已失效"),
+        advice: Localized(
+            en: """
+                if it is not replaced within a minute, check that Redis evicts no keys and that nobody else writes to \
+                ours
+                """,
+            zh: "如果一分钟内没有换新，请检查 Redis 是否在淘汰键，以及是否有其他程序改写了 wxkeeper 的键"
+        )
+    )
+
+    package static func restored(_ app: CredentialID) -> Message {
+        Message(
+            code: "restored",
+            severity: .info,
+            summary: Localized(
+                en: "wrote back a \(app.noun) that storage had lost",
+                zh: "已补写存储中丢失的 \(app.noun)"
+            )
+        )
+    }
+
+    // MARK: The store
+
+    package static func redisUnreachable(cause: Message?) -> Message {
+        Message(
+            code: "redis-unreachable",
+            severity: .critical,
+            summary: Localized(
+                en: "Redis is unreachable\(optional: cause, prefix: " (", suffix: ")")",
+                zh: "连不上 Redis\(optional: cause, prefix: "（", suffix: "）")"
+            ),
+            advice: Localized(
+                en: "bring Redis back; check its process and the network",
+                zh: "请尽快恢复 Redis。重点检查 Redis 进程和网络"
+            ),
+            consequence: .renewalHalted,
+            cause: cause
+        )
+    }
+
+    package static let storeRecovered = Message(
+        code: "store-recovered",
+        severity: .info,
+        summary: Localized(en: "storage works again", zh: "存储已恢复")
+    )
+
+    package static let redisReplaced = Message(
+        code: "redis-replaced",
+        severity: .warning,
+        summary: Localized(
+            en: "Redis was restarted, emptied or replaced; lost tokens will be restored",
+            zh: "Redis 发生了重启、清空或切换，丢失的 token 会自动补写"
+        ),
+        advice: Localized(
+            en: "if this keeps happening, set maxmemory-policy noeviction",
+            zh: "如果反复出现，请把 maxmemory-policy 设为 noeviction"
+        )
+    )
+
+    // MARK: Background work
+
+    package static func historyUnwritten(cause: Message) -> Message {
+        Message(
+            code: "history-unwritten",
+            severity: .warning,
+            summary: Localized(en: "cannot write the history yet: \(cause)", zh: "历史记录暂时无法写入：\(cause)"),
+            cause: cause
+        )
+    }
+
+    package static func mirrorUnwritten(cause: Message) -> Message {
+        Message(
+            code: "mirror-unwritten",
+            severity: .warning,
+            summary: Localized(
+                en: "cannot write every key under apps[].publish: \(cause)",
+                zh: "apps[].publish 中有 key 写入失败：\(cause)"
+            ),
+            cause: cause
+        )
+    }
+
+    package static let inDoubt = Message(
+        code: "in-doubt",
+        severity: .warning,
+        summary: Localized(
+            en: "the token may no longer work, and is about to be replaced",
+            zh: "token 可能已失效，即将重新获取"
+        ),
+        advice: Localized(
+            en: "wait a minute; if this lasts, check the leader's log",
+            zh: "通常一分钟内自动恢复；如果没有恢复，请查看 leader 的日志"
+        )
+    )
+
+    package static func nodeUnfit(_ node: NodeName) -> Message {
+        Message(
+            code: "node-unfit",
+            severity: .warning,
+            summary: Localized(
+                en: "node \(node) recently could not reach WeChat, or its IP address was refused",
+                zh: "节点 \(node) 刚才连不上微信，或出口 IP 被拒绝"
+            ),
+            advice: Localized(
+                en: "run wxkeeper check --live on that node",
+                zh: "请在该节点上运行 wxkeeper check --live"
+            )
+        )
+    }
+
+    package static let shuttingDown = Message(
+        code: "cause.leaving",
+        severity: .info,
+        summary: Localized(en: "the node is shutting down", zh: "节点正常停止")
+    )
+}

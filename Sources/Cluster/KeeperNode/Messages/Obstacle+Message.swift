@@ -1,0 +1,12 @@
+package import KeeperCore
+package import Localization
+import WeChatAPI
+
+extension Obstacle {
+    package var message: Message {
+        switch self {
+        case .fetchFailed(let failure): failure.message
+        case .alarm(let alarm): alarm.message
+        }
+    }
+}

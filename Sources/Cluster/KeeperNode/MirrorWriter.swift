@@ -1,0 +1,132 @@
+import KeeperConfiguration
+import KeeperCore
+import KeeperStore
+import Logging
+import Storage
+import Synchronization
+import Threads
+
+/// Copies tokens to the Redis keys where other programs read them, for as long as this node leads.
+///
+/// A mirror is written when its token changes. All of them are checked after a takeover, after an outage of Redis and
+/// every five seconds. That repairs what other programs delete or overwrite, and a late write by a former leader.
+final class MirrorWriter: Sendable {
+    private static let checkInterval = Duration.seconds(5)
+    private static let retryInterval = Duration.seconds(2)
+    private static let timeout = Duration.seconds(2)
+    private static let batchSize = 100
+
+    private let table: ReadTable
+    private let directory: CurrentDirectory
+    private let store: any Store
+    private let clock: NodeClock
+    private let logger: ThrottledLogger
+
+    /// The apps whose mirrors are to be written.
+    private let pending = Mutex<Set<AppID>>([])
+    /// The apps of batches that failed.
+    ///
+    /// They wait here, so that a key that Redis keeps refusing holds up no others.
+    private let failed = Mutex<Set<AppID>>([])
+    private let wakeUps = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
+
+    init(table: ReadTable, directory: CurrentDirectory, store: any Store, clock: NodeClock, logger: Logger) {
+        self.table = table
+        self.directory = directory
+        self.store = store
+        self.clock = clock
+        self.logger = ThrottledLogger(logger)
+    }
+
+    /// Queues those of the apps that have mirrors.
+    ///
+    /// The loop calls this after every event, even without apps, so the queue resumes as soon as the node leads.
+    func update(_ ids: some Sequence<AppID>) {
+        let mirrored = ids.filter { directory[$0]?.mirrors.isEmpty == false }
+        let hasWork = pending.withLock { pending in
+            pending.formUnion(mirrored)
+            return !pending.isEmpty
+        }
+        if hasWork, isLeader {
+            wakeUps.continuation.yield()
+        }
+    }
+
+    func updateAll() {
+        update(directory.mirroredApps)
+    }
+
+    /// Runs until the task is cancelled.
+    func run() async {
+        await withDiscardingTaskGroup { group in
+            group.addTask { await self.writePending() }
+            group.addTask { await self.checkPeriodically() }
+            group.addTask { await self.retryPeriodically() }
+        }
+    }
+
+    private var isLeader: Bool { table.node.isLeader(at: clock.now) }
+
+    private func writePending() async {
+        for await _ in wakeUps.stream {
+            while isLeader, !Task.isCancelled {
+                let batch = removeBatch()
+                if batch.isEmpty { break }
+                await write(batch)
+            }
+        }
+    }
+
+    private func checkPeriodically() async {
+        while await Task.pause(for: Self.checkInterval) {
+            if isLeader {
+                updateAll()
+            }
+        }
+    }
+
+    private func retryPeriodically() async {
+        while await Task.pause(for: Self.retryInterval) {
+            let ids = failed.withLock { failed in
+                let ids = failed
+                failed = []
+                return ids
+            }
+            update(ids)
+        }
+    }
+
+    private func removeBatch() -> [AppID] {
+        pending.withLock { pending in
+            let batch = Array(pending.prefix(Self.batchSize))
+            pending.subtract(batch)
+            return batch
+        }
+    }
+
+    private func write(_ batch: [AppID]) async {
+        let mirrors = batch.compactMap(mirror)
+        guard !mirrors.isEmpty else { return }
+
+        do {
+            try await store.mirror(mirrors, before: .now + Self.timeout)
+        } catch {
+            logger.log(.mirrorUnwritten(cause: error.message))
+            failed.withLock { $0.formUnion(batch) }
+        }
+    }
+
+    /// What an app's keys should hold; nil leaves them as they are.
+    private func mirror(of app: AppID) -> TokenMirror? {
+        guard let keys = directory[app]?.mirrors else { return nil }
+        if table.hasTokenOfAnotherAccount(app) {
+            return TokenMirror(token: nil, timeLeft: .zero, keys: keys)
+        }
+        // If we have no token, the keys may still hold a good one from the server that we are replacing.
+        guard case .token(let reading) = table.read(CredentialID(app)) else { return nil }
+
+        // Doubt does not shorten a mirror's life, because a program that finds no token fetches its own.
+        let credential = reading.credential
+        return TokenMirror(token: credential.token, timeLeft: credential.expiresAt - clock.now, keys: keys)
+    }
+}

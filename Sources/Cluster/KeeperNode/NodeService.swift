@@ -1,0 +1,317 @@
+package import Alarms
+package import Basics
+package import KeeperConfiguration
+package import KeeperCore
+package import KeeperRegistry
+package import KeeperStore
+package import Localization
+package import Logging
+import Synchronization
+import Threads
+import WeChatAPI
+
+/// A running node: the loop around `Node`, and the background work for history, mirrors, alarms and inventories.
+///
+/// Questions are answered from the `ReadTable` on the caller's thread. Only requests that change something reach the
+/// loop, through its `LoopInbox`.
+package final class NodeService: Sendable {
+    static let stepDownTimeout = Duration.seconds(8)
+    /// The time to store the results of the last calls and say goodbye, beyond the time for the calls themselves.
+    private static let leaveMargin = Duration.seconds(2)
+    private static let historyFlushTimeout = Duration.seconds(1)
+
+    package let secret: ClusterSecret
+    package let directory: CurrentDirectory
+    /// The loop has a thread of its own, so that a busy cooperative pool cannot make the node lose its lease.
+    let thread = TaskThread()
+
+    private let name: NodeName
+    private let schedule: Schedule
+    private let store: any Store
+    private let registrar: Registrar
+    private let changes: ChangeMaker
+    private let clock = NodeClock()
+    private let inbox = LoopInbox()
+    private let alarms: NodeAlarms
+    private let facts: ProcessFacts
+    private let peers: PeerClient
+    private let table: ReadTable
+    private let reporter: Reporter
+    private let historyWriter: HistoryWriter
+    private let historyReader: HistoryReader
+    private let mirrors: MirrorWriter
+    private let inventories: InventoryMonitor
+    private let alarmMonitor: AlarmMonitor
+    /// `run` moves the loop out of here.
+    ///
+    /// A second reference would keep a copy of every app's first state alive.
+    private let unstartedLoop: Mutex<NodeLoop?>
+
+    /// Prepares a node with the registrar's configuration; nothing happens until `run`.
+    package init(registrar: Registrar, store: any Store, secret: Secret, version: String, logger: Logger) {
+        let initial = registrar.state
+        let configuration = initial.directory.configuration
+        let secret = ClusterSecret(secret, cluster: configuration.clusterName)
+        self.secret = secret
+        self.store = store
+        self.registrar = registrar
+        name = configuration.node.id
+        schedule = configuration.schedule
+        facts = ProcessFacts(version: version)
+
+        let node = Self.makeNode(configuration, secret: secret)
+        let isSingleNode = configuration.cluster == nil
+        var snapshot = node.snapshot
+        snapshot.isSingleNode = isSingleNode
+
+        directory = CurrentDirectory(initial.directory)
+        alarms = NodeAlarms(directory: directory, clock: clock)
+        table = ReadTable(snapshot, overlap: schedule.overlap, clock: clock)
+
+        peers = PeerClient(secret: secret, caFile: configuration.node.peersCA)
+        historyWriter = HistoryWriter(store: store, logger: logger)
+        historyReader = HistoryReader(store: store)
+        reporter = Reporter(
+            node: name,
+            isSingleNode: isSingleNode,
+            directory: directory,
+            history: historyWriter,
+            logger: logger
+        )
+        mirrors = MirrorWriter(table: table, directory: directory, store: store, clock: clock, logger: logger)
+        inventories = InventoryMonitor(initial.registry.file.configuration, secret: secret, peers: peers, table: table)
+        alarmMonitor = AlarmMonitor(directory: directory, board: alarms.board, logger: logger)
+
+        let weChat = WeChatAPI(WeChatRoute(configuration))
+        changes = ChangeMaker(
+            registrar: registrar,
+            weChat: weChat,
+            peers: peers,
+            table: table,
+            inbox: inbox,
+            clock: clock
+        )
+        let performer = ActionPerformer(
+            store: store,
+            weChat: weChat,
+            peers: peers,
+            directory: directory,
+            secret: secret,
+            inventories: inventories,
+            alarms: alarms,
+            facts: facts,
+            schedule: schedule,
+            clock: clock,
+            forwardLogger: ThrottledLogger(logger)
+        )
+        let loop = NodeLoop(
+            node: node,
+            inbox: inbox,
+            table: table,
+            directory: directory,
+            performer: performer,
+            reporter: reporter,
+            mirrors: mirrors,
+            clock: clock,
+            eventLoop: thread.loop
+        )
+        unstartedLoop = Mutex(loop)
+    }
+
+    // MARK: Starting and stopping
+
+    /// Runs the node and its store until `stop` or cancellation; call it once, and call `leave` before either.
+    package func run() async {
+        await withDiscardingTaskGroup { group in
+            group.addTask { await self.store.run() }
+            group.addTask { await self.registrar.run(apply: self.apply) }
+            group.addTask { await self.watchRegistry() }
+            group.addTask { await self.historyWriter.run() }
+            group.addTask { await self.historyReader.run() }
+            group.addTask { await self.mirrors.run() }
+            group.addTask { await self.watchAlarms() }
+            group.addTask { await self.compareInventories() }
+            group.addTask(executorPreference: thread) { await self.relayHints() }
+
+            await withTaskExecutorPreference(thread) { await runLoop() }
+
+            await withTimeout(Self.historyFlushTimeout) { await self.historyWriter.flush() }
+            group.cancelAll()
+        }
+    }
+
+    /// Returns once the node knows what the store holds, or if the store has not answered within `timeout`.
+    ///
+    /// After that answer it reads the apps and clients, which has a time limit of its own.
+    package func waitForFirstRead(within timeout: Duration) async {
+        let state = await withTimeout(timeout) {
+            await self.inbox.send(.woke, until: { $0.state.confirmedAt != nil })
+        }
+        // Until that read, the other nodes did not know of this one, and so told it of no change.
+        if state != nil {
+            await registrar.synchronize()
+        }
+    }
+
+    /// Gives up the lease for good, and waits for open calls, at most `callWindow` plus two seconds.
+    ///
+    /// Reads go on.
+    package func leave() async {
+        await withTimeout(schedule.callWindow + Self.leaveMargin) {
+            await self.inbox.send(.leave, until: \.hasLeft)
+        }
+    }
+
+    /// Makes `run` return, after it has spent up to a second on the last entries of the history.
+    package func stop() {
+        inbox.close()
+    }
+
+    // MARK: Reloading
+
+    /// Replaces the file's apps and clients, and returns once reads show the change.
+    package func reload(_ configuration: Configuration) async {
+        await registrar.reload(configuration)
+        inventories.configure(configuration)
+        facts.noteReload()
+    }
+
+    // MARK: Details
+
+    private static func makeNode(_ configuration: Configuration, secret: ClusterSecret) -> Node {
+        let me = Member(
+            name: configuration.node.id,
+            incarnation: .random(in: 1 ... .max),
+            address: configuration.node.advertise.text
+        )
+        return Node(
+            me: me,
+            apps: configuration.apps.map(\.spec),
+            schedule: configuration.schedule,
+            seed: .random(in: 0 ... .max)
+        ) {
+            secret.fingerprint(of: $0)
+        }
+    }
+
+    /// `@concurrent` makes it leave the caller's executor for the one that the task prefers.
+    @concurrent private func runLoop() async {
+        var loop = unstartedLoop.withLock { $0 }
+        unstartedLoop.withLock { $0 = nil }
+        await loop?.run()
+    }
+
+    /// Waits for the loop to handle each hint, so that the store can merge a flood of them meanwhile.
+    private func relayHints() async {
+        for await _ in store.hints {
+            await inbox.send(.hinted)
+        }
+    }
+
+    private func apply(_ update: Registrar.Update) async {
+        let concernsOnlyClients = update.changedApps?.isEmpty == true
+        let apps = update.directory.configuration.apps.map(\.spec)
+        let event: Event = concernsOnlyClients ? .woke : .configured(apps, changed: update.changedApps)
+        await inbox.send(event, with: update.directory)
+    }
+
+    private func watchRegistry() async {
+        await RegistryMonitor(registrar: registrar, table: table, board: alarms.board).run()
+    }
+
+    private func watchAlarms() async {
+        await alarmMonitor.run(now: { clock.now }) {
+            let diagnosis = diagnosis
+            // A node that is leaving shows no alarms, which must not count as an all-clear.
+            if diagnosis.snapshot.node.isDraining { return nil }
+            return AlarmMonitor.Observation(alarms: diagnosis.alarms, unowned: diagnosis.unownedAlarms)
+        }
+    }
+
+    private func compareInventories() async {
+        await inventories.run { comparison in
+            inbox.post(.event(.compared(comparison)))
+        }
+    }
+}
+
+extension NodeService: Provider {
+    package var now: Instant { clock.now }
+    package var state: NodeState { table.node }
+    package var snapshot: Snapshot { table.snapshot }
+    package var diagnosis: Diagnosis { alarms.diagnosis(of: table.snapshot) }
+    package var alarmBoard: AlarmBoard { alarms.board }
+    package var isDraining: Bool { table.isDraining }
+    package var inventory: Inventory { inventories.inventory }
+    package var inventoryDigest: Fingerprint { inventories.digest }
+    package var measurements: Measurements { reporter.measurements.withLock { $0 } }
+
+    package var registryState: Registrar.State { registrar.state }
+
+    package var me: Member {
+        var me = table.node.me
+        me.inventoryDigest = inventories.digest
+        facts.fillIn(&me)
+        return me
+    }
+
+    package func read(_ id: CredentialID) -> TokenReading {
+        table.read(id)
+    }
+
+    package func owner(of token: Token) -> AppID? {
+        table.owner(of: secret.fingerprint(of: token))
+    }
+
+    package func refresh(_ request: RefreshRequest, isForwarded: Bool) async -> RefreshAnswer {
+        let start = clock.now
+        let answer = await inbox.refresh(request, isForwarded: isForwarded)
+
+        // A forwarded request is counted by the node where its caller waits.
+        if !isForwarded {
+            reporter.measurements.withLock { $0.countRefreshWait(clock.now - start) }
+        }
+        return answer ?? .noLeader
+    }
+
+    package func noteAddressRefusal(_ failure: FetchFailure?, app: AppID) {
+        alarms.setAddressRefusal(failure?.naming(name), of: app)
+    }
+
+    package func history(of app: AppID?, limit: Int) async throws(StoreError) -> History {
+        try await historyReader.read(of: app, limit: limit)
+    }
+
+    package func stepDown(for client: String) async -> StepDownOutcome {
+        let start = clock.now
+        if let refusal = table.node.refusalToStepDown(at: start) { return refusal }
+
+        let entry = HistoryEntry(.requestedStepDown(client: client), client: client)
+        inbox.post(.operatorRequest(entry))
+        let stateAfterHandover = await withTimeout(Self.stepDownTimeout) {
+            await self.inbox.send(.stepDown, until: { $0.state.completedStepDown(since: start) != nil })
+        }
+        return stateAfterHandover?.completedStepDown(since: start) ?? .timedOut
+    }
+
+    package func askToStepDown(_ leader: Member, for client: String) async throws(Message) -> StepDownOutcome {
+        try await peers.askToStepDown(leader, for: client)
+    }
+
+    package func make(_ request: ChangeRequest) async throws(ChangeRefusal) -> ChangeReceipt {
+        try await changes.make(request)
+    }
+
+    package func catchUp(with header: RegistryEntry.Header) async -> Bool {
+        await registrar.catchUp(with: header)
+    }
+
+    package func sendTestAlarm() async -> Webhook.Delivery? {
+        await alarmMonitor.sendTest()
+    }
+
+    package func noteForcedRefresh(of app: AppID, by client: String) {
+        let entry = HistoryEntry(.forcedRefresh(client: client), client: client, app: CredentialID(app))
+        inbox.post(.operatorRequest(entry))
+    }
+}

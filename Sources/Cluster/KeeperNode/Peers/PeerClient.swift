@@ -1,0 +1,113 @@
+import Basics
+import CurlClient
+import KeeperCore
+import KeeperRegistry
+import Localization
+import Storage
+
+/// Asks the cluster's other nodes; `PeerRequest` describes how the messages are protected.
+struct PeerClient: Sendable {
+    /// A difference must be on the page within ten seconds, even if all that can be said is that there is one.
+    private static let inventoryTimeout = Duration.seconds(5)
+    /// The first attempt may only teach us the other node's time.
+    private static let maxAttempts = 2
+
+    private let seal: Seal
+    private let caFile: String?
+    private let clock = PeerClock()
+
+    /// - Parameter caFile: The authorities for nodes that are reached over TLS; nil means those of the system.
+    init(secret: ClusterSecret, caFile: String?) {
+        seal = secret.seal
+        self.caFile = caFile
+    }
+
+    /// Passes a refresh on, and waits at most `Forward.timeout` for each attempt.
+    func send(_ forward: Forward) async throws(Message) -> RefreshAnswer {
+        let reply = try await ask(.refresh(forward.request), of: forward.node, timeout: forward.timeout)
+        guard case .answer(let answer) = reply else { throw .forwardFailed(to: forward.node, error: "wrong reply") }
+        return answer
+    }
+
+    /// Asks the leader to step down for a client; a request that may have arrived is not repeated.
+    func askToStepDown(_ leader: Member, for client: String) async throws(Message) -> StepDownOutcome {
+        let timeout = NodeService.stepDownTimeout + Schedule.answerWait
+        let reply = try await ask(.stepDown(client: client), of: leader, timeout: timeout)
+        guard case .stepDown(let outcome) = reply else { throw .forwardFailed(to: leader, error: "wrong reply") }
+        return outcome
+    }
+
+    /// Asks a node for the hashes of its apps and clients; nil if it does not answer.
+    func inventory(of node: Member) async -> Inventory? {
+        let reply = try? await ask(.inventory, of: node, timeout: Self.inventoryTimeout)
+        guard case .inventory(let inventory) = reply else { return nil }
+        return inventory
+    }
+
+    /// Asks a node for the digest that its heartbeats would carry; nil if it does not answer.
+    func inventoryDigest(of node: Member) async -> Fingerprint? {
+        let reply = try? await ask(.inventoryDigest, of: node, timeout: Schedule.answerWait)
+        guard case .inventoryDigest(let digest) = reply else { return nil }
+        return digest
+    }
+
+    /// Asks a node to apply an entry that is in the store; false if it has not, or does not answer.
+    func hasApplied(_ header: RegistryEntry.Header, at node: Member, timeout: Duration) async -> Bool {
+        let reply = try? await ask(.catchUp(header), of: node, timeout: timeout)
+        return reply == .caughtUp(true)
+    }
+
+    /// Whether nothing listens at the node's address; false if that is unknown, as after a timeout.
+    func isDown(_ node: Member, timeout: Duration) async -> Bool {
+        guard let url = try? HTTPURL(node.address + "/livez") else { return false }
+        do {
+            _ = try await CurlClient.shared.send(CurlRequest(url, caFile: caFile), timeout: timeout)
+            return false
+        } catch {
+            return error.cause == .connection
+        }
+    }
+
+    private func ask(
+        _ question: PeerRequest.Question,
+        of node: Member,
+        timeout: Duration
+    ) async throws(Message) -> PeerRequest.Reply {
+        var theirTime = clock.now
+
+        for _ in 1...Self.maxAttempts {
+            let request = PeerRequest(question: question, recipient: node.incarnation, time: theirTime)
+            let response = try await post(request, to: node, timeout: timeout)
+
+            guard let reply: PeerRequest.Reply = seal.open(response.text, for: request.replyPurpose) else {
+                let error =
+                    response.status == 200
+                    ? "the reply is not sealed with our cluster.secret" : "HTTP \(response.status)"
+                throw .forwardFailed(to: node, error: error)
+            }
+            switch reply {
+            case .answer, .inventory, .inventoryDigest, .stepDown, .caughtUp: return reply
+            case .wrongTime(let correctTime): theirTime = correctTime
+            case .wrongRecipient: throw .forwardFailed(to: node, error: "another process has its address now")
+            }
+        }
+        throw .forwardFailed(to: node, error: "the node keeps rejecting the time of our request")
+    }
+
+    private func post(_ request: PeerRequest, to node: Member, timeout: Duration) async throws(Message) -> CurlResponse
+    {
+        do {
+            var post = CurlRequest(
+                try HTTPURL(node.address + PeerResponder.path),
+                method: "POST",
+                headers: ["Content-Type": "application/octet-stream"],
+                body: Array(seal.seal(request, for: PeerRequest.sealPurpose).utf8),
+                caFile: caFile
+            )
+            post.responseLimit = request.question.maxReplyBytes
+            return try await CurlClient.shared.send(post, timeout: timeout)
+        } catch {
+            throw .forwardFailed(to: node, error: "\(error)")
+        }
+    }
+}

@@ -1,0 +1,70 @@
+import Basics
+import KeeperCore
+package import Logging
+import Storage
+import Synchronization
+
+/// Answers the requests of the cluster's other nodes; `PeerRequest` describes how they are protected.
+package final class PeerResponder: Sendable {
+    /// Every `PeerRequest.Question` goes here, not only a refresh.
+    package static let path = "/internal/refresh"
+    package static let maxRequestBytes = 2048
+
+    /// A request is valid this long before and after its time.
+    private static let tolerance = Duration.seconds(60)
+
+    private let provider: any Provider
+    private let seal: Seal
+    private let logger: Logger
+    private let clock = PeerClock()
+    private let nonces = Mutex(RecentNonces(retention: tolerance * 2))
+
+    package init(provider: any Provider, logger: Logger) {
+        self.provider = provider
+        self.logger = logger
+        seal = provider.secret.seal
+    }
+
+    /// The sealed reply; nil unless the body is a new request from a node of this cluster.
+    package func answer(_ body: [UInt8]) async -> [UInt8]? {
+        guard let request = open(body) else { return nil }
+        guard request.recipient == provider.state.me.incarnation else { return sealed(.wrongRecipient, for: request) }
+
+        let now = clock.now
+        let validTimes = (now - Self.tolerance)...(now + Self.tolerance)
+        guard validTimes.contains(request.time) else { return sealed(.wrongTime(now: now), for: request) }
+
+        let isNew = nonces.withLock { $0.admit(request.nonce, at: now) }
+        guard isNew else { return nil }
+        return sealed(await reply(to: request.question), for: request)
+    }
+
+    /// Anybody can send these bytes, so they become a `String` only if they are short and plain ASCII.
+    private func open(_ body: [UInt8]) -> PeerRequest? {
+        guard body.count <= Self.maxRequestBytes, body.allSatisfy(\.isVisible) else { return nil }
+        return seal.open(String(utf8: body), for: PeerRequest.sealPurpose)
+    }
+
+    private func reply(to question: PeerRequest.Question) async -> PeerRequest.Reply {
+        switch question {
+        case .refresh(let request):
+            logger.debug(
+                "forwarded refresh",
+                metadata: ["app.id": "\(request.credentialID)", "request": "\(request.trace ?? "")"]
+            )
+            return .answer(await provider.refresh(request, isForwarded: true))
+        case .inventory:
+            return .inventory(provider.inventory)
+        case .inventoryDigest:
+            return .inventoryDigest(provider.inventoryDigest)
+        case .catchUp(let header):
+            return .caughtUp(await provider.catchUp(with: header))
+        case .stepDown(let client):
+            return .stepDown(await provider.stepDown(for: client))
+        }
+    }
+
+    private func sealed(_ reply: PeerRequest.Reply, for request: PeerRequest) -> [UInt8] {
+        Array(seal.seal(reply, for: request.replyPurpose).utf8)
+    }
+}

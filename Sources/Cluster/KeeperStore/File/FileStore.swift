@@ -1,0 +1,169 @@
+package import Basics
+import FoundationEssentials
+package import KeeperCore
+import Localization
+package import Logging
+import NIOCore
+import Threads
+
+/// The store of a single node without Redis: a `MemoryStore` whose records and history are kept in one sealed file.
+///
+/// A record is on disk before any reply shows it. The lease is not saved, and ticks never wait for the disk.
+package actor FileStore: Store {
+    private typealias SaveOutcome = Result<Void, StoreError>
+
+    /// The store has a thread of its own, so that a tick never queues behind HTTP requests.
+    private static let thread = TaskThread()
+
+    package nonisolated let hints: AsyncStream<Void>
+
+    private let hintContinuation: AsyncStream<Void>.Continuation
+    private let file: StateFile
+    /// The lease and the records, including changes that have not reached the disk yet.
+    private var memory: MemoryStore
+    /// Each list has its newest entry first.
+    private var history: [HistoryList: [Data]]
+    /// What the file holds.
+    private var saved: StateFile.Contents
+    /// The save that has yet to start, which all changes until then share.
+    private var queuedSave: EventLoopPromise<SaveOutcome>?
+    /// The task that writes the file; nil while there is nothing to write.
+    private var writer: Task<Void, Never>?
+    private var isClosed = false
+
+    /// Locks `folder` and reads the files `state` and `secret` in it, creating whatever is missing.
+    ///
+    /// A damaged state file counts as empty.
+    ///
+    /// - Throws: `rejected` if another process holds the lock, or a file cannot be read or created.
+    package init(folder: String, logger: Logger) throws(StoreError) {
+        let file = try StateFile(folder: folder)
+        let found = try file.read()
+        if found == nil {
+            logger.log(.stateDamaged(path: folder))
+        }
+        let contents = found ?? StateFile.Contents()
+
+        self.file = file
+        saved = contents
+        history = contents.history
+        memory = MemoryStore(server: .random(in: 1 ... .max), records: contents.records)
+
+        let (stream, continuation) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+        hints = stream
+        hintContinuation = continuation
+    }
+
+    package nonisolated var unownedExecutor: UnownedSerialExecutor {
+        // SAFETY: The thread and its executor last as long as the process.
+        unsafe Self.thread.unownedExecutor
+    }
+
+    /// What a single node has in place of `cluster.secret`.
+    package nonisolated var secret: Secret { file.secret }
+
+    /// The secret that a single node has left in `folder`; nil if there is none or it cannot be read.
+    package static func secret(in folder: String) -> Secret? {
+        try? StateFile.readSecret(in: folder)
+    }
+
+    // MARK: Store
+
+    package func perform(
+        _ command: StoreCommand,
+        before deadline: ContinuousClock.Instant
+    ) async throws(StoreError) -> StoreReply {
+        let unixMilliseconds = Int64(Date.now.timeIntervalSince1970 * 1000)
+        let outcome = memory.perform(command, at: Instant(.milliseconds(unixMilliseconds)))
+        var reply = outcome.reply
+
+        switch command {
+        case .tick(let tick):
+            // A tick must not show a record whose save may yet fail.
+            reply.records = tick.reads.map { saved.records[$0] }
+        case .release:
+            break
+        case .begin, .store, .finish, .put:
+            try await save(before: deadline)
+        }
+
+        if outcome.hasChanged {
+            hintContinuation.yield()
+        }
+        return reply
+    }
+
+    /// Returns without waiting for the disk.
+    package func append(_ entry: [UInt8], to list: HistoryList, before deadline: ContinuousClock.Instant) {
+        guard !isClosed, entry.count <= HistoryList.maxEntryBytes else { return }
+
+        let keptEntries = history[list, default: []].prefix(list.capacity - 1)
+        history[list] = [Data(entry)] + keptEntries
+        queueSave()
+    }
+
+    package func history(_ list: HistoryList, limit: Int, before deadline: ContinuousClock.Instant) -> [[UInt8]] {
+        guard limit > 0 else { return [] }
+        return history[list, default: []].prefix(limit).map(Array.init)
+    }
+
+    /// Does nothing, because mirrors need Redis.
+    package func mirror(_ mirrors: [TokenMirror], before deadline: ContinuousClock.Instant) {}
+
+    package func run() async {
+        await Task.waitForCancellation()
+        await close()
+    }
+
+    /// Finishes writing and unlocks the folder; only needed if `run()` is never called.
+    package func close() async {
+        isClosed = true
+        await writer?.value
+        file.unlock()
+        hintContinuation.finish()
+    }
+
+    // MARK: Saving
+
+    /// Returns once all changes so far are on disk.
+    private func save(before deadline: ContinuousClock.Instant) async throws(StoreError) {
+        guard !isClosed else { throw .closed }
+        guard let outcome = await queueSave().value(before: deadline) else { throw .timedOut }
+        try outcome.get()
+    }
+
+    @discardableResult
+    private func queueSave() -> EventLoopFuture<SaveOutcome> {
+        let save = queuedSave ?? Self.thread.loop.makePromise()
+        queuedSave = save
+
+        // A write serves many commands and must go on when one of them times out, so it has a task of its own.
+        // `close()` waits for that task.
+        if writer == nil {
+            writer = Task { await writeQueuedSaves() }
+        }
+        return save.futureResult
+    }
+
+    /// Writes the file again and again, one write at a time, until no save is queued.
+    private func writeQueuedSaves() async {
+        while let save = queuedSave {
+            queuedSave = nil
+            let contents = StateFile.Contents(records: memory.records, history: history)
+            let outcome = await file.write(contents)
+
+            switch outcome {
+            case .success:
+                saved = contents
+            case .failure:
+                // As in Redis, a refused command changes nothing. Commands that arrived during the write have built on
+                // its changes, so they are undone and fail too.
+                memory.records = saved.records
+                queuedSave?.succeed(outcome)
+                queuedSave = nil
+            }
+            save.succeed(outcome)
+        }
+        writer = nil
+    }
+}

@@ -1,0 +1,149 @@
+import Basics
+import Dispatch
+import FoundationEssentials
+import KeeperCore
+import Storage
+import Synchronization
+
+/// The file behind `FileStore`: lines of JSON, sealed as a whole and replaced atomically.
+///
+/// Its folder also holds the `secret` of the seal, and a lock that keeps other processes out.
+final class StateFile: Sendable {
+    struct Contents {
+        var records: [CredentialID: Record] = [:]
+        /// Each list has its newest entry first.
+        var history: [HistoryList: [Data]] = [:]
+    }
+
+    /// One line of the file.
+    ///
+    /// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
+    private enum Entry: Codable {
+        case record(CredentialID, Record)
+        case history([HistoryList: [Data]])
+    }
+
+    private struct EncodedRecord {
+        let record: Record
+        let json: Data
+    }
+
+    private static let sealPurpose = "state file"
+    private static let newline = UInt8(ascii: "\n")
+    private static let newSecretBytes = 32
+    private static let minSecretLength = 32
+
+    let secret: Secret
+
+    private let folder: String
+    private let seal: Seal
+    /// A file of its own, because a lock on the state file would be lost when that is replaced.
+    private let lockFile: OpenFile
+    /// Writing blocks, so it happens here.
+    private let queue = DispatchQueue(label: "state-file")
+    /// The last encoding of each record, because encoding thousands of them takes longer than writing them.
+    private let encodedRecords = Mutex<[CredentialID: EncodedRecord]>([:])
+
+    /// Takes the lock, then reads or creates the secret.
+    init(folder: String) throws(StoreError) {
+        lockFile = try StateFolder.lock(folder)
+        self.folder = folder
+
+        if let existing = try Self.readSecret(in: folder) {
+            secret = existing
+        } else {
+            secret = try Self.createSecret(in: folder)
+        }
+        seal = Seal(secret: secret, cluster: "")
+    }
+
+    func unlock() {
+        lockFile.unlock()
+    }
+
+    // MARK: The secret
+
+    /// Nil if the file is missing, or too short to be ours.
+    static func readSecret(in folder: String) throws(StoreError) -> Secret? {
+        guard let bytes = try readIfPresent(folder + "/secret") else { return nil }
+        let text = String(utf8: bytes).trimmed
+        return text.utf8.count >= minSecretLength ? Secret(text) : nil
+    }
+
+    private static func createSecret(in folder: String) throws(StoreError) -> Secret {
+        let text = Crypto.randomBytes(newSecretBytes).hex
+        try OpenFile.replace("secret", in: folder, with: Data("\(text)\n".utf8))
+        return Secret(text)
+    }
+
+    // MARK: Reading
+
+    /// Returns empty contents if the file is missing, and nil if it is damaged.
+    ///
+    /// A file that cannot be read may be intact, so that is an error.
+    func read() throws(StoreError) -> Contents? {
+        guard let sealed = try Self.readIfPresent(folder + "/state") else { return Contents() }
+        guard let plain = seal.open(bytes: sealed, for: Self.sealPurpose) else { return nil }
+
+        var contents = Contents()
+        for json in plain.split(separator: Self.newline) {
+            guard let entry = try? JSONDecoder().decode(Entry.self, from: json) else { return nil }
+            switch entry {
+            case .record(let id, let record):
+                contents.records[id] = record
+                encodedRecords.withLock { $0[id] = EncodedRecord(record: record, json: json) }
+            case .history(let history):
+                contents.history = history
+            }
+        }
+        return contents
+    }
+
+    private static func readIfPresent(_ path: String) throws(StoreError) -> Data? {
+        guard FileManager.default.fileExists(atPath: path) else { return nil }
+        guard let data = FileManager.default.contents(atPath: path) else { throw .file(path) }
+        return data
+    }
+
+    // MARK: Writing
+
+    /// Succeeds once the contents are on disk; after a failure the file is as it was.
+    func write(_ contents: Contents) async -> Result<Void, StoreError> {
+        await withCheckedContinuation { continuation in
+            queue.async {
+                continuation.resume(returning: self.writeBlocking(contents))
+            }
+        }
+    }
+
+    private func writeBlocking(_ contents: Contents) -> Result<Void, StoreError> {
+        do {
+            let sealed = try seal.seal(bytes: encode(contents), for: Self.sealPurpose)
+            try OpenFile.replace("state", in: folder, with: sealed)
+            return .success(())
+        } catch let error as StoreError {
+            return .failure(error)
+        } catch {
+            return .failure(.rejected(.systemError(Excerpt("\(error)"))))
+        }
+    }
+
+    private func encode(_ contents: Contents) throws -> Data {
+        var plain = try JSONEncoder().encode(Entry.history(contents.history))
+        for (id, record) in contents.records {
+            plain.append(Self.newline)
+            plain.append(try encode(record, of: id))
+        }
+        return plain
+    }
+
+    private func encode(_ record: Record, of id: CredentialID) throws -> Data {
+        try encodedRecords.withLock { encodedRecords in
+            if let last = encodedRecords[id], last.record == record { return last.json }
+
+            let json = try JSONEncoder().encode(Entry.record(id, record))
+            encodedRecords[id] = EncodedRecord(record: record, json: json)
+            return json
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package import Localization
+
+/// What the stores write to the log; their errors are worded in `Core`.
+extension Message {
+    package static func stateDamaged(path: String) -> Message {
+        Message(
+            code: "state-damaged",
+            severity: .warning,
+            summary: Localized(
+                en: "the state file in \(path) is damaged or sealed with another secret; starting without tokens",
+                zh: "\(path) 中的状态文件已损坏或密钥不匹配，将重新获取 token"
+            )
+        )
+    }
+
+    package static func redisConnected(address: String) -> Message {
+        Message(
+            code: "redis-connected",
+            severity: .info,
+            summary: Localized(en: "connected to Redis at \(address)", zh: "已连接 Redis \(address)")
+        )
+    }
+
+    package static func redisEvicts(policy: String) -> Message {
+        Message(
+            code: "redis-evicts",
+            severity: .warning,
+            summary: Localized(
+                en: "Redis may evict our keys under maxmemory-policy \(policy)",
+                zh: "Redis 的淘汰策略是 \(policy)，token 可能被淘汰"
+            ),
+            advice: Localized(en: "set maxmemory-policy noeviction", zh: "请把 maxmemory-policy 设为 noeviction")
+        )
+    }
+
+    package static let redisBudgetSuspended = Message(
+        code: "redis-budget-suspended",
+        severity: .warning,
+        summary: Localized(
+            en: """
+                Redis is out of memory; to make room for tokens, this node deletes the call log and the event queues \
+                there, and writes neither for ten minutes
+                """,
+            zh: "Redis 内存已满。为保证 token 可用，本节点将删除 Redis 中的调用记录和事件队列，并暂停写入 10 分钟"
+        ),
+        advice: Localized(
+            en: "raise maxmemory or lower cluster.redis-budget; if INFO is denied, restart the nodes afterwards",
+            zh: "请调大 maxmemory 或调小 cluster.redis-budget；如果禁用了 INFO，调整后还需要重启节点"
+        )
+    )
+
+    package static let redisWithoutInfo = Message(
+        code: "redis-no-info",
+        severity: .warning,
+        summary: Localized(
+            en: """
+                Redis does not identify itself, so reconnecting delays rotations and a failover behind a proxy can go \
+                unnoticed
+                """,
+            zh: "无法识别 Redis 实例，重连后会暂停刷新几秒，也可能发现不了代理后面的主从切换"
+        ),
+        advice: Localized(en: "allow INFO", zh: "请开放 INFO 命令")
+    )
+
+    package static let redisWithoutSubscribe = Message(
+        code: "redis-no-subscribe",
+        severity: .warning,
+        summary: Localized(
+            en: "Redis does not allow SUBSCRIBE, so new tokens take up to 0.4 s to reach this node",
+            zh: "Redis 禁用了 SUBSCRIBE，新 token 同步到本节点最多延迟 0.4 秒"
+        ),
+        advice: Localized(en: "allow PUBLISH and SUBSCRIBE", zh: "请开放 PUBLISH 和 SUBSCRIBE 命令")
+    )
+}

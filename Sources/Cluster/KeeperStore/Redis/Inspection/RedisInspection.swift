@@ -1,0 +1,112 @@
+package import Basics
+package import KeeperCore
+package import Localization
+package import RedisClient
+
+/// What `wxkeeper check --live` finds out about Redis.
+///
+/// It writes only scratch keys, and removes them.
+package struct RedisInspection: Sendable {
+    /// Whether a cluster's lease is held.
+    package enum ClusterState: Sendable {
+        case running
+        case stopped
+    }
+
+    /// Why a node could not work with this Redis.
+    package struct Failure: Error, Sendable {
+        /// What a node would report.
+        package let error: StoreError
+        /// The error as Redis worded it, in printable ASCII and without passwords; nil if Redis sent none.
+        package let reply: String?
+    }
+
+    /// The server's version; nil if it does not tell.
+    package private(set) var version: String?
+    /// The `host:port` that answered.
+    package private(set) var address = ""
+    /// Settings that should be changed.
+    package private(set) var warnings: [Message] = []
+    /// Set if a cluster of the same name uses another secret.
+    package private(set) var clusterWithOtherSecret: ClusterState?
+
+    /// Runs every script as a node would, allowing `patience` for each.
+    package init(
+        cluster: String,
+        route: RedisRoute,
+        secret: Secret,
+        hasMirrors: Bool,
+        patience: Duration
+    ) async throws(Failure) {
+        let trial = RedisTrial(cluster: cluster, route: route, secret: secret, timeout: patience)
+
+        var failure: Failure?
+        do {
+            if try await trial.runProtocol() == .replicated {
+                try await inspectTheRest(in: trial, hasMirrors: hasMirrors)
+            } else {
+                failure = Failure(error: .rejected(.redis(.notReplicated)), reply: nil)
+            }
+        } catch {
+            failure = Failure(error, on: route)
+        }
+
+        do {
+            try await trial.removeKeys()
+        } catch {
+            failure = failure ?? Failure(error, on: route)
+        }
+        await trial.runner.close()
+
+        if let failure { throw failure }
+    }
+
+    private mutating func inspectTheRest(in trial: RedisTrial, hasMirrors: Bool) async throws(RedisError) {
+        try await trial.runHistory()
+        try await trial.runRegistry()
+        try await trial.runRepairs()
+        if hasMirrors {
+            try await trial.runMirror()
+        }
+
+        let info = try await trial.runner.serverInfo()
+        version = info.version
+        address = try await trial.connection().endpoint.address
+
+        if let warning = info.warning(hasMirrors: hasMirrors) {
+            warnings.append(warning)
+        }
+        if await trial.isSubscriptionDenied() {
+            warnings.append(.redisWithoutSubscribe)
+        }
+        clusterWithOtherSecret = try await trial.findClusterWithOtherSecret()
+    }
+}
+
+extension RedisInspection.Failure {
+    private static let maxReplyBytes = 1000
+
+    fileprivate init(_ error: RedisError, on route: RedisRoute) {
+        self.error = StoreError(error)
+        reply = Self.errorText(behind: error).map { Self.sanitized($0, on: route) }
+    }
+
+    /// The text of an error reply, or of the one that made a connection fail.
+    private static func errorText(behind error: RedisError) -> String? {
+        switch error {
+        case .errorReply(let text): text.reveal()
+        case .cannotConnect(_, let cause), .noSentinel(let cause): errorText(behind: cause)
+        default: nil
+        }
+    }
+
+    /// Removes the arguments that Redis quotes for an unknown command, and our passwords wherever else they appear.
+    private static func sanitized(_ errorText: String, on route: RedisRoute) -> String {
+        var text = errorText.printable(limit: maxReplyBytes)
+        if let arguments = text.firstRange(of: ", with args beginning with") {
+            text.removeSubrange(arguments.lowerBound...)
+        }
+        let passwords = route.endpoints.compactMap { $0.password?.reveal() }
+        return text.redacting(passwords)
+    }
+}

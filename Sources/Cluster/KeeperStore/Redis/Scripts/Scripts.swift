@@ -1,0 +1,258 @@
+import Basics
+import FoundationEssentials
+import KeeperCore
+import RedisClient
+import Storage
+import Synchronization
+
+/// The Swift side of `scripts.lua`: it seals the arguments of the scripts, and opens their results.
+///
+/// Each list of arguments has the order of the parameters of the Lua function of the same name. In the longer
+/// lists, a comment names the parameter at each position.
+final class Scripts: Sendable {
+    /// A node's description, sealed for each of the two places where a tick writes it.
+    private struct SealedMember {
+        let member: Member
+        let forLease: String
+        let forNodeList: String
+    }
+
+    /// The limit for one `compare`, which then keeps Redis busy for about a millisecond.
+    static let maxComparedKeys = 200
+
+    let keys: RedisKeys
+
+    private let seal: Seal
+    /// Ticks reuse their seals, because a key is only good for about four billion random nonces.
+    private let lastSealedMember = Mutex<SealedMember?>(nil)
+
+    /// `scratch` extends the prefix of all keys, for trials that must not touch the cluster's own.
+    init(cluster: String, secret: Secret, scratch: String = "") {
+        keys = RedisKeys(prefix: "wxkeeper:{\(cluster)}:\(scratch)")
+        seal = Seal(secret: secret, cluster: cluster + scratch)
+    }
+
+    // MARK: The protocol's commands
+
+    func call(for command: StoreCommand) -> ScriptCall {
+        switch command {
+        case .tick(let tick):
+            script("tick", keys: tick.reads.map(keys.record), arguments: arguments(of: tick))
+        case .release(let node):
+            script("release", keys: [], arguments: [node.rawValue])
+        case .begin(let begin):
+            script("begin", writing: begin.credentialID, arguments: arguments(of: begin))
+        case .store(let store):
+            script("store", writing: store.credentialID, arguments: arguments(of: store))
+        case .finish(let finish):
+            script("finish", writing: finish.credentialID, arguments: [number(finish.callID)])
+        case .put(let put):
+            script("put", writing: put.credentialID, arguments: arguments(of: put))
+        }
+    }
+
+    private func arguments(of tick: Tick) -> [String] {
+        let sealed = sealed(tick.member)
+        return [
+            number(tick.member.incarnation),  // incarnation
+            tick.member.name.rawValue,  // node
+            tick.member.address,  // address
+            sealed.forLease,  // sealedHolder
+            sealed.forNodeList,  // sealedMember
+            flag(tick.isLeaving),  // isLeaving
+            flag(tick.takesReleased),  // takesReleased
+            number(tick.expired?.epoch),  // expiredEpoch
+            number(tick.expired?.beat),  // expiredBeat
+            number(tick.highestEpoch),  // highestEpoch
+            number(tick.cursor),  // cursor
+            number(Tick.pageSize),  // pageSize
+        ]
+    }
+
+    private func arguments(of begin: StoreCommand.Begin) -> [String] {
+        [
+            number(begin.call.id),  // callID
+            number(begin.call.window.milliseconds),  // window
+            number(begin.expected?.version),  // expectedVersion
+            number(begin.expected?.call ?? StoredRecord.noCall),  // expectedCall
+            number(begin.holder),  // holder
+            number(begin.epoch),  // epoch
+            flag(begin.isInDoubt),  // isInDoubt
+        ]
+    }
+
+    private func arguments(of store: StoreCommand.Store) -> [String] {
+        let version = Record.version(holding: store.credential)
+        let purpose = Purpose.credential(store.credentialID, version: version)
+        return [
+            number(store.callID),  // callID
+            number(version),  // version
+            seal.seal(store.credential, for: purpose),  // credential
+            store.credential.fingerprint.rawValue,  // fingerprint
+        ]
+    }
+
+    private func arguments(of put: StoreCommand.Put) -> [String] {
+        let version = Record.version(holding: put.credential)
+        return [
+            number(version),  // version
+            seal.seal(put.credential, for: Purpose.credential(put.credentialID, version: version)),  // credential
+            put.credential?.fingerprint.rawValue ?? "",  // fingerprint
+            seal.seal(put.lastFailure, for: Purpose.failure(put.credentialID, version: version)),  // lastFailure
+            number(put.expectedVersion),  // expectedVersion
+            number(put.placeholder.id),  // placeholderID
+            number(put.placeholder.window.milliseconds),  // window
+            flag(put.isInDoubt),  // isInDoubt
+        ]
+    }
+
+    private func sealed(_ member: Member) -> SealedMember {
+        lastSealedMember.withLock { last in
+            if let last, last.member == member { return last }
+
+            let sealed = SealedMember(
+                member: member,
+                forLease: seal.seal(member, for: Purpose.holder(number(member.incarnation))),
+                forNodeList: seal.seal(member, for: Purpose.node(member.name.rawValue))
+            )
+            last = sealed
+            return sealed
+        }
+    }
+
+    // MARK: The protocol's replies
+
+    /// Opens the reply to a command; a value whose seal does not open counts as missing.
+    ///
+    /// - Throws: `unexpectedReply` if no script would have given this reply.
+    func decode(_ scriptReply: ScriptReply, for command: StoreCommand) throws(RedisError) -> StoreReply {
+        var reply = StoreReply(server: scriptReply.server, time: scriptReply.time)
+        if case .tick(let tick) = command {
+            try fill(&reply, from: TickResult(scriptReply.result), of: tick)
+        } else if let writtenID = command.credentialID {
+            reply.records = [try record(in: scriptReply.result, of: writtenID)]
+        }
+        return reply
+    }
+
+    func openHolder(_ sealed: String, incarnation: String) -> Member? {
+        seal.open(sealed, for: Purpose.holder(incarnation))
+    }
+
+    func openCredential(_ sealed: String, of id: CredentialID, version: UInt64) -> Credential? {
+        seal.open(sealed, for: Purpose.credential(id, version: version))
+    }
+
+    private func fill(_ reply: inout StoreReply, from result: TickResult, of tick: Tick) throws(RedisError) {
+        reply.heartbeat = result.heartbeat
+        reply.isHeld = !result.holder.isEmpty
+        reply.holder = openHolder(result.sealedHolder, incarnation: result.holder)
+        reply.members = result.nodes.compactMap(openNode).sorted { $0.member.name < $1.member.name }
+        reply.changes = result.changes
+        reply.cursor = result.cursor
+
+        guard result.records.count == tick.reads.count else { throw .unexpectedReply }
+        for (id, fields) in zip(tick.reads, result.records) {
+            reply.records.append(try record(in: fields, of: id))
+        }
+    }
+
+    private func openNode(_ node: StoredNode) -> SeenMember? {
+        guard let member: Member = seal.open(node.sealedMember, for: Purpose.node(node.name)) else { return nil }
+        return SeenMember(member, silence: node.silence)
+    }
+
+    private func record(in fields: RedisReply, of id: CredentialID) throws(RedisError) -> Record? {
+        guard fields != .null else { return nil }
+        let stored = try StoredRecord(fields)
+
+        var record = Record()
+        record.version = stored.version
+        record.credential = openCredential(stored.sealedCredential, of: id, version: stored.version)
+        record.lastFailure = seal.open(stored.sealedFailure, for: Purpose.failure(id, version: stored.version))
+        record.call = stored.call
+        record.isInDoubt = stored.isInDoubt
+        return record
+    }
+
+    // MARK: Outside the protocol
+
+    func confirm(_ begin: StoreCommand.Begin) -> ScriptCall {
+        script("confirm", keys: [keys.record(begin.credentialID)], arguments: [number(begin.call.id)])
+    }
+
+    func append(_ entry: [UInt8], to list: HistoryList) -> ScriptCall {
+        let sealed = seal.seal(bytes: Data(entry), for: Purpose.history(list)).base64EncodedString()
+        return script("append", keys: [keys.history(list)], arguments: [sealed, number(list.capacity)])
+    }
+
+    func history(_ list: HistoryList, limit: Int) -> ScriptCall {
+        script("history", keys: [keys.history(list)], arguments: [number(min(limit, list.capacity))])
+    }
+
+    /// The entries in the reply to `history` whose seals open.
+    func entries(in reply: ScriptReply, of list: HistoryList) -> [[UInt8]] {
+        reply.result.elements.compactMap { element in
+            guard let sealed = Data(base64Encoded: element.text) else { return nil }
+            return seal.open(bytes: sealed, for: Purpose.history(list)).map(Array.init)
+        }
+    }
+
+    func readRegistry(after position: RegistryLog.Position) -> ScriptCall {
+        script("readRegistry", keys: [keys.registry], arguments: [number(position.length), position.mark])
+    }
+
+    func appendToRegistry(_ records: [String], at position: RegistryLog.Position, isReplacing: Bool) -> ScriptCall {
+        let arguments = [number(position.length), position.mark, flag(isReplacing)] + records
+        return script("appendToRegistry", keys: [keys.registry], arguments: arguments)
+    }
+
+    func compare(_ entries: [MirrorEntry]) -> ScriptCall {
+        let valuesAndTTLs = entries.flatMap { [$0.value, number($0.ttlMilliseconds)] }
+        return script("compare", keys: entries.map(\.key), arguments: valuesAndTTLs)
+    }
+
+    /// The entries that the reply to `compare` does not confirm; it has one digit for each, 1 if it is in order.
+    func damagedEntries(among entries: [MirrorEntry], in reply: ScriptReply) -> [MirrorEntry] {
+        let digits = reply.result.text.utf8
+        guard digits.count == entries.count else { return entries }
+
+        var damaged: [MirrorEntry] = []
+        for (entry, digit) in zip(entries, digits) where digit != UInt8(ascii: "1") {
+            damaged.append(entry)
+        }
+        return damaged
+    }
+
+    // MARK: Arguments
+
+    /// Adds the keys and arguments that every script gets first.
+    private func script(_ name: String, keys ownKeys: [String], arguments: [String]) -> ScriptCall {
+        ScriptCall(keys: keys.shared + ownKeys, arguments: [name, keys.hintChannel] + arguments)
+    }
+
+    /// A script that writes a record gets its key, and also its id for the list of changes.
+    private func script(_ name: String, writing id: CredentialID, arguments: [String]) -> ScriptCall {
+        script(name, keys: [keys.record(id)], arguments: [id.description] + arguments)
+    }
+
+    private func flag(_ isSet: Bool) -> String {
+        isSet ? "1" : "0"
+    }
+
+    /// Redis has no null among arguments, so nil becomes the empty string.
+    private func number(_ value: (some BinaryInteger)?) -> String {
+        value?.description ?? ""
+    }
+}
+
+/// What each sealed value is bound to.
+///
+/// These texts are part of the stored format: if one changes, the values that are already in Redis no longer open.
+private enum Purpose {
+    static func credential(_ id: CredentialID, version: UInt64) -> String { "token \(version) \(id)" }
+    static func failure(_ id: CredentialID, version: UInt64) -> String { "trouble \(version) \(id)" }
+    static func holder(_ incarnation: String) -> String { "holder \(incarnation)" }
+    static func node(_ name: String) -> String { "node \(name)" }
+    static func history(_ list: HistoryList) -> String { "history \(list.rawValue)" }
+}

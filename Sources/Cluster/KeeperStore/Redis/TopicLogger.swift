@@ -1,0 +1,33 @@
+import Localization
+import Logging
+import Synchronization
+
+/// Logs a message only if it differs from the last one on its topic, for conditions that are checked again and again.
+final class TopicLogger: Sendable {
+    enum Topic {
+        case address
+        case settings
+        case subscription
+        case replication
+        case budget
+    }
+
+    private let logger: Logger
+    private let lastMessages = Mutex<[Topic: Message]>([:])
+
+    init(_ logger: Logger) {
+        self.logger = logger
+    }
+
+    /// Nil means that the condition has ended, so that it is logged again if it comes back.
+    func log(_ message: Message?, on topic: Topic) {
+        let isNew = lastMessages.withLock { lastMessages in
+            let isNew = lastMessages[topic] != message
+            lastMessages[topic] = message
+            return isNew
+        }
+        if isNew, let message {
+            logger.log(message)
+        }
+    }
+}

@@ -1,0 +1,364 @@
+-- Everything that wxkeeper does to its keys in Redis. ARGV[1] names the script to run.
+--
+-- KeeperCore's MemoryStore does the same in Swift. What this file adds is distrust: anyone may have written to
+-- these keys. Replies and comparisons use the same readers, so a node can always overwrite what it was shown.
+--
+-- Scripts/Scripts.swift makes the arguments, and Scripts/ScriptReply.swift reads the replies, both by position.
+-- UsedCommands.swift searches this text for the commands, so write each name in single quotes, in its call.
+
+local leaseKey, nodesKey, changesKey = KEYS[1], KEYS[2], KEYS[3]
+local ownKey = KEYS[4] -- The record or list that the script is about; a tick has any number of records here.
+local scriptName, channel = ARGV[1], ARGV[2]
+
+local clock = redis.call('TIME')
+local now = clock[1] * 1000 + math.floor(clock[2] / 1000) -- All times are in milliseconds.
+
+local DAY = 86400 * 1000
+
+-- No node writes more than this, so whatever exceeds a limit is somebody else's and is deleted.
+local MAX_NODES = 256
+local MAX_CHANGES = 200000
+local MAX_NAME_BYTES = 256
+local MAX_MEMBER_BYTES = 8192
+local MAX_ENTRY_BYTES = 6000 -- HistoryList.maxEntryBytes, sealed and in base64, with room to spare.
+local MAX_FIELD_BYTES = 32768
+local MAX_REGISTRY_RECORDS = 2000000
+local MAX_REGISTRY_RECORD_BYTES = 262144
+
+-- Reading with distrust ----------------------------------------------------------------------------------------------
+
+-- A whole number within bounds; anything else is zero.
+local function integer(text, min, max)
+  if #text > 17 or not text:match('^%-?%d+$') then return 0 end
+  local number = tonumber(text)
+  if not number or number < min or number > max then return 0 end
+  return number
+end
+
+-- An epoch, beat or version. The bound rises with the clock, so a forged value always leaves room for the next one.
+local function counter(text)
+  return integer(text, 0, 2 ^ 48 + now)
+end
+
+-- Lua would write a large number with an exponent.
+local function digits(number)
+  return string.format('%.0f', number)
+end
+
+-- Whether the key exists with this type. A key of another type is deleted.
+local function checkType(key, expected)
+  local found = redis.call('TYPE', key).ok
+  if found ~= expected and found ~= 'none' then redis.call('UNLINK', key) end
+  return found == expected
+end
+
+-- These fields of a hash, with '' for a missing one; nil if there is no hash. An oversized field is deleted.
+local function readHash(key, names)
+  if not checkType(key, 'hash') then return nil end
+  local hash = {}
+  for index, value in ipairs(redis.call('HMGET', key, unpack(names))) do
+    if value and #value > MAX_FIELD_BYTES then
+      redis.call('HDEL', key, names[index])
+      value = nil
+    end
+    hash[names[index]] = value or ''
+  end
+  return hash
+end
+
+local function writeHash(key, hash)
+  local fields = {}
+  for name, value in pairs(hash) do
+    table.insert(fields, name)
+    table.insert(fields, type(value) == 'number' and digits(value) or value)
+  end
+  redis.call('HSET', key, unpack(fields))
+end
+
+-- Hints only save time, so a denied PUBLISH is no error.
+local function hint()
+  redis.pcall('PUBLISH', channel, scriptName)
+end
+
+-- The lease and the list of nodes ------------------------------------------------------------------------------------
+
+local function readLease()
+  local lease = readHash(leaseKey, { 'epoch', 'beat', 'holder', 'node', 'member' })
+  if not lease or counter(lease.epoch) == 0 then return { epoch = 0, beat = 0, holder = '', member = '' } end
+  lease.epoch, lease.beat = counter(lease.epoch), counter(lease.beat)
+  return lease
+end
+
+-- Returns the lease as it is afterwards. A new epoch is at least the Unix time in seconds, so that epochs keep rising
+-- after Redis was emptied.
+local function renewOrTakeLease(me, takesReleased, expiredEpoch, expiredBeat, highestEpoch)
+  local lease = readLease()
+  local isReleased = lease.holder == '' and lease.epoch ~= 0
+  local isExpired = lease.epoch == expiredEpoch and lease.beat == expiredBeat
+  if lease.holder == me.holder then
+    me.epoch, me.beat = lease.epoch, lease.beat + 1
+  elseif (isReleased and takesReleased) or isExpired then
+    me.epoch, me.beat = math.max(lease.epoch, highestEpoch, math.floor(now / 1000)) + 1, 1
+  else
+    return lease
+  end
+  writeHash(leaseKey, me)
+  if lease.holder ~= me.holder then hint() end
+  return me
+end
+
+-- Lists { name, silence, sealed member } for each node, and forgets those not seen for a day.
+local function readNodes()
+  if checkType(nodesKey, 'hash') and redis.call('HLEN', nodesKey) > MAX_NODES then redis.call('UNLINK', nodesKey) end
+  local nodes, fields = {}, redis.call('HGETALL', nodesKey)
+  for index = 1, #fields, 2 do
+    local name, entry = fields[index], fields[index + 1]
+    local seenAt, member
+    if #name <= MAX_NAME_BYTES and #entry <= MAX_MEMBER_BYTES then seenAt, member = entry:match('^(%d+) (.+)$') end
+    seenAt = integer(seenAt or '', 0, now + DAY)
+    if seenAt ~= 0 then table.insert(nodes, { name, math.max(now - seenAt, 0), member }) end
+    if seenAt < now - DAY then redis.call('HDEL', nodesKey, name) end
+  end
+  return nodes
+end
+
+-- The list of changes ------------------------------------------------------------------------------------------------
+
+-- Rounded up, or a cursor would never get past a fraction.
+local function position(score)
+  return math.max(math.ceil(tonumber(score or 0) or 0), 0)
+end
+
+-- Repairs the list if need be, and returns the position of its newest change.
+local function newestChange()
+  if not checkType(changesKey, 'zset') then return 0 end
+  if redis.call('ZCARD', changesKey) > MAX_CHANGES then redis.call('UNLINK', changesKey) end
+  -- A position is a time in microseconds, and '(' makes a bound exclusive.
+  local future = '(' .. digits((now + DAY) * 1000)
+  if redis.call('ZCOUNT', changesKey, future, '+inf') > 0 then
+    redis.call('ZREMRANGEBYSCORE', changesKey, future, '+inf')
+  end
+  local newest = redis.call('ZRANGE', changesKey, -1, -1, 'WITHSCORES')
+  if newest[1] and #newest[1] > MAX_NAME_BYTES then redis.call('ZREM', changesKey, newest[1]) end
+  return position(newest[2])
+end
+
+-- The ids of the credentials that changed after a position, and the next cursor.
+local function readChanges(after, pageSize)
+  local ids, cursor = {}, newestChange()
+  if after == '' then return ids, cursor end
+  local page = redis.call('ZRANGEBYSCORE', changesKey, '(' .. after, '+inf', 'WITHSCORES', 'LIMIT', 0, pageSize)
+  for index = 1, #page, 2 do
+    local id = page[index]
+    if #id <= MAX_NAME_BYTES then table.insert(ids, id) else redis.call('ZREM', changesKey, id) end
+    cursor = position(page[index + 1])
+  end
+  return ids, cursor
+end
+
+-- Records ------------------------------------------------------------------------------------------------------------
+
+-- The field `token` holds the sealed credential, and `trouble` the sealed failure of the last call.
+-- Nothing deletes a record, not even when its app is removed from the configuration.
+local function readRecord(key)
+  local record = readHash(key, { 'version', 'token', 'trouble', 'call', 'window', 'doubt' })
+  if not record then return nil end
+  record.version, record.doubt = counter(record.version), integer(record.doubt, 0, 1)
+  record.call, record.window = integer(record.call, -2 ^ 52, 2 ^ 52), integer(record.window, 0, DAY)
+  return record
+end
+
+-- Redis sends false as null, whereas nil would cut short the list that holds it.
+local function recordReply(key)
+  local record = readRecord(key)
+  if not record then return false end
+  return { record.version, record.token, record.trouble, record.call, record.window, record.doubt }
+end
+
+-- Writes these fields of the credential's record, and tells the other nodes.
+local function update(credentialID, fields)
+  writeHash(ownKey, fields)
+  -- Positions follow the clock, so that they keep rising after Redis was emptied.
+  redis.call('ZADD', changesKey, digits(math.max(now * 1000, newestChange() + 1)), credentialID)
+  hint()
+end
+
+-- The six commands of the protocol; see StoreCommand -----------------------------------------------------------------
+
+local scripts = {}
+
+function scripts.tick(incarnation, node, address, sealedHolder, sealedMember, isLeaving, takesReleased,
+                      expiredEpoch, expiredBeat, highestEpoch, cursor, pageSize)
+  local me = { holder = incarnation, node = node, address = address, member = sealedHolder }
+  local lease =
+    renewOrTakeLease(me, takesReleased == '1', tonumber(expiredEpoch), tonumber(expiredBeat), counter(highestEpoch))
+  local nodes = readNodes()
+  if isLeaving == '1' then
+    redis.call('HDEL', nodesKey, node)
+  else
+    redis.call('HSET', nodesKey, node, digits(now) .. ' ' .. sealedMember)
+  end
+  local changes, nextCursor = readChanges(cursor, pageSize)
+  local records = {}
+  for index = 4, #KEYS do table.insert(records, recordReply(KEYS[index])) end
+  return { lease.epoch, lease.beat, lease.holder, lease.member, nodes, changes, nextCursor, records }
+end
+
+function scripts.release(node)
+  local lease = readLease()
+  if lease.holder ~= '' and lease.node == node then
+    writeHash(leaseKey, { holder = '', node = '', address = '', member = '' })
+    hint()
+  end
+  return false
+end
+
+-- expectedVersion is '' if the sender saw no record.
+function scripts.begin(credentialID, callID, window, expectedVersion, expectedCall, holder, epoch, isInDoubt)
+  local lease, record = readLease(), readRecord(ownKey)
+  local isHolder = lease.holder == holder and lease.epoch == tonumber(epoch)
+  local isAsExpected = expectedVersion == ''
+  if record then
+    isAsExpected = record.version == tonumber(expectedVersion) and record.call == tonumber(expectedCall)
+  end
+  if isHolder and isAsExpected then
+    local fields = { call = callID, window = window }
+    if isInDoubt == '1' then fields.doubt = 1 end
+    update(credentialID, fields)
+  end
+  return recordReply(ownKey)
+end
+
+function scripts.store(credentialID, callID, version, credential, fingerprint)
+  local record = readRecord(ownKey)
+  -- Rule 5: store only under the open call.
+  if record and record.call == tonumber(callID) then
+    update(credentialID, {
+      version = version, token = credential, fingerprint = fingerprint,
+      trouble = '', call = 0, window = 0, doubt = 0,
+    })
+  elseif record and record.version ~= tonumber(version) then -- The same version is a retry after a lost reply.
+    update(credentialID, { doubt = 1 })
+  end
+  return recordReply(ownKey)
+end
+
+function scripts.finish(credentialID, callID)
+  local record = readRecord(ownKey)
+  if record and record.call == tonumber(callID) then update(credentialID, { call = 0, window = 0 }) end
+  return recordReply(ownKey)
+end
+
+function scripts.put(credentialID, version, credential, fingerprint, lastFailure, expectedVersion,
+                     placeholderID, window, isInDoubt)
+  local record = readRecord(ownKey)
+  if (record and record.version or 0) == tonumber(expectedVersion) then
+    local fields = { version = version, token = credential, fingerprint = fingerprint, trouble = lastFailure }
+    if not record then fields.call, fields.window = placeholderID, window end
+    if isInDoubt == '1' then fields.doubt = 1 end
+    update(credentialID, fields)
+  end
+  return recordReply(ownKey)
+end
+
+-- Outside the protocol -----------------------------------------------------------------------------------------------
+
+-- Writes an open call once more, because WAIT only covers the writes of its own connection.
+function scripts.confirm(callID)
+  local record = readRecord(ownKey)
+  if not record or record.call ~= tonumber(callID) then return 0 end
+  writeHash(ownKey, { call = callID })
+  return 1
+end
+
+function scripts.append(entry, capacity)
+  checkType(ownKey, 'list')
+  redis.call('LPUSH', ownKey, entry)
+  redis.call('LTRIM', ownKey, 0, capacity - 1)
+  return false
+end
+
+function scripts.history(limit)
+  local entries = {}
+  checkType(ownKey, 'list')
+  for index, entry in ipairs(redis.call('LRANGE', ownKey, 0, limit - 1)) do
+    if #entry <= MAX_ENTRY_BYTES then table.insert(entries, entry) else redis.call('LSET', ownKey, index - 1, '') end
+  end
+  return entries
+end
+
+-- An expiry and a TTL are worked out anew for each comparison, so they are never exactly what was written.
+local function isMirrored(key, expected, ttl)
+  local found = redis.pcall('GET', key) -- A key of another type gives an error, which is a table.
+  if type(found) ~= 'string' then return false end
+  local expiry = integer(expected, 1, 2 ^ 40)
+  local isSame = found == expected or (expiry ~= 0 and math.abs(integer(found, 1, 2 ^ 40) - expiry) <= 1)
+  if not isSame then return false end
+  local left = redis.call('PTTL', key)
+  return left >= 0 and math.abs(left - ttl) <= 2000
+end
+
+-- Takes a value and a TTL for each of the mirrors' keys, and returns a digit for each: 1 if it is in order.
+function scripts.compare(...)
+  local expected, marks = { ... }, {}
+  for index = 1, #KEYS - 3 do
+    local value, ttl = expected[2 * index - 1], tonumber(expected[2 * index])
+    marks[index] = isMirrored(KEYS[index + 3], value, ttl) and '1' or '0'
+  end
+  return table.concat(marks)
+end
+
+-- The list through which nodes share apps and clients; see RegistryLog -----------------------------------------------
+
+local PAGE_RECORDS, PAGE_BYTES = 500, 1048576
+
+-- A sealed record begins with a random nonce. Other characters than these might not reach the node as they are.
+local function mark(record)
+  return (record:sub(1, 24):gsub('%W', ''))
+end
+
+-- The length of the list, and whether it still begins with the records that the node has read.
+local function checkRegistry(seenLength, seenMark)
+  checkType(ownKey, 'list')
+  if redis.call('LLEN', ownKey) > MAX_REGISTRY_RECORDS then redis.call('UNLINK', ownKey) end
+  local length = redis.call('LLEN', ownKey)
+  if seenLength == 0 then return length, true end
+
+  local last = redis.call('LRANGE', ownKey, seenLength - 1, seenLength - 1)[1]
+  return length, last ~= nil and mark(last) == seenMark
+end
+
+-- Returns the index of the first record, the length of the list, the mark of the last record, and the records.
+function scripts.readRegistry(seenLength, seenMark)
+  local length, isContinuation = checkRegistry(tonumber(seenLength), seenMark)
+  local start, lastMark = 0, ''
+  if isContinuation then start, lastMark = tonumber(seenLength), seenMark end
+
+  local records, bytes = {}, 0
+  for _, record in ipairs(redis.call('LRANGE', ownKey, start, start + PAGE_RECORDS - 1)) do
+    table.insert(records, #record <= MAX_REGISTRY_RECORD_BYTES and record or '')
+    lastMark = mark(record)
+    bytes = bytes + #records[#records]
+    if bytes >= PAGE_BYTES then break end
+  end
+  return { start, length, lastMark, records }
+end
+
+function scripts.appendToRegistry(seenLength, seenMark, isReplacing, ...)
+  local length, isContinuation = checkRegistry(tonumber(seenLength), seenMark)
+  if not isContinuation or length ~= tonumber(seenLength) then return 0 end
+
+  redis.call('RPUSH', ownKey, ...)
+  if isReplacing == '1' then redis.call('LTRIM', ownKey, length, -1) end
+  return 1
+end
+
+-- Every reply names the server that ran the script, so a proxy cannot hide a failover (rule 4).
+local function info(section, field)
+  local text = redis.pcall('INFO', section)
+  local start = type(text) == 'string' and text:find(field, 1, true)
+  return start and text:match('^%x+', start + #field) or ''
+end
+
+local result = scripts[scriptName](unpack(ARGV, 3))
+return { now, info('server', 'run_id:'), info('replication', 'master_replid:'), result }

@@ -1,0 +1,149 @@
+package import Basics
+import Dispatch
+import FoundationEssentials
+package import KeeperCore
+import Storage
+import Synchronization
+import Threads
+
+/// A node's own copy of the registry's entries: lines of JSON, sealed as a whole and replaced atomically.
+///
+/// The file appears with the first entry, so a node that only uses its configuration needs no folder. The caller
+/// must hold the folder's lock; see `StateFolder`.
+package final class RegistryFile: Sendable {
+    /// The file exists, but cannot be read or does not open.
+    ///
+    /// Starting without it could bring a revoked key back.
+    package struct Unusable: Error {
+        package let path: String
+    }
+
+    package struct Contents: Sendable {
+        package var records: [[UInt8]] = []
+        /// Whether they came from under another seal, and so have yet to be saved under the current one.
+        package var needsSaving = false
+    }
+
+    private struct ClusterMember {
+        let cluster: String
+        let secret: Secret
+        let previousSecret: Secret?
+    }
+
+    private static let name = "registry"
+    /// In a cluster, the file begins with a line that has this and the cluster's name, on which the seal depends.
+    private static let headerPrefix = "cluster: "
+    private static let sealPurpose = "registry file"
+    private static let newline = UInt8(ascii: "\n")
+    private static let writeTimeout = Duration.seconds(2)
+
+    private let folder: String
+    private let seal: Seal
+    /// Nil for a single node.
+    private let member: ClusterMember?
+    /// Writing blocks, so it happens here.
+    private let queue = DispatchQueue(label: "registry-file")
+    private let isWriting = Atomic(false)
+
+    /// The copy of a single node, under the secret of its `FileStore`.
+    package init(folder: String, secret: Secret) {
+        self.folder = folder
+        seal = Seal(secret: secret, cluster: "")
+        member = nil
+    }
+
+    /// The copy of one node of a cluster.
+    package init(folder: String, cluster: String, secret: Secret, previousSecret: Secret?) {
+        self.folder = folder
+        seal = Seal(secret: secret, cluster: cluster)
+        member = ClusterMember(cluster: cluster, secret: secret, previousSecret: previousSecret)
+    }
+
+    /// Reads the file, and blocks meanwhile.
+    ///
+    /// A node of a cluster also takes over what it wrote as a single node, and what it wrote under
+    /// `cluster.previous-secret`, whatever the cluster was called then.
+    package func read() throws(Unusable) -> Contents {
+        let path = "\(folder)/\(Self.name)"
+        guard FileManager.default.fileExists(atPath: path) else { return Contents() }
+        guard let bytes = FileManager.default.contents(atPath: path) else { throw Unusable(path: path) }
+
+        let (cluster, sealed) = Self.splitHeader(from: bytes)
+        if let records = Self.records(in: sealed, under: seal) { return Contents(records: records) }
+
+        for secret in formerSecrets(ofCluster: cluster) {
+            guard let records = Self.records(in: sealed, under: Seal(secret: secret, cluster: cluster)) else {
+                continue
+            }
+            return Contents(records: records, needsSaving: true)
+        }
+        throw Unusable(path: path)
+    }
+
+    /// Returns once the records are on disk; after `timedOut` they may still get there.
+    package func write(_ records: [[UInt8]]) async throws(StoreError) {
+        try await onQueue { [self] () throws(StoreError) in
+            var plain: [UInt8] = []
+            plain.reserveCapacity(records.reduce(0) { $0 + $1.count + 1 })
+            for record in records {
+                plain.append(contentsOf: record)
+                plain.append(Self.newline)
+            }
+            let header = member.map { "\(Self.headerPrefix)\($0.cluster)\n" } ?? ""
+            let sealed = seal.seal(bytes: plain, for: Self.sealPurpose)
+            try OpenFile.replace(Self.name, in: folder, with: Data(header.utf8) + sealed)
+        }
+    }
+
+    /// Throws if `write` would fail, as far as writing a small file can tell.
+    package func checkWritable() async throws(StoreError) {
+        try await onQueue { [self] () throws(StoreError) in
+            let trialName = Self.name + ".trial"
+            try OpenFile.replace(trialName, in: folder, with: Data([Self.newline]))
+            try? FileManager.default.removeItem(atPath: "\(folder)/\(trialName)")
+        }
+    }
+
+    // MARK: Reading
+
+    /// The cluster's name is empty if a single node wrote the file.
+    private static func splitHeader(from bytes: Data) -> (cluster: String, sealed: Data) {
+        guard bytes.starts(with: headerPrefix.utf8), let end = bytes.firstIndex(of: newline) else { return ("", bytes) }
+        let name = bytes[..<end].dropFirst(headerPrefix.utf8.count)
+        return (String(utf8: Array(name)), Data(bytes[(end + 1)...]))
+    }
+
+    /// The secrets under which this node may have written the file, when it belonged to this cluster or to none.
+    private func formerSecrets(ofCluster cluster: String) -> [Secret] {
+        guard let member else { return [] }
+        // The current secret does not count for another cluster, whose apps and clients must not get in by accident.
+        guard cluster.isEmpty else { return [member.previousSecret].compactMap(\.self) }
+        // A single node's secret is still in the folder, or has become the cluster's.
+        return [FileStore.secret(in: folder), member.secret, member.previousSecret].compactMap(\.self)
+    }
+
+    private static func records(in sealed: Data, under seal: Seal) -> [[UInt8]]? {
+        guard let plain = seal.open(bytes: sealed, for: sealPurpose) else { return nil }
+        return [UInt8](plain).split(separator: newline).map(Array.init)
+    }
+
+    // MARK: Writing
+
+    /// Creates the folder and runs `work`; a disk that hangs holds up one piece of work, and fails all later ones.
+    private func onQueue(_ work: @escaping @Sendable () throws(StoreError) -> Void) async throws(StoreError) {
+        let isStillBusy = isWriting.exchange(true, ordering: .sequentiallyConsistent)
+        guard !isStillBusy else { throw .timedOut }
+
+        let (results, continuation) = AsyncStream<Result<Void, StoreError>>.makeStream()
+        queue.async { [self] in
+            OpenFile.createFolder(folder)
+            let result = Result(catching: work)
+            isWriting.store(false, ordering: .sequentiallyConsistent)
+            continuation.yield(result)
+        }
+
+        let result = await withTimeout(Self.writeTimeout) { await results.first { _ in true } }
+        guard let result else { throw .timedOut }
+        try result.get()
+    }
+}

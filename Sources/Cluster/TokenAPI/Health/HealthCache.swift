@@ -1,0 +1,36 @@
+import HTTPServer
+import HTTPTypes
+import HummingbirdCore
+import KeeperCore
+import KeeperNode
+
+/// Lets a flood of health checks share one response, because anybody may ask and judging health looks at every app.
+actor HealthCache {
+    // A response lasts far longer than it takes to make: 2 ms with one app, and a quarter of a second with 10 000.
+    private static let minLife = Duration.milliseconds(2)
+    private static let lifePerCredential = Duration.microseconds(25)
+
+    private let provider: any Provider
+    private var latest: Response?
+    private var validUntil = Instant.origin
+
+    init(provider: any Provider) {
+        self.provider = provider
+    }
+
+    /// It is the time of the question that counts, so those who have waited for a response to be made all share it.
+    func response(askedAt: Instant) -> Response {
+        if let latest, askedAt < validUntil {
+            return latest
+        }
+
+        let snapshot = provider.snapshot
+        let now = provider.now
+        let document = HealthDocument(snapshot.health(at: now), isSingleNode: snapshot.isSingleNode)
+        let response = Response(json: document, status: document.ready ? .ok : .serviceUnavailable)
+
+        latest = response
+        validUntil = now + Self.minLife + Self.lifePerCredential * snapshot.credentials.count
+        return response
+    }
+}

@@ -1,0 +1,33 @@
+import HTTPServer
+import HTTPTypes
+import HummingbirdCore
+import KeeperCore
+import KeeperNode
+
+/// What load balancers and supervisors ask without a key; no answer names an app or an address.
+struct HealthController: Sendable {
+    private let provider: any Provider
+    private let cache: HealthCache
+
+    init(provider: any Provider) {
+        self.provider = provider
+        cache = HealthCache(provider: provider)
+    }
+
+    /// `GET /livez`: ignores Redis and WeChat, so that their outages never get a node restarted.
+    func liveness(_ request: Request, context: RouteContext) -> Response {
+        let isAlive = provider.now - provider.state.lastEventAt < Schedule.stuckAfter
+        return Response(json: ["alive": isAlive], status: isAlive ? .ok : .serviceUnavailable)
+    }
+
+    /// `GET /leader`.
+    func leadership(_ request: Request, context: RouteContext) -> Response {
+        let isLeader = provider.state.isLeader(at: provider.now)
+        return Response(json: ["leader": isLeader], status: isLeader ? .ok : .serviceUnavailable)
+    }
+
+    /// `GET /readyz` and `GET /health`.
+    func readiness(_ request: Request, context: RouteContext) async -> Response {
+        await cache.response(askedAt: provider.now)
+    }
+}

@@ -1,0 +1,47 @@
+import Basics
+import KeeperCore
+
+/// The body of `GET /readyz` and `GET /health`; its members mean the same as those of `StatusDocument`.
+struct HealthDocument: Encodable {
+    struct AppCounts: Encodable {
+        let total: Int
+        let healthy: Int
+        let unhealthy: Int
+
+        private enum CodingKeys: String, CodingKey {
+            case total
+            case healthy = "well"
+            case unhealthy = "ill"
+        }
+    }
+
+    let node: NodeName
+    let role: String
+    let leader: NodeName?
+    let epoch: Epoch
+    let leaseLeftMs: Int64?
+    let ready: Bool
+    let reasons: [String]
+    let redis: RedisState
+    let syncAgeMs: Int64?
+    let stale: Bool
+    let apps: AppCounts
+
+    init(_ health: NodeHealth, isSingleNode: Bool) {
+        node = health.node
+        role = health.role.rawValue
+        leader = health.leader
+        epoch = health.epoch
+        leaseLeftMs = health.leaseLeft?.milliseconds
+        ready = health.isReady
+        reasons = health.reasonsNotReady.map(\.rawValue)
+        redis = RedisState(health, isSingleNode: isSingleNode)
+        syncAgeMs = health.syncAge?.milliseconds
+        stale = health.isStale
+        apps = AppCounts(
+            total: health.appCount,
+            healthy: health.appCount - health.unhealthyAppCount,
+            unhealthy: health.unhealthyAppCount
+        )
+    }
+}

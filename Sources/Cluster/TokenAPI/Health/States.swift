@@ -1,0 +1,51 @@
+import Basics
+package import KeeperCore
+
+// The status page, the health checks and the metrics all use these words for a state, so that they agree.
+
+/// Whether the node can use Redis.
+package enum RedisState: String, Codable, Sendable {
+    case reachable
+    case unreachable
+    /// It answers with errors.
+    case refusing
+    /// A single node has no Redis.
+    case notConfigured = "none"
+}
+
+/// The worst that is true of a credential, gravest first.
+package enum CredentialCondition: String, Codable, Sendable, CaseIterable {
+    /// There is none to serve.
+    case missing
+    /// It is served, but the last attempt to renew it failed.
+    case failing
+    /// It is served, but may have been replaced.
+    case uncertain
+    case healthy = "well"
+}
+
+extension RedisState {
+    package init(_ health: NodeHealth, isSingleNode: Bool) {
+        if isSingleNode {
+            self = .notConfigured
+        } else if health.storeRefusal != nil {
+            self = .refusing
+        } else {
+            self = health.isStoreReachable ? .reachable : .unreachable
+        }
+    }
+}
+
+extension CredentialStatus {
+    /// Zero if there is no credential.
+    package var secondsLeft: Int64 { left?.wholeSeconds ?? 0 }
+
+    package var state: CredentialCondition {
+        switch condition {
+        case .missing: .missing
+        case .failing: .failing
+        case .inDoubt: .uncertain
+        case .healthy: .healthy
+        }
+    }
+}

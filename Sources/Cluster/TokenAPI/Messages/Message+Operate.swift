@@ -1,0 +1,56 @@
+package import KeeperCore
+package import Localization
+
+/// The errors of `/operate`.
+extension Message {
+    package static let stepDownNoLeader = Message(
+        code: "step-down.no-leader",
+        severity: .info,
+        summary: Localized(en: "no node leads at the moment, so none can step down", zh: "当前没有 leader，无法切换"),
+        advice: Localized(
+            en: "check the status page; while Redis is away, there is no leader",
+            zh: "请查看状态页。Redis 故障期间没有 leader"
+        )
+    )
+
+    package static func stepDownLeaderChanged(to leader: NodeName) -> Message {
+        Message(
+            code: "step-down.leader-changed",
+            severity: .info,
+            summary: Localized(
+                en: "nothing was done, because node \(leader) has just taken over",
+                zh: "leader 刚刚已切换到节点 \(leader)，本次操作未执行"
+            ),
+            advice: Localized(en: "ask again if that node should step down too", zh: "如果还要切换，请再试一次")
+        )
+    }
+
+    package static func stepDownUnanswered(cause: Message) -> Message {
+        Message(
+            code: "step-down.unanswered",
+            severity: .info,
+            summary: Localized(
+                en: "the leader may or may not have stepped down: \(cause)",
+                zh: "无法确认 leader 是否已切换：\(cause)"
+            ),
+            cause: cause
+        )
+    }
+
+    package static let stepDownNoPeer = Message(
+        code: "step-down.no-peer",
+        severity: .info,
+        summary: Localized(en: "no other node could take over", zh: "没有其他节点可以接管"),
+        advice: Localized(en: "start another node first", zh: "请先启动另一个节点")
+    )
+
+    package static let stepDownTimedOut = Message(
+        code: "step-down.timed-out",
+        severity: .info,
+        summary: Localized(
+            en: "the leader stepped down, but no other node has taken over yet",
+            zh: "原 leader 已让出，但还没有节点接管"
+        ),
+        advice: Localized(en: "check the other nodes' logs", zh: "请查看其他节点的日志")
+    )
+}

@@ -1,0 +1,72 @@
+import Basics
+package import HTTPServer
+import HTTPTypes
+import HummingbirdCore
+import KeeperConfiguration
+import KeeperCore
+package import KeeperNode
+
+/// Answers Prometheus.
+package struct MetricsController: Sendable {
+    /// The values of the parameter `apps`: which credentials get series of their own.
+    private enum Scope: String, CaseIterable {
+        /// The first to expire among those that need attention. Ten thousand apps would make fifty thousand series.
+        case unhealthy = "ill"
+        case all
+    }
+
+    private static let contentType = "text/plain; version=0.0.4; charset=utf-8"
+    private static let maxUnhealthyCredentials = 100
+
+    package static let path = "/metrics"
+
+    private let provider: any Provider
+    private let sources: [any MetricsSource]
+    private let renderQueue: RenderQueue
+
+    /// Serves the node's own metrics, followed by those of `sources`.
+    package init(provider: any Provider, sources: [any MetricsSource], renderQueue: RenderQueue) {
+        self.provider = provider
+        self.sources = sources
+        self.renderQueue = renderQueue
+    }
+
+    package var route: Route { Route(.get, Self.path, for: .client(.observe), parameters: ["apps"], use: metrics) }
+
+    /// `GET /metrics`.
+    func metrics(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+        let scope = try context.query.choice("apps", of: Scope.self) ?? .unhealthy
+        let slot = try renderQueue.admit(context)
+        let directory = context.requester.directory
+
+        return await renderQueue.render(in: slot) {
+            Response(Array(text(scope: scope, directory: directory).utf8), type: Self.contentType)
+        }
+    }
+
+    private func text(scope: Scope, directory: Directory) -> String {
+        let diagnosis = provider.diagnosis
+        let status = diagnosis.snapshot.status(at: diagnosis.now)
+        let measurements = provider.measurements
+        let detailed = scope == .all ? status.credentials : unhealthy(among: status.credentials)
+
+        var metrics = MetricsText(listsAllApps: scope == .all)
+        metrics.addState(of: status)
+        metrics.add(diagnosis.alarms)
+        metrics.addSummary(of: status.credentials)
+        metrics.addDetails(of: detailed, appName: directory.appName)
+        metrics.addCounters(of: measurements)
+        metrics.addDurations(of: measurements)
+
+        for source in sources {
+            source.addMetrics(to: &metrics)
+        }
+        return metrics.text
+    }
+
+    private func unhealthy(among credentials: [CredentialStatus]) -> [CredentialStatus] {
+        let unhealthy = credentials.filter { $0.state != .healthy || $0.externalRotations != nil }
+        let firstToExpire = unhealthy.sorted { $0.secondsLeft < $1.secondsLeft }
+        return Array(firstToExpire.prefix(Self.maxUnhealthyCredentials))
+    }
+}

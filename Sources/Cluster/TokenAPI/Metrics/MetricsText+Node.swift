@@ -1,0 +1,150 @@
+import Alarms
+import Basics
+import HTTPServer
+import KeeperCore
+import KeeperNode
+
+/// The metrics that come from the node; `MetricsController` adds those of the server.
+extension MetricsText {
+    mutating func addState(of status: NodeStatus) {
+        let health = status.health
+        add("info", "Always 1; the label is the node's name.", by: "node", [health.node: 1])
+        add("ready", "Whether callers should be sent to this node.", flag: health.isReady)
+        add("leader", "Whether this node leads.", flag: health.role == .leader)
+        add("epoch", "The current term.", health.epoch)
+        add("redis_reachable", "Whether Redis answered the last tick.", flag: health.isStoreReachable)
+        add("stale", "Whether this node cannot confirm that it is up to date.", flag: health.isStale)
+        add("nodes", "Nodes seen in the last five seconds.", status.members.count { !$0.isMissing })
+        add("apps", "Configured apps.", health.appCount)
+        add("apps_ill", "Apps whose token or ticket needs attention.", health.unhealthyAppCount)
+        add("uptime_seconds", "Time since this node started.", status.uptime.inSeconds)
+        add("sync_age_seconds", "Time since Redis last confirmed this node's data.", health.syncAge?.inSeconds)
+        add("lease_left_seconds", "Time left on the leader's lease.", health.leaseLeft?.inSeconds)
+    }
+
+    mutating func add(_ alarms: [Alarm]) {
+        var counts = Tally<ClusterAlarm.Kind>().counts
+        for alarm in alarms {
+            counts[alarm.kind, default: 0] += 1
+        }
+        add("alarms", "Current alarms; only the leader has those about apps.", by: "kind", counts)
+    }
+
+    /// Sums up the credentials by their token type, whose label is `line`.
+    mutating func addSummary(of credentials: [CredentialStatus]) {
+        var states: [String: Tally<CredentialCondition>] = [:]
+        var minSecondsLeft: [String: Int] = [:]
+        for credential in credentials {
+            let type = credential.tokenType.name
+            states[type, default: Tally()].increment(credential.state)
+            if credential.secondsLeft > 0 {
+                minSecondsLeft[type] = min(minSecondsLeft[type, default: .max], Int(credential.secondsLeft))
+            }
+        }
+
+        add("credentials", "Tokens and tickets.", by: "line", and: "condition", states)
+        add(
+            "credential_least_left_seconds",
+            "Time until the first valid credential expires.",
+            by: "line",
+            minSecondsLeft
+        )
+    }
+
+    /// Adds five series for each of the credentials.
+    mutating func addDetails(of credentials: [CredentialStatus], appName: (CredentialID) -> String?) {
+        for gauge in CredentialGauge.all {
+            let samples = credentials.map { credential in
+                let labels: KeyValuePairs = [
+                    "app": credential.id.description,
+                    "line": credential.tokenType.name,
+                    "name": appName(credential.id) ?? "",
+                ]
+                return Sample(labels, gauge.value(credential))
+            }
+            add(gauge.name, gauge.help, samples: samples)
+        }
+    }
+
+    /// Alerts and dashboards depend on the metrics' names, so these differ from those of `Measurements`.
+    ///
+    /// In them a "renewal" is a tick, and a "refresh" is a caller's request if it is "asked", but otherwise a fetch.
+    mutating func addCounters(of counts: Measurements) {
+        add("ticks_total", "Ticks sent to the store; each renews or looks at the lease.", counts.ticks.count)
+        add("renewals_failed_total", "Ticks that failed; this does not count renewals of tokens.", counts.failedTicks)
+        add("terms_total", "Terms won, by how the previous one ended.", by: "before", counts.terms.counts)
+        add("lease_lapses_total", "Leases lost without being released.", counts.lostLeases)
+        add("redis_replacements_total", "Times Redis was restarted, replaced or emptied.", counts.storeReplacements)
+        add("restorations_total", "Credentials written back after Redis lost them.", counts.restorations)
+
+        add(
+            "refreshes_asked_total",
+            "Reports and forced refreshes by this node's callers; most need no fetch.",
+            counts.refreshWaits.count
+        )
+        add(
+            "refreshes_done_total",
+            "New tokens and tickets fetched for any cause: the sum of rotations_total.",
+            counts.fetches.total
+        )
+        add(
+            "refreshes_failed_total",
+            "Fetches that failed, whether or not a caller asked for them.",
+            counts.failedFetches
+        )
+        add("rotations_total", "New tokens and tickets, by why they were fetched.", by: "cause", counts.fetches.counts)
+        add("unknown_calls_total", "Failed fetches that may have replaced a token.", counts.possibleRotations)
+        add("stale_publications_total", "Tokens that arrived too late to be stored.", counts.storedLate)
+        add("external_rotations_total", "Tokens that ended although no node replaced them.", counts.earlyDeaths)
+
+        add(
+            "wechat_calls_total",
+            "Calls to fetch or check a credential.",
+            by: "kind",
+            and: "outcome",
+            counts.callResults
+        )
+        add(
+            "forward_requests_total",
+            "Requests for a credential sent to other nodes, usually the leader.",
+            by: "outcome",
+            counts.forwardResults.counts
+        )
+    }
+
+    mutating func addDurations(of counts: Measurements) {
+        add("lease_renewal_seconds", "Duration of ticks, on leaders and followers alike.", histogram: counts.ticks)
+        add("wechat_call_seconds", "Duration of calls to fetch or check a credential.", histogram: counts.calls)
+        add("forward_seconds", "Duration of requests for a credential to other nodes.", histogram: counts.forwards)
+        add("refresh_wait_seconds", "Time that callers waited for a refresh.", histogram: counts.refreshWaits)
+    }
+}
+
+/// A metric with one sample for each credential.
+private struct CredentialGauge {
+    static let all = [
+        CredentialGauge(name: "credential_left_seconds", help: "Time until it expires; 0 if there is none.") {
+            Int($0.secondsLeft)
+        },
+        CredentialGauge(name: "credential_uncertain", help: "Whether it is dead or may have been replaced.") {
+            $0.isInDoubt ? 1 : 0
+        },
+        CredentialGauge(
+            name: "credential_errcode",
+            help: "WeChat's last errcode; -1 if it did not answer, 0 after a success."
+        ) {
+            guard let failure = $0.lastFailure else { return 0 }
+            return failure.errcode ?? -1
+        },
+        CredentialGauge(name: "credential_external_rotations", help: "How often it ended early.") {
+            $0.externalRotations?.count ?? 0
+        },
+        CredentialGauge(name: "credential_rotations_today", help: "Renewals in the current 24 hours.") {
+            $0.rotationsToday
+        },
+    ]
+
+    let name: String
+    let help: String
+    let value: @Sendable (CredentialStatus) -> Int
+}

@@ -1,0 +1,110 @@
+import Alarms
+import Basics
+import HTTPServer
+import HTTPTypes
+import HummingbirdCore
+import KeeperConfiguration
+import KeeperCore
+import KeeperNode
+
+/// What operators can make a node do; the history records who did.
+struct OperateController: Sendable {
+    private struct Refreshed: Encodable {
+        let appid: AppID
+        let name: String?
+        /// Only for a client that can `read`, and never for the page's cookie.
+        let accessToken: String?
+        let fingerprint: Fingerprint
+        let expiresIn: Int64
+        let refreshed: Bool
+    }
+
+    private struct HandedOver: Encodable {
+        let leader: NodeName
+        let epoch: Epoch
+        let gapMs: Int64
+        let tookMs: Int64
+    }
+
+    private struct TestSent: Encodable {
+        let node: NodeName
+        let answer: String
+    }
+
+    let provider: any Provider
+    let tokens: Tokens
+    let limiter: RateLimiter
+    let slots: Slots
+
+    /// `POST /operate/refresh`: replaces a token even if it still works.
+    func forceRefresh(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+        let client = try context.requireClient()
+        let body = try await request.collectJSON(members: ["appid"])
+        let app = try context.app(named: body["appid"])
+        try limiter.admit(client, .reads)
+
+        let slot = try context.keepConnectionOpen(in: slots)
+        defer { extendLifetime(slot) }
+        provider.noteForcedRefresh(of: app.id, by: client.id)
+        let result = try await tokens.refresh(app, because: .forced, for: client, from: context.requester)
+        let credential = result.reading.credential
+        let mayReadToken = client.can(.read) && request.headers.contains(.authorization)
+        let refreshed = Refreshed(
+            appid: app.id,
+            name: app.nameBesidesID,
+            accessToken: mayReadToken ? credential.token.secret : nil,
+            fingerprint: credential.fingerprint,
+            expiresIn: result.reading.expiresIn,
+            refreshed: result.wasRefreshed
+        )
+        return Response(json: refreshed)
+    }
+
+    /// `POST /operate/step-down`: answers once another node leads.
+    func stepDown(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+        let client = try context.requireClient()
+        let slot = try context.keepConnectionOpen(in: slots)
+        defer { extendLifetime(slot) }
+        let start = provider.now
+
+        switch try await unseatLeader(for: client) {
+        case .handedOver(let leader, let epoch, let gap):
+            let took = provider.now - start
+            return Response(
+                json: HandedOver(leader: leader, epoch: epoch, gapMs: gap.milliseconds, tookMs: took.milliseconds)
+            )
+        case .notLeader(let leader?):
+            throw Failure(.conflict, .stepDownLeaderChanged(to: leader.name))
+        case .notLeader(nil):
+            throw Failure(.serviceUnavailable, .stepDownNoLeader)
+        case .noPeer:
+            throw Failure(.conflict, .stepDownNoPeer)
+        case .timedOut:
+            throw Failure(.gatewayTimeout, .stepDownTimedOut)
+        }
+    }
+
+    /// `POST /operate/alarm-test`: posts a message to this node's webhook, and tells what that answered.
+    func testAlarm(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+        try limiter.admit(context.requireClient(), .reports)
+        let slot = try context.keepConnectionOpen(in: slots)
+        defer { extendLifetime(slot) }
+
+        guard let delivery = await provider.sendTestAlarm() else { throw Failure(.conflict, .noWebhook) }
+        guard delivery.isDelivered else { throw Failure(.badGateway, .webhookFailed(error: delivery.answer)) }
+        return Response(json: TestSent(node: provider.state.me.name, answer: delivery.answer))
+    }
+
+    /// Asks this node, and then the leader that it names.
+    ///
+    /// If that one names yet another, the lead has just moved. The operator did not mean the new leader, so it stays.
+    private func unseatLeader(for client: Client) async throws(Failure) -> StepDownOutcome {
+        let outcome = await provider.stepDown(for: client.id)
+        guard case .notLeader(let leader?) = outcome else { return outcome }
+        do {
+            return try await provider.askToStepDown(leader, for: client.id)
+        } catch {
+            throw Failure(.badGateway, .stepDownUnanswered(cause: error))
+        }
+    }
+}

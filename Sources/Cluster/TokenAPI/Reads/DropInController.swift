@@ -1,0 +1,216 @@
+import Basics
+package import HTTPServer
+import HTTPTypes
+import HummingbirdCore
+package import KeeperConfiguration
+import KeeperCore
+import Localization
+
+/// Supplies the passes that a client with the permission `call` gets instead of tokens.
+///
+/// The gateway implements it.
+package protocol PassProvider: Sendable {
+    /// What a response gives as a pass's `expires_in`.
+    var announcedSeconds: Int { get }
+
+    /// Returns a new pass for this app.
+    func issue(for app: App, to holder: Directory.KeyHolder) -> String
+
+    /// Returns the app whose tickets a pass or a key may read, or nil if `accessToken` is neither.
+    ///
+    /// - Throws: If it is one, but has expired or lacks the permission.
+    func app(openedBy accessToken: String, for request: ReadRequest) throws(Failure) -> App?
+}
+
+/// WeChat's own paths, for SDKs that only get another base URL: the same parameters, leniency and errcodes.
+///
+/// `secret` is a client key, or the AppSecret where the app allows it. A client that can `call` gets a pass instead of
+/// the token. Unlike at WeChat, only a client of all apps learns which apps exist.
+struct DropInController: Sendable {
+    /// Who has asked for the token of which app.
+    private struct Login {
+        let app: App
+        let keyHolder: Directory.KeyHolder
+
+        var client: Client { keyHolder.client }
+    }
+
+    /// WeChat says 7200 however old a ticket is, and SDKs rely on that: silenceper subtracts 1500 and fails on what is
+    /// left, and PowerWeChat subtracts 500 and takes a negative time to mean for ever.
+    private static let minTicketSeconds = 1800
+
+    let tokens: Tokens
+    let passes: any PassProvider
+    let limiter: RateLimiter
+
+    // MARK: Tokens
+
+    /// `GET` or `POST /cgi-bin/token`.
+    func token(_ request: ReadRequest) throws(Failure) -> JSONResponse {
+        try grant(logIn(with: request.parameters, from: request.requester))
+    }
+
+    /// WeCom's `GET /cgi-bin/gettoken`, where the secret alone says which application is meant.
+    func weComToken(_ request: ReadRequest) throws(Failure) -> JSONResponse {
+        let parameters = try request.parameters
+        let apps = request.requester.directory.apps(ofCorporation: try parameters.require("corpid", errcode: 41_002))
+        let secret = try parameters.require("corpsecret", errcode: 41_004)
+        let login = try logIn(to: apps, secret: secret, wrongSecretErrcode: 40_001, from: request.requester)
+        return try grant(login, after: .success)
+    }
+
+    /// `POST /cgi-bin/stable_token`; nil with `force_refresh`, which has to wait for the leader.
+    func stableTokenFromMemory(_ request: ReadRequest) throws(Failure) -> JSONResponse? {
+        let (parameters, isForced) = try stableTokenParameters(of: request)
+        if isForced { return nil }
+        return try grant(logIn(with: parameters, from: request.requester))
+    }
+
+    /// `POST /cgi-bin/stable_token`; `force_refresh` reports the current token, and never reaches WeChat.
+    func stableToken(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+        let read = try await ReadRequest(request, to: "/cgi-bin/stable_token", context: context)
+        let (parameters, isForced) = try stableTokenParameters(of: read)
+        let login = try logIn(with: parameters, from: context.requester)
+        // A pass does not depend on the token, so its holder has nothing to report.
+        if isForced, !login.client.can(.call) {
+            try login.client.require(.refresh)
+            try limiter.admit(login.client, .reports)
+            let current = try tokens.reading(of: login.app).credential.fingerprint
+            _ = try await tokens.refresh(
+                login.app,
+                because: .report(current),
+                for: login.client,
+                from: context.requester
+            )
+        }
+        return Response(try grant(login))
+    }
+
+    private func stableTokenParameters(of request: ReadRequest) throws(Failure) -> (RequestParameters, isForced: Bool) {
+        guard request.method == .post else { throw .weChat(43_002, .wrongMethod(allowed: "POST")) }
+        let parameters = RequestParameters(json: request.body)
+        let forceRefresh = parameters?["force_refresh"]?.printable().lowercased() ?? "false"
+        guard let parameters, ["true", "1", "false", "0"].contains(forceRefresh) else {
+            let message = Message.jsonRequired(members: ["grant_type", "appid", "secret", "force_refresh (true/false)"])
+            throw .weChat(request.body.isEmpty ? 44_002 : 47_001, message)
+        }
+        return (parameters, isForced: forceRefresh == "true" || forceRefresh == "1")
+    }
+
+    private func logIn(with parameters: RequestParameters, from requester: Requester) throws(Failure) -> Login {
+        let app = requester.directory.app(id: try parameters.require("appid", errcode: 41_002))
+        guard parameters["grant_type"]?.hasSameBytes(as: "client_credential") == true else {
+            throw .weChat(40_002, .wrongGrantType)
+        }
+        let secret = try parameters.require("secret", errcode: 41_004)
+        return try logIn(to: app.map { [$0] } ?? [], secret: secret, wrongSecretErrcode: 40_125, from: requester)
+    }
+
+    /// Finds the one of `apps` that the secret opens; a key that lacks a right counts as a wrong secret.
+    private func logIn(
+        to apps: [App],
+        secret: String,
+        wrongSecretErrcode errcode: Int,
+        from requester: Requester
+    ) throws(Failure) -> Login {
+        guard let keyHolder = requester.holder(ofKey: secret) else {
+            for app in apps {
+                guard let holder = Directory.KeyHolder(appSecret: secret, of: app) else { continue }
+                try requester.accept(as: holder)
+                requester.attribution.note(app: app)
+                return Login(app: app, keyHolder: holder)
+            }
+            throw Failure(.unauthorized, .secretUnknown, errcode: errcode)
+        }
+
+        let client = keyHolder.client
+        do {
+            try requester.accept(as: keyHolder)
+            if !client.can(.call) {
+                try client.require(.read)
+            }
+        } catch {
+            throw client.refusal(error.message, errcode: errcode)
+        }
+        try limiter.admit(client, .reads)
+
+        do {
+            let app = try requester.directory.app(among: apps, for: client)
+            requester.attribution.note(app: app)
+            return Login(app: app, keyHolder: keyHolder)
+        } catch {
+            switch error {
+            case .notKept: throw .weChat(40_013, .appNotKept)
+            case .notAllowed: throw client.refusal(.appNotAllowed(client: client.id), errcode: errcode)
+            case .ambiguous: throw client.refusal(.keyAmbiguous(client: client.id), errcode: errcode)
+            }
+        }
+    }
+
+    private func grant(_ login: Login, after start: consuming JSONWriter = JSONWriter()) throws(Failure) -> JSONResponse
+    {
+        var json = start
+        if login.client.can(.call) {
+            json.add("access_token", passes.issue(for: login.app, to: login.keyHolder))
+            json.add("expires_in", passes.announcedSeconds)
+            return JSONResponse(json)
+        }
+        let reading = try tokens.serve(login.app)
+        json.add("access_token", reading.credential.token.secret)
+        json.add("expires_in", Int(reading.expiresIn))
+        return JSONResponse(json, epoch: reading.credential.epoch)
+    }
+
+    // MARK: Tickets
+
+    /// `GET /cgi-bin/ticket/getticket`, and WeCom's `GET /cgi-bin/ticket/get`.
+    func ticket(_ request: ReadRequest) throws(Failure) -> JSONResponse {
+        let parameters = try request.parameters
+        return try ticket(named: parameters["type"], for: request, parameters: parameters)
+    }
+
+    /// WeCom's `GET /cgi-bin/get_jsapi_ticket`.
+    func weComTicket(_ request: ReadRequest) throws(Failure) -> JSONResponse {
+        try ticket(named: TicketType.jsapi.rawValue, for: request, parameters: request.parameters)
+    }
+
+    private func ticket(
+        named name: String?,
+        for request: ReadRequest,
+        parameters: RequestParameters
+    ) throws(Failure) -> JSONResponse {
+        let app = try app(openedBy: parameters.require("access_token", errcode: 41_001), for: request)
+        request.requester.attribution.note(app: app)
+        let reading: Reading
+        do {
+            reading = try tokens.serve(app, ticket: app.ticketType(named: name))
+        } catch {
+            let isCallersMistake = error.status != .serviceUnavailable
+            throw isCallersMistake ? .weChat(40_097, error.message) : error
+        }
+        var json = JSONWriter.success
+        json.add("ticket", reading.credential.token.secret)
+        json.add("expires_in", max(Int(reading.expiresIn), Self.minTicketSeconds))
+        return JSONResponse(json, epoch: reading.credential.epoch)
+    }
+
+    /// Tickets are for whoever holds one of our tokens, a pass, or a key that can `call`.
+    private func app(openedBy accessToken: String, for request: ReadRequest) throws(Failure) -> App {
+        let directory = request.requester.directory
+        if let id = tokens.owner(of: Token(accessToken)), let app = directory.app(id: id.rawValue) { return app }
+
+        if let app = try passes.app(openedBy: accessToken, for: request) { return app }
+        // 40001 makes an SDK fetch another token.
+        throw .weChat(40_001, .tokenUnknown)
+    }
+}
+
+extension JSONWriter {
+    /// Only some of WeChat's answers begin like this, and some SDKs take any `errcode` in the others for a failure.
+    fileprivate static var success: JSONWriter {
+        var json = JSONWriter()
+        json.add("errcode", 0)
+        json.add("errmsg", "ok")
+        return json
+    }
+}

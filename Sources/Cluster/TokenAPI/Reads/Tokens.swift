@@ -1,0 +1,141 @@
+import Basics
+package import HTTPServer
+import HTTPTypes
+package import KeeperConfiguration
+package import KeeperCore
+package import KeeperNode
+import Localization
+package import Logging
+import Synchronization
+import WeChatAPI
+
+/// The node's tokens and tickets as handlers need them: whatever goes wrong is a `Failure` for the caller.
+package final class Tokens: Sendable {
+    /// What came of a refresh that found a token.
+    package struct RefreshResult {
+        let reading: Reading
+        let wasRefreshed: Bool
+        /// Whether WeChat says that the reported token still works.
+        let isStillValid: Bool
+    }
+
+    package let provider: any Provider
+    private let logger: Logger
+    private let served = Atomic(0)
+
+    package init(provider: any Provider, logger: Logger) {
+        self.provider = provider
+        self.logger = logger
+    }
+
+    /// How many answers held a token, a ticket or a signature.
+    package var readCount: Int { served.load(ordering: .relaxed) }
+
+    /// The app's token or ticket; throws 503 with the reason and the time of the next try if there is none.
+    package func reading(of app: App, ticket: TicketType? = nil) throws(Failure) -> Reading {
+        let id = CredentialID(app.id, ticket: ticket)
+        switch provider.read(id) {
+        case .token(let reading):
+            return reading
+        case .missing(let obstacle, let wait):
+            throw Self.unavailable(id, of: app, cause: obstacle?.message, wait: wait, status: .serviceUnavailable)
+        case .unknownApp:
+            throw Failure(.notFound, .appNotKept)
+        }
+    }
+
+    /// Like `reading`, and counts it as a read.
+    func serve(_ app: App, ticket: TicketType? = nil) throws(Failure) -> Reading {
+        let reading = try reading(of: app, ticket: ticket)
+        served.add(1, ordering: .relaxed)
+        return reading
+    }
+
+    /// The app that has this token, or had it so recently that it still works.
+    func owner(of token: Token) -> AppID? {
+        provider.owner(of: token)
+    }
+
+    package func fingerprint(of token: Token) -> Fingerprint {
+        provider.secret.fingerprint(of: token)
+    }
+
+    /// Asks the leader for another token, and waits for it for at most `Schedule.maxRefreshWait`.
+    package func refresh(
+        _ app: App,
+        because reason: RefreshRequest.Reason,
+        for client: Client,
+        from requester: Requester
+    ) async throws(Failure) -> RefreshResult {
+        let trace = Crypto.randomBytes(8).hex
+        switch await provider.refresh(RefreshRequest(app: app.id, reason: reason, trace: trace), isForwarded: false) {
+        case .token(let grant):
+            if grant.isRefreshed {
+                let metadata: Logger.Metadata = [
+                    "audit": .stringConvertible(true),
+                    "client": "\(client.id)",
+                    "address": "\(requester.address)",
+                    "app.id": "\(app.id)",
+                    "app.name": "\(app.name)",
+                    "request": "\(trace)",
+                    "token.fingerprint": "\(grant.credential.fingerprint)",
+                ]
+                logger.log(.refreshedForClient, metadata: metadata)
+            }
+            return RefreshResult(
+                reading: try reading(of: app),
+                wasRefreshed: grant.isRefreshed,
+                isStillValid: grant.isStillValid
+            )
+        case .tooSoon(let wait):
+            throw Failure(.tooManyRequests, .refreshTooSoon(wait: wait), retryAfter: wait)
+        case .refused(let cause, let wait):
+            throw Self.unavailable(CredentialID(app.id), of: app, cause: cause.message, wait: wait, status: .badGateway)
+        case .unreachable(let cause, let wait):
+            throw Self.unavailable(
+                CredentialID(app.id),
+                of: app,
+                cause: cause.message,
+                wait: wait,
+                status: .serviceUnavailable
+            )
+        case .noLeader, .nothingToOffer: throw Self.busy(.refreshNoLeader)
+        case .timedOut: throw Self.busy(.refreshTimedOut)
+        case .tooManyWaiting: throw Self.busy(.refreshQueueFull)
+        case .unknownApp, .lacksParentToken: throw Self.busy(.refreshAppUnknown)
+        }
+    }
+
+    private static func busy(_ message: Message) -> Failure {
+        Failure(.serviceUnavailable, message, retryAfter: .seconds(1))
+    }
+
+    private static func unavailable(
+        _ id: CredentialID,
+        of app: App,
+        cause: Message?,
+        wait: Duration,
+        status: HTTPResponse.Status
+    ) -> Failure {
+        let message = Message.tokenUnavailable(id, app: app.label, wait: wait, cause: cause)
+        return Failure(status, message, errcode: cause?.errcode, retryAfter: wait)
+    }
+}
+
+extension Tokens: MetricsSource {
+    package func addMetrics(to metrics: inout MetricsText) {
+        metrics.add("reads_total", "Tokens and tickets served.", readCount)
+    }
+}
+
+extension App {
+    /// The type with this name; throws 400 if it is not one of `known`, and 404 if the app's `tickets` do not list it.
+    func ticketType(named name: String?, among known: [TicketType] = TicketType.allCases) throws(Failure) -> TicketType
+    {
+        guard let type = known.first(where: { $0.rawValue.hasSameBytes(as: name ?? "") }) else {
+            throw Failure(.badRequest, .unknownTicketType(known: known))
+        }
+        guard tickets.contains(type) else { throw Failure(.notFound, .ticketNotKept(type, app: label)) }
+        return type
+    }
+}

@@ -1,0 +1,24 @@
+import HTTPServer
+import HTTPTypes
+import Hummingbird
+
+/// Wechaty's base URL includes `/cgi-bin`, so it asks for WeChat's `/cgi-bin/token` at our `/token`.
+struct WechatyMiddleware: RouterMiddleware {
+    let dropIn: DropInController
+
+    @concurrent
+    func handle(
+        _ request: Request,
+        context: RouteContext,
+        next: @concurrent (Request, RouteContext) async throws -> Response
+    ) async throws -> Response {
+        guard !request.headers.contains(.authorization), context.query["secret"] != nil else {
+            return try await next(request, context)
+        }
+        do throws(Failure) {
+            return try await Response(dropIn.token(ReadRequest(request, to: "/cgi-bin/token", context: context)))
+        } catch {
+            throw error.inWeChatStyle
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package import HTTPServer
+import HTTPTypes
+import KeeperConfiguration
+package import KeeperNode
+package import Logging
+
+/// The routes of the token cluster.
+package enum TokenRoutes {
+    /// The routes for clients, SDKs, load balancers, operators and other nodes.
+    package static func all(
+        node: any Provider,
+        tokens: Tokens,
+        passes: any PassProvider,
+        resources: ServerResources,
+        logger: Logger
+    ) -> [Route] {
+        let limiter = resources.limiter
+        let reads = TokenController(tokens: tokens, limiter: limiter)
+        let signatures = SignatureController(tokens: tokens)
+        let dropIn = DropInController(tokens: tokens, passes: passes, limiter: limiter)
+        let health = HealthController(provider: node)
+        let operate = OperateController(
+            provider: node,
+            tokens: tokens,
+            limiter: limiter,
+            slots: resources.operationSlots
+        )
+        let peers = PeerController(provider: node, logger: logger)
+
+        let reader = Route.Audience.client(.read)
+        return [
+            Route(.get, "/token", for: reader, parameters: ["appid"], read: reads.token)
+                .behind(WechatyMiddleware(dropIn: dropIn)),
+            Route(.post, "/token/refresh", for: .client(.refresh), use: reads.report),
+            Route(.get, "/ticket", for: reader, parameters: ["appid", "type"], read: reads.ticket),
+            Route(.get, "/jssdk/config", for: reader, parameters: ["appid", "url", "type"], use: signatures.signPage),
+            Route(
+                .get,
+                "/card/signature",
+                for: reader,
+                parameters: ["appid", "card_id", "code", "openid"],
+                use: signatures.signCard
+            ),
+
+            Route(.get, "/cgi-bin/token", for: .sdk, read: dropIn.token),
+            Route(
+                .post,
+                "/cgi-bin/stable_token",
+                for: .sdk,
+                read: dropIn.stableTokenFromMemory,
+                use: dropIn.stableToken
+            ),
+            Route(.get, "/cgi-bin/gettoken", for: .sdk, read: dropIn.weComToken),
+            Route(.get, "/cgi-bin/ticket/getticket", for: .sdk, read: dropIn.ticket),
+            Route(.get, "/cgi-bin/ticket/get", for: .sdk, read: dropIn.ticket),
+            Route(.get, "/cgi-bin/get_jsapi_ticket", for: .sdk, read: dropIn.weComTicket),
+
+            Route(.get, "/livez", for: .anyone, use: health.liveness).madePublic(),
+            Route(.get, "/readyz", for: .anyone, use: health.readiness),
+            Route(.get, "/health", for: .anyone, use: health.readiness),
+            Route(.get, "/leader", for: .anyone, use: health.leadership),
+
+            Route(.post, "/operate/step-down", for: .client(.operate), use: operate.stepDown),
+            Route(.post, "/operate/refresh", for: .client(.operate), use: operate.forceRefresh),
+            Route(.post, "/operate/alarm-test", for: .client(.operate), use: operate.testAlarm),
+
+            Route(.post, PeerResponder.path, for: .peer, use: peers.answer),
+        ]
+    }
+}

@@ -1,0 +1,238 @@
+import Basics
+package import CallLog
+package import HTTPServer
+import HTTPTypes
+import Hummingbird
+import KeeperConfiguration
+import KeeperCore
+package import KeeperNode
+import KeeperRegistry
+
+/// Lists apps and clients, and changes them for the whole cluster.
+package struct AdminController: Sendable {
+    private typealias SightingsByDigest = [[UInt8]: [Sighting]]
+
+    private static let defaultGrace = Duration.seconds(86_400)
+    /// Room for a client that lists three thousand apps.
+    private static let maxBodyBytes = 64 << 10
+
+    let provider: any Provider
+    let traffic: Traffic
+    let renderQueue: RenderQueue
+    private let changeSlots: Slots
+
+    package init(provider: any Provider, traffic: Traffic, resources: ServerResources) {
+        self.provider = provider
+        self.traffic = traffic
+        renderQueue = resources.renderQueue
+        changeSlots = Slots(resources.budget.changes)
+    }
+
+    /// Everything below `/admin`.
+    package var routes: [Route] {
+        let observer = Route.Audience.client(.observe)
+        let administrator = Route.Audience.client(.admin)
+        return [
+            Route(.get, "/admin/clients", for: observer, use: listClients),
+            Route(.get, "/admin/clients/{name}", for: observer, use: showClient),
+            Route(.put, "/admin/clients/{name}", for: administrator, parameters: ["force"], use: putClient),
+            Route(.delete, "/admin/clients/{name}", for: administrator, parameters: ["force"], use: revokeClient),
+            Route(.post, "/admin/clients/{name}/rotate", for: administrator, use: rotateKey),
+
+            Route(.get, "/admin/apps", for: observer, use: listApps),
+            Route(.get, "/admin/apps/{name}", for: observer, use: showApp),
+            Route(.put, "/admin/apps/{name}", for: administrator, parameters: ["force"], use: putApp),
+            Route(.delete, "/admin/apps/{name}", for: administrator, use: removeApp),
+        ]
+    }
+
+    // MARK: Clients
+
+    /// `GET /admin/clients`.
+    func listClients(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+        let slot = try renderQueue.admit(context)
+        let state = provider.registryState
+        let clients = state.directory.configuration.clients
+        let sightings = await sightings(of: clients)
+
+        return await renderQueue.render(in: slot) {
+            let documents = clients.map { document(of: $0, in: state.registry, sightings: sightings) }
+            return Response(json: ClientDocument.List(clients: documents.sorted { $0.id < $1.id }))
+        }
+    }
+
+    /// `GET /admin/clients/ID`.
+    func showClient(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+        let slot = try renderQueue.admit(context)
+        defer { extendLifetime(slot) }
+
+        let state = provider.registryState
+        let client = try client(context.name, in: state)
+        let document = document(of: client, in: state.registry, sightings: await sightings(of: [client]))
+        return Response(json: document, version: document.version)
+    }
+
+    /// `PUT /admin/clients/ID`.
+    func putClient(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+        let settings = try await settings(in: request, context)
+        return try await change(.putClient(context.name, settings), request, context)
+    }
+
+    /// `POST /admin/clients/ID/rotate`.
+    func rotateKey(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+        let body = try await settings(in: request, context)
+        let grace: Duration
+        do {
+            grace = try body.grace() ?? Self.defaultGrace
+        } catch {
+            return Response(refusing: error.problems, in: request.language)
+        }
+        return try await change(.rotateKey(ofClient: context.name, grace: grace), request, context)
+    }
+
+    /// `DELETE /admin/clients/ID`.
+    func revokeClient(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+        try await change(.revokeClient(context.name), request, context)
+    }
+
+    // MARK: Apps
+
+    /// `GET /admin/apps`.
+    func listApps(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+        let slot = try renderQueue.admit(context)
+        return await renderQueue.render(in: slot) {
+            let state = provider.registryState
+            let apps = state.directory.configuration.apps.sorted { $0.id < $1.id }
+            return Response(json: AppDocument.List(apps: apps.map { AppDocument($0, in: state.registry) }))
+        }
+    }
+
+    /// `GET /admin/apps/APPID`.
+    func showApp(_ request: Request, context: RouteContext) throws(Failure) -> Response {
+        try response(withApp: AppID(context.name), in: provider.registryState)
+    }
+
+    /// `PUT /admin/apps/APPID`.
+    func putApp(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+        let settings = try await settings(in: request, context)
+        return try await change(.putApp(AppID(context.name), settings), request, context)
+    }
+
+    /// `DELETE /admin/apps/APPID`.
+    func removeApp(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+        try await change(.removeApp(AppID(context.name)), request, context)
+    }
+
+    // MARK: Changing
+
+    /// The JSON object in the body, which may be left out.
+    private func settings(in request: Request, _ context: RouteContext) async throws(Failure) -> Setting {
+        context.requester.connection.inviteBody()
+        let body = try await request.collectBody(maxBytes: Self.maxBodyBytes)
+        if body.isEmpty { return .mapping([:]) }
+        guard let settings = try? JSON.decode(Setting.self, from: body), case .mapping = settings else {
+            throw Failure(.badRequest, .settingsRequired)
+        }
+        // They are stored in our encoding, in which the number 1e15 takes 18 bytes.
+        guard JSON.encode(settings).count <= Self.maxBodyBytes else {
+            throw Failure(.contentTooLarge, .bodyTooLarge(maxBytes: Self.maxBodyBytes))
+        }
+        return settings
+    }
+
+    private func change(
+        _ action: ChangeRequest.Action,
+        _ request: Request,
+        _ context: RouteContext
+    ) async throws(Failure) -> Response {
+        guard let key = context.requester.attribution.facts.keyDigest else { throw .keyMissing }
+        var change = ChangeRequest(action, by: try context.requireClient().id, holding: key)
+        change.authorAddress = context.requester.address
+        change.precondition = Self.precondition(of: request)
+        change.isForced = try context.query.flag("force")
+
+        guard let slot = changeSlots.take(for: change.author) else {
+            throw Failure(.tooManyRequests, .tooManyChanges, retryAfter: .seconds(1))
+        }
+        try context.requester.connection.keepOpen(holding: slot)
+
+        let receipt: ChangeReceipt
+        do {
+            receipt = try await provider.make(change)
+        } catch {
+            return Response(refusing: change, because: error, in: request.language)
+        }
+
+        let pending = receipt.pending.map(\.rawValue)
+        let state = receipt.commit.state
+        switch action {
+        case .putClient(let id, _), .rotateKey(let id, _):
+            // The key exists nowhere else, so the answer must not depend on another trip to the store.
+            var document = document(of: try client(id, in: state), in: state.registry, sightings: nil)
+            document.key = receipt.commit.change.key?.reveal()
+            document.pending = pending
+            return Response(json: document, version: document.version)
+        case .putApp(let id, _):
+            return try response(withApp: id, in: state, pending: pending)
+        case .revokeClient(let id):
+            return Response(json: Removal(id: id, pending: pending))
+        case .removeApp(let id):
+            return Response(json: Removal(appid: id, pending: pending))
+        }
+    }
+
+    /// Reads `If-Match` and `If-None-Match: *` (RFC 9110, 13.1); a version may come without its quotation marks.
+    private static func precondition(of request: Request) -> ChangeRequest.Precondition? {
+        guard let tags = request.headers[.ifMatch] else {
+            return request.headers[.ifNoneMatch] == "*" ? .isNew : nil
+        }
+        if tags == "*" { return .exists }
+        return .hasVersion(oneOf: tags.split { "\", ".contains($0) }.map(String.init))
+    }
+
+    // MARK: Answering
+
+    private func response(
+        withApp id: AppID,
+        in state: Registrar.State,
+        pending: [String]? = nil
+    ) throws(Failure) -> Response {
+        guard let app = state.directory.app(id: id.rawValue) else { throw Failure(.notFound, .appNotKept) }
+        var document = AppDocument(app, in: state.registry)
+        document.pending = pending
+        return Response(json: document, version: document.version)
+    }
+
+    private func client(_ id: String, in state: Registrar.State) throws(Failure) -> Client {
+        guard let client = state.directory.client(id: id) else {
+            throw Failure(.notFound, .noSuchItem(like: .client(id)))
+        }
+        return client
+    }
+
+    /// Nil while the store is away; the clients are listed all the same.
+    private func sightings(of clients: [Client]) async -> SightingsByDigest? {
+        try? await traffic.sightings(ofKeys: clients.flatMap(\.keys).map(\.digest))
+    }
+
+    private func document(of client: Client, in registry: Registry, sightings: SightingsByDigest?) -> ClientDocument {
+        ClientDocument(client, in: registry) { key in
+            let fingerprint = provider.secret.fingerprint(of: Token(key.digest.hex))
+            return ClientDocument.Key(key, fingerprint: fingerprint, sightings: sightings?[key.digest, default: []])
+        }
+    }
+}
+
+/// The answer to a `DELETE`.
+private struct Removal: Encodable {
+    var id: String?
+    var appid: AppID?
+    let pending: [String]
+}
+
+extension Response {
+    fileprivate init(json value: some Encodable, version: String?) {
+        self.init(json: value)
+        headers[.eTag] = version.map { "\"\($0)\"" }
+    }
+}

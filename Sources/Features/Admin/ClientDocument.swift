@@ -1,0 +1,120 @@
+import Basics
+import CallLog
+import FoundationEssentials
+import KeeperConfiguration
+import KeeperCore
+package import KeeperRegistry
+
+/// A client as `/admin/clients` shows it; its settings have the names and the forms that they have in the file.
+package struct ClientDocument: Codable, Sendable {
+    /// The body of `GET /admin/clients`.
+    package struct List: Codable, Sendable {
+        package var clients: [ClientDocument]
+    }
+
+    /// The word `all`, or a list of appids.
+    package enum Apps: Codable, Sendable {
+        case all
+        case listed([String])
+
+        package init(from decoder: any Decoder) {
+            self = (try? [String](from: decoder)).map(Apps.listed) ?? .all
+        }
+
+        package func encode(to encoder: any Encoder) throws {
+            switch self {
+            case .all: try "all".encode(to: encoder)
+            case .listed(let appids): try appids.encode(to: encoder)
+            }
+        }
+    }
+
+    package struct Key: Codable, Sendable {
+        package enum State: String, Codable, Sendable {
+            case current
+            /// It works until `until`.
+            case ending
+            case ended
+        }
+
+        /// Tells a client's keys apart, and says nothing about them to anybody without the cluster's secret.
+        package var id: String
+        package var state: State
+        /// Nil for a key from the file.
+        package var createdAt: String?
+        package var until: String?
+        package var lastSeen: String?
+        package var lastAddress: String?
+        /// The last use from each of a few addresses, newest first.
+        ///
+        /// It is empty if the key has not been used. It is nil if that is unknown, as while the store is away, and in the
+        /// answer to a change.
+        package var seen: [Use]?
+    }
+
+    package struct Use: Codable, Sendable {
+        package var address: String
+        package var at: String
+    }
+
+    package var id: String
+    package var source: Registry.Source
+    /// This and the next two are nil for a client from the file.
+    package var version: String?
+    package var changedBy: String?
+    package var changedAt: String?
+
+    package var apps: Apps
+    package var can: [String]
+    package var calls: [String]?
+    package var from: [String]?
+    package var limits: [String: String]
+    /// Newest first, or in the order of the file.
+    package var keys: [Key]
+
+    /// Only in the answer to the change that has made it.
+    package var key: String?
+    /// Only in the answer to a change: the living nodes that have not confirmed it.
+    package var pending: [String]?
+
+    init(_ client: Client, in registry: Registry, describeKey: (Client.Key) -> Key) {
+        let header = registry.header(of: .client(client.id))
+        id = client.id
+        source = header == nil ? .file : .api
+        version = header?.version.description
+        changedBy = header?.author
+        changedAt = header.map { rfc3339(unixSeconds: $0.changedAt) }
+
+        apps = client.apps.map { .listed($0.map(\.rawValue).sorted()) } ?? .all
+        can = Client.Right.allCases.filter(client.rights.contains).map(\.rawValue)
+        calls = client.calls.isEmpty ? nil : client.calls
+        from = client.networks.isEmpty ? nil : client.networks.map(\.description)
+        let rates = ["reads": client.limits.reads, "reports": client.limits.reports, "calls": client.limits.calls]
+        limits = rates.compactMapValues { rate in rate.map { "\($0)/s" } }
+        keys = client.keys.map(describeKey)
+    }
+}
+
+extension ClientDocument.Key {
+    private static let idLength = 8
+
+    init(_ key: Client.Key, fingerprint: Fingerprint, sightings: [Sighting]?) {
+        id = String(fingerprint.rawValue.prefix(Self.idLength))
+        createdAt = key.createdAt.map(rfc3339(unixSeconds:))
+        seen = sightings?.map { ClientDocument.Use(address: $0.address.description, at: $0.at.date.rfc3339()) }
+        lastSeen = seen?.first?.at
+        lastAddress = seen?.first?.address
+
+        guard let expiry = key.expiry else {
+            state = .current
+            return
+        }
+        state = key.hasExpired ? .ended : .ending
+        // A revoked key has no date that would mean anything.
+        until = expiry > 0 ? rfc3339(unixSeconds: expiry) : nil
+    }
+}
+
+func rfc3339(unixSeconds: Int) -> String {
+    Date(timeIntervalSince1970: Double(unixSeconds)).rfc3339(withMilliseconds: false)
+}

@@ -1,0 +1,169 @@
+import HTTPServer
+package import KeeperCore
+package import Localization
+
+/// Why a change to an app or a client is refused.
+extension Message {
+    /// Each of the `mistakes` names its key.
+    package static func changeHasMistakes(_ mistakes: [Localized]) -> Message {
+        let english = mistakes.map { $0.text(in: .english) }.joined(separator: "\n")
+        let chinese = mistakes.map { $0.text(in: .chinese) }.joined(separator: "\n")
+        return Message(
+            code: "change-mistakes",
+            severity: .info,
+            summary: Localized(
+                en: "nothing was changed:\n\(verbatim: english)",
+                zh: "内容有误，未做任何修改：\n\(verbatim: chinese)"
+            )
+        )
+    }
+
+    package static let settingsRequired = Message(
+        code: "settings-required",
+        severity: .info,
+        summary: Localized(en: "the body is not a JSON object", zh: "请求体不是 JSON 对象"),
+        advice: Localized(
+            en: #"send the settings as in {"apps":"all","can":["read"]}"#,
+            zh: #"请用 JSON 提交配置，例如 {"apps":"all","can":["read"]}"#
+        )
+    )
+
+    /// The name is not quoted, because it may be a key in the wrong place.
+    package static func noSuchItem(like item: Inventory.Item) -> Message {
+        guard case .client = item else { return .appNotKept }
+        return Message(
+            code: "no-such-client",
+            severity: .info,
+            summary: Localized(en: "there is no client with this id", zh: "没有这个客户端"),
+            advice: Localized(en: "wxkeeper client list shows the ids", zh: "可以用 wxkeeper client list 查看客户端 id")
+        )
+    }
+
+    package static func definedInFile(_ item: Inventory.Item) -> Message {
+        let advice =
+            switch item {
+            case .app:
+                Localized(en: "change it there and reload every node", zh: "请修改配置文件，再重新加载所有节点")
+            case .client:
+                Localized(
+                    en: "change it there and reload every node, or revoke it and add a client with another id",
+                    zh: "请修改配置文件，再重新加载所有节点；也可以吊销它，换一个 id 重新添加"
+                )
+            }
+        return Message(
+            code: "defined-in-file",
+            severity: .info,
+            summary: Localized(en: "\(item) comes from the configuration file", zh: "\(item) 来自配置文件"),
+            advice: advice
+        )
+    }
+
+    package static func alreadyExists(_ item: Inventory.Item) -> Message {
+        Message(
+            code: "already-exists",
+            severity: .info,
+            summary: Localized(en: "\(item) exists already", zh: "\(item) 已存在"),
+            advice: Localized(en: "change it instead, or choose another name", zh: "请直接修改它，或换一个名称")
+        )
+    }
+
+    package static let changedMeanwhile = Message(
+        code: "changed-meanwhile",
+        severity: .info,
+        summary: Localized(
+            en: "it has been changed or removed since the version in If-Match",
+            zh: "该项已被他人修改或删除，与 If-Match 中的版本不一致"
+        ),
+        advice: Localized(en: "read it again, and repeat your change", zh: "请重新读取后再修改")
+    )
+
+    package static func lastAdmin(_ item: Inventory.Item) -> Message {
+        Message(
+            code: "last-admin",
+            severity: .info,
+            summary: Localized(en: "\(item) is the last admin", zh: "\(item) 是最后一个管理员"),
+            advice: Localized(
+                en: "add another first, or insist with --force (?force=true); only the file can then bring one back",
+                zh: "请先添加另一个管理员。确需操作请加 --force（?force=true），之后只能通过配置文件恢复管理员"
+            )
+        )
+    }
+
+    package static func tooManyKeys(_ item: Inventory.Item, count: Int) -> Message {
+        Message(
+            code: "too-many-keys",
+            severity: .info,
+            summary: Localized(en: "\(item) has \(count) keys that still work", zh: "\(item) 已有 \(count) 个有效密钥"),
+            advice: Localized(
+                en: "wait until some have ended, or rotate with a grace of 0s, which ends them all",
+                zh: "请等旧密钥到期，或把宽限期设为 0s，让旧密钥全部立即失效"
+            )
+        )
+    }
+
+    package static func directoryFull(count: Int) -> Message {
+        Message(
+            code: "directory-full",
+            severity: .info,
+            summary: Localized(en: "the limit of \(count) has been reached", zh: "数量已达上限 \(count)"),
+            advice: Localized(en: "remove those that are no longer used", zh: "请先删除不再使用的应用或客户端")
+        )
+    }
+
+    /// The advice of the cause is left out, because it is for a secret that is already in use.
+    package static func newSecretRefused(cause: Message) -> Localized {
+        Localized(
+            en: "\(cause); check the appid, and copy the secret again from WeChat's console",
+            zh: "\(cause)。请核对 appid，并从微信后台重新复制 AppSecret"
+        )
+    }
+
+    package static func secretUnchecked(cause: Message) -> Message {
+        Message(
+            code: "secret-unchecked",
+            severity: .info,
+            summary: Localized(
+                en: "nothing was changed, because the secret could not be tried at WeChat: \(cause)",
+                zh: "无法向微信验证 AppSecret，未做任何修改：\(cause)"
+            ),
+            consequence: Localized(
+                en: "to save it untried, use --force (?force=true)",
+                zh: "如需跳过验证直接保存，请加 --force（?force=true）"
+            ),
+            cause: cause
+        )
+    }
+
+    package static func changeImpossible(cause: Message) -> Message {
+        Message(
+            code: "change-impossible",
+            severity: .warning,
+            summary: Localized(en: "nothing was changed: \(cause)", zh: "未做任何修改：\(cause)"),
+            advice: Localized(
+                en: "try again when the status page shows that this has passed",
+                zh: "请在状态页显示恢复后重试"
+            ),
+            cause: cause
+        )
+    }
+
+    package static let changeUnconfirmed = Message(
+        code: "change-unconfirmed",
+        severity: .warning,
+        summary: Localized(
+            en: "the change may have been made, but Redis or this node's disk has not confirmed it",
+            zh: "修改可能已经生效，但 Redis 或本节点的磁盘没有确认"
+        ),
+        advice: Localized(
+            en: "look at the list, and repeat it if need be; a new client that is listed needs a rotation to get a key",
+            zh: "请查看列表，未生效再重试。如果新客户端已在列表中，请更换一次密钥来获得它的密钥"
+        )
+    )
+
+    package static let tooManyChanges = Message(
+        code: "too-many-changes",
+        severity: .info,
+        summary: Localized(en: "too many changes are in progress", zh: "同时进行的修改过多"),
+        advice: Localized(en: "wait for their answers", zh: "请等待之前的请求返回")
+    )
+}

@@ -1,0 +1,118 @@
+import Alarms
+import KeeperCore
+
+/// Decides the alarms about calls from their summaries.
+///
+/// Every node reads the summaries of all nodes, so all come to the same alarms, and only the leader has to send them.
+struct TrafficWatch {
+    /// Quotas are per app and path.
+    struct Quota: Hashable {
+        let app: AppID
+        let path: String
+    }
+
+    private struct Refusal {
+        let start: UnixTime
+        let last: CallRecord
+        let isDaily: Bool
+    }
+
+    /// How long the alarm about a limit per minute lasts after a refusal; calls succeed again with every new minute.
+    ///
+    /// The chat hears of an alarm after a minute and overlooks short gaps. So it hears of this one if refusals come
+    /// minute after minute, and not after a single burst.
+    private static let frequencyAlarmTime = Duration.seconds(50)
+    /// Bounds the quotas and the apps that are watched at once.
+    private static let maxWatched = 1000
+    /// Of each kind, the oldest are raised.
+    private static let maxAlarms = 100
+
+    private var refusals: [Quota: Refusal] = [:]
+    private var streaks: [AppID: FailureStreak] = [:]
+    /// The time of each node's latest summary, by which those are known that come a second time.
+    private var seenUntil: [String: UnixTime] = [:]
+
+    /// The quotas that have an alarm.
+    var quotas: Set<Quota> { Set(refusals.keys) }
+
+    /// Takes summaries in the order in which they were written, and skips those that it has had before.
+    mutating func observe(_ summaries: [CallRecord], at now: UnixTime, isWeCom: (AppID) -> Bool) {
+        // These are in the future only after our clock was set back, and would hide all calls until it has caught up.
+        seenUntil = seenUntil.filter { $0.value <= now }
+        let seenBefore = seenUntil
+        var latest: UnixTime?
+        for call in summaries {
+            if let seen = seenBefore[call.node], call.at <= seen { continue }
+            // A clock that is ahead for a while must not hide what its node reports afterwards.
+            seenUntil[call.node] = min(max(seenUntil[call.node] ?? call.at, call.at), now)
+            let app = AppID(call.app)
+            observe(call, of: app, as: CallVerdict(of: call, isWeCom: isWeCom(app)))
+            latest = call.at
+        }
+        if let latest {
+            forgetWhatIsOver(at: min(latest, now))
+        }
+    }
+
+    /// The current alarms; `clients` says who has used a quota up.
+    mutating func alarms(at now: UnixTime, clients: (Quota) -> [FailedCalls.Share]) -> [Alarm] {
+        forgetWhatIsOver(at: now)
+        seenUntil = seenUntil.filter { now - $0.value < Schedule.day }
+
+        let oldestRefusals = refusals.sorted { ($0.value.start, $0.key.path) < ($1.value.start, $1.key.path) }
+        let quotaAlarms = oldestRefusals.prefix(Self.maxAlarms).map { quota, refusal in
+            let calls = FailedCalls(
+                app: quota.app,
+                path: quota.path,
+                cause: refusal.last.cause,
+                clients: clients(quota)
+            )
+            return Alarm.quotaUsedUp(calls, isDaily: refusal.isDaily)
+        }
+        let oldestStreaks = streaks.sorted { ($0.value.start, $0.key) < ($1.value.start, $1.key) }
+        let failureAlarms = oldestStreaks.compactMap { app, streak in streak.alarm(about: app, at: now) }
+        return quotaAlarms + failureAlarms.prefix(Self.maxAlarms)
+    }
+
+    /// A call that was refused for a quota has its own alarm, and counts neither for nor against its app.
+    private mutating func observe(_ call: CallRecord, of app: AppID, as verdict: CallVerdict) {
+        let quota = Quota(app: app, path: call.path)
+        switch verdict {
+        case .success:
+            streaks[app]?.addSuccess(call)
+            // A call that was already on its way may have got the last of the quota.
+            if let refusal = refusals[quota], refusal.isDaily, call.startedAt >= refusal.last.at {
+                refusals[quota] = nil
+            }
+        case .aboutOneUser:
+            streaks[app]?.addSuccess(call)
+        case .quotaUsedUp:
+            noteRefusal(call, of: quota, isDaily: true)
+        case .tooFrequent:
+            noteRefusal(call, of: quota, isDaily: false)
+        case .failure:
+            guard streaks[app] != nil || streaks.count < Self.maxWatched else { return }
+            streaks[app, default: FailureStreak(start: call.at)].addFailure(call)
+        }
+    }
+
+    private mutating func noteRefusal(_ call: CallRecord, of quota: Quota, isDaily: Bool) {
+        guard let known = refusals[quota] else {
+            if refusals.count < Self.maxWatched {
+                refusals[quota] = Refusal(start: call.at, last: call, isDaily: isDaily)
+            }
+            return
+        }
+        // Callers that repeat a refused call may also run into the limit per minute, which is the lesser news.
+        guard isDaily || !known.isDaily, call.at >= known.last.at else { return }
+        refusals[quota] = Refusal(start: known.start, last: call, isDaily: isDaily)
+    }
+
+    private mutating func forgetWhatIsOver(at now: UnixTime) {
+        streaks = streaks.filter { !$0.value.isOver(at: now) }
+        refusals = refusals.filter { _, refusal in
+            guard refusal.isDaily else { return now - refusal.last.at < Self.frequencyAlarmTime }
+            return BeijingDay(of: now).number <= BeijingDay(of: refusal.last.startedAt).number
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package import HTTPServer
+import HTTPTypes
+import KeeperConfiguration
+import KeeperCore
+package import KeeperNode
+import ServiceLifecycle
+
+/// The call log as the wiring sees it: its routes, its metrics and its background work.
+package struct CallLogService: Service, MetricsSource {
+    let traffic: Traffic
+    private let node: any Provider
+    private let controller: TrafficController
+
+    package init(traffic: Traffic, node: any Provider, resources: ServerResources) {
+        self.traffic = traffic
+        self.node = node
+        controller = TrafficController(traffic: traffic, renderQueue: resources.renderQueue)
+    }
+
+    package var routes: [Route] {
+        let observer = Route.Audience.client(.observe)
+        let callFilters = ["search", "client", "appid", "errcode", "failed", "limit"]
+        return [
+            Route(.get, "/calls", for: observer, parameters: callFilters, use: controller.calls),
+            Route(
+                .get,
+                "/usage",
+                for: observer,
+                parameters: ["day", "client", "appid", "limit"],
+                use: controller.usage
+            ),
+        ]
+    }
+
+    /// Records calls and posts their alarms until it is cancelled, and then writes the last calls.
+    package func run() async {
+        await traffic.run(
+            directory: node.directory,
+            isStoreWorking: { node.state.isStoreWorking },
+            alarms: node.alarmBoard
+        )
+    }
+
+    package func addMetrics(to metrics: inout MetricsText) {
+        let losses = traffic.recorder.losses
+        metrics.add(
+            "traffic_dropped_total",
+            "Requests that the call log or the usage may lack, because the store was away or full.",
+            by: "from",
+            ["calls": losses.calls, "usage": losses.usage]
+        )
+    }
+}

@@ -1,0 +1,92 @@
+/// One entry of the call log: what a caller asked of WeChat through the gateway, and what it got.
+package struct CallRecord: Hashable, Sendable {
+    /// When the answer began.
+    package var at: UnixTime
+    package var node = ""
+    /// Empty for a call that needs no key.
+    package var client: String
+    /// Empty if the call has no app, or was refused before that was known.
+    package var app: String
+    /// Without the segments that might be secret.
+    package var path: String
+    /// The HTTP status and the errcode that the caller got.
+    package var status = 200
+    package var errcode = 0
+    /// WeChat's `rid` or WeCom's `hint`, which they send only with an error.
+    package var rid: String?
+    /// The time from the request's head to the beginning of the answer.
+    package var milliseconds = 0
+    /// The code of our message, if the failure was ours: the call was refused, not sent or not answered.
+    package var error: String?
+    /// How many calls it stands for; more than one only in a summary.
+    var count = 1
+
+    package init(at: UnixTime, client: String, app: String, path: String) {
+        self.at = at
+        self.client = client
+        self.app = app
+        self.path = path
+    }
+
+    package var hasFailed: Bool { errcode != 0 || status >= 400 }
+
+    var startedAt: UnixTime { UnixTime(milliseconds: at.milliseconds - milliseconds) }
+
+    /// Why it has failed, if it has.
+    var cause: FailedCalls.Cause {
+        if let error { return .own(code: error) }
+        return errcode == 0 ? .status(status) : .errcode(errcode)
+    }
+}
+
+// MARK: The stored form
+
+extension CallRecord {
+    private static let fieldCount = 11
+
+    var fields: [String] {
+        [
+            String(at.milliseconds), node, client, app, path, String(status), String(errcode), rid ?? "",
+            String(milliseconds), error ?? "", String(count),
+        ]
+    }
+
+    /// Nil if a field is missing or malformed.
+    init?(fields: [String]) {
+        guard fields.count >= Self.fieldCount, let at = UnixTime(field: fields[0]) else { return nil }
+        guard let status = Int(fields[5]), let errcode = Int(fields[6]) else { return nil }
+        guard let milliseconds = Int(fields[8]), let count = Int(fields[10]) else { return nil }
+        self.init(at: at, client: fields[2], app: fields[3], path: fields[4])
+        self.node = fields[1]
+        self.status = status
+        self.errcode = errcode
+        self.rid = fields[7].isEmpty ? nil : fields[7]
+        self.milliseconds = milliseconds
+        self.error = fields[9].isEmpty ? nil : fields[9]
+        self.count = count
+    }
+}
+
+// MARK: Summaries
+
+extension CallRecord {
+    private struct Likeness: Hashable {
+        let key: UsageKey
+        let cause: FailedCalls.Cause
+    }
+
+    /// Of each set of an app's calls that differ only in their times, the one that ended last, with their `count`.
+    static func summaries(of calls: some Sequence<CallRecord>) -> [CallRecord] {
+        var summaries: [Likeness: CallRecord] = [:]
+        for var call in calls where !call.app.isEmpty {
+            let likeness = Likeness(
+                key: UsageKey(client: call.client, app: call.app, path: call.path),
+                cause: call.cause
+            )
+            call.count += summaries[likeness]?.count ?? 0
+            call.rid = nil
+            summaries[likeness] = call
+        }
+        return summaries.values.sorted { $0.at < $1.at }
+    }
+}

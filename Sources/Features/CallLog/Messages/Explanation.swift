@@ -1,0 +1,352 @@
+package import Localization
+
+/// What a failure in the call log means, and what to do about it.
+package enum Explanation {
+    /// Explains an errcode of WeChat or WeCom; nil for one that is not common.
+    ///
+    /// The meanings are from their lists of return codes, and from the pages of the calls.
+    package static func of(errcode: Int) -> Localized? {
+        switch errcode {
+        // General.
+        case -1:
+            Localized(
+                en: "WeChat was busy; try again in a moment",
+                zh: "微信系统繁忙，请稍后重试"
+            )
+        case 40_001, 40_014, 42_001:
+            Localized(
+                en: """
+                    WeChat refused the token, and the call could not be repeated with a new one; look for another \
+                    program that fetches this app's tokens. If the call carried a user's token, have the user log in \
+                    again
+                    """,
+                zh: """
+                    微信拒绝了 token，且没能换新后重试，请排查是否有其他程序在获取这个应用的 token。\
+                    如果用的是用户的网页授权 token，请让用户重新授权
+                    """
+            )
+        case 40_013:
+            Localized(
+                en: """
+                    the appid is wrong, or is not the one that the call is for; check the appid in the request and \
+                    in the configuration
+                    """,
+                zh: "appid 不正确，或者与本次调用的账号不符，请核对请求和配置里的 appid"
+            )
+        case 40_066:
+            Localized(
+                en: "WeChat has no such path; check its spelling and the program's base URL",
+                zh: "微信没有这个接口，请检查路径拼写和程序里配置的接口地址"
+            )
+        case 40_097:
+            Localized(
+                en: "a parameter is wrong; compare the request with the documentation of this call",
+                zh: "参数有误，请对照该接口的文档检查请求"
+            )
+        case 40_125:
+            Localized(
+                en: "the AppSecret is wrong, perhaps because it was reset; give wxkeeper the current one",
+                zh: "AppSecret 不正确，可能已被重置，请在 wxkeeper 里更新"
+            )
+        case 40_164, 45_035, 61_004:
+            Localized(
+                en: """
+                    the node's public address is not on the account's IP allow-list; add the address that the alarm \
+                    names
+                    """,
+                zh: "节点的出口 IP 不在账号的 IP 白名单里，请把告警中的地址加进去"
+            )
+        case 41_001:
+            Localized(
+                en: "the call had no access_token; check how the program builds the URL",
+                zh: "请求缺少 access_token，请检查程序拼接的 URL"
+            )
+        case 43_001, 43_002:
+            Localized(
+                en: "the call needs another HTTP method; 43001 asks for GET, and 43002 for POST",
+                zh: "请求方法不对：43001 要求用 GET，43002 要求用 POST"
+            )
+        case 44_002:
+            Localized(
+                en: "the body of the POST was empty; check that the program sends one",
+                zh: "POST 请求体为空，请检查程序是否发送了请求体"
+            )
+        case 47_001:
+            Localized(
+                en: "the body is not the JSON that this call expects; check its syntax and the types of its fields",
+                zh: "请求体不是该接口要求的 JSON，请检查格式和字段类型"
+            )
+        case 48_001:
+            Localized(
+                en: """
+                    the account may not use this call; check its type, its verification and its permissions in \
+                    WeChat's console
+                    """,
+                zh: "账号没有该接口的权限，请到微信后台确认账号类型、认证状态和接口权限"
+            )
+        case 48_004:
+            Localized(
+                en: "WeChat has blocked this call for the account; the reason is in the notices of WeChat's console",
+                zh: "该接口已被微信封禁，原因见微信后台的通知"
+            )
+        case 50_002:
+            Localized(
+                en: "the account is restricted, frozen or closed; see the notices in WeChat's console",
+                zh: "账号受限、被冻结或已注销，请查看微信后台的通知"
+            )
+
+        // Quotas.
+        case 45_009:
+            Localized(
+                en: """
+                    the quota of this path is used up; the usage shows who called most. It comes back at midnight in \
+                    Beijing or after a reset in WeChat's console; at WeCom, usually after a minute or an hour
+                    """,
+                zh: """
+                    该接口的调用额度已用完，可在用量里查看谁调用最多。北京时间零点恢复，\
+                    也可以到微信后台清零；企业微信一般在一分钟或一小时后恢复
+                    """
+            )
+        case 45_011:
+            Localized(
+                en: """
+                    too many calls in one minute, which for a login means by one user; slow down, and try again in \
+                    the next minute
+                    """,
+                zh: "一分钟内调用过于频繁（登录接口按单个用户计算），请降低频率，下一分钟再试"
+            )
+        case 45_028:
+            Localized(
+                en: "the account has no mass messages left; wait for the next day or month",
+                zh: "群发次数已用完，请等次日或下月恢复"
+            )
+        case 45_033:
+            Localized(
+                en: "too many calls to WeCom at the same time; send fewer in parallel",
+                zh: "企业微信接口的并发数超限，请降低并发"
+            )
+
+        // Users and messages.
+        case 40_003:
+            Localized(
+                en: """
+                    the openid, or WeCom's userid, is not one of this app's; an openid from another app does not \
+                    work here
+                    """,
+                zh: "openid（企业微信为 userid）不属于这个应用，不同应用的 openid 不能混用"
+            )
+        case 40_008:
+            Localized(
+                en: "the message type is unknown; check msgtype",
+                zh: "消息类型不合法，请检查 msgtype"
+            )
+        case 43_004:
+            Localized(
+                en: "the user does not follow the account; stop sending to this user",
+                zh: "用户没有关注公众号，请不要再给该用户发送"
+            )
+        case 43_019:
+            Localized(
+                en: "the user is on the account's blacklist; remove the user from it, or stop sending",
+                zh: "用户在公众号的黑名单里，请先移出黑名单，或者停止发送"
+            )
+        case 44_004:
+            Localized(
+                en: "the text of the message is empty; check content",
+                zh: "消息内容为空，请检查 content"
+            )
+        case 45_002:
+            Localized(
+                en: "the message is too long; shorten or split it",
+                zh: "消息内容过长，请缩短或拆分"
+            )
+        case 45_015:
+            Localized(
+                en: """
+                    the user has not been in touch recently enough for a customer service message; use a template or \
+                    subscribe message
+                    """,
+                zh: "用户近期没有互动，已超出客服消息的发送时限，请改用模板消息或订阅消息"
+            )
+        case 45_047:
+            Localized(
+                en: """
+                    the user has had as many customer service messages as WeChat allows; wait until the user writes \
+                    again
+                    """,
+                zh: "给该用户的客服消息条数已达上限，要等用户再次互动后才能发送"
+            )
+        case 46_004:
+            Localized(
+                en: "there is no such user; check the id",
+                zh: "用户不存在，请检查用户 ID"
+            )
+        case 48_002:
+            Localized(
+                en: "the user has turned the account's messages off; at WeCom, the application may not use this call",
+                zh: "用户关闭了公众号的消息接收；在企业微信里表示应用无权调用该接口"
+            )
+
+        // Templates and subscribe messages.
+        case 40_036, 40_037:
+            Localized(
+                en: "the template_id is not one of this app's; it may have been deleted, or belong to another account",
+                zh: "template_id 无效，模板可能已被删除，或者属于其他账号"
+            )
+        case 40_165, 41_030:
+            Localized(
+                en: """
+                    the Mini Program has no such page; the page must be in the released version, and be written \
+                    without a leading slash
+                    """,
+                zh: "小程序页面路径不正确：页面必须已经发布，路径开头不要加斜杠"
+            )
+        case 43_101:
+            Localized(
+                en: "the user has not subscribed to this message, or the subscription is used up; ask the user again",
+                zh: "用户没有订阅这条消息，或者订阅次数已用完，需要重新请求用户订阅"
+            )
+        case 43_108:
+            Localized(
+                en: "two messages went to the same user at once; send them one after the other",
+                zh: "同时给同一个用户发送了多条消息，请改为逐条发送"
+            )
+        case 47_003:
+            Localized(
+                en: """
+                    a value does not fit its field of the template; WeChat's errmsg names the field, whose type \
+                    limits length and characters
+                    """,
+                zh: "模板参数不符合字段的要求，errmsg 里有字段名，请按字段类型检查长度和字符"
+            )
+
+        // Media and menus.
+        case 40_004, 40_005, 40_113:
+            Localized(
+                en: """
+                    the file's type is not allowed here; check the parameter type and the extension of the file's \
+                    name
+                    """,
+                zh: "文件类型不支持，请检查 type 参数和文件扩展名"
+            )
+        case 40_006, 40_009, 45_001:
+            Localized(
+                en: "the file is empty or too large for its type; check its size",
+                zh: "文件为空或超过了该类型的大小限制，请检查文件"
+            )
+        case 40_007:
+            Localized(
+                en: """
+                    the media_id is unknown; temporary media last three days, and belong to one account. Upload the \
+                    file again
+                    """,
+                zh: "media_id 无效：临时素材只保留 3 天，且不能跨账号使用，请重新上传"
+            )
+        case 41_005:
+            Localized(
+                en: "the upload has no file; send multipart/form-data with a part named media that has a file name",
+                zh: "没有收到文件，请用 multipart/form-data 上传，字段名为 media，并带上文件名"
+            )
+        case 40_016, 40_018:
+            Localized(
+                en: "the menu has too many buttons, or a name that is too long; shorten it",
+                zh: "菜单按钮的个数或名称长度超限，请精简"
+            )
+        case 46_003:
+            Localized(
+                en: "the account has no menu that was made through the API; create one first",
+                zh: "没有通过接口创建过菜单，请先创建"
+            )
+
+        // Logins and content.
+        case 40_029:
+            Localized(
+                en: """
+                    the code is wrong, old, or from another app; check that front end and back end use the same \
+                    appid, and get a new code
+                    """,
+                zh: "code 无效、已过期或属于其他应用，请确认前后端的 appid 一致，并重新获取 code"
+            )
+        case 40_163:
+            Localized(
+                en: "the code has been used before; look for a request that is sent twice",
+                zh: "code 已被使用过，请排查是否重复提交"
+            )
+        case 40_226:
+            Localized(
+                en: "WeChat rates this user as risky and has blocked the login; the program can do nothing about it",
+                zh: "微信判定该用户为高风险用户，已拦截登录，程序无需处理"
+            )
+        case 41_008:
+            Localized(
+                en: "the call had no code; check what the front end sends",
+                zh: "请求缺少 code，请检查前端传来的参数"
+            )
+        case 42_003:
+            Localized(
+                en: "the code has expired; exchange it within five minutes",
+                zh: "code 已过期，请在 5 分钟内使用"
+            )
+        case 40_030, 42_002:
+            Localized(
+                en: "the user's refresh_token is wrong or has expired; have the user authorize again",
+                zh: "用户的 refresh_token 无效或已过期，请让用户重新授权"
+            )
+        case 87_009:
+            Localized(
+                en: "the signature does not fit the user's session_key; have the user log in again",
+                zh: "签名与用户的 session_key 不符，请让用户重新登录"
+            )
+        case 87_014:
+            Localized(
+                en: "WeChat has found risky content; do not publish it",
+                zh: "内容含有违法违规信息，请不要发布"
+            )
+
+        // WeCom.
+        case 40_056:
+            Localized(
+                en: "the agentid is not that of this application; use the one that belongs to its secret",
+                zh: "agentid 不正确，请使用与该应用 secret 对应的 agentid"
+            )
+        case 60_011:
+            Localized(
+                en: "the member, department or tag is outside what the application may see; widen its visible range",
+                zh: "成员、部门或标签不在应用的可见范围内，请到企业微信后台调整"
+            )
+        case 60_020:
+            Localized(
+                en: """
+                    the node's public address is not among the application's trusted IPs; add the address that the \
+                    alarm names
+                    """,
+                zh: "节点的出口 IP 不在应用的可信 IP 里，请把告警中的地址加进去"
+            )
+        case 60_111:
+            Localized(
+                en: "there is no member with this userid; the member may have left",
+                zh: "userid 不存在，成员可能已离职"
+            )
+        case 81_013:
+            Localized(
+                en: """
+                    none of the recipients exists or is in the application's visible range; check touser, toparty \
+                    and totag
+                    """,
+                zh: "接收人全部无效或不在应用的可见范围内，请检查 touser、toparty 和 totag"
+            )
+        case 84_061:
+            Localized(
+                en: "this person is not an external contact of the member; the contact may have been deleted",
+                zh: "该用户不是成员的外部联系人，好友关系可能已被删除"
+            )
+        case 93_000:
+            Localized(
+                en: "the group robot's key is wrong, or the robot was removed; copy its URL again",
+                zh: "群机器人的 key 无效，或者机器人已被移除，请重新复制 webhook 地址"
+            )
+        default:
+            nil
+        }
+    }
+}

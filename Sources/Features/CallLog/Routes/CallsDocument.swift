@@ -1,0 +1,56 @@
+import Basics
+import Localization
+
+/// The body of `GET /calls`.
+package struct CallsDocument: Codable, Sendable {
+    /// Newest first.
+    package var calls: [Call]
+    /// What the failures among them mean and what to do, by `explanationKey`.
+    package var explanations: [String: String]
+
+    /// A `CallRecord`, which says what the members mean.
+    package struct Call: Codable, Hashable, Sendable {
+        /// In RFC 3339.
+        package var at: String
+        package var node: String
+        package var client: String
+        package var appid: String
+        package var path: String
+        package var status: Int
+        package var errcode: Int
+        package var rid: String?
+        package var ms: Int
+        package var error: String?
+
+        /// Our own refusals borrow WeChat's errcodes, so `error` says more.
+        package var explanationKey: String { error ?? String(errcode) }
+    }
+
+    init(_ records: [CallRecord], in language: Language) {
+        calls = records.map(Call.init)
+        explanations = [:]
+        for call in calls where explanations[call.explanationKey] == nil {
+            explanations[call.explanationKey] = call.explanation?.text(in: language)
+        }
+    }
+}
+
+extension CallsDocument.Call {
+    fileprivate init(_ record: CallRecord) {
+        at = record.at.date.rfc3339()
+        node = record.node
+        client = record.client
+        appid = record.app
+        path = record.path
+        status = record.status
+        errcode = record.errcode
+        rid = record.rid
+        ms = record.milliseconds
+        error = record.error
+    }
+
+    fileprivate var explanation: Localized? {
+        guard let error else { return Explanation.of(errcode: errcode) }
+        return Explanation.of(ownError: error)
+    }
+}

@@ -1,0 +1,76 @@
+import Basics
+import HTTPServer
+import HTTPTypes
+import HummingbirdCore
+import KeeperCore
+
+/// Shows operators who has called what, in the whole cluster.
+struct TrafficController: Sendable {
+    private static let defaultCallLimit = 100
+    private static let maxLimit = 10_000
+
+    let traffic: Traffic
+    let renderQueue: RenderQueue
+
+    /// `GET /calls`.
+    func calls(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+        let filter = try filter(from: context.query)
+        let limit = try context.query.number("limit", max: Self.maxLimit) ?? Self.defaultCallLimit
+        let slot = try renderQueue.admit(context)
+
+        let calls: RecentCalls
+        do {
+            calls = try await traffic.recentCalls()
+        } catch {
+            throw unavailable(error)
+        }
+        return await renderQueue.render(in: slot) {
+            Response(json: CallsDocument(calls.newest(limit, matching: filter), in: request.language))
+        }
+    }
+
+    /// `GET /usage`.
+    func usage(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+        let query = context.query
+        let day = try day(from: query)
+        let limit = try query.number("limit", max: Self.maxLimit) ?? Self.maxLimit
+        let slot = try renderQueue.admit(context)
+
+        let usage: DayUsage
+        do {
+            usage = try await traffic.usage(on: day)
+        } catch {
+            throw unavailable(error)
+        }
+        return await renderQueue.render(in: slot) {
+            Response(json: UsageDocument(usage, on: day, client: query["client"], appid: query["appid"], limit: limit))
+        }
+    }
+
+    private func filter(from query: RequestParameters) throws(Failure) -> CallFilter {
+        var filter = CallFilter(search: query["search"] ?? "")
+        filter.client = query["client"]
+        filter.app = query["appid"]
+        filter.onlyFailed = try query.flag("failed")
+        if let text = query["errcode"] {
+            guard let errcode = Int(text) else {
+                throw Failure(.badRequest, .badValue(name: "errcode", example: "45009"))
+            }
+            filter.errcode = errcode
+        }
+        return filter
+    }
+
+    private func day(from query: RequestParameters) throws(Failure) -> BeijingDay {
+        let today = BeijingDay(of: .now)
+        guard let text = query["day"] else { return today }
+        guard let day = BeijingDay(text) else {
+            throw Failure(.badRequest, .badValue(name: "day", example: today.description))
+        }
+        return day
+    }
+
+    private func unavailable(_ error: StoreError) -> Failure {
+        Failure(.serviceUnavailable, .trafficUnreadable(because: error), retryAfter: .seconds(1))
+    }
+}

@@ -1,0 +1,57 @@
+import Basics
+
+/// The body of `GET /usage`.
+package struct UsageDocument: Codable, Sendable {
+    /// The day in Beijing, as `2027-01-31`.
+    package var day: String
+    /// The rows that were asked for, with most calls first.
+    package var usage: [Row]
+    /// The whole day's totals, whatever was asked for: all 24 hours, and the clients with most calls first.
+    package var hours: [Hour]
+    package var clients: [ClientTotal]
+
+    package struct Row: Codable, Sendable {
+        package var client: String
+        package var appid: String
+        package var path: String
+        package var calls: Int
+        package var failed: Int
+    }
+
+    package struct Hour: Codable, Sendable {
+        package var hour: Int
+        package var calls: Int
+        package var failed: Int
+        /// The part of `calls` that were reads.
+        package var reads: Int
+    }
+
+    package struct ClientTotal: Codable, Sendable {
+        package var client: String
+        package var calls: Int
+        package var failed: Int
+    }
+
+    init(_ dayUsage: DayUsage, on day: BeijingDay, client: String?, appid: String?, limit: Int) {
+        self.day = day.description
+
+        var rows: [Row] = []
+        for (key, counts) in dayUsage.rows {
+            if let client, !client.hasSameBytes(as: key.client) { continue }
+            if let appid, !appid.hasSameBytes(as: key.app) { continue }
+            rows.append(
+                Row(client: key.client, appid: key.app, path: key.path, calls: counts.calls, failed: counts.failed)
+            )
+        }
+        // The names keep rows with equal counts in their places from one answer to the next.
+        rows.sort { (-$0.calls, $0.client, $0.appid, $0.path) < (-$1.calls, $1.client, $1.appid, $1.path) }
+        usage = Array(rows.prefix(limit))
+
+        hours = (0..<BeijingDay.hourCount).map { hour in
+            let counts = dayUsage.hours[hour, default: UsageCounts()]
+            return Hour(hour: hour, calls: counts.calls, failed: counts.failed, reads: counts.reads)
+        }
+        clients = dayUsage.clients.map { ClientTotal(client: $0.key, calls: $0.value.calls, failed: $0.value.failed) }
+        clients.sort { (-$0.calls, $0.client) < (-$1.calls, $1.client) }
+    }
+}

@@ -1,0 +1,164 @@
+import Basics
+import FoundationEssentials
+package import KeeperCore
+import RedisClient
+package import Storage
+import Threads
+
+/// The traffic of a cluster: `traffic.lua` in the cluster's Redis, on a connection of its own.
+///
+/// Every write drops the oldest data beyond `RedisBudget.callLogBytes`. While the budget is suspended, writes fail with
+/// `outOfMemory` and are not sent.
+package struct RedisTrafficStore: TrafficStore {
+    private static let script = LuaScript(PackageResources.traffic_lua)
+    /// `HSCAN` begins and ends with this cursor.
+    private static let endCursor = "0"
+
+    private let connection: FeatureConnection
+    private let prefix: String
+    private let budget: CurrentRedisBudget
+
+    /// Makes a store that works for as long as `session` is open.
+    package init(in session: RedisSession) {
+        self.init(in: session, prefix: session.keyPrefix)
+    }
+
+    private init(in session: RedisSession, prefix: String) {
+        connection = session.makeFeatureConnection()
+        budget = session.budget
+        self.prefix = prefix
+    }
+
+    /// Writes and reads a batch, a row and a sighting under scratch keys, and removes them again.
+    ///
+    /// - Throws: What a node would get, for example if Redis denies a command.
+    package static func check(in session: RedisSession) async throws(StoreError) {
+        let store = Self(in: session, prefix: session.keyPrefix + "check:\(UInt32.random(in: 0 ... .max)):")
+        let row = UsageRow(id: "check", label: "check", counts: UsageCounts(calls: 1))
+
+        var failure: StoreError?
+        do {
+            try await store.append("check", count: 1, to: .failed)
+            _ = try await store.batches(of: .failed, from: 0)
+            _ = try await store.add([UsageRow.Increment(row, owner: "check", limit: 1)], day: 0)
+            _ = try await store.usage(day: 0, cursor: nil)
+            _ = try await store.replace([SightingsReplacement(id: "check", old: "", new: "check")])
+        } catch {
+            failure = error
+        }
+        let sightingsKeys = [store.sightingsKey(id: "check"), store.sightingsIndexKey]
+        await store.connection.remove(keys: store.usageKeys(day: 0) + [store.key(of: .failed)] + sightingsKeys)
+        await store.close()
+        if let failure { throw failure }
+    }
+
+    /// Trims the stored data whenever the budget falls, since no write may come that would do so.
+    package func run() async {
+        var appliedBytes = budget.initialValue.callLogBytes
+        repeat {
+            let allowedBytes = budget.value.callLogBytes
+            do {
+                if allowedBytes < appliedBytes {
+                    try await trim()
+                }
+                appliedBytes = allowedBytes
+            } catch {
+                // The next round tries again.
+            }
+        } while await Task.pause(for: .seconds(1))
+    }
+
+    package func close() async {
+        await connection.close()
+    }
+
+    /// Drops what exceeds the budget, which is everything during a suspension; a full Redis allows this.
+    func trim() async throws(StoreError) {
+        try await run("trim", keys: TrafficLog.allCases.map(key(of:)), arguments: [])
+    }
+
+    // MARK: Logs
+
+    package func append(_ batch: String, count: Int, to log: TrafficLog) async throws(StoreError) {
+        try await write("append", keys: [key(of: log)], arguments: [batch, "\(count)"])
+    }
+
+    package func batches(of log: TrafficLog, from position: Int) async throws(StoreError) -> TrafficLog.Page {
+        let reply = try await run("batches", keys: [key(of: log)], arguments: ["\(position)"])
+        let batches = reply[1].elements.map { TrafficLog.Batch(position: Self.number($0[0]), text: $0[1].text) }
+        return TrafficLog.Page(batches: batches, hasMore: reply[0] == .integer(1))
+    }
+
+    // MARK: Usage
+
+    package func add(_ increments: [UsageRow.Increment], day: Int) async throws(StoreError) -> Set<String> {
+        let arguments = increments.flatMap(Self.arguments)
+        let refused = try await write("add", keys: usageKeys(day: day), arguments: arguments)
+        return Set(refused.elements.map(\.text))
+    }
+
+    package func usage(day: Int, cursor: String?) async throws(StoreError) -> UsageRow.Page {
+        let reply = try await run("usage", keys: usageKeys(day: day), arguments: [cursor ?? Self.endCursor])
+        let rows = reply[1].elements.compactMap(Self.row).filter(\.counts.isPlausible)
+        let next = reply[0].text
+        return UsageRow.Page(rows: rows, next: next == Self.endCursor ? nil : next)
+    }
+
+    private static func arguments(of increment: UsageRow.Increment) -> [String] {
+        let row = increment.row
+        let counts = [row.counts.calls, row.counts.failed, row.counts.reads].map(\.description)
+        return [row.id, row.label] + counts + [increment.owner ?? "", increment.limit.description]
+    }
+
+    /// Reads an id, and a value of the form `CALLS FAILED READS LABEL`.
+    private static func row(in pair: RedisReply) -> UsageRow? {
+        let fields = pair[1].text.utf8.split(separator: UInt8(ascii: " "), maxSplits: 3).map { String(Substring($0)) }
+        guard fields.count == 4 else { return nil }
+        guard let calls = Int(fields[0]), let failed = Int(fields[1]), let reads = Int(fields[2]) else { return nil }
+        let counts = UsageCounts(calls: calls, failed: failed, reads: reads)
+        return UsageRow(id: pair[0].text, label: fields[3], counts: counts)
+    }
+
+    // MARK: Sightings
+
+    package func sightings(of ids: [String]) async throws(StoreError) -> [String] {
+        let reply = try await run("sightings", keys: ids.map(sightingsKey), arguments: [])
+        return ids.indices.map { reply[$0].text }
+    }
+
+    package func replace(_ replacements: [SightingsReplacement]) async throws(StoreError) -> Set<String> {
+        let keys = replacements.map { sightingsKey(id: $0.id) }
+        let refused = try await write(
+            "replace",
+            keys: keys,
+            arguments: replacements.flatMap { [$0.id, $0.old, $0.new] }
+        )
+        return Set(refused.elements.map(\.text))
+    }
+
+    // MARK: Keys and scripts
+
+    func key(of log: TrafficLog) -> String { "\(prefix)calls:\(log.rawValue)" }
+
+    func usageKeys(day: Int) -> [String] { ["\(prefix)usage:\(day)", "\(prefix)usage:\(day):owners"] }
+
+    func sightingsKey(id: String) -> String { "\(prefix)seen:\(id)" }
+
+    var sightingsIndexKey: String { "\(prefix)seen" }
+
+    private static func number(_ reply: RedisReply) -> Int { Int(reply.integer ?? 0) }
+
+    @discardableResult
+    private func write(_ function: String, keys: [String], arguments: [String]) async throws(StoreError) -> RedisReply {
+        guard !budget.value.isSuspended else { throw .rejected(.redis(.outOfMemory)) }
+        return try await run(function, keys: keys, arguments: arguments)
+    }
+
+    @discardableResult
+    private func run(_ function: String, keys: [String], arguments: [String]) async throws(StoreError) -> RedisReply {
+        let unixSeconds = Int(Date.now.timeIntervalSince1970)
+        let header = [function, prefix, "\(budget.value.callLogBytes)", "\(unixSeconds)"]
+        let deadline = ContinuousClock.now + TrafficLimits.timeout
+        return try await connection.run(Self.script, keys: keys, arguments: header + arguments, before: deadline)
+    }
+}

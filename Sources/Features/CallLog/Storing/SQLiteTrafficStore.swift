@@ -1,0 +1,175 @@
+import FoundationEssentials
+import GRDB
+package import KeeperCore
+import Storage
+
+/// The traffic of a single node: `traffic.sqlite` in its state folder.
+package struct SQLiteTrafficStore: TrafficStore {
+    private static let schema = """
+        CREATE TABLE IF NOT EXISTS batches (
+            log TEXT NOT NULL, position INTEGER NOT NULL, text TEXT NOT NULL,
+            PRIMARY KEY (log, position)
+        );
+        CREATE TABLE IF NOT EXISTS usage (
+            day INTEGER NOT NULL, id TEXT NOT NULL, owner TEXT, label TEXT NOT NULL,
+            calls INTEGER NOT NULL, failed INTEGER NOT NULL, reads INTEGER NOT NULL,
+            PRIMARY KEY (day, id)
+        );
+        CREATE INDEX IF NOT EXISTS usage_by_owner ON usage (day, owner);
+        CREATE TABLE IF NOT EXISTS sightings (id TEXT PRIMARY KEY, text TEXT NOT NULL, written_at REAL NOT NULL);
+        """
+
+    private let database: NodeDatabase
+
+    /// Makes a store that opens its file with the first command; the folder must exist by then.
+    package init(folder: String) {
+        self.init(folder: folder, minFreeBytes: NodeDatabase.minFreeBytes)
+    }
+
+    init(folder: String, minFreeBytes: Int) {
+        database = NodeDatabase(
+            name: "traffic.sqlite",
+            in: folder,
+            schema: Self.schema,
+            minFreeBytes: minFreeBytes
+        )
+    }
+
+    package func run() async {}
+
+    package func close() async {
+        await database.close()
+    }
+
+    // MARK: Logs
+
+    package func append(_ batch: String, count: Int, to log: TrafficLog) async throws(StoreError) {
+        try await database.write { db in
+            let name = log.rawValue
+            try db.run(
+                "INSERT INTO batches SELECT ?, ifnull(max(position), 0) + ?, ? FROM batches WHERE log = ?",
+                [name, count, batch, name]
+            )
+            try db.run(
+                """
+                DELETE FROM batches
+                WHERE log = ? AND position <= (SELECT max(position) FROM batches WHERE log = ?) - ?
+                """,
+                [name, name, TrafficLog.capacity]
+            )
+        }
+    }
+
+    package func batches(of log: TrafficLog, from position: Int) async throws(StoreError) -> TrafficLog.Page {
+        try await database.read { db in
+            let sql = "SELECT position, text FROM batches WHERE log = ? AND position >= ? ORDER BY position"
+            let rows = try Row.fetchCursor(db.cachedStatement(sql: sql), arguments: [log.rawValue, position])
+            var page = TrafficLog.Page()
+            var byteCount = 0
+            while !page.hasMore, let row = try rows.next() {
+                let batch = try TrafficLog.Batch(position: row.decode(atIndex: 0), text: row.decode(atIndex: 1))
+                page.batches.append(batch)
+                byteCount += batch.text.utf8.count
+                page.hasMore = page.batches.count == TrafficLimits.pageItems || byteCount > TrafficLimits.pageBytes
+            }
+            return page
+        }
+    }
+
+    // MARK: Usage
+
+    package func add(_ increments: [UsageRow.Increment], day: Int) async throws(StoreError) -> Set<String> {
+        try await database.write { db in
+            try db.run("DELETE FROM usage WHERE day < ?", [day - TrafficLimits.usageDays])
+            var refused: Set<String> = []
+            for increment in increments {
+                if try Self.update(increment.row, day: day, in: db) { continue }
+                if try Self.insert(increment, day: day, in: db) { continue }
+                refused.insert(increment.row.id)
+            }
+            return refused
+        }
+    }
+
+    package func usage(day: Int, cursor: String?) async throws(StoreError) -> UsageRow.Page {
+        try await database.read { db in
+            let found = try Row.fetchAll(
+                db,
+                sql: "SELECT id, label, calls, failed, reads FROM usage WHERE day = ? AND id > ? ORDER BY id LIMIT ?",
+                arguments: [day, cursor ?? "", TrafficLimits.pageItems]
+            )
+            let rows = try found.map(Self.usageRow)
+            let next = rows.count == TrafficLimits.pageItems ? rows.last?.id : nil
+            return UsageRow.Page(rows: rows.filter(\.counts.isPlausible), next: next)
+        }
+    }
+
+    /// Returns false if there is no such row.
+    private static func update(_ row: UsageRow, day: Int, in db: Database) throws -> Bool {
+        let sql = "UPDATE usage SET calls = calls + ?, failed = failed + ?, reads = reads + ? WHERE day = ? AND id = ?"
+        let counts = row.counts
+        try db.run(sql, [counts.calls, counts.failed, counts.reads, day, row.id])
+        return db.changesCount > 0
+    }
+
+    /// Returns false if there is no room.
+    private static func insert(_ increment: UsageRow.Increment, day: Int, in db: Database) throws -> Bool {
+        let total = try Int.fetchOne(db, sql: "SELECT count(*) FROM usage WHERE day = ?", arguments: [day]) ?? 0
+        // Without an owner this finds nothing, because NULL equals nothing.
+        let ownedSQL = "SELECT count(*) FROM usage WHERE day = ? AND owner = ?"
+        let owned = try Int.fetchOne(db, sql: ownedSQL, arguments: [day, increment.owner]) ?? 0
+        guard owned < increment.limit - total else { return false }
+
+        let row = increment.row
+        try db.run(
+            "INSERT INTO usage VALUES (?, ?, ?, ?, ?, ?, ?)",
+            [day, row.id, increment.owner, row.label, row.counts.calls, row.counts.failed, row.counts.reads]
+        )
+        return true
+    }
+
+    private static func usageRow(from row: Row) throws -> UsageRow {
+        let counts = try UsageCounts(
+            calls: row.decode(atIndex: 2),
+            failed: row.decode(atIndex: 3),
+            reads: row.decode(atIndex: 4)
+        )
+        return try UsageRow(id: row.decode(atIndex: 0), label: row.decode(atIndex: 1), counts: counts)
+    }
+
+    // MARK: Sightings
+
+    package func sightings(of ids: [String]) async throws(StoreError) -> [String] {
+        try await database.read { db in
+            try ids.map { try Self.sightings(id: $0, in: db) }
+        }
+    }
+
+    package func replace(_ replacements: [SightingsReplacement]) async throws(StoreError) -> Set<String> {
+        try await database.write { db in
+            let now = Date.now.timeIntervalSince1970
+            var refused: Set<String> = []
+            for replacement in replacements {
+                guard try Self.sightings(id: replacement.id, in: db) == replacement.old else {
+                    refused.insert(replacement.id)
+                    continue
+                }
+                try db.run("INSERT OR REPLACE INTO sightings VALUES (?, ?, ?)", [replacement.id, replacement.new, now])
+            }
+            let oldest = now - Double(TrafficLimits.sightingDays * 86_400)
+            try db.run("DELETE FROM sightings WHERE written_at < ?", [oldest])
+            return refused
+        }
+    }
+
+    private static func sightings(id: String, in db: Database) throws -> String {
+        try String.fetchOne(db.cachedStatement(sql: "SELECT text FROM sightings WHERE id = ?"), arguments: [id]) ?? ""
+    }
+}
+
+extension Database {
+    /// Keeps the statement, because parsing it costs three times as much as running it.
+    fileprivate func run(_ sql: String, _ arguments: StatementArguments) throws {
+        try cachedStatement(sql: sql).execute(arguments: arguments)
+    }
+}

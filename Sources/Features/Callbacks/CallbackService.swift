@@ -1,0 +1,87 @@
+import FoundationEssentials
+package import HTTPServer
+import HTTPTypes
+import KeeperConfiguration
+import KeeperCore
+package import KeeperNode
+package import Logging
+import ServiceLifecycle
+
+/// Callbacks as the wiring sees them: their routes, their metrics and their background work.
+package struct CallbackService: Service {
+    private static let gracePeriod = Duration.seconds(5)
+
+    package let routes: [Route]
+
+    private let broker: EventBroker
+    private let receiver: CallbackReceiver
+    private let node: any Provider
+
+    package init(broker: EventBroker, node: any Provider, resources: ServerResources, logger: Logger) {
+        self.broker = broker
+        self.node = node
+        receiver = CallbackReceiver(broker: broker, budget: resources.budget, log: resources.log)
+
+        let pushes = CallbackController(receiver: receiver)
+        let events = EventsController(broker: broker, provider: node, budget: resources.budget)
+        let inbox = InboxController(
+            broker: broker,
+            renderQueue: resources.renderQueue,
+            operationSlots: resources.operationSlots,
+            logger: logger
+        )
+        routes = [
+            Route(.get, "/callback/{name}", for: .anyone, use: pushes.check).madePublic(),
+            Route(.post, "/callback/{name}", for: .anyone, use: pushes.push).madePublic(),
+            Route(.get, "/events", for: .client(.listen), parameters: ["appid", "wait", "push"], use: events.fetch),
+            Route(.post, "/events/ack", for: .client(.listen), use: events.acknowledge),
+            Route(.get, "/inbox", for: .client(.observe), use: inbox.show),
+            Route(.post, "/operate/events/retry", for: .client(.operate), use: inbox.retry),
+            Route(.post, "/operate/events/discard", for: .client(.operate), use: inbox.discard),
+        ]
+    }
+
+    /// Delivers events and posts their alarms. At a graceful shutdown, it lets the deliveries in progress end first.
+    package func run() async throws {
+        await withDiscardingTaskGroup { group in
+            group.addTask { await broker.run(role: { role }, alarms: node.alarmBoard) }
+            try? await gracefulShutdown()
+            await broker.finish(within: Self.gracePeriod)
+            group.cancelAll()
+        }
+    }
+
+    private var role: EventBroker.Role {
+        let state = node.state
+        let leader = state.leader(at: node.now)?.name
+        return EventBroker.Role(leader: leader, isDraining: node.isDraining, isStoreWorking: state.isStoreWorking)
+    }
+}
+
+extension CallbackService: MetricsSource {
+    private static let maxSubscribers = 200
+
+    /// Every node reports the backlog of the whole cluster, and the size of its own outbox.
+    package func addMetrics(to metrics: inout MetricsText) {
+        metrics.add("callbacks_total", "Requests to callback URLs.", by: "outcome", receiver.counts)
+        metrics.add("deliveries_total", "Tries to post an event to a subscriber.", by: "outcome", broker.deliveryCounts)
+
+        let overview = broker.overview
+        metrics.add("inbox_bytes", "What events and receipts take on this node's disk.", overview.disk.bytes)
+        metrics.add("inbox_limit_bytes", "The size at which events are dropped.", overview.disk.maxBytes)
+
+        let queues = node.directory.value.subscribers.map { (id: $0.id, queue: overview.queue(of: $0.id)) }
+        let largest = queues.sorted { $0.queue.backlog > $1.queue.backlog }.prefix(Self.maxSubscribers)
+        func samples(of value: (InboxOverview.Queue) -> Int) -> [MetricsText.Sample] {
+            largest.map { MetricsText.Sample(["app": $0.id.app.rawValue, "subscriber": $0.id.name], value($0.queue)) }
+        }
+        let ages = samples { queue in queue.oldest.map { Int(Date.now.timeIntervalSince($0)) } ?? 0 }
+        metrics.add("events_waiting", "Events that a subscriber has not got yet.", samples: samples(of: \.backlog))
+        metrics.add("events_oldest_seconds", "How long the first of them has waited.", samples: ages)
+        metrics.add(
+            "events_lost_total",
+            "Events dropped at the limit or for their age.",
+            samples: samples(of: \.lostCount)
+        )
+    }
+}

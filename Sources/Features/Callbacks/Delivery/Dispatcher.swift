@@ -1,0 +1,205 @@
+import FoundationEssentials
+import HTTPServer
+import KeeperConfiguration
+import KeeperCore
+import Synchronization
+import Threads
+
+/// Delivers due events to the subscribers that have a URL, each in a `Lane` of its own.
+///
+/// Every node delivers the rows that Redis has not taken. Only a node on duty delivers from Redis, to keep the order.
+final class Dispatcher: Sendable {
+    private struct State {
+        /// The subscribers with due events, as of the last poll or claim.
+        var due: [Lane.Source: Set<Subscriber.ID>] = [:]
+        var runningLanes: Set<Subscriber.ID> = []
+        /// A lane stops while nothing is due, and has to remember how slow its subscriber is.
+        var idleLanes: [Subscriber.ID: Lane] = [:]
+        var isStopping = false
+    }
+
+    private enum Step {
+        case tick
+        case finished(StoredEvent, DeliveryFailure?)
+        case settled
+    }
+
+    private let store: EventStore
+    private let monitor: BacklogMonitor
+    private let directory: CurrentDirectory
+    private let seal: EventSeal
+    private let sender: PushSender
+    /// One request for each subscriber that is not hanging, so that those which are cannot lock it out.
+    private let reservedSlots: Slots
+    private let sharedSlots: Slots
+    private let state = Mutex(State())
+
+    /// - Parameter maxRequests: How many deliveries may be open at once.
+    init(
+        store: EventStore,
+        monitor: BacklogMonitor,
+        directory: CurrentDirectory,
+        seal: EventSeal,
+        sender: PushSender,
+        maxRequests: Int
+    ) {
+        self.store = store
+        self.monitor = monitor
+        self.directory = directory
+        self.seal = seal
+        self.sender = sender
+        reservedSlots = Slots(total: maxRequests / 2, perHolder: 1)
+        sharedSlots = Slots(total: maxRequests / 2, perHolder: .max)
+    }
+
+    /// Whether the subscriber had due events a moment ago.
+    func hasDueEvents(for subscriber: Subscriber.ID, in source: Lane.Source) -> Bool {
+        state.withLock { $0.due[source]?.contains(subscriber) == true }
+    }
+
+    /// Polls one source until the task is cancelled, and runs the lanes that have something to deliver.
+    ///
+    /// A poll is one query however many events wait. Each source has its own loop, so that neither delays the other.
+    /// - Parameter isPolling: False while nothing in this source is of interest to this node.
+    func run(_ source: Lane.Source, isPolling: () -> Bool, isOnDuty: @escaping @Sendable () -> Bool) async {
+        await withDiscardingTaskGroup { group in
+            while await Task.pause(for: Lane.pollPeriod) {
+                let due = isPolling() ? await subscribersWithDueEvents(in: source) : []
+                state.withLock { $0.due[source] = due }
+                guard source == .disk || isOnDuty() else { continue }
+
+                for id in due where directory.value.subscriber(id)?.url != nil {
+                    guard state.withLock({ $0.runningLanes.insert(id).inserted }) else { continue }
+                    group.addTask { await self.runLane(of: id, isOnDuty: isOnDuty) }
+                }
+            }
+        }
+    }
+
+    /// Starts no more deliveries.
+    ///
+    /// The claims on events that were not sent expire when the process has ended.
+    func stop() {
+        state.withLock { $0.isStopping = true }
+    }
+
+    private var isStopping: Bool { state.withLock { $0.isStopping } }
+
+    private func subscribersWithDueEvents(in source: Lane.Source) async -> Set<Subscriber.ID> {
+        switch source {
+        case .disk: (try? await store.outbox.subscribersWithDueEvents()) ?? []
+        case .redis: (try? await store.reachableQueue?.subscribersWithDueEvents()) ?? []
+        }
+    }
+
+    // MARK: One subscriber
+
+    /// Returns when nothing is due or under way.
+    private func runLane(of id: Subscriber.ID, isOnDuty: () -> Bool) async {
+        var lane = state.withLock { $0.idleLanes.removeValue(forKey: id) } ?? Lane()
+        // One for each event that is claimed and not finished.
+        var slots: [Slots.Slot] = []
+        var isTicking = false
+
+        await withTaskGroup(of: Step.self) { group in
+            defer { group.cancelAll() }
+            while !Task.isCancelled {
+                slots += await fill(&lane, of: id, isOnDuty: isOnDuty())
+                while !isStopping, let event = lane.next(at: .now) {
+                    group.addTask { .finished(event, await self.deliver(event)) }
+                }
+                if lane.isIdle { return }
+
+                if !isTicking {
+                    isTicking = true
+                    group.addTask {
+                        _ = await Task.pause(for: Lane.pollPeriod)
+                        return .tick
+                    }
+                }
+                switch await group.next() {
+                case .tick:
+                    isTicking = false
+                case .finished(let event, let failure):
+                    lane.finish(event.id, failure: failure, at: .now)
+                    slots.removeLast()
+                    // The next event does not wait for the store.
+                    group.addTask {
+                        await self.store.settle(event, isDelivered: failure == nil)
+                        return .settled
+                    }
+                case .settled, nil:
+                    break
+                }
+            }
+        }
+        state.withLock { state in
+            state.idleLanes[id] = lane
+            state.runningLanes.remove(id)
+        }
+    }
+
+    /// Claims as many events as the lane and the slots allow, and returns a slot for each.
+    private func fill(_ lane: inout Lane, of id: Subscriber.ID, isOnDuty: Bool) async -> [Slots.Slot] {
+        guard !isStopping, directory.value.subscriber(id)?.url != nil else { return [] }
+        let turn = lane.nextTurn
+        let sources = turn.sources.filter { hasDueEvents(for: id, in: $0) && ($0 == .disk || isOnDuty) }
+        guard let source = sources.first else { return [] }
+
+        let slots = takeSlots(lane.room(at: .now), for: id, isHanging: lane.isHanging)
+        guard !slots.isEmpty else { return [] }
+        let events = await claim(Claim(limit: slots.count, first: turn.first), from: id, in: source)
+        lane.add(events, at: .now)
+        return Array(slots.prefix(events.count))
+    }
+
+    private func takeSlots(_ count: Int, for id: Subscriber.ID, isHanging: Bool) -> [Slots.Slot] {
+        var slots: [Slots.Slot] = []
+        while slots.count < count {
+            let reserved = isHanging ? nil : reservedSlots.take(for: id.queueName)
+            guard let slot = reserved ?? sharedSlots.take(for: id.queueName) else { break }
+            slots.append(slot)
+        }
+        return slots
+    }
+
+    private func claim(_ claim: Claim, from id: Subscriber.ID, in source: Lane.Source) async -> [StoredEvent] {
+        let claimed: [StoredEvent]? =
+            switch source {
+            case .disk: try? await store.outbox.claim(claim, from: id)
+            case .redis: try? await store.shared?.claim(claim, from: id)
+            }
+        let events = claimed ?? []
+        if events.count < claim.limit {
+            state.withLock { _ = $0.due[source]?.remove(id) }
+        }
+        guard source == .disk else { return store.register(events) }
+        // Redis may have room by now, or a receipt from another node.
+        return store.register(await store.offerReturningRejected(events))
+    }
+
+    private func deliver(_ event: StoredEvent) async -> DeliveryFailure? {
+        do {
+            try await send(event)
+            return nil
+        } catch {
+            monitor.noteFailure(error, of: event.subscriber)
+            return error
+        }
+    }
+
+    /// The subscriber is looked up again, so that a corrected URL or key takes effect with the next event.
+    private func send(_ event: StoredEvent) async throws(DeliveryFailure) {
+        let directory = directory.value
+        guard let app = directory.app(id: event.subscriber.app.rawValue),
+            let subscriber = directory.subscriber(event.subscriber)
+        else { throw .noURL }
+        guard let message = seal.message(in: event) else { throw .unreadable }
+
+        let body = try await sender.send(message, eventID: event.id, to: subscriber, of: app)
+        guard subscriber.replies == .ifInTime else { return }
+        if case .message = PassiveReply(body: body, keys: CallbackKeys(for: subscriber, of: app)) {
+            monitor.noteReplyToRetry(from: subscriber.id)
+        }
+    }
+}

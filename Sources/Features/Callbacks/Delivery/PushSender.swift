@@ -1,0 +1,95 @@
+import Basics
+import CurlClient
+import HTTPServer
+import KeeperConfiguration
+import Logging
+import Synchronization
+
+/// Posts messages to subscribers as WeChat would; it follows no redirect.
+final class PushSender: Sendable {
+    private static let timeout = Duration.seconds(60)
+    private static let maxReplyBytes = 256 << 10
+
+    private let curl: CurlClient
+    private let log: RequestLog
+    /// These start at zero, or Prometheus's `increase` would miss the first of each.
+    private let currentCounts = Mutex(["delivered": 0, "failed": 0])
+    private let underWay = Atomic(0)
+
+    init(maxDeliveries: Int, log: RequestLog) {
+        // In the shared cache, the hosts of many subscribers could evict WeChat's and Redis's.
+        curl = CurlClient(limit: maxDeliveries, keepsConnections: true, hostNames: HostNames())
+        self.log = log
+    }
+
+    /// How many tries this node has made, by their outcome.
+    var counts: [String: Int] { currentCounts.withLock { $0 } }
+
+    var isIdle: Bool { underWay.load(ordering: .relaxed) == 0 }
+
+    /// Returns the body of the answer, or the start of a long one; any 2xx is a success.
+    @discardableResult
+    func send(
+        _ message: [UInt8],
+        eventID: String,
+        to subscriber: Subscriber,
+        of app: App
+    ) async throws(DeliveryFailure) -> [UInt8] {
+        guard let url = subscriber.url else { throw .noURL }
+        let keys = CallbackKeys(for: subscriber, of: app)
+        let request = OutgoingPush(message, keys: keys, stamp: .fresh()).request(to: url, eventID: eventID)
+
+        do {
+            let response = try await post(request)
+            currentCounts.withLock { $0["delivered", default: 0] += 1 }
+            return response.body
+        } catch {
+            currentCounts.withLock { $0["failed", default: 0] += 1 }
+            log.warn(.deliveryFailed(to: subscriber.id, because: error), client: subscriber.id.description)
+            throw error
+        }
+    }
+
+    /// Sends a push, and opens the answer; throws `unusableReply` if WeChat would show the user an error for that.
+    func reply(
+        of replier: Subscriber,
+        to push: IncomingPush,
+        eventID: String
+    ) async throws(DeliveryFailure) -> PassiveReply {
+        let body = try await send(push.message, eventID: eventID, to: replier, of: push.app)
+        let keys = CallbackKeys(for: replier, of: push.app)
+        guard body.count <= Self.maxReplyBytes, let reply = PassiveReply(body: body, keys: keys) else {
+            log.warn(.replyUnusable(from: replier.id), client: replier.id.description)
+            throw .unusableReply
+        }
+        return reply
+    }
+
+    private func post(_ request: CurlRequest) async throws(DeliveryFailure) -> CurlResponse {
+        underWay.add(1, ordering: .relaxed)
+        defer { underWay.subtract(1, ordering: .relaxed) }
+
+        let response: CurlResponse
+        do {
+            response = try await curl.open(request, before: .now + Self.timeout).read(atLeast: Self.maxReplyBytes + 1)
+        } catch {
+            throw DeliveryFailure(error)
+        }
+        guard (200..<300).contains(response.status) else { throw .status(response.status) }
+        return response
+    }
+}
+
+extension DeliveryFailure {
+    fileprivate init(_ error: CurlError) {
+        self =
+            switch error.cause {
+            case .name: .hostUnknown
+            case .connection: .noConnection
+            case .tls: .tls
+            case .deadline: error.wasSent ? .timedOut : .noConnection
+            case .busy: .busy
+            case .cancelled, .request, .tooLarge, .response: .broken
+            }
+    }
+}

@@ -1,0 +1,70 @@
+import Basics
+import FoundationEssentials
+import KeeperConfiguration
+import KeeperCore
+
+/// What two sides of a callback share: WeChat and a node, or a node and a subscriber.
+///
+/// Sources: https://developers.weixin.qq.com/doc/oplatform/developers/dev/push/encryption and
+/// https://developer.work.weixin.qq.com/document/path/90930
+struct CallbackKeys {
+    /// The time and the randomness that go into one push or reply.
+    struct Stamp {
+        let timestamp: String
+        let nonce: String
+        let random: [UInt8]
+
+        static func fresh() -> Stamp {
+            Stamp(
+                timestamp: "\(Int(Date.now.timeIntervalSince1970))",
+                nonce: "\(Int32.random(in: 1 ... .max))",
+                random: Crypto.randomBytes(CallbackCipher.randomSize)
+            )
+        }
+    }
+
+    /// Nil in plain mode.
+    let cipher: CallbackCipher?
+    let isWeCom: Bool
+    private let token: Secret
+    /// The appid, or WeCom's corpid.
+    private let receiver: String
+
+    /// - Precondition: the configuration has accepted `aesKey`.
+    init(token: Secret, aesKey: Secret?, of app: App) {
+        self.token = token
+        cipher = aesKey.flatMap(CallbackCipher.init(aesKey:))
+        receiver = app.corporation ?? app.id.rawValue
+        isWeCom = app.tokenType == .wecom
+        precondition((cipher == nil) == (aesKey == nil), "a wrong key must not turn into plain mode")
+    }
+
+    init(for subscriber: Subscriber, of app: App) {
+        self.init(token: subscriber.token, aesKey: subscriber.aesKey, of: app)
+    }
+
+    /// The SHA-1 of the token and the parts, sorted as bytes and joined, in lower-case hexadecimal.
+    func signature(of parts: [String]) -> String {
+        let sorted = (parts + [token.reveal()]).map { Array($0.utf8) }.sorted { $0.lexicographicallyPrecedes($1) }
+        return Crypto.sha1(sorted.reduce([], +)).hex
+    }
+
+    /// Compares in constant time.
+    func check(_ signature: String, of parts: [String]) throws(CallbackRefusal) {
+        guard Crypto.isEqual(signature.utf8, self.signature(of: parts).utf8) else { throw .wrongSignature }
+    }
+
+    /// The message in a text whose signature has been checked.
+    func open(_ ciphertext: String) throws(CallbackRefusal) -> [UInt8] {
+        guard let opened = cipher?.open(ciphertext) else { throw .wrongKey }
+        guard !opened.receiver.isEmpty else { throw .noReceiver }
+        guard Crypto.isEqual(opened.receiver, receiver.utf8) else { throw .wrongReceiver }
+        return opened.message
+    }
+
+    /// The values of `Encrypt` and of its signature; nil in plain mode.
+    func seal(_ message: [UInt8], stamp: Stamp) -> (ciphertext: String, signature: String)? {
+        guard let ciphertext = cipher?.seal(message, for: receiver, random: stamp.random) else { return nil }
+        return (ciphertext, signature(of: [stamp.timestamp, stamp.nonce, ciphertext]))
+    }
+}

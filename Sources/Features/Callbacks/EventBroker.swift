@@ -1,0 +1,374 @@
+package import Alarms
+package import Basics
+package import FoundationEssentials
+import HTTPServer
+package import KeeperConfiguration
+package import KeeperCore
+import Localization
+package import Logging
+import Storage
+import Synchronization
+import Threads
+
+/// Takes WeChat's pushes to the subscribers: stored first, and delivered at least once.
+///
+/// Any node stores pushes, asks the replying subscriber and serves pull subscribers. `EventStore` explains where events
+/// are kept, and `Dispatcher` which node delivers them.
+package final class EventBroker: Sendable {
+    /// What the broker needs to know about its node.
+    package struct Role: Sendable {
+        /// Nil while there is none.
+        let leader: NodeName?
+        let isDraining: Bool
+        /// Whether Redis works for the tokens, which have their own alarm if it does not.
+        let isStoreWorking: Bool
+
+        package init(leader: NodeName?, isDraining: Bool, isStoreWorking: Bool) {
+            self.leader = leader
+            self.isDraining = isDraining
+            self.isStoreWorking = isStoreWorking
+        }
+    }
+
+    /// An event for a pull subscriber.
+    package struct FetchedEvent: Sendable {
+        package let id: String
+        package let receivedAt: Date
+        package let type: String
+        package let message: [UInt8]
+        /// Only if that was asked for.
+        package let push: OutgoingPush?
+    }
+
+    enum Acceptance {
+        case accepted(PassiveReply)
+        case duplicate
+        case reusedSignature
+        /// It could not be stored, or the only subscriber that may respond has failed.
+        case unanswered
+    }
+
+    private typealias Job = @Sendable () async -> Void
+
+    package static let maxFetchCount = 100
+    private static let maxRepliesPerSubscriber = 128
+    private static let roundPeriod = Duration.seconds(1)
+
+    private let node: NodeName
+    private let logger: Logger
+    private let directory: CurrentDirectory
+    private let seal: EventSeal
+    private let store: EventStore
+    private let relay: Relay
+    private let monitor: BacklogMonitor
+    private let sender: PushSender
+    private let dispatcher: Dispatcher
+    /// Requests for a reply, which go on after WeChat has had its response.
+    private let jobs = AsyncStream<Job>.makeStream()
+    /// Bounds the jobs, so a push that gets no slot gets no reply.
+    private let jobSlots: Slots
+    private let refusals = Mutex(RefusalWatch())
+    private let waitingFetchCount = Atomic(0)
+    private let hasOutbox: Atomic<Bool>
+
+    /// Prepares a broker, which stores pushes at once and does everything else once it runs.
+    /// - Parameters:
+    ///   - folder: Where the outbox is kept.
+    ///   - queue: Nil on a single node.
+    ///   - olderSecrets: Those that the outbox's events may have been encrypted with.
+    ///   - maxDeliveries: How many requests to subscribers may be open at once. Half of them are for replies.
+    package init(
+        directory: CurrentDirectory,
+        folder: String,
+        queue: SharedQueue?,
+        secret: Secret,
+        olderSecrets: [Secret] = [],
+        maxDeliveries: Int,
+        logger: Logger
+    ) {
+        let settings = directory.value.configuration.node
+        let outbox = Outbox(folder: folder, maxBytes: settings.inboxSize)
+        self.directory = directory
+        self.logger = logger
+        node = settings.id
+        hasOutbox = Atomic(outbox.exists)
+        seal = EventSeal(secret: secret, olderSecrets: olderSecrets)
+        store = EventStore(outbox: outbox, shared: queue, seal: seal, directory: directory)
+        relay = Relay(store: store, directory: directory)
+        monitor = BacklogMonitor(node: node, store: store, relay: relay, seal: seal)
+        sender = PushSender(maxDeliveries: maxDeliveries, log: RequestLog(logger))
+
+        let half = maxDeliveries / 2
+        jobSlots = Slots(total: half, perHolder: min(half / 2, Self.maxRepliesPerSubscriber))
+        dispatcher = Dispatcher(
+            store: store,
+            monitor: monitor,
+            directory: directory,
+            seal: seal,
+            sender: sender,
+            maxRequests: half
+        )
+    }
+
+    /// Delivers and watches until the task is cancelled, and then closes the stores.
+    ///
+    /// A node that has never had a subscriber touches neither Redis nor the disk.
+    package func run(role: @escaping @Sendable () -> Role, alarms board: AlarmBoard) async {
+        let isOnDuty: @Sendable () -> Bool = { self.isOnDuty(as: role()) }
+        await withDiscardingTaskGroup { group in
+            group.addTask { await self.dispatcher.run(.disk, isPolling: { self.isInUse }, isOnDuty: isOnDuty) }
+            if store.shared != nil {
+                group.addTask {
+                    let isPolling = { self.isInUse && (isOnDuty() || self.hasWaitingFetches) }
+                    await self.dispatcher.run(.redis, isPolling: isPolling, isOnDuty: isOnDuty)
+                }
+            }
+            if isInUse {
+                group.addTask { await self.store.reencryptOutbox() }
+            }
+            group.addTask { await self.everySecond(self.store.renewClaims) }
+            group.addTask { await self.everySecond(self.reconcile) }
+            group.addTask { await self.everySecond(self.monitor.refresh) }
+            group.addTask {
+                while await Task.pause(for: Self.roundPeriod) {
+                    board.set(self.alarms(isStoreWorking: role().isStoreWorking), from: "callbacks")
+                }
+            }
+            for await job in jobs.stream {
+                group.addTask { await job() }
+            }
+        }
+        await store.outbox.close()
+        await store.shared?.close()
+    }
+
+    /// Prepares for the end of `run`: lets the deliveries under way end, and hands what it can to Redis.
+    ///
+    /// A delivery that takes longer than `timeout` is cut off, and made again later.
+    package func finish(within timeout: Duration) async {
+        dispatcher.stop()
+        guard isInUse else { return }
+
+        await withTimeout(timeout) {
+            await self.reconcile()
+            while !self.sender.isIdle, await Task.pause(for: Lane.pollPeriod) {}
+        }
+        guard store.shared != nil else { return }
+        await monitor.refresh()
+        let count = overview.redisError == nil ? monitor.ownReport.unqueuedCount : overview.unqueuedCount
+        if count > 0 {
+            logger.log(.eventsLeftOnDisk(count: count))
+        }
+    }
+
+    /// The leader delivers from Redis, which keeps the order.
+    ///
+    /// If there is none, or it cannot use the queue, all nodes do. Claims are atomic, so that costs only the order.
+    private func isOnDuty(as role: Role) -> Bool {
+        guard !role.isDraining else { return false }
+        guard let leader = role.leader else { return true }
+        return leader == node || overview.isSilent(leader)
+    }
+
+    /// What the last subscriber has left behind still has to be shown, and to expire.
+    private var isInUse: Bool {
+        if !directory.value.subscribers.isEmpty {
+            hasOutbox.store(true, ordering: .relaxed)
+        }
+        return hasOutbox.load(ordering: .relaxed)
+    }
+
+    // MARK: Pushes
+
+    /// Stores a push, and asks the replying subscriber.
+    func accept(_ push: IncomingPush, arrivedAt start: ContinuousClock.Instant) async -> Acceptance {
+        guard push.app.callback?.subscribers.isEmpty == false else { return .accepted(.nothing) }
+
+        // Without a slot, the event is not claimed, and so waits in the replier's queue like any other.
+        let slot = push.replier.flatMap { jobSlots.take(for: $0.id.queueName) }
+        var arrival = seal.arrival(of: push, at: .now)
+        arrival.replier = slot == nil ? nil : push.replier?.id
+
+        let request = ReplyRequest(push: push, arrival: arrival, slot: slot)
+        switch PushVerdict(for: push, storedAs: await store.store(arrival)) {
+        case .silence:
+            return .unanswered
+        case .reusedSignature:
+            return .reusedSignature
+        case .duplicate:
+            return .duplicate
+        case .success:
+            return .accepted(.nothing)
+        case .replyIfInTime(let replier):
+            let reply = await ask(replier, request, until: start + PushVerdict.replyIfInTimeLimit)
+            return .accepted(reply ?? .nothing)
+        case .replyOnly(let replier):
+            let reply = await ask(replier, request, until: start + PushVerdict.replyOnlyLimit)
+            return reply.map(Acceptance.accepted) ?? .unanswered
+        }
+    }
+
+    func noteGenuinePush(for app: AppID) {
+        refusals.withLock { $0.noteGenuinePush(for: app) }
+    }
+
+    func noteRefusal(_ refusal: CallbackRefusal, of app: AppID) {
+        refusals.withLock { $0.noteRefusal(refusal, of: app, at: .now) }
+    }
+
+    private struct ReplyRequest {
+        let push: IncomingPush
+        let arrival: Arrival
+        /// Nil if the replier has too many requests under way.
+        let slot: Slots.Slot?
+    }
+
+    /// Nil if the subscriber fails or is late.
+    ///
+    /// The delivery then goes on, so that a slow one gets the event only once.
+    private func ask(
+        _ replier: Subscriber,
+        _ request: ReplyRequest,
+        until deadline: ContinuousClock.Instant
+    ) async -> PassiveReply? {
+        guard let slot = request.slot else {
+            // Only `replies: only` gets here without a slot.
+            monitor.noteFailure(.busy, of: replier.id, isReplyMissed: true)
+            return nil
+        }
+
+        let (replies, caller) = AsyncStream<PassiveReply>.makeStream()
+        jobs.continuation.yield { [sender, store, monitor] in
+            defer { extendLifetime(slot) }
+            let failure: DeliveryFailure?
+            do throws(DeliveryFailure) {
+                let reply = try await sender.reply(of: replier, to: request.push, eventID: request.arrival.eventID)
+                caller.yield(reply)
+                failure = PushVerdict.failure(of: reply, to: request.push, isLate: .now > deadline)
+            } catch {
+                failure = error
+            }
+            caller.finish()
+
+            if let failure {
+                monitor.noteFailure(
+                    failure,
+                    of: replier.id,
+                    isReplyMissed: failure.concernsReply || replier.replies == .only
+                )
+            }
+            if let event = request.arrival.events.first(where: { $0.subscriber == replier.id }) {
+                await store.settle(event, isDelivered: failure?.concernsReply ?? true)
+            }
+        }
+        return await withTimeout(deadline - .now) { await replies.first { _ in true } }
+    }
+
+    // MARK: Pull subscribers
+
+    /// Claims events for a minute, and waits for the first for as long as `keepsWaiting`.
+    package func fetch(
+        for subscriber: Subscriber,
+        of app: App,
+        withPushes: Bool,
+        keepsWaiting: () -> Bool
+    ) async throws(StoreError) -> [FetchedEvent] {
+        waitingFetchCount.add(1, ordering: .relaxed)
+        defer { waitingFetchCount.subtract(1, ordering: .relaxed) }
+
+        var claimed = try await claimForClient(from: subscriber.id)
+        while claimed.isEmpty, await Task.pause(for: Lane.pollPeriod), keepsWaiting() {
+            guard dispatcher.hasDueEvents(for: subscriber.id, in: store.shared == nil ? .disk : .redis) else {
+                continue
+            }
+            claimed = try await claimForClient(from: subscriber.id)
+        }
+
+        let keys = CallbackKeys(for: subscriber, of: app)
+        return claimed.compactMap { event in
+            guard let message = seal.message(in: event) else {
+                monitor.noteFailure(.unreadable, of: subscriber.id)
+                return nil
+            }
+            let push = withPushes ? OutgoingPush(message, keys: keys, stamp: .fresh()) : nil
+            let type = MessageHead(of: message).type
+            return FetchedEvent(id: event.id, receivedAt: event.receivedAt, type: type, message: message, push: push)
+        }
+    }
+
+    /// Removes events from a subscriber's queue, and ignores ids that are not in it.
+    package func acknowledge(_ ids: [String], for subscriber: Subscriber.ID) async throws(StoreError) {
+        try await store.acknowledge(ids, for: subscriber)
+    }
+
+    private var hasWaitingFetches: Bool { waitingFetchCount.load(ordering: .relaxed) > 0 }
+
+    /// Neither new nor unacknowledged events may starve the others.
+    ///
+    /// Successive requests reach different nodes, so chance decides which come first.
+    private func claimForClient(from subscriber: Subscriber.ID) async throws(StoreError) -> [StoredEvent] {
+        let first: Claim.Kind = Bool.random() ? .new : .retries
+        let claim = Claim(limit: Self.maxFetchCount, duration: Claim.clientDuration, first: first)
+        return try await store.claimForClient(claim, from: subscriber)
+    }
+
+    // MARK: Operators
+
+    /// How many attempts this node has made, by their outcome.
+    package var deliveryCounts: [String: Int] { sender.counts }
+
+    /// About a second old.
+    package var overview: InboxOverview { monitor.overview }
+
+    /// The last hundred events, newest first: the cluster's, or without Redis this node's.
+    package func recentEvents() async -> [EventNote] {
+        guard isInUse else { return [] }
+        var notes = try? await store.acceptingQueue?.recentNotes()
+        if notes == nil {
+            notes = try? await store.outbox.recentNotes()
+        }
+        return notes?.compactMap(seal.note) ?? []
+    }
+
+    /// Makes a subscriber's events due: those on this node's disk, and those in Redis.
+    package func retryNow(_ subscriber: Subscriber.ID) async throws(StoreError) {
+        try await store.outbox.retryNow([subscriber])
+        try await store.shared?.retryNow(subscriber)
+    }
+
+    /// Deletes a subscriber's events on every running node and in Redis, within a few seconds.
+    /// - Throws: If Redis is unavailable.
+    package func discard(_ subscriber: Subscriber.ID) async throws(StoreError) -> DiscardResult {
+        try await monitor.discard(subscriber)
+    }
+
+    // MARK: Background work
+
+    private func everySecond(_ work: () async -> Void) async {
+        repeat {
+            if isInUse {
+                await work()
+            }
+        } while await Task.pause(for: Self.roundPeriod)
+    }
+
+    private func reconcile() async {
+        await relay.reconcile(unreadable: overview.subscribersWithUnreadableEvents(at: .now))
+    }
+
+    private func alarms(isStoreWorking: Bool) -> AlarmBoard.Alarms {
+        let overview = overview
+        var own = overview.diskAlarms(on: node, at: .now)
+        if store.shared?.budget.isSuspended == true, isInUse {
+            own.append(.queueSuspended(node))
+        } else if isStoreWorking, let error = overview.redisError ?? store.shared?.recentRejection {
+            own.append(.queueFailing(node, error))
+        }
+        own += refusals.withLock { $0.alarms(on: node, at: .now) }
+
+        // Without Redis, the leader does not know about this node's events.
+        let aboutEvents = overview.eventAlarms(in: directory.value, at: .now)
+        guard overview.redisError == nil else { return AlarmBoard.Alarms(own: own + aboutEvents) }
+        return AlarmBoard.Alarms(own: own, shared: aboutEvents)
+    }
+}

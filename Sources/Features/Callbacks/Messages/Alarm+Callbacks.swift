@@ -1,0 +1,250 @@
+package import Alarms
+package import KeeperConfiguration
+package import KeeperCore
+import Localization
+
+extension Alarm {
+    /// The subscriber's oldest event has already waited five minutes or more, or an event does not decrypt.
+    package static func eventsWaiting(
+        _ subscriber: Subscriber.ID,
+        count: Int,
+        age: Duration,
+        _ failure: DeliveryFailure?
+    ) -> Alarm {
+        let message = Message(
+            code: "events-waiting",
+            severity: .warning,
+            summary: Localized(
+                en: """
+                    events have waited \(age) for subscriber \(subscriber) (\(count) in all)\
+                    \(optional: failure?.message, prefix: ": ")
+                    """,
+                zh: "订阅方 \(subscriber) 积压了 \(count) 个事件，最早的已等待 \(age)\(optional: failure?.message, prefix: "：")"
+            ),
+            advice: Localized(
+                en: "check that its program runs, keeps up, and acknowledges what it fetches",
+                zh: "请确认该程序正在运行、处理速度跟得上，且拉取事件后调用了 /events/ack"
+            ),
+            consequence: Localized(en: "events are kept for three days", zh: "事件最多保留三天"),
+            cause: failure?.message
+        )
+        return Alarm(message, name: subscriber.description, isUrgent: true)
+    }
+
+    /// Events were dropped within the last hour, at the size limit or after three days.
+    package static func eventsLost(_ subscriber: Subscriber.ID, count: Int) -> Alarm {
+        let message = Message(
+            code: "events-lost",
+            severity: .critical,
+            summary: Localized(
+                en:
+                    "\(subscriber) has lost events (\(count)): a node reached node.inbox-size, or they waited three days",
+                zh: "订阅方 \(subscriber) 丢失了 \(count) 个事件：积压超过了 node.inbox-size，或者等待超过三天"
+            ),
+            advice: Localized(
+                en:
+                    "bring its program back, or discard its backlog; node.inbox-size gives more room",
+                zh: "请恢复该程序，或者清空它的积压；调大 node.inbox-size 可以容纳更多积压"
+            )
+        )
+        return Alarm(message, name: subscriber.description, isUrgent: true)
+    }
+
+    /// Within the last five minutes, a subscriber has failed a push to which only it may respond.
+    package static func pushesUnanswered(_ subscriber: Subscriber.ID, _ failure: DeliveryFailure) -> Alarm {
+        let message = Message(
+            code: "pushes-unanswered",
+            severity: .warning,
+            summary: Localized(
+                en: "WeChat got no answer, because only subscriber \(subscriber) may give one: \(failure.message)",
+                zh: "这条推送只能由订阅方 \(subscriber) 应答，但它未能回复：\(failure.message)"
+            ),
+            cause: failure.message
+        )
+        return Alarm(message, name: subscriber.description)
+    }
+
+    /// Within the last five minutes, WeChat got `success` instead of the subscriber's reply.
+    package static func replyDropped(_ subscriber: Subscriber.ID, _ failure: DeliveryFailure) -> Alarm {
+        let message = Message(
+            code: "pushes-unanswered",
+            severity: .warning,
+            summary: Localized(
+                en: "a user got no reply from subscriber \(subscriber): \(failure.message)",
+                zh: "用户没有收到订阅方 \(subscriber) 的回复：\(failure.message)"
+            ),
+            cause: failure.message
+        )
+        return Alarm(message, name: subscriber.description)
+    }
+
+    /// A node has rejected several pushes for this app in a row.
+    package static func pushesRefused(_ app: AppID, at node: NodeName, _ refusal: CallbackRefusal) -> Alarm {
+        let message = Message(
+            code: "pushes-refused",
+            severity: .warning,
+            summary: Localized(
+                en: "node \(node) keeps refusing pushes for \(app); most recently it \(refusal.message)",
+                zh: "\(app) 的推送在节点 \(node) 上连续校验失败；最近的日志：\(refusal.message)"
+            ),
+            cause: refusal.message
+        )
+        var alarm = Alarm(message, name: app.rawValue)
+        alarm.isLogged = false
+        return alarm
+    }
+
+    /// A node has been down for a minute, and Redis does not have these events of its outbox.
+    package static func eventsStranded(_ node: NodeName, count: Int) -> Alarm {
+        let message = Message(
+            code: "events-waiting",
+            severity: .warning,
+            summary: Localized(
+                en: "node \(node) is not running, and has events on its disk that Redis does not have (\(count))",
+                zh: "节点 \(node) 没有在运行，它的磁盘上有 \(count) 个事件不在 Redis 里"
+            ),
+            advice: Localized(
+                en: """
+                    start a node with its node.state folder; if the disk is gone, let the other events arrive, \
+                    and then discard the remaining backlog
+                    """,
+                zh: "请用它的 node.state 目录启动一个节点；如果磁盘已经损毁，等其他事件投递完，再清空剩余的积压"
+            )
+        )
+        return Alarm(message, name: node.rawValue, isUrgent: true)
+    }
+
+    /// A pull subscriber has used up its share of Redis, so its further events wait on the nodes' disks.
+    package static func queueFull(_ subscriber: Subscriber.ID) -> Alarm {
+        let message = Message(
+            code: "inbox-filling",
+            severity: .warning,
+            summary: Localized(
+                en: "the queue of subscriber \(subscriber) in Redis is full",
+                zh: "订阅方 \(subscriber) 在 Redis 里的队列已满"
+            ),
+            advice: Localized(
+                en: "check that its program runs and acknowledges what it fetches, or raise cluster.redis-budget",
+                zh: "请确认该程序正在运行，且拉取事件后调用了 /events/ack；也可以调大 cluster.redis-budget"
+            ),
+            consequence: Localized(
+                en: "its further events wait on the nodes' disks until there is room",
+                zh: "后续事件暂存在各节点的磁盘上，队列有空位后才能拉取"
+            )
+        )
+        return Alarm(message, name: subscriber.description)
+    }
+
+    /// Redis works for the tokens, but not for this node's events.
+    package static func queueFailing(_ node: NodeName, _ error: StoreError) -> Alarm {
+        let message = Message(
+            code: "inbox-failing",
+            severity: .warning,
+            summary: Localized(
+                en: "node \(node) cannot queue events in Redis: \(Message.inboxCause(error))",
+                zh: "节点 \(node) 无法把事件写入 Redis 队列：\(Message.inboxCause(error))"
+            ),
+            consequence: withoutQueue,
+            cause: .inboxCause(error)
+        )
+        return Alarm(message)
+    }
+
+    /// Redis ran out of memory, so the node has deleted the queues and offers no events for ten minutes.
+    package static func queueSuspended(_ node: NodeName) -> Alarm {
+        let message = Message(
+            code: "inbox-failing",
+            severity: .warning,
+            summary: Localized(
+                en:
+                    "Redis ran out of memory, so node \(node) has emptied the event queues and pauses them for ten minutes",
+                zh: "Redis 内存已满，节点 \(node) 已清空事件队列，十分钟内不再写入"
+            ),
+            advice: Localized(
+                en: "raise maxmemory, or lower cluster.redis-budget; restarting the node ends the pause",
+                zh: "请调大 maxmemory，或者调小 cluster.redis-budget；重启节点可以立即恢复写入"
+            ),
+            consequence: withoutQueue
+        )
+        return Alarm(message)
+    }
+
+    /// The outbox is at least half full.
+    package static func outboxFilling(_ node: NodeName, percent: Int) -> Alarm {
+        let message = Message(
+            code: "inbox-filling",
+            severity: .warning,
+            summary: Localized(
+                en: "waiting events take \(percent) % of node.inbox-size on node \(node)",
+                zh: "节点 \(node) 上积压的事件已占 node.inbox-size 的 \(percent)%"
+            ),
+            advice: Localized(
+                en: "bring back the subscriber with the largest backlog, or raise node.inbox-size",
+                zh: "请恢复积压最多的订阅方，或者调大 node.inbox-size"
+            ),
+            consequence: Localized(
+                en: "at the limit, that subscriber loses its oldest events",
+                zh: "达到上限后，该订阅方最早的事件会被丢弃"
+            )
+        )
+        return Alarm(message)
+    }
+
+    /// The node cannot store pushes, and so does not acknowledge them.
+    package static func outboxFailing(_ node: NodeName, _ error: StoreError) -> Alarm {
+        let message = Message(
+            code: "inbox-failing",
+            severity: .critical,
+            summary: Localized(
+                en: "node \(node) cannot store events on its disk: \(Message.inboxCause(error))",
+                zh: "节点 \(node) 无法把事件写入磁盘：\(Message.inboxCause(error))"
+            ),
+            consequence: Localized(
+                en: "it acknowledges no push, and WeChat gives up on a push after three attempts",
+                zh: "该节点不会应答推送，而微信推送三次不成功就会放弃"
+            ),
+            cause: .inboxCause(error)
+        )
+        return Alarm(message)
+    }
+
+    /// A node is running again without the outbox that had these events, of which Redis has no copy.
+    package static func outboxReplaced(_ node: NodeName, count: Int) -> Alarm {
+        let message = Message(
+            code: "events-lost",
+            severity: .critical,
+            summary: Localized(
+                en: "node \(node) has started with a new outbox, and events were left in the old one (\(count))",
+                zh: "节点 \(node) 使用了新的 outbox.sqlite，旧文件里还有 \(count) 个事件没有投递"
+            ),
+            advice: Localized(
+                en: "if its old node.state folder still exists, start a node with it",
+                zh: "如果原来的 node.state 目录还在，请用它启动一个节点"
+            )
+        )
+        return Alarm(message, name: node.rawValue, isUrgent: true)
+    }
+
+    /// Within the last hour the node has found its outbox damaged, and so lost the events in it.
+    package static func fileDamaged(_ node: NodeName) -> Alarm {
+        let message = Message(
+            code: "events-lost",
+            severity: .critical,
+            summary: Localized(
+                en: "outbox.sqlite on node \(node) was damaged, so its events are lost unless Redis has them",
+                zh: "节点 \(node) 的 outbox.sqlite 已损坏，其中不在 Redis 里的事件已丢失"
+            ),
+            advice: Localized(
+                en:
+                    "check the disk; the node has begun a new file, and kept the old one in node.state as *.damaged",
+                zh: "请检查磁盘；节点已新建文件，旧文件保留在 node.state 目录，后缀为 .damaged"
+            )
+        )
+        return Alarm(message, isUrgent: true)
+    }
+
+    private static let withoutQueue = Localized(
+        en: "meanwhile its events stay on its disk, and reach only subscribers with a URL",
+        zh: "在此期间，事件只保存在该节点的磁盘上，只有配置了 url 的订阅方能收到"
+    )
+}

@@ -1,0 +1,317 @@
+package import KeeperConfiguration
+package import KeeperCore
+package import Localization
+import Storage
+
+extension Message {
+    // MARK: For the caller
+
+    package static let callbackRefused = Message(
+        code: "callback.refused",
+        severity: .info,
+        summary: Localized(en: "the callback was refused", zh: "回调请求被拒绝"),
+        advice: Localized(en: "if this is your account, the node's log says why", zh: "如果这是你的账号，请在节点日志里查看原因")
+    )
+
+    package static let callbacksBusy = Message(
+        code: "callback.busy",
+        severity: .warning,
+        summary: Localized(en: "too many callbacks are arriving at once", zh: "同时到达的回调过多"),
+        advice: Localized(
+            en: "block the address if it is a stranger's; if it is your proxy's, add it to node.trusted-proxies",
+            zh: "如果来源地址不是微信的，请封禁；如果是自己的反向代理，请把它加入 node.trusted-proxies"
+        )
+    )
+
+    package static let callbackUnanswered = Message(
+        code: "callback.unanswered",
+        severity: .info,
+        summary: Localized(en: "the callback could not be handled", zh: "回调未能处理")
+    )
+
+    // MARK: For subscribers and operators
+
+    package static func notSubscribed(client: String, to app: AppID) -> Message {
+        Message(
+            code: "not-subscribed",
+            severity: .info,
+            summary: Localized(
+                en: "client \(client) is not a subscriber of \(app)",
+                zh: "客户端 \(client) 没有订阅 \(app) 的回调"
+            ),
+            advice: Localized(
+                en: "add { id: \(client), client: \(client) } to the app's callback.subscribers",
+                zh: "请在该应用的 callback.subscribers 里加上 { id: \(client), client: \(client) }"
+            )
+        )
+    }
+
+    package static func clientCannotListen(_ client: String) -> Localized {
+        Localized(
+            en: "there is no client \(client) that has this app and the listen permission",
+            zh: "客户端 \(client) 不存在，或者没有该应用的 listen 权限"
+        )
+    }
+
+    package static func subscriberNeedsOwnKeys(_ subscriber: Subscriber.ID) -> Message {
+        Message(
+            code: "subscriber-needs-own-keys",
+            severity: .info,
+            summary: Localized(
+                en:
+                    "subscriber \(subscriber) uses an account's Token or EncodingAESKey, so it cannot get signed pushes",
+                zh: "订阅方 \(subscriber) 使用的是账号的 Token 或 EncodingAESKey，不能拉取带签名的推送"
+            ),
+            advice: Localized(
+                en: """
+                    give the subscriber a token and an aes-key of its own (wxkeeper app subscribe --token-file \
+                    --aes-key-file), and set the same in the local program
+                    """,
+                zh: """
+                    请为该订阅方单独设置 token 和 aes-key（wxkeeper app subscribe --token-file --aes-key-file），\
+                    并在本地程序里填写相同的值
+                    """
+            )
+        )
+    }
+
+    package static let tooManyFetches = Message(
+        code: "too-many-fetches",
+        severity: .info,
+        summary: Localized(en: "too many requests are waiting for events", zh: "同时等待事件的请求过多"),
+        advice: Localized(
+            en: "keep one request open for each app, and use another key for more apps",
+            zh: "每个应用保持一个请求即可，应用较多时请分用多个密钥"
+        )
+    )
+
+    package static func subscriberUnknown(of app: AppID) -> Message {
+        Message(
+            code: "subscriber-unknown",
+            severity: .info,
+            summary: Localized(en: "\(app) has no subscriber with this id", zh: "\(app) 没有这个订阅方"),
+            advice: Localized(en: "GET /inbox lists the subscribers", zh: "可以用 GET /inbox 查看所有订阅方")
+        )
+    }
+
+    package static func acknowledgementMalformed(maxCount: Int) -> Message {
+        Message(
+            code: "bad-acknowledgement",
+            severity: .info,
+            summary: Localized(en: "the body is not a list of events", zh: "请求体不是事件 id 列表"),
+            advice: Localized(
+                en: #"send {"appid": "…", "ids": ["…"]} with up to \#(maxCount) ids from GET /events"#,
+                zh: #"请发送 {"appid": "…", "ids": ["…"]}，id 取自 GET /events，最多 \#(maxCount) 个"#
+            )
+        )
+    }
+
+    package static func inboxUnavailable(because error: StoreError) -> Message {
+        let cause = inboxCause(error)
+        return Message(
+            code: "inbox-unavailable",
+            severity: .warning,
+            summary: Localized(en: "cannot use the event queue: \(cause)", zh: "无法使用事件队列：\(cause)"),
+            cause: cause
+        )
+    }
+
+    static func inboxCause(_ error: StoreError) -> Message {
+        error.message(for: Localized(en: "the event queues", zh: "事件队列"))
+    }
+
+    // MARK: For the log
+
+    package static func deliveryFailed(to subscriber: Subscriber.ID, because failure: DeliveryFailure) -> Message {
+        let cause = failure.message
+        return Message(
+            code: "callback.delivery-failed",
+            severity: .warning,
+            summary: Localized(
+                en: "could not deliver an event to \(subscriber): \(cause)",
+                zh: "事件未能投递给 \(subscriber)：\(cause)"
+            ),
+            cause: cause
+        )
+    }
+
+    package static func replyUnusable(from subscriber: Subscriber.ID) -> Message {
+        let cause = DeliveryFailure.unusableReply.message
+        return Message(
+            code: "callback.reply-unusable",
+            severity: .warning,
+            summary: Localized(
+                en: "dropped a reply of \(subscriber): \(cause)",
+                zh: "\(subscriber) 的回复没有转给微信：\(cause)"
+            ),
+            cause: cause
+        )
+    }
+
+    package static func eventsLeftOnDisk(count: Int) -> Message {
+        Message(
+            code: "callback.left-on-disk",
+            severity: .critical,
+            summary: Localized(
+                en: "stopping with events on this node's disk that Redis has not taken (\(count))",
+                zh: "节点即将退出，但磁盘上还有 \(count) 个事件没有转存到 Redis"
+            ),
+            advice: Localized(
+                en: "start the node again with the same node.state, or they are lost",
+                zh: "请使用同一个 node.state 目录重新启动该节点，否则这些事件会丢失"
+            )
+        )
+    }
+
+    package static func eventsDiscarded(count: Int, of subscriber: Subscriber.ID, by client: String) -> Message {
+        Message(
+            code: "callback.discarded",
+            severity: .info,
+            summary: Localized(
+                en: "\(client) discarded the waiting events of \(subscriber) (\(count))",
+                zh: "\(client) 丢弃了 \(subscriber) 积压的 \(count) 个事件"
+            )
+        )
+    }
+
+    package static let callbackURLChecked = Message(
+        code: "callback.checked",
+        severity: .info,
+        summary: Localized(en: "answered WeChat's check of the callback URL", zh: "已响应微信对回调 URL 的验证")
+    )
+
+    fileprivate static let callbackForUnknownApp = Message(
+        code: "callback.unknown-app",
+        severity: .warning,
+        summary: Localized(
+            en: "refused a callback for an app that takes none",
+            zh: "拒绝了一次回调：应用不存在，或没有配置 callback"
+        ),
+        advice: Localized(
+            en: "end the URL with the app's appid as it is configured here, and give the app a callback section",
+            zh: "请确认 URL 末尾是本服务里配置的 appid，并为该应用配置 callback"
+        )
+    )
+
+    fileprivate static let callbackMalformed = Message(
+        code: "callback.malformed",
+        severity: .warning,
+        summary: Localized(en: "refused a callback that does not have WeChat's form", zh: "拒绝了一次回调：格式与微信的请求不符"),
+        advice: Localized(
+            en: "if WeChat sent it, check the app's kind, and that no proxy drops the query or changes the body",
+            zh: "如果确实来自微信，请检查应用的 kind，并确认代理没有丢掉 URL 参数或改动请求体"
+        )
+    )
+
+    fileprivate static let callbackSignatureWrong = Message(
+        code: "callback.wrong-signature",
+        severity: .warning,
+        summary: Localized(en: "refused a callback with a wrong signature", zh: "拒绝了一次回调：签名错误"),
+        advice: Localized(
+            en: "if WeChat sent it, make callback.token the same as the Token in its console",
+            zh: "如果确实来自微信，请把 callback.token 改成与微信后台的 Token 一致"
+        )
+    )
+
+    fileprivate static let callbackNotSealed = Message(
+        code: "callback.not-sealed",
+        severity: .warning,
+        summary: Localized(
+            en: "refused a callback that is not encrypted, although the app has an aes-key",
+            zh: "拒绝了一次回调：应用配置了 aes-key，但消息未加密"
+        ),
+        advice: Localized(en: "choose safe mode in WeChat's console", zh: "请在微信后台把消息加密方式改为安全模式")
+    )
+
+    fileprivate static let callbackKeyMissing = Message(
+        code: "callback.no-key",
+        severity: .warning,
+        summary: Localized(
+            en: "refused a callback that is encrypted, although the app has mode: plain",
+            zh: "拒绝了一次回调：消息已加密，但应用配置的是 mode: plain"
+        ),
+        advice: Localized(
+            en: "replace the mode with the EncodingAESKey from WeChat's console, as callback.aes-key",
+            zh: "请去掉 mode: plain，并把微信后台的 EncodingAESKey 填到 callback.aes-key"
+        )
+    )
+
+    fileprivate static let callbackKeyWrong = Message(
+        code: "callback.wrong-key",
+        severity: .warning,
+        summary: Localized(
+            en: "refused a callback that is signed correctly, but cannot be decrypted",
+            zh: "拒绝了一次回调：签名正确，但无法解密"
+        ),
+        advice: Localized(
+            en: "make callback.aes-key the same as the EncodingAESKey in WeChat's console",
+            zh: "请把 callback.aes-key 改成与微信后台的 EncodingAESKey 一致"
+        )
+    )
+
+    fileprivate static let callbackReceiverWrong = Message(
+        code: "callback.wrong-receiver",
+        severity: .warning,
+        summary: Localized(en: "refused a callback that is meant for another account", zh: "拒绝了一次回调：消息属于另一个账号"),
+        advice: Localized(
+            en: "give each account its own URL; for WeCom, check the app's corpid",
+            zh: "每个账号要使用各自的 URL；企业微信请核对应用的 corpid"
+        )
+    )
+
+    fileprivate static let callbackReceiverMissing = Message(
+        code: "callback.no-receiver",
+        severity: .warning,
+        summary: Localized(
+            en: "refused a callback with an empty receiver: WeCom's smart robots are not supported",
+            zh: "拒绝了一次回调：消息的接收方（ReceiveId）为空，本服务不支持企业微信智能机器人"
+        ),
+        advice: Localized(
+            en: "point the robot's URL directly at your program",
+            zh: "请把智能机器人的回调 URL 直接指向你的程序"
+        )
+    )
+
+    fileprivate static let callbackTimeWrong = Message(
+        code: "callback.wrong-time",
+        severity: .warning,
+        summary: Localized(
+            en: "refused a callback whose timestamp is too old, or in the future",
+            zh: "拒绝了一次回调：时间戳过旧或超前"
+        ),
+        advice: Localized(
+            en: "check this machine's clock; if that is right, somebody has sent a captured push again",
+            zh: "请检查本机时间；如果时间准确，说明有人在重放截获的推送"
+        )
+    )
+
+    fileprivate static let callbackSignatureReused = Message(
+        code: "callback.reused-signature",
+        severity: .warning,
+        summary: Localized(
+            en: "refused a callback that has the signature of another message",
+            zh: "拒绝了一次回调：它冒用了另一条消息的签名"
+        ),
+        advice: Localized(
+            en: "somebody who has seen a push is forging others; choose safe mode in WeChat's console and here",
+            zh: "有人截获了推送并在伪造消息，请把微信后台和本服务都改为安全模式"
+        )
+    )
+}
+
+extension CallbackRefusal {
+    package var message: Message {
+        switch self {
+        case .unknownApp: .callbackForUnknownApp
+        case .malformed: .callbackMalformed
+        case .wrongSignature: .callbackSignatureWrong
+        case .notSealed: .callbackNotSealed
+        case .noKey: .callbackKeyMissing
+        case .wrongKey: .callbackKeyWrong
+        case .wrongReceiver: .callbackReceiverWrong
+        case .noReceiver: .callbackReceiverMissing
+        case .wrongTime: .callbackTimeWrong
+        case .reusedSignature: .callbackSignatureReused
+        }
+    }
+}

@@ -1,0 +1,17 @@
+import HTTPServer
+import Hummingbird
+
+/// The routes at which WeChat and WeCom call back.
+struct CallbackController: Sendable {
+    let receiver: CallbackReceiver
+
+    /// `GET /callback/APPID`.
+    func check(_ request: Request, context: RouteContext) -> Response {
+        receiver.answerCheck(request, for: context.name, query: context.query, from: context.requester)
+    }
+
+    /// `POST /callback/APPID`.
+    func push(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+        try await receiver.answerPush(request, for: context.name, query: context.query, from: context.requester)
+    }
+}

@@ -1,0 +1,114 @@
+import Basics
+import HTTPServer
+import HTTPTypes
+import HummingbirdCore
+import KeeperConfiguration
+import KeeperCore
+import KeeperNode
+
+/// The routes of subscribers that fetch their events.
+struct EventsController: Sendable {
+    /// Load balancers often end a request that has been silent for a minute.
+    private static let maxWaitSeconds = 50
+    /// A node that is about to stop lets callers go, but not so fast that they spin.
+    private static let maxWaitWhileDraining = Duration.seconds(1)
+    private static let maxAcknowledgedCount = 400
+    private static let maxIDBytes = 64
+
+    let broker: EventBroker
+    let provider: any Provider
+    /// An answer may have a few megabytes, and holds its slot until the caller has read it.
+    private let fetchSlots: Slots
+    private let acknowledgementSlots: Slots
+
+    init(broker: EventBroker, provider: any Provider, budget: ResourceBudget) {
+        self.broker = broker
+        self.provider = provider
+        fetchSlots = Slots(budget.longPolls)
+        acknowledgementSlots = Slots(budget.acknowledgements)
+    }
+
+    /// `GET /events`.
+    func fetch(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+        let app = try context.app(named: context.query["appid"])
+        let subscriber = try subscriber(of: app, context: context)
+        let withPushes = try context.query.flag("push")
+        // A signature under an account's keys would let the client forge that account's pushes.
+        if withPushes, context.requester.directory.configuration.apps.contains(where: subscriber.sharesKey) {
+            throw try context.requireClient().refusal(.subscriberNeedsOwnKeys(subscriber.id))
+        }
+        let wait = try Self.wait(in: context.query)
+        // The answer to HEAD has no body, so the events would only be kept from their subscriber.
+        guard request.method == .get else { return Response(json: EventsDocument([], of: app.id)) }
+
+        guard let slot = fetchSlots.take(for: try context.requireClient().id) else {
+            throw Failure(.tooManyRequests, .tooManyFetches, retryAfter: .seconds(1))
+        }
+        let connection = context.requester.connection
+        try connection.keepOpen(holding: slot)
+
+        let start = ContinuousClock.now
+        do {
+            let events = try await broker.fetch(for: subscriber, of: app, withPushes: withPushes) {
+                let limit = provider.isDraining ? min(wait, Self.maxWaitWhileDraining) : wait
+                // A change may have revoked the key or ended the subscription, which the next request will find out.
+                let isDirectoryCurrent = provider.directory.value === context.requester.directory
+                return .now < start + limit && isDirectoryCurrent && !connection.hasHungUp
+            }
+            return Response(json: EventsDocument(events, of: app.id))
+        } catch {
+            throw .inboxUnavailable(error)
+        }
+    }
+
+    /// `POST /events/ack`.
+    func acknowledge(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+        let body = try await request.collectBody(maxBytes: RequestParameters.maxBodyBytes)
+        // The slot comes after the body, so that a slow client cannot hold it, and before the ids are decoded.
+        let slot = try context.takeSlot(in: acknowledgementSlots)
+        defer { extendLifetime(slot) }
+
+        guard let acknowledgement = try? JSON.decode(EventsDocument.Acknowledgement.self, from: body),
+            acknowledgement.ids.count <= Self.maxAcknowledgedCount,
+            acknowledgement.ids.allSatisfy({ $0.isName(limit: Self.maxIDBytes) })
+        else { throw Failure(.badRequest, .acknowledgementMalformed(maxCount: Self.maxAcknowledgedCount)) }
+        let subscriber = try subscriber(of: context.app(named: acknowledgement.appid), context: context)
+
+        do {
+            try await broker.acknowledge(acknowledgement.ids, for: subscriber.id)
+        } catch {
+            throw .inboxUnavailable(error)
+        }
+        return Response(json: ["errcode": 0])
+    }
+
+    private func subscriber(of app: App, context: RouteContext) throws(Failure) -> Subscriber {
+        let client = try context.requireClient()
+        guard let subscriber = app.callback?.subscribers.first(where: { $0.client == client.id }) else {
+            throw client.refusal(.notSubscribed(client: client.id, to: app.id))
+        }
+        return subscriber
+    }
+
+    private static func wait(in query: RequestParameters) throws(Failure) -> Duration {
+        guard query["wait"] != "0" else { return .zero }
+        return .seconds(try query.number("wait", max: maxWaitSeconds) ?? 0)
+    }
+}
+
+extension Subscriber {
+    /// Whether this subscriber has the Token or the AES key with which WeChat pushes to that app.
+    fileprivate func sharesKey(with app: App) -> Bool {
+        guard let account = app.callback else { return false }
+        if token == account.token { return true }
+        guard let aesKey, let accountKey = account.aesKey else { return false }
+        // The last character has two unused bits, so four spellings make the same key.
+        return aesKey.reveal().utf8.dropLast().elementsEqual(accountKey.reveal().utf8.dropLast())
+    }
+}
+
+extension Failure {
+    static func inboxUnavailable(_ error: StoreError) -> Failure {
+        Failure(.serviceUnavailable, .inboxUnavailable(because: error), retryAfter: .seconds(1))
+    }
+}

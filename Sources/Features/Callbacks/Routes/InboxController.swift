@@ -1,0 +1,77 @@
+import Basics
+import HTTPServer
+import HTTPTypes
+import HummingbirdCore
+import KeeperConfiguration
+import KeeperCore
+import Localization
+import Logging
+
+/// Shows operators how the subscribers are doing, and lets them retry or discard a backlog.
+struct InboxController: Sendable {
+    let broker: EventBroker
+    let renderQueue: RenderQueue
+    let operationSlots: Slots
+    let logger: Logger
+
+    /// `GET /inbox`.
+    func show(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+        let slot = try renderQueue.admit(context)
+        let recent = await broker.recentEvents()
+        let directory = context.requester.directory
+        return await renderQueue.render(in: slot) {
+            Response(json: InboxDocument(broker.overview, recent: recent, directory: directory, in: request.language))
+        }
+    }
+
+    /// `POST /operate/events/retry`.
+    func retry(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+        let subscriber = try await subscriber(namedIn: request, context: context)
+        do {
+            try await broker.retryNow(subscriber)
+        } catch {
+            throw .inboxUnavailable(error)
+        }
+        return Response(json: ["due": broker.overview.queue(of: subscriber).backlog])
+    }
+
+    /// `POST /operate/events/discard`.
+    func discard(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+        let client = try context.requireClient()
+        let subscriber = try await subscriber(namedIn: request, context: context)
+        let slot = try context.keepConnectionOpen(in: operationSlots)
+        defer { extendLifetime(slot) }
+
+        let result: DiscardResult
+        do {
+            result = try await broker.discard(subscriber)
+        } catch {
+            throw .inboxUnavailable(error)
+        }
+        let metadata: Logger.Metadata = ["audit": .stringConvertible(true), "client": "\(client.id)"]
+        logger.log(.eventsDiscarded(count: result.discarded, of: subscriber, by: client.id), metadata: metadata)
+        return Response(json: result)
+    }
+
+    /// One that has been removed, even with its app, may be named as long as events wait for it.
+    ///
+    /// `corpid` tells it from a subscriber of the same name, if the app's name has passed to another corporation.
+    private func subscriber(namedIn request: Request, context: RouteContext) async throws(Failure) -> Subscriber.ID {
+        let body = try await request.collectJSON(members: ["appid", "subscriber", "corpid"])
+        let client = try context.requireClient()
+        let name = try body.require("subscriber", maxBytes: 64)
+        func matches(_ id: Subscriber.ID) -> Bool {
+            let isSameCorporation = body["corpid"].map { $0.hasSameBytes(as: id.corporation ?? "") } ?? true
+            return id.name.hasSameBytes(as: name) && isSameCorporation
+        }
+
+        let app = Result { () throws(Failure) in try context.app(named: body["appid"]) }
+        if let current = try? app.get().callback?.subscribers.map(\.id).first(where: matches) { return current }
+
+        let removed = broker.overview.subscribersWithBacklog.first { id in
+            matches(id) && id.app.rawValue.hasSameBytes(as: body["appid"] ?? "")
+        }
+        if let removed, client.mayUse(removed.app) { return removed }
+        throw Failure(.notFound, .subscriberUnknown(of: try app.get().id))
+    }
+}

@@ -1,0 +1,113 @@
+import Basics
+import FoundationEssentials
+import KeeperConfiguration
+import KeeperCore
+import Localization
+
+/// The body of `GET /inbox`; it has nothing of an event's content.
+struct InboxDocument: Encodable {
+    struct Row: Encodable {
+        let appid: AppID
+        let name: String?
+        let id: String
+        let corpid: String?
+        /// Without its query, which may hold a secret.
+        let url: String?
+        let client: String?
+        let replies: String?
+        let types: [String]?
+        /// It is no longer configured, but events still wait for it.
+        let removed: Bool
+        /// Why it cannot fetch its events.
+        let problem: String?
+        let backlog: Int
+        let oldestAt: String?
+        let lastError: LastError?
+        let lost: Int
+        let lostAt: String?
+    }
+
+    struct LastError: Encodable {
+        let at: String
+        let summary: String
+        let advice: String?
+    }
+
+    struct Event: Encodable {
+        let id: String
+        let appid: AppID
+        let type: String
+        let receivedAt: String
+    }
+
+    private static let maxRows = 1000
+
+    /// What this node's outbox takes of `node.inbox-size`.
+    let bytes: Int
+    let maxBytes: Int
+    /// What the queues take of their budget in Redis.
+    let queueBytes: Int?
+    let maxQueueBytes: Int?
+    /// How many of a cluster's events exist only on a node's disk.
+    let spooled: Int
+    /// Why the figures are incomplete.
+    let error: String?
+    /// The largest backlog first.
+    let subscribers: [Row]
+    let subscriberCount: Int
+    let recent: [Event]
+
+    init(_ overview: InboxOverview, recent notes: [EventNote], directory: Directory, in language: Language) {
+        bytes = overview.disk.bytes
+        maxBytes = overview.disk.maxBytes
+        queueBytes = overview.redis?.bytes
+        maxQueueBytes = overview.redis?.maxBytes
+        spooled = directory.configuration.cluster == nil ? 0 : overview.unqueuedCount
+        let storeError = overview.redisError ?? overview.diskError
+        error = storeError.map { Message.inboxUnavailable(because: $0).sentence(in: language) }
+        subscriberCount = directory.subscribers.count
+        recent = notes.map { Event(id: $0.id, appid: $0.app, type: $0.type, receivedAt: $0.receivedAt.rfc3339()) }
+
+        let configured = directory.subscribers.map(\.id)
+        let removed = overview.subscribersWithBacklog.subtracting(configured).sorted { $0.description < $1.description }
+        let queues = (configured + removed).map { (id: $0, queue: overview.queue(of: $0)) }
+        let largestFirst = queues.sorted { $0.queue.backlog > $1.queue.backlog }.prefix(Self.maxRows)
+        subscribers = largestFirst.map { id, queue in
+            let subscriber = directory.subscriber(id)
+            return Row(
+                appid: id.app,
+                name: directory.app(id: id.app.rawValue)?.nameBesidesID,
+                id: id.name,
+                corpid: id.corporation,
+                url: subscriber?.url?.description,
+                client: subscriber?.client,
+                replies: subscriber?.replies.rawValue,
+                types: subscriber?.types,
+                removed: subscriber == nil,
+                problem: subscriber.flatMap { Self.problem(of: $0, in: directory) }?.text(in: language),
+                backlog: queue.backlog,
+                oldestAt: queue.oldest?.rfc3339(),
+                lastError: Self.lastError(of: queue, in: language),
+                lost: queue.lostCount,
+                lostAt: queue.lastLostAt?.rfc3339()
+            )
+        }
+    }
+
+    /// Clients come and go at run time, so the configuration cannot check this.
+    private static func problem(of subscriber: Subscriber, in directory: Directory) -> Localized? {
+        guard let id = subscriber.client else { return nil }
+        if let client = directory.client(id: id), client.can(.listen), client.mayUse(subscriber.id.app) { return nil }
+        return Message.clientCannotListen(id)
+    }
+
+    private static func lastError(of queue: InboxOverview.Queue, in language: Language) -> LastError? {
+        guard let failure = queue.lastFailure else { return nil }
+        let message = failure.cause.message
+        return LastError(
+            at: failure.at.rfc3339(),
+            summary: message.text(in: language),
+            advice: message.advice(in: language)
+        )
+    }
+}

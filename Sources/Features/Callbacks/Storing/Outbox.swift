@@ -1,0 +1,435 @@
+import Basics
+import FoundationEssentials
+import GRDB
+import KeeperConfiguration
+import KeeperCore
+import Storage
+
+/// The events that this node has acknowledged to WeChat, in `outbox.sqlite`, with one row for each subscriber.
+///
+/// A row stays until there is evidence that the subscriber has the event, or until it is discarded or dropped at this
+/// node's limits. An *offered* row is believed to be in Redis, and is due when that has to be checked again. Any other
+/// row is due when it should be delivered or offered.
+///
+/// Every method throws after three seconds, and may then still take effect.
+struct Outbox: Sendable {
+    enum Change: Sendable {
+        /// `delivered` replaces the row with a receipt. `postponed` does not affect an offered row.
+        case settle(Settlement)
+        /// Redis has the event. Check again after the delay.
+        case markOffered(StoredEvent.Key, checkAfter: Duration)
+        /// Redis does not have the event, so an offered row is due at once.
+        case takeBack(StoredEvent.Key)
+    }
+
+    enum Addition: Sendable {
+        /// The events that had neither a row nor a receipt.
+        case added([StoredEvent])
+        case reusedSignature
+    }
+
+    struct Summary: Sendable {
+        /// Identifies the file, whatever the node is called.
+        var id: String
+        /// An estimate of the space that rows and receipts take.
+        var bytes = 0
+        var queues: [Subscriber.ID: QueueReport] = [:]
+        /// When this process found the file damaged and started an empty one.
+        var damagedAt: Date?
+    }
+
+    /// 微信小店 repeats a push for more than three and a half hours, and a timestamp is valid for four.
+    private static let receiptLife = Duration.seconds(5 * 3600)
+    private static let receiptBytes = 128
+    /// What a row costs beyond its message, in bytes.
+    private static let rowOverhead = 256
+    /// More than one call to `add` can bring: a hundred pushes for 32 subscribers each.
+    private static let maxRemovals = 4000
+    private static let maxNotes = 100
+
+    /// Times are Unix milliseconds, and `due` is 0 for a new event.
+    private static let schema = """
+        CREATE TABLE IF NOT EXISTS identity AS SELECT lower(hex(randomblob(8))) AS id;
+
+        CREATE TABLE IF NOT EXISTS event (
+            position INTEGER PRIMARY KEY, queue TEXT NOT NULL, id TEXT NOT NULL, receivedAt INTEGER NOT NULL,
+            isOffered INTEGER NOT NULL, due INTEGER NOT NULL, text TEXT NOT NULL, UNIQUE (queue, id)
+        );
+        CREATE INDEX IF NOT EXISTS eventByDue ON event (isOffered, queue, due);
+        CREATE INDEX IF NOT EXISTS eventByAge ON event (queue, receivedAt);
+
+        CREATE TABLE IF NOT EXISTS queue (
+            name TEXT PRIMARY KEY, held INTEGER DEFAULT 0, offered INTEGER DEFAULT 0, bytes INTEGER DEFAULT 0,
+            lost INTEGER DEFAULT 0, lostAt INTEGER
+        );
+        CREATE TRIGGER IF NOT EXISTS eventAdded AFTER INSERT ON event BEGIN
+            INSERT INTO queue (name) VALUES (new.queue) ON CONFLICT DO NOTHING;
+            UPDATE queue SET held = held + 1, offered = offered + new.isOffered,
+                bytes = bytes + length(new.text) + \(rowOverhead) WHERE name = new.queue;
+        END;
+        CREATE TRIGGER IF NOT EXISTS eventMoved AFTER UPDATE ON event WHEN new.isOffered != old.isOffered BEGIN
+            UPDATE queue SET offered = offered + new.isOffered - old.isOffered WHERE name = new.queue;
+        END;
+        CREATE TRIGGER IF NOT EXISTS eventRemoved AFTER DELETE ON event BEGIN
+            UPDATE queue SET held = held - 1, offered = offered - old.isOffered,
+                bytes = bytes - length(old.text) - \(rowOverhead) WHERE name = old.queue;
+        END;
+
+        CREATE TABLE IF NOT EXISTS receipt (position INTEGER PRIMARY KEY, name TEXT UNIQUE, expiry INTEGER);
+        CREATE TABLE IF NOT EXISTS note (position INTEGER PRIMARY KEY, text TEXT NOT NULL);
+        """
+
+    /// Beyond this size, the largest queue loses its oldest events.
+    let maxBytes: Int
+    private let database: NodeDatabase
+
+    /// The file is opened or created by the first command.
+    init(folder: String, maxBytes: Int) {
+        self.maxBytes = maxBytes
+        database = NodeDatabase(name: "outbox.sqlite", in: folder, schema: Self.schema)
+    }
+
+    var exists: Bool { database.exists }
+
+    func close() async {
+        await database.close()
+    }
+
+    private static var now: Int { Date.now.unixMilliseconds }
+
+    private static func time(in duration: Duration) -> Int { now + Int(duration.milliseconds) }
+
+    // MARK: Adding
+
+    /// Syncs up to a hundred arrivals to disk, or tests the disk if there are none.
+    ///
+    /// Pass `isOffered` for an arrival that is about to be offered. Otherwise the row of its replier is stored claimed.
+    func add(_ arrivals: [(arrival: Arrival, isOffered: Bool)]) async throws(StoreError) -> [Addition] {
+        try await database.write(.durableAddition) { db in
+            // A test has to write something, or a broken disk would pass it.
+            if arrivals.isEmpty {
+                try db.execute(sql: "PRAGMA user_version = 1")
+            }
+            let additions = try arrivals.map { try Self.add($0.arrival, isOffered: $0.isOffered, to: db) }
+            try db.run("DELETE FROM note WHERE position <= (SELECT max(position) FROM note) - ?", Self.maxNotes)
+            try dropOldReceipts(in: db)
+            try shrink(db)
+            return additions
+        }
+    }
+
+    private static func add(_ arrival: Arrival, isOffered: Bool, to db: Database) throws -> Addition {
+        if let signature = arrival.signature, try !hasReceipt(signature.withBody, in: db) {
+            if try hasReceipt(signature.alone, in: db) { return .reusedSignature }
+            try addReceipt(signature.withBody, to: db)
+            try addReceipt(signature.alone, to: db)
+        }
+
+        var added: [StoredEvent] = []
+        for event in arrival.events where try !hasReceipt(event.key.receiptName, in: db) {
+            var due = 0
+            if isOffered {
+                due = time(in: .seconds(1))
+            } else if event.subscriber == arrival.replier {
+                due = time(in: Claim.nodeDuration)
+            }
+            try db.run(
+                """
+                INSERT INTO event (queue, id, receivedAt, isOffered, due, text) VALUES (?, ?, ?, ?, ?, ?)
+                ON CONFLICT DO NOTHING
+                """,
+                event.subscriber.queueName,
+                event.id,
+                event.receivedAt.unixMilliseconds,
+                isOffered,
+                due,
+                event.encryptedMessage
+            )
+            if db.changesCount > 0 {
+                added.append(event)
+            }
+        }
+
+        let isRepeat = added.count < arrival.events.count
+        if !isRepeat {
+            try db.run("INSERT INTO note (text) VALUES (?)", arrival.note)
+        }
+        return .added(added)
+    }
+
+    // MARK: Delivering
+
+    /// The subscribers that have a due row which is not offered.
+    func subscribersWithDueEvents() async throws(StoreError) -> Set<Subscriber.ID> {
+        let sql = """
+            SELECT name FROM queue
+            WHERE EXISTS (SELECT 1 FROM event WHERE isOffered = 0 AND queue = name AND due <= ?)
+            """
+        let names = try await database.read { try String.fetchAll($0.cachedStatement(sql: sql), arguments: [Self.now]) }
+        return Set(names.compactMap(Subscriber.ID.init(queueName:)))
+    }
+
+    /// Claims due rows that are not offered.
+    func claim(_ claim: Claim, from subscriber: Subscriber.ID) async throws(StoreError) -> [StoredEvent] {
+        try await database.write(.removal) { db in
+            let sql = """
+                SELECT * FROM event WHERE isOffered = 0 AND queue = ? AND due BETWEEN ? AND ?
+                ORDER BY due, position
+                """
+            let select = try db.cachedStatement(sql: sql)
+            let new = (from: 0, to: 0)
+            let retries = (from: 1, to: Self.now)
+            var events: [StoredEvent] = []
+            var byteCount = 0
+            for due in claim.first == .new ? [new, retries] : [retries, new] {
+                let rows = try Row.fetchCursor(
+                    select,
+                    arguments: [subscriber.queueName, due.from, due.to]
+                )
+                while events.count < claim.limit, byteCount < Claim.maxBytes, let row = try rows.next() {
+                    let event = try StoredEvent(row, of: subscriber)
+                    events.append(event)
+                    byteCount += event.encryptedMessage.utf8.count
+                }
+            }
+            for event in events {
+                try Self.apply(.settle(.postponed(event.key, by: claim.duration)), to: db)
+            }
+            return events
+        }
+    }
+
+    /// The offered rows that are due for a check, without their messages.
+    func dueChecks(limit: Int) async throws(StoreError) -> [(key: StoredEvent.Key, receivedAt: Date)] {
+        try await database.read { db in
+            let sql = """
+                SELECT queue, id, receivedAt FROM event
+                WHERE isOffered = 1 AND queue IN (SELECT name FROM queue) AND due <= ? LIMIT ?
+                """
+            return try Row.fetchAll(db, sql: sql, arguments: [Self.now, limit]).compactMap { row in
+                guard let subscriber = Subscriber.ID(queueName: try row.decode(forColumn: "queue")) else { return nil }
+                let key = StoredEvent.Key(subscriber: subscriber, id: try row.decode(forColumn: "id"))
+                return (key, Date(unixMilliseconds: try row.decode(forColumn: "receivedAt")))
+            }
+        }
+    }
+
+    /// Applies the changes in order, and ignores those for rows that do not exist.
+    func apply(_ changes: [Change]) async throws(StoreError) {
+        guard !changes.isEmpty else { return }
+        try await database.write(.removal) { db in
+            for change in changes {
+                try Self.apply(change, to: db)
+            }
+        }
+    }
+
+    private static func apply(_ change: Change, to db: Database) throws {
+        let row = "WHERE queue = ? AND id = ?"
+        switch change {
+        case .settle(.delivered(let key)):
+            try db.run("DELETE FROM event \(row)", key.subscriber.queueName, key.id)
+            if db.changesCount > 0 {
+                try addReceipt(key.receiptName, to: db)
+            }
+        case .settle(.postponed(let key, let delay)):
+            let sql = "UPDATE event SET due = ? \(row) AND NOT isOffered"
+            try db.run(sql, time(in: delay), key.subscriber.queueName, key.id)
+        case .markOffered(let key, let delay):
+            let sql = "UPDATE event SET isOffered = 1, due = ? \(row)"
+            try db.run(sql, time(in: delay), key.subscriber.queueName, key.id)
+        case .takeBack(let key):
+            try db.run("UPDATE event SET isOffered = 0, due = 0 \(row) AND isOffered", key.subscriber.queueName, key.id)
+        }
+    }
+
+    // MARK: Operating
+
+    /// Makes the subscribers' rows due, except those that are due within a node's claim anyway.
+    func retryNow(_ subscribers: [Subscriber.ID]) async throws(StoreError) {
+        guard !subscribers.isEmpty else { return }
+        try await database.write(.removal) { db in
+            for subscriber in subscribers {
+                try Self.makeDue(subscriber.queueName, ifDueAfter: Claim.nodeDuration, in: db)
+            }
+        }
+    }
+
+    /// Deletes a subscriber's rows, and returns how many of them were not offered.
+    func discard(_ subscriber: Subscriber.ID) async throws(StoreError) -> Int {
+        let queue = subscriber.queueName
+        let (heldCount, unqueuedCount) = try await database.read { db in
+            let heldCount = try db.number("SELECT held FROM queue WHERE name = ?", queue)
+            return (heldCount, try db.number("SELECT held - offered FROM queue WHERE name = ?", queue))
+        }
+        // One transaction for a large backlog would keep pushes waiting for seconds.
+        for removedCount in stride(from: 0, to: heldCount, by: Self.maxRemovals) {
+            let limit = min(heldCount - removedCount, Self.maxRemovals)
+            try await database.write(.removal) {
+                try Self.removeOldest(limit, from: queue, receivedBefore: .max, in: $0)
+            }
+        }
+        return unqueuedCount
+    }
+
+    /// Replaces the messages of the next hundred rows, and returns the position to continue after, or nil at the end.
+    func rewrite(
+        after position: Int,
+        with transform: @escaping @Sendable (StoredEvent) -> StoredEvent
+    ) async throws(StoreError) -> Int? {
+        try await database.write(.removal) { db in
+            let sql = "SELECT * FROM event WHERE position > ? ORDER BY position LIMIT 100"
+            let rows = try Row.fetchAll(db, sql: sql, arguments: [position])
+            for row in rows {
+                guard let subscriber = Subscriber.ID(queueName: try row.decode(forColumn: "queue")) else { continue }
+                let old = try StoredEvent(row, of: subscriber)
+                let new = transform(old)
+                guard new != old else { continue }
+                let update = "UPDATE event SET text = ? WHERE queue = ? AND id = ?"
+                try db.run(update, new.encryptedMessage, subscriber.queueName, new.id)
+            }
+            return try rows.last?.decode(Int.self, forColumn: "position")
+        }
+    }
+
+    /// Drops up to a few thousand events that have expired by `now`, and counts them as lost.
+    func expire(at now: Date) async throws(StoreError) {
+        try await database.write(.removal) { db in
+            let cutoff = (now - StoredEvent.maxAge.inSeconds).unixMilliseconds
+            var removalsLeft = Self.maxRemovals
+            for queue in try String.fetchAll(db, sql: "SELECT name FROM queue WHERE held > 0") {
+                removalsLeft -= try Self.lose(upTo: removalsLeft, from: queue, receivedBefore: cutoff, in: db)
+                try Self.makeDue(queue, ifDueAfter: Settlement.maxDelay, in: db)
+            }
+            try db.run("DELETE FROM queue WHERE held = 0 AND coalesce(lostAt, 0) < ?", cutoff)
+        }
+    }
+
+    func summary() async throws(StoreError) -> Summary {
+        try await database.read { db in
+            var summary = Summary(id: try String.fetchOne(db, sql: "SELECT id FROM identity") ?? "")
+            summary.bytes = try Self.byteCount(of: db)
+            summary.damagedAt = database.damagedAt
+
+            let sql = "SELECT *, (SELECT min(receivedAt) FROM event WHERE queue = name) AS oldest FROM queue"
+            for row in try Row.fetchAll(db, sql: sql) {
+                guard let subscriber = Subscriber.ID(queueName: try row.decode(forColumn: "name")) else { continue }
+                summary.queues[subscriber] = try QueueReport(row)
+            }
+            return summary
+        }
+    }
+
+    /// The notes of the last hundred events, newest first.
+    func recentNotes() async throws(StoreError) -> [String] {
+        try await database.read { try String.fetchAll($0, sql: "SELECT text FROM note ORDER BY position DESC") }
+    }
+
+    private static func makeDue(_ queue: String, ifDueAfter delay: Duration, in db: Database) throws {
+        // Naming both values of `isOffered` lets SQLite use the index.
+        let sql = "UPDATE event SET due = ? WHERE isOffered IN (0, 1) AND queue = ? AND due > ?"
+        try db.run(sql, now, queue, time(in: delay))
+    }
+
+    // MARK: Receipts and the size limit
+
+    private static func hasReceipt(_ name: String, in db: Database) throws -> Bool {
+        try db.number("SELECT expiry FROM receipt WHERE name = ?", name) > now
+    }
+
+    private static func addReceipt(_ name: String, to db: Database) throws {
+        try db.run("REPLACE INTO receipt (name, expiry) VALUES (?, ?)", name, time(in: receiptLife))
+    }
+
+    /// Receipts may take a quarter of the size limit, beyond which the oldest are dropped early.
+    private func dropOldReceipts(in db: Database) throws {
+        let maxCount = maxBytes / 4 / Self.receiptBytes
+        try db.run("DELETE FROM receipt WHERE position <= (SELECT max(position) FROM receipt) - ?", maxCount)
+        if try db.number("SELECT expiry FROM receipt ORDER BY position LIMIT 1") <= Self.now {
+            let sql = "DELETE FROM receipt WHERE position < (SELECT min(position) FROM receipt) + ? AND expiry <= ?"
+            try db.run(sql, Self.maxRemovals, Self.now)
+        }
+    }
+
+    private static func byteCount(of db: Database) throws -> Int {
+        // Receipts leave in the order in which they came, so their positions give their number without a scan.
+        let receiptCount = try db.number(
+            "SELECT (SELECT max(position) FROM receipt) - (SELECT min(position) FROM receipt) + 1"
+        )
+        return try db.number("SELECT sum(bytes) FROM queue") + receiptCount * receiptBytes
+    }
+
+    private func shrink(_ db: Database) throws {
+        for _ in 0..<Self.maxRemovals {
+            guard try Self.byteCount(of: db) > maxBytes else { return }
+            guard let largest = try String.fetchOne(db, sql: "SELECT name FROM queue ORDER BY bytes DESC") else {
+                return
+            }
+            try Self.lose(upTo: 1, from: largest, receivedBefore: .max, in: db)
+        }
+    }
+
+    /// Drops a queue's oldest events, and returns how many.
+    @discardableResult
+    private static func lose(
+        upTo limit: Int,
+        from queue: String,
+        receivedBefore cutoff: Int,
+        in db: Database
+    ) throws -> Int {
+        try removeOldest(limit, from: queue, receivedBefore: cutoff, in: db)
+        let count = db.changesCount
+        if count > 0 {
+            try db.run("UPDATE queue SET lost = lost + ?, lostAt = ? WHERE name = ?", count, now, queue)
+        }
+        return count
+    }
+
+    private static func removeOldest(
+        _ limit: Int,
+        from queue: String,
+        receivedBefore cutoff: Int,
+        in db: Database
+    ) throws {
+        let oldest = "SELECT position FROM event WHERE queue = ? AND receivedAt < ? ORDER BY receivedAt LIMIT ?"
+        try db.run("DELETE FROM event WHERE position IN (\(oldest))", queue, cutoff, limit)
+    }
+}
+
+extension StoredEvent {
+    fileprivate init(_ row: Row, of subscriber: Subscriber.ID) throws {
+        self.init(
+            subscriber: subscriber,
+            id: try row.decode(forColumn: "id"),
+            receivedAt: Date(unixMilliseconds: try row.decode(forColumn: "receivedAt")),
+            encryptedMessage: try row.decode(forColumn: "text")
+        )
+    }
+}
+
+extension StoredEvent.Key {
+    fileprivate var receiptName: String { "\(subscriber.queueName) \(id)" }
+}
+
+extension QueueReport {
+    fileprivate init(_ row: Row) throws {
+        self.init()
+        heldCount = try row.decode(forColumn: "held")
+        unqueuedCount = try heldCount - row.decode(Int.self, forColumn: "offered")
+        oldest = try row.decode(Int?.self, forColumn: "oldest").map(Date.init(unixMilliseconds:))
+        lostCount = try row.decode(forColumn: "lost")
+        lastLostAt = try row.decode(Int?.self, forColumn: "lostAt").map(Date.init(unixMilliseconds:))
+    }
+}
+
+// The same few statements run for every event, so these keep them prepared.
+extension Database {
+    fileprivate func run(_ sql: String, _ arguments: any DatabaseValueConvertible...) throws {
+        try cachedStatement(sql: sql).execute(arguments: StatementArguments(arguments))
+    }
+
+    /// Zero if there is no row, or its value is null.
+    fileprivate func number(_ sql: String, _ arguments: any DatabaseValueConvertible...) throws -> Int {
+        try Int.fetchOne(cachedStatement(sql: sql), arguments: StatementArguments(arguments)) ?? 0
+    }
+}

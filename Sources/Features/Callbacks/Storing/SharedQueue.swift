@@ -1,0 +1,263 @@
+import Basics
+import FoundationEssentials
+import KeeperConfiguration
+package import KeeperCore
+import RedisClient
+package import Storage
+import Synchronization
+
+/// The cluster's queues in Redis, through which nodes share deliveries and serve pull subscribers: see `queue.lua`.
+///
+/// They are small and disposable. A full queue rejects events and never evicts one, and the nodes' outboxes refill
+/// whatever Redis loses. Each method runs at most once, and may have taken effect if it times out.
+package final class SharedQueue: Sendable {
+    /// What Redis knows about an event.
+    enum Status: String {
+        /// The subscriber has it.
+        case done
+        /// It was already in the queue.
+        case queued
+        /// This offer put it there.
+        case added
+        /// It is not in the queue. After an offer, this means that the queue is full.
+        case missing
+    }
+
+    /// The state of all queues, and the latest report of each node.
+    struct Snapshot {
+        struct Queue {
+            let count: Int
+            let oldest: Date
+        }
+
+        struct Report {
+            let outbox: String
+            /// By Redis's clock.
+            let age: Duration
+            let text: String
+        }
+
+        static let maxQueues = 500
+
+        /// What events and receipts take of the budget.
+        var bytes = 0
+        /// The largest, up to `maxQueues`.
+        var queues: [Subscriber.ID: Queue] = [:]
+        var reports: [Report] = []
+    }
+
+    private static let script = LuaScript(PackageResources.queue_lua)
+    private static let timeout = Duration.seconds(3)
+    /// Longer than any failing script waits to be tried again, so that the alarm does not flap.
+    private static let rejectionMemory = Duration.seconds(10)
+
+    /// A missed deadline closes its connection, so the short deadlines of pushes have one to themselves.
+    private let pushConnection: FeatureConnection
+    private let connection: FeatureConnection
+    private let prefix: String
+    private let currentBudget: @Sendable () -> RedisBudget
+    private let lastRejection = Mutex<(error: StoreError, at: ContinuousClock.Instant)?>(nil)
+
+    /// Makes a queue that works for as long as `session` is open.
+    package convenience init(in session: RedisSession) {
+        self.init(in: session, name: "events") { session.budget.value }
+    }
+
+    init(in session: RedisSession, name: String, budget: @escaping @Sendable () -> RedisBudget) {
+        pushConnection = session.makeFeatureConnection()
+        connection = session.makeFeatureConnection()
+        prefix = "\(session.keyPrefix)\(name):"
+        currentBudget = budget
+    }
+
+    /// Takes an event through scratch keys, as `wxkeeper check --live` does, and throws if Redis rejects a command.
+    package static func check(in session: RedisSession) async throws(StoreError) {
+        let queue = SharedQueue(in: session, name: "check:\(UInt32.random(in: 0 ... .max))") { session.budget.value }
+        let subscriber = Subscriber.ID(app: AppID("check"), name: "check")
+        let id = String(repeating: "0", count: 32)
+        let event = StoredEvent(subscriber: subscriber, id: id, receivedAt: .now, encryptedMessage: "check")
+
+        var failure: StoreError?
+        do {
+            _ = try await queue.offer([event], note: "check", subscriberCount: 1)
+            _ = try await queue.claim(Claim(limit: 1), from: subscriber)
+            _ = try await queue.exchangeReports(outbox: "check", text: "")
+            try await queue.settle([.delivered(event.key)])
+        } catch {
+            failure = error
+        }
+        try? await queue.purge()
+        await queue.close()
+        if let failure { throw failure }
+    }
+
+    var budget: RedisBudget { currentBudget() }
+
+    /// The error with which Redis has rejected a script in the last few seconds.
+    var recentRejection: StoreError? {
+        guard let rejection = lastRejection.withLock({ $0 }), .now < rejection.at + Self.rejectionMemory else {
+            return nil
+        }
+        return rejection.error
+    }
+
+    func close() async {
+        await pushConnection.close()
+        await connection.close()
+    }
+
+    // MARK: Queuing
+
+    /// Queues the events that have neither an entry nor a receipt, as far as the budget allows.
+    ///
+    /// - Parameters:
+    ///   - replier: If its event is added, this node has a claim on it.
+    ///   - note: For `recentNotes`. It is kept unless the push is a repeat.
+    ///   - subscriberCount: How many subscribers share the budget.
+    ///   - deadline: For a push that is waiting for its response.
+    func offer(
+        _ events: [StoredEvent],
+        replier: Subscriber.ID? = nil,
+        note: String = "",
+        subscriberCount: Int,
+        before deadline: ContinuousClock.Instant? = nil
+    ) async throws(StoreError) -> [Status] {
+        var arguments = ["\(max(subscriberCount, 1))", note]
+        var previousText = ""
+        for event in events {
+            let claim = event.subscriber == replier ? "\(Claim.nodeDuration.milliseconds)" : ""
+            let text = event.encryptedMessage.hasSameBytes(as: previousText) ? "" : event.encryptedMessage
+            arguments += [event.subscriber.queueName, event.id, "\(event.receivedAt.unixMilliseconds)", claim, text]
+            previousText = event.encryptedMessage
+        }
+        return try Self.statuses(in: await run("offer", arguments, before: deadline), count: events.count)
+    }
+
+    func statuses(of keys: [StoredEvent.Key]) async throws(StoreError) -> [Status] {
+        let reply = try await run("check", keys.flatMap { [$0.subscriber.queueName, $0.id] })
+        return try Self.statuses(in: reply, count: keys.count)
+    }
+
+    /// Remembers a signature, and returns false if it has already come with another body.
+    func use(_ signature: Arrival.Signature, before deadline: ContinuousClock.Instant) async throws(StoreError) -> Bool
+    {
+        try await run("useSignature", [signature.alone, signature.withBody], before: deadline) != .integer(0)
+    }
+
+    // MARK: Delivering
+
+    func subscribersWithDueEvents() async throws(StoreError) -> Set<Subscriber.ID> {
+        Set(try await run("due").elements.compactMap { Subscriber.ID(queueName: $0.text) })
+    }
+
+    func claim(_ claim: Claim, from subscriber: Subscriber.ID) async throws(StoreError) -> [StoredEvent] {
+        let arguments = [
+            subscriber.queueName, "\(claim.duration.milliseconds)", "\(claim.limit)", claim.first.rawValue,
+        ]
+        return try await run("claim", arguments).elements.map { row in
+            let receivedAt = Date(unixMilliseconds: row[1].number)
+            return StoredEvent(
+                subscriber: subscriber,
+                id: row[0].text,
+                receivedAt: receivedAt,
+                encryptedMessage: row[2].text
+            )
+        }
+    }
+
+    /// Leaves a receipt for each delivered event that was queued, and for the others if the budget allows.
+    func settle(_ settlements: [Settlement]) async throws(StoreError) {
+        let arguments = settlements.flatMap { settlement in
+            switch settlement {
+            case .delivered(let key): [key.subscriber.queueName, key.id, ""]
+            case .postponed(let key, let delay): [key.subscriber.queueName, key.id, "\(delay.milliseconds)"]
+            }
+        }
+        try await run("settle", arguments)
+    }
+
+    /// Replaces events with receipts, and ignores ids that are not queued.
+    func acknowledge(_ ids: [String], for subscriber: Subscriber.ID) async throws(StoreError) {
+        try await run("acknowledge", [subscriber.queueName] + ids)
+    }
+
+    // MARK: Operating
+
+    /// Makes up to 5 000 of a subscriber's events due, except those that are due within a node's claim anyway.
+    func retryNow(_ subscriber: Subscriber.ID) async throws(StoreError) {
+        try await run("retryNow", [subscriber.queueName, "\(Claim.nodeDuration.milliseconds)"])
+    }
+
+    /// Deletes a subscriber's queue, and returns how many events it had.
+    func discard(_ subscriber: Subscriber.ID) async throws(StoreError) -> Int {
+        try await run("discard", [subscriber.queueName]).number
+    }
+
+    /// Deletes every queue and receipt, even if Redis is out of memory.
+    func purge() async throws(StoreError) {
+        try await run("purge")
+    }
+
+    /// Publishes this node's report, drops expired events, and reads the state of the cluster.
+    func exchangeReports(outbox: String, text: String) async throws(StoreError) -> Snapshot {
+        let reply = try await run("exchangeReports", [outbox, text])
+        var snapshot = Snapshot(bytes: reply[0].number)
+        for row in reply[1].elements {
+            guard let subscriber = Subscriber.ID(queueName: row[0].text) else { continue }
+            snapshot.queues[subscriber] = Snapshot.Queue(
+                count: row[1].number,
+                oldest: Date(unixMilliseconds: row[2].number)
+            )
+        }
+        snapshot.reports = reply[2].elements.map { row in
+            Snapshot.Report(outbox: row[0].text, age: .milliseconds(row[1].number), text: row[2].text)
+        }
+        return snapshot
+    }
+
+    /// Rewrites the report of a node that is not running, or deletes it if the text is empty.
+    func replace(_ report: Snapshot.Report) async throws(StoreError) {
+        let maxRunningAge = "\(PeerReport.maxRunningAge.milliseconds)"
+        try await run("replaceReport", [report.outbox, "\(report.age.milliseconds)", report.text, maxRunningAge])
+    }
+
+    /// The notes of the last hundred events, newest first.
+    func recentNotes() async throws(StoreError) -> [String] {
+        try await run("notes").elements.map(\.text)
+    }
+
+    // MARK: Running the script
+
+    private static func statuses(in reply: RedisReply, count: Int) throws(StoreError) -> [Status] {
+        let statuses = reply.elements.compactMap { Status(rawValue: $0.text) }
+        guard statuses.count == count else { throw .rejected(.redis(.unexpectedReply)) }
+        return statuses
+    }
+
+    @discardableResult
+    private func run(
+        _ function: String,
+        _ arguments: [String] = [],
+        before pushDeadline: ContinuousClock.Instant? = nil
+    ) async throws(StoreError) -> RedisReply {
+        let connection = pushDeadline == nil ? connection : pushConnection
+        do {
+            return try await connection.run(
+                Self.script,
+                keys: ["sizes", "due", "receipts", "reports", "notes"].map { prefix + $0 },
+                arguments: [function, prefix, "\(budget.eventBytes)"] + arguments,
+                before: pushDeadline ?? .now + Self.timeout
+            )
+        } catch {
+            if case .rejected = error {
+                lastRejection.withLock { $0 = (error, .now) }
+            }
+            throw error
+        }
+    }
+}
+
+extension RedisReply {
+    /// Zero for a reply of another type.
+    fileprivate var number: Int { Int(integer ?? 0) }
+}

@@ -1,0 +1,237 @@
+import FoundationEssentials
+import KeeperConfiguration
+package import KeeperCore
+import Storage
+import Synchronization
+import Threads
+
+/// The outcome of discarding a subscriber's backlog.
+package struct DiscardResult: Encodable, Sendable {
+    /// How many events were deleted.
+    package let discarded: Int
+    /// The nodes that did not confirm, whose events will still be delivered when they return.
+    package let pending: [NodeName]
+}
+
+/// Exchanges reports with the other nodes, so that each sees the whole backlog, and carries out requests to discard it.
+final class BacklogMonitor: Sendable {
+    /// What Redis had when it could last be read.
+    private struct Reading {
+        let peers: [PeerReport]
+        let queues: [Subscriber.ID: SharedQueue.Snapshot.Queue]
+        let at: ContinuousClock.Instant
+    }
+
+    private struct State {
+        var own: NodeReport
+        /// The last one that could be read.
+        var summary: Outbox.Summary
+        var overview = InboxOverview()
+        var lastReading: Reading?
+        var isDiskTested = false
+        var hasPurged = false
+    }
+
+    /// A node reads a request within a second, and confirms it at once.
+    private static let discardTimeout = Duration.seconds(3)
+    private static let discardPollPeriod = Duration.milliseconds(200)
+
+    private let store: EventStore
+    private let relay: Relay
+    private let seal: EventSeal
+    private let state: Mutex<State>
+
+    init(node: NodeName, store: EventStore, relay: Relay, seal: EventSeal) {
+        self.store = store
+        self.relay = relay
+        self.seal = seal
+        state = Mutex(State(own: NodeReport(node: node), summary: Outbox.Summary(id: node.rawValue)))
+    }
+
+    /// As of the last `refresh`.
+    var overview: InboxOverview { state.withLock { $0.overview } }
+
+    /// This node's part of it.
+    var ownReport: NodeReport { state.withLock { $0.own } }
+
+    /// - Parameter isReplyMissed: Whether the push's sender has gone without the subscriber's reply.
+    func noteFailure(_ cause: DeliveryFailure, of subscriber: Subscriber.ID, isReplyMissed: Bool = false) {
+        let failure = DatedFailure(cause: cause, at: .now)
+        state.withLock { state in
+            state.own.queues[subscriber, default: QueueReport()].deliveries.lastFailure = failure
+            if isReplyMissed {
+                state.own.queues[subscriber]?.deliveries.lastMissedReply = failure
+            }
+        }
+    }
+
+    func noteReplyToRetry(from subscriber: Subscriber.ID) {
+        state.withLock { $0.own.queues[subscriber, default: QueueReport()].deliveries.lastReplyToRetryAt = .now }
+    }
+
+    // MARK: Reports
+
+    /// Drops expired events, publishes this node's report and reads those of the others.
+    func refresh() async {
+        await purgeIfSuspended()
+        await exchangeReports()
+        if await carryOutDiscardRequests() {
+            await exchangeReports()
+        }
+    }
+
+    /// Gives Redis's memory back to the tokens, once for each suspension.
+    private func purgeIfSuspended() async {
+        guard let shared = store.shared, shared.budget.isSuspended else {
+            return state.withLock { $0.hasPurged = false }
+        }
+        if !state.withLock({ $0.hasPurged }), (try? await shared.purge()) != nil {
+            state.withLock { $0.hasPurged = true }
+        }
+    }
+
+    private func exchangeReports() async {
+        let diskError = await readOutbox()
+        let (own, summary) = state.withLock { ($0.own, $0.summary) }
+
+        var overview = InboxOverview(own: own, redis: nil)
+        if let shared = store.shared {
+            do {
+                let snapshot = try await shared.exchangeReports(outbox: summary.id, text: seal.text(of: own.abridged))
+                let peers = await peers(in: snapshot, besides: summary.id)
+                overview = InboxOverview(own: own, peers: peers, redis: snapshot)
+                overview.redis = InboxOverview.Usage(bytes: snapshot.bytes, maxBytes: shared.budget.eventBytes)
+                try? await store.outbox.retryNow(Self.emptiedQueues(of: own, in: snapshot))
+            } catch {
+                overview.redisError = error
+            }
+            store.setRedisReachable(overview.redisError == nil)
+        }
+        overview.disk = InboxOverview.Usage(bytes: summary.bytes, maxBytes: store.outbox.maxBytes)
+        overview.diskError = diskError
+        overview.damagedAt = summary.damagedAt
+        state.withLock { $0.overview = overview }
+    }
+
+    /// Updates this node's report, and returns why the outbox fails, if it does.
+    private func readOutbox() async -> StoreError? {
+        // The operator should learn of a disk that takes nothing before the first push does.
+        if store.diskError != nil || !state.withLock({ $0.isDiskTested }) {
+            await store.testDisk()
+            state.withLock { $0.isDiskTested = true }
+        }
+
+        var error = store.diskError
+        do throws(StoreError) {
+            try await store.outbox.expire(at: .now)
+            let summary = try await store.outbox.summary()
+            state.withLock { $0.summary = summary }
+        } catch let readingError {
+            error = error ?? readingError
+        }
+
+        // If Redis rejects the script, that is the cause to report.
+        let fullQueues = store.shared?.recentRejection == nil ? relay.fullQueues : []
+        state.withLock { $0.own.update(from: $0.summary.queues, fullQueues: fullQueues, at: .now) }
+        return error
+    }
+
+    /// Decrypts the other nodes' reports, deletes the obsolete ones, and restores those that Redis has lost.
+    private func peers(in snapshot: SharedQueue.Snapshot, besides ownOutbox: String) async -> [PeerReport] {
+        var peers = snapshot.reports.filter { $0.outbox != ownOutbox }.compactMap { report in
+            seal.report(in: report.text).map { PeerReport(outbox: report.outbox, age: report.age, content: $0) }
+        }
+        for peer in lostReports(besides: snapshot.reports) {
+            await publish(peer)
+            peers.append(peer)
+        }
+
+        let runningNodes = peers.filter(\.isRunning).map(\.content.node) + [ownReport.node]
+        for index in peers.indices where !peers[index].isRunning {
+            peers[index].isReplaced = runningNodes.contains(peers[index].content.node)
+        }
+        for peer in peers where peer.isObsolete {
+            try? await store.shared?.replace(.init(outbox: peer.outbox, age: peer.age, text: ""))
+        }
+        peers.removeAll(where: \.isObsolete)
+        state.withLock { $0.lastReading = Reading(peers: peers, queues: snapshot.queues, at: .now) }
+        return peers
+    }
+
+    /// The reports of the last reading that are gone, which a stopped node cannot publish again.
+    private func lostReports(besides reports: [SharedQueue.Snapshot.Report]) -> [PeerReport] {
+        guard let last = state.withLock({ $0.lastReading }) else { return [] }
+        return last.peers.compactMap { peer in
+            var peer = peer
+            peer.age += .now - last.at + PeerReport.maxRunningAge
+            let isLost = !peer.isObsolete && !reports.contains { $0.outbox == peer.outbox }
+            return isLost ? peer.afterLosing(last.queues) : nil
+        }
+    }
+
+    private func publish(_ peer: PeerReport) async {
+        try? await store.shared?.replace(.init(outbox: peer.outbox, age: peer.age, text: seal.text(of: peer.content)))
+    }
+
+    /// The queues that Redis no longer has, although rows here are offered.
+    ///
+    /// Those were either delivered or lost.
+    private static func emptiedQueues(of own: NodeReport, in snapshot: SharedQueue.Snapshot) -> [Subscriber.ID] {
+        guard snapshot.queues.count < SharedQueue.Snapshot.maxQueues else { return [] }
+        let offered = own.queues.filter { $0.value.heldCount > $0.value.unqueuedCount }
+        return offered.keys.filter { snapshot.queues[$0] == nil }
+    }
+
+    // MARK: Discarding
+
+    /// Asks every running node to delete its rows, and then deletes the queue, which they would otherwise refill.
+    ///
+    /// - Throws: If Redis is unavailable.
+    func discard(_ subscriber: Subscriber.ID) async throws(StoreError) -> DiscardResult {
+        await exchangeReports()
+        if let error = overview.redisError { throw error }
+
+        let request = UInt64.random(in: 0 ... .max)
+        state.withLock { $0.own.discardRequests[request] = subscriber }
+        let deadline = ContinuousClock.now + Self.discardTimeout
+        repeat {
+            await refresh()
+            let isConfirmed = overview.peers.allSatisfy { !$0.isRunning || $0.content.discarded[request] != nil }
+            if isConfirmed || .now > deadline { break }
+        } while await Task.pause(for: Self.discardPollPeriod)
+
+        let own = ownReport
+        let peers = overview.peers
+        state.withLock { $0.own.discardRequests[request] = nil }
+        let queuedCount = try await store.shared?.discard(subscriber) ?? 0
+
+        // This ends the alarm about a stopped node whose disk is gone for good.
+        for var peer in peers where !peer.isRunning {
+            peer.content.queues[subscriber] = nil
+            await publish(peer)
+        }
+        await exchangeReports()
+
+        let asked = [own] + peers.filter { !$0.isReplaced }.map(\.content)
+        return DiscardResult(
+            discarded: asked.compactMap { $0.discarded[request] }.reduce(queuedCount, +),
+            pending: asked.filter { $0.discarded[request] == nil }.map(\.node).sorted()
+        )
+    }
+
+    /// Returns whether it has deleted anything that the requesting node is waiting to hear about.
+    private func carryOutDiscardRequests() async -> Bool {
+        let own = ownReport
+        let running = [own] + overview.peers.filter(\.isRunning).map(\.content)
+        let requests = Dictionary(running.flatMap(\.discardRequests).map { ($0.key, $0.value) }) { first, _ in first }
+        state.withLock { $0.own.discarded = $0.own.discarded.filter { requests[$0.key] != nil } }
+
+        var hasDiscarded = false
+        for (request, subscriber) in requests where own.discarded[request] == nil {
+            guard let count = try? await store.outbox.discard(subscriber) else { continue }
+            state.withLock { $0.own.discarded[request, default: 0] += count }
+            hasDiscarded = true
+        }
+        return hasDiscarded
+    }
+}

@@ -1,0 +1,97 @@
+import Alarms
+import Basics
+import FoundationEssentials
+import KeeperConfiguration
+import KeeperCore
+
+extension InboxOverview {
+    static let lossMemory = Duration.seconds(3600)
+    private static let maxWait = Duration.seconds(300)
+    private static let failureMemory = Duration.seconds(300)
+    /// Longer than a restart takes.
+    private static let maxAbsence = Duration.seconds(60)
+    private static let alarmingPercent = 50
+    /// A console with more would say no more.
+    private static let maxAlarms = 20
+
+    /// What is wrong with this node's outbox, gravest first.
+    func diskAlarms(on node: NodeName, at now: Date) -> [Alarm] {
+        var alarms: [Alarm] = []
+        if let diskError {
+            alarms.append(.outboxFailing(node, diskError))
+        }
+        if Self.isWithin(Self.lossMemory, damagedAt, of: now) {
+            alarms.append(.fileDamaged(node))
+        }
+        let percent = disk.maxBytes > 0 ? disk.bytes * 100 / disk.maxBytes : 0
+        if percent >= Self.alarmingPercent {
+            alarms.append(.outboxFilling(node, percent: percent))
+        }
+        return alarms
+    }
+
+    /// What is wrong with the events of the subscribers that still exist, gravest first.
+    func eventAlarms(in directory: Directory, at now: Date) -> [Alarm] {
+        var alarms: [Alarm] = []
+        for peer in peers where peer.content.unqueuedCount > 0 {
+            if peer.isReplaced {
+                alarms.append(.outboxReplaced(peer.content.node, count: peer.content.unqueuedCount))
+            } else if peer.age >= Self.maxAbsence {
+                alarms.append(.eventsStranded(peer.content.node, count: peer.content.unqueuedCount))
+            }
+        }
+        for (id, queue) in queues.sorted(by: { $0.key.description < $1.key.description }) {
+            guard let subscriber = directory.subscriber(id) else { continue }
+            alarms += Self.backlogAlarms(about: queue, of: subscriber, at: now)
+            alarms += Self.replyAlarm(about: queue, of: subscriber, at: now).map { [$0] } ?? []
+        }
+        return Array(alarms.mostSeriousFirst.prefix(Self.maxAlarms))
+    }
+
+    /// The subscribers that recently had an event which did not decrypt.
+    func subscribersWithUnreadableEvents(at now: Date) -> Set<Subscriber.ID> {
+        Set(queues.filter { Self.recent($0.value.lastFailure, at: now) == .unreadable }.keys)
+    }
+
+    private static func backlogAlarms(about queue: Queue, of subscriber: Subscriber, at now: Date) -> [Alarm] {
+        var alarms: [Alarm] = []
+        if isWithin(lossMemory, queue.lastLostAt, of: now) {
+            alarms.append(.eventsLost(subscriber.id, count: queue.lostCount))
+        }
+        if let oldest = queue.oldest {
+            let age = Duration.seconds(now.timeIntervalSince(oldest))
+            let failure = recent(queue.lastFailure, at: now)
+            if age >= maxWait || failure == .unreadable {
+                alarms.append(.eventsWaiting(subscriber.id, count: queue.backlog, age: age, failure))
+            }
+        }
+        // A subscriber with a URL gets the overflow from the nodes' disks.
+        if queue.isFull, subscriber.client != nil {
+            alarms.append(.queueFull(subscriber.id))
+        }
+        return alarms
+    }
+
+    private static func replyAlarm(about queue: Queue, of subscriber: Subscriber, at now: Date) -> Alarm? {
+        guard subscriber.replies != .never else { return nil }
+        if let missed = recent(queue.deliveries.lastMissedReply, at: now) {
+            let weRespondedInstead = subscriber.replies == .ifInTime && (missed.concernsReply || missed == .busy)
+            return weRespondedInstead ? .replyDropped(subscriber.id, missed) : .pushesUnanswered(subscriber.id, missed)
+        }
+
+        // A bot that was merely down replies to its backlog too, and `only` would not help it.
+        let hasTurnedDownAnAttempt = recent(queue.lastFailure, at: now)?.hasReachedProgram == true
+        guard hasTurnedDownAnAttempt, isWithin(failureMemory, queue.deliveries.lastReplyToRetryAt, of: now) else {
+            return nil
+        }
+        return .replyDropped(subscriber.id, .replyToRetry)
+    }
+
+    private static func recent(_ failure: DatedFailure?, at now: Date) -> DeliveryFailure? {
+        isWithin(failureMemory, failure?.at, of: now) ? failure?.cause : nil
+    }
+
+    private static func isWithin(_ duration: Duration, _ time: Date?, of now: Date) -> Bool {
+        time.map { now.timeIntervalSince($0) < duration.inSeconds } ?? false
+    }
+}

@@ -1,0 +1,85 @@
+package import FoundationEssentials
+package import KeeperConfiguration
+package import KeeperCore
+
+/// What an operator sees of the callbacks at one node.
+package struct InboxOverview: Sendable {
+    /// How one subscriber is doing, in the whole cluster.
+    package struct Queue: Equatable, Sendable {
+        /// The events in Redis, plus those that each node holds beyond them.
+        package var backlog = 0
+        /// When the first of them was received.
+        package var oldest: Date?
+        package var lostCount = 0
+        package var lastLostAt: Date?
+        var isFull = false
+        var deliveries = DeliveryHistory()
+
+        package var lastFailure: DatedFailure? { deliveries.lastFailure }
+    }
+
+    /// How much of a size limit is in use.
+    package struct Usage: Equatable, Sendable {
+        package var bytes = 0
+        package var maxBytes = 0
+    }
+
+    /// This node's outbox.
+    package var disk = Usage()
+    /// Nil on a single node, and while Redis is unavailable.
+    package var redis: Usage?
+    /// Why this node's outbox fails.
+    package var diskError: StoreError?
+    /// Why Redis cannot be read, in which case the figures cover only this node.
+    package var redisError: StoreError?
+    /// Nothing is known about a subscriber that is not listed.
+    package private(set) var queues: [Subscriber.ID: Queue] = [:]
+    /// How many of the cluster's events wait on a node's disk because Redis does not have them.
+    package private(set) var unqueuedCount = 0
+
+    /// When this process found its outbox damaged.
+    var damagedAt: Date?
+    var peers: [PeerReport] = []
+
+    init() {}
+
+    /// - Parameter redis: Nil on a single node, and while Redis is unavailable.
+    init(own: NodeReport, peers: [PeerReport] = [], redis: SharedQueue.Snapshot?) {
+        self.peers = peers
+        for (subscriber, queue) in redis?.queues ?? [:] {
+            queues[subscriber] = Queue(backlog: queue.count, oldest: queue.oldest)
+        }
+        for report in [own] + peers.filter({ !$0.isReplaced }).map(\.content) {
+            for (subscriber, queue) in report.queues {
+                let beyondRedis = redis == nil ? queue.heldCount : queue.unqueuedCount
+                queues[subscriber, default: Queue()].add(queue, beyondRedis: beyondRedis)
+                unqueuedCount += beyondRedis
+            }
+        }
+    }
+
+    /// Whether a node has stopped publishing reports, and so cannot be delivering from Redis.
+    func isSilent(_ node: NodeName) -> Bool {
+        peers.contains { $0.content.node == node && !$0.isRunning && !$0.isReplaced }
+    }
+
+    package func queue(of subscriber: Subscriber.ID) -> Queue {
+        queues[subscriber] ?? Queue()
+    }
+
+    /// The subscribers for which events wait, whether or not they still exist.
+    package var subscribersWithBacklog: Set<Subscriber.ID> { Set(queues.filter { $0.value.backlog > 0 }.keys) }
+}
+
+extension InboxOverview.Queue {
+    fileprivate mutating func add(_ report: QueueReport, beyondRedis count: Int) {
+        if count > 0 {
+            backlog += count
+            oldest = [oldest, report.oldest].compactMap(\.self).min()
+            isFull = isFull || report.isFull
+        }
+        lostCount += report.lostCount
+        lastLostAt = [lastLostAt, report.lastLostAt].compactMap(\.self).max()
+        deliveries.merge(report.deliveries)
+    }
+}

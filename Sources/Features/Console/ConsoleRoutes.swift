@@ -1,0 +1,23 @@
+package import HTTPServer
+import HTTPTypes
+import KeeperConfiguration
+package import KeeperNode
+package import TokenAPI
+
+/// The routes of the console.
+package enum ConsoleRoutes {
+    /// The page, its login, and the status and history that it displays.
+    package static func all(node: any Provider, tokens: Tokens, resources: ServerResources) -> [Route] {
+        let status = StatusController(provider: node, tokens: tokens, renderQueue: resources.renderQueue)
+        let login = LoginController(sessions: resources.sessions)
+
+        let observer = Route.Audience.client(.observe)
+        return [
+            Route(.get, "/", for: observer) { _, _ in EmbeddedFiles.statusPage }.behind(LoginPageMiddleware()),
+            Route(.get, "/status", for: observer, parameters: ["search", "sort", "page", "limit"], use: status.status),
+            Route(.get, "/history", for: observer, parameters: ["appid", "limit"], use: status.history),
+            Route(.post, "/login", for: .anyone, use: login.logIn),
+            Route(.post, "/logout", for: .anyone, use: login.logOut),
+        ]
+    }
+}

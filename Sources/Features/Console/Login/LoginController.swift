@@ -1,0 +1,58 @@
+import Basics
+import FoundationEssentials
+import HTTPServer
+import HTTPTypes
+import Hummingbird
+import KeeperConfiguration
+
+/// Lets people log in to the page with a key, so that the browser keeps a cookie and never the key.
+struct LoginController: Sendable {
+    let sessions: Sessions
+
+    /// `POST /login`.
+    func logIn(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+        try refuseOtherSites(request)
+        let body = try await request.collectJSON(members: ["key"])
+        guard let key = body["key"], let holder = context.requester.holder(ofKey: key) else {
+            throw Failure(.unauthorized, .loginKeyUnknown)
+        }
+        try context.requester.accept(as: holder)
+        try holder.client.require(.observe)
+
+        let cookie = sessions.issue(to: holder, at: Int(Date.now.timeIntervalSince1970))
+        var response = Response(json: ["client": holder.client.id])
+        response.headers[.setCookie] = header(cookie, maxAge: Sessions.lifetimeSeconds, for: request, context)
+        return response
+    }
+
+    /// `POST /logout`: has the browser forget the cookie.
+    ///
+    /// A copy of it works until it expires or its key ends.
+    func logOut(_ request: Request, context: RouteContext) throws(Failure) -> Response {
+        try refuseOtherSites(request)
+        var response = Response(json: [String: String]())
+        response.headers[.setCookie] = header("", maxAge: 0, for: request, context)
+        return response
+    }
+
+    private func refuseOtherSites(_ request: Request) throws(Failure) {
+        if request.initiator == .otherSite { throw Failure(.forbidden, .crossSite) }
+    }
+
+    /// It names no `Path`, so that the browser takes the page's folder, which a proxy may have put below a prefix.
+    private func header(_ value: String, maxAge: Int, for request: Request, _ context: RouteContext) -> String {
+        let header = "\(Sessions.cookieName)=\(value); Max-Age=\(maxAge); HttpOnly; SameSite=Strict"
+        return isOverTLS(request, context) ? header + "; Secure" : header
+    }
+
+    /// Whether the browser uses TLS, which a proxy in between may have ended or begun.
+    private func isOverTLS(_ request: Request, _ context: RouteContext) -> Bool {
+        if let page = request.headers[.origin] { return page.hasPrefix("https://") }
+        if let scheme = request.headers[.xForwardedProto] { return scheme == "https" }
+        return context.requester.directory.configuration.node.tls != nil
+    }
+}
+
+extension HTTPField.Name {
+    fileprivate static let xForwardedProto = Self("X-Forwarded-Proto")!
+}

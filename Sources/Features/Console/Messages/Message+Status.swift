@@ -1,0 +1,36 @@
+package import Localization
+
+/// What operators read on the status page, and in answer to their commands.
+extension Message {
+    // MARK: Concerns that raise no alarm
+
+    package static let allWell = Message(
+        code: "all-well",
+        severity: .info,
+        summary: Localized(en: "everything is working", zh: "一切正常")
+    )
+
+    // MARK: Queries
+
+    package static func historyUnreadable(cause: Message) -> Message {
+        Message(
+            code: "history-unreadable",
+            severity: .info,
+            summary: Localized(en: "cannot read the history: \(cause)", zh: "无法读取历史记录：\(cause)"),
+            advice: Localized(en: "check the status page", zh: "请查看状态页"),
+            cause: cause
+        )
+    }
+
+    // MARK: Stepping down
+
+    package static let loginKeyUnknown = Message(
+        code: "login-key-unknown",
+        severity: .warning,
+        summary: Localized(en: "this key is unknown, revoked or expired", zh: "密钥不存在、已吊销或已过期"),
+        advice: Localized(
+            en: "use the key of a client that can observe, such as the one in admin.key",
+            zh: "请使用有 observe 权限的客户端密钥，例如 admin.key 中的密钥"
+        )
+    )
+}

@@ -1,0 +1,49 @@
+import KeeperCore
+package import KeeperNode
+import Localization
+
+/// The body of `GET /history`: who led, what became of tokens and who changed what, newest first.
+package struct HistoryDocument: Codable, Sendable {
+    package var terms: [Entry]
+    package var rotations: [Entry]
+    package var changes: [Entry]
+
+    /// A `HistoryEntry` in the reader's language, with the name of its app.
+    package struct Entry: Codable, Sendable {
+        package var atMs: Int64
+        package var node: String
+        package var what: HistoryEntry.Kind
+        package var outcome: HistoryEntry.Outcome
+        package var summary: String
+        package var reason: String?
+        package var client: String?
+        package var appid: String?
+        package var name: String?
+        package var fingerprint: String?
+        package var epoch: UInt64?
+        package var errcode: Int?
+        package var tookMs: Int64?
+
+        init(_ entry: HistoryEntry, in language: Language, appName: (CredentialID) -> String?) {
+            atMs = entry.atMs
+            node = entry.node
+            what = entry.kind
+            outcome = entry.outcome
+            summary = entry.event.message.text(in: language)
+            reason = entry.event.reason?.text(in: language)
+            client = entry.client
+            appid = entry.app?.description
+            name = entry.app.flatMap(appName)
+            fingerprint = entry.fingerprint?.rawValue
+            epoch = entry.epoch
+            errcode = entry.errcode
+            tookMs = entry.tookMs
+        }
+    }
+
+    init(_ history: History, in language: Language, appName: (CredentialID) -> String?) {
+        terms = history.terms.map { Entry($0, in: language, appName: appName) }
+        rotations = history.rotations.map { Entry($0, in: language, appName: appName) }
+        changes = history.changes.map { Entry($0, in: language, appName: appName) }
+    }
+}

@@ -1,0 +1,155 @@
+import Basics
+import FoundationEssentials
+import KeeperConfiguration
+import KeeperCore
+import KeeperNode
+import KeeperRegistry
+import Localization
+import TokenAPI
+import WeChatAPI
+
+/// Turns a snapshot into the status document, in time proportional to the number of apps.
+struct StatusBuilder {
+    private static let maxConcerns = 20
+    private static let maxAppsPerConcern = 5
+    private static let configurationDigits = 8
+
+    private let diagnosis: Diagnosis
+    private let snapshot: Snapshot
+    private let me: Member
+    private let status: NodeStatus
+    private let language: Language
+    private let registryState: Registrar.State
+    private let directory: Directory
+
+    init(diagnosis: Diagnosis, me: Member, language: Language, registryState: Registrar.State) {
+        self.diagnosis = diagnosis
+        self.me = me
+        self.language = language
+        self.registryState = registryState
+        directory = registryState.directory
+        snapshot = diagnosis.snapshot
+        status = snapshot.status(at: diagnosis.now)
+    }
+
+    func document(
+        listing selection: CredentialSelection,
+        readCount: Int,
+        measurements: Measurements,
+        for client: Client
+    ) -> StatusDocument {
+        let health = status.health
+        let findings = diagnosis.concerns(in: status)
+        let concerns = findings.prefix(Self.maxConcerns).map(concern)
+        let alarmed = Set(findings.flatMap(\.credentialIDs))
+        let page = selection.page(of: status.credentials, alarmed: alarmed, appName: directory.appName)
+
+        return StatusDocument(
+            level: concerns.first?.level ?? .healthy,
+            summary: concerns.first?.summary ?? Message.allWell.text(in: language),
+            concerns: concerns,
+            cluster: directory.configuration.cluster?.name,
+            node: answeringNode,
+            leader: health.leader?.rawValue,
+            epoch: health.epoch,
+            leaseLeftMs: health.leaseLeft?.milliseconds,
+            ready: health.isReady,
+            reasons: health.reasonsNotReady.map(\.rawValue),
+            redis: RedisState(health, isSingleNode: snapshot.isSingleNode),
+            syncAgeMs: health.syncAge?.milliseconds,
+            stale: health.isStale,
+            nodes: status.members.filter { !$0.isMissing }.map(peer),
+            nodesMissing: status.members.filter(\.isMissing).map(peer),
+            counters: counters(readCount: readCount, measurements: measurements),
+            apps: page.credentials.map(credential),
+            listing: page.listing,
+            hasWebhook: directory.configuration.alarms != nil,
+            client: client.id,
+            canOperate: client.can(.operate),
+            canAdmin: client.can(.admin),
+            acceptsChanges: registryState.acceptsChanges
+        )
+    }
+
+    private var answeringNode: StatusDocument.AnsweringNode {
+        StatusDocument.AnsweringNode(
+            name: status.health.node.rawValue,
+            address: status.me.address,
+            role: status.health.role.rawValue,
+            uptimeSeconds: status.uptime.wholeSeconds
+        )
+    }
+
+    private func concern(from finding: Concern) -> StatusDocument.Concern {
+        let message = finding.message
+        let shownIDs = Set(finding.credentialIDs.prefix(Self.maxAppsPerConcern))
+        return StatusDocument.Concern(
+            code: message.code,
+            level: message.severity == .critical ? .bad : .attention,
+            errcode: message.errcode,
+            summary: message.text(in: language),
+            advice: message.advice(in: language),
+            apps: status.credentials.filter { shownIDs.contains($0.id) }.map(credential),
+            appCount: finding.credentialIDs.count
+        )
+    }
+
+    private func peer(from seen: SeenMember) -> StatusDocument.Peer {
+        let member = seen.member
+        // While the store is away, its entry for this node misses every reload.
+        let facts = member.incarnation == me.incarnation ? me : member
+        let differences = snapshot.node.comparison.alarmsByPeer[member.name, default: []]
+        return StatusDocument.Peer(
+            name: member.name.rawValue,
+            address: member.address,
+            leader: member.name == status.health.leader,
+            lastSeenMs: seen.silence.milliseconds,
+            wechat: member.reachesWeChat ? "fit" : "unfit",
+            appsDiffer: differences.contains { $0.kind == .appsDiffer },
+            clientsDiffer: differences.contains { $0.kind == .clientsDiffer },
+            version: facts.version,
+            configuration: facts.inventoryDigest.map { String($0.rawValue.prefix(Self.configurationDigits)) },
+            startedAt: facts.startedAt.map(timeText),
+            reloadedAt: facts.reloadedAt.map(timeText)
+        )
+    }
+
+    private func timeText(since1970 time: Instant) -> String {
+        Date(timeIntervalSince1970: time.sinceOrigin / .seconds(1)).rfc3339()
+    }
+
+    private func counters(readCount: Int, measurements: Measurements) -> StatusDocument.Counters {
+        let tokens = status.credentials.lazy.filter { !$0.tokenType.isTicket }
+        return StatusDocument.Counters(
+            apps: status.health.appCount,
+            unhealthyApps: status.health.unhealthyAppCount,
+            secondsLeft: tokens.map(\.secondsLeft).min(),
+            reads: readCount,
+            refreshesDone: measurements.fetches.total,
+            refreshesFailed: measurements.failedFetches
+        )
+    }
+
+    private func credential(from credential: CredentialStatus) -> StatusDocument.Credential {
+        let lastFailure = credential.lastFailure.map {
+            StatusDocument.Cause(errcode: $0.errcode, summary: $0.message.text(in: language))
+        }
+        return StatusDocument.Credential(
+            appid: credential.id.description,
+            name: directory.appName(of: credential.id),
+            kind: directory.app(id: credential.id.app.rawValue)?.kind.rawValue,
+            source: registryState.registry.source(of: .app(credential.id.app)),
+            tokenType: credential.tokenType.name,
+            isHealthy: credential.isHealthy,
+            state: credential.state,
+            version: credential.version,
+            fingerprint: credential.fingerprint?.rawValue,
+            secondsLeft: credential.left?.wholeSeconds,
+            lifeSeconds: credential.life?.wholeSeconds,
+            ageSeconds: credential.age?.wholeSeconds,
+            lastFailure: lastFailure,
+            nextAttemptSeconds: credential.nextAttempt?.wholeSeconds,
+            rotationsToday: credential.rotationsToday
+        )
+    }
+}

@@ -1,0 +1,61 @@
+import Basics
+import HTTPServer
+import HTTPTypes
+import HummingbirdCore
+import KeeperConfiguration
+import KeeperCore
+import KeeperNode
+import Storage
+import TokenAPI
+
+/// Shows operators how the cluster is doing, and what has happened in it.
+struct StatusController: Sendable {
+    private static let defaultHistoryLimit = 50
+    private static let maxHistoryLimit = 2000
+    private static let maxAppIDLength = 200
+
+    let provider: any Provider
+    let tokens: Tokens
+    let renderQueue: RenderQueue
+
+    /// `GET /status`.
+    func status(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+        let selection = try CredentialSelection(context.query)
+        let slot = try renderQueue.admit(context)
+        let client = try context.requireClient()
+
+        return await renderQueue.render(in: slot) {
+            let builder = StatusBuilder(
+                diagnosis: provider.diagnosis,
+                me: provider.me,
+                language: request.language,
+                registryState: provider.registryState
+            )
+            let document = builder.document(
+                listing: selection,
+                readCount: tokens.readCount,
+                measurements: provider.measurements,
+                for: client
+            )
+            return Response(json: document)
+        }
+    }
+
+    /// `GET /history`.
+    func history(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+        let limit = try context.query.number("limit", max: Self.maxHistoryLimit) ?? Self.defaultHistoryLimit
+        let app = context.query["appid"].map { AppID($0.printable(limit: Self.maxAppIDLength)) }
+        let slot = try renderQueue.admit(context)
+        let directory = context.requester.directory
+
+        let history: History
+        do {
+            history = try await provider.history(of: app, limit: limit)
+        } catch {
+            throw Failure(.serviceUnavailable, .historyUnreadable(cause: error.message))
+        }
+        return await renderQueue.render(in: slot) {
+            Response(json: HistoryDocument(history, in: request.language, appName: directory.appName))
+        }
+    }
+}

@@ -1,0 +1,162 @@
+package import KeeperRegistry
+package import TokenAPI
+
+/// The cluster as one node sees it: the body of `GET /status`, which the page and `wxkeeper status` display.
+///
+/// It contains no token or secret, and its sentences are in the language of the request. The names of the properties,
+/// in snake case, are the keys that `openapi.yaml` promises.
+package struct StatusDocument: Codable, Sendable {
+    /// The level of the gravest concern.
+    package var level: Level
+    /// The gravest concern in one sentence, or that there is none.
+    package var summary: String
+    /// What is wrong, gravest first; at most 20.
+    package var concerns: [Concern]
+    /// `cluster.name`; nil for a single node.
+    package var cluster: String?
+    package var node: AnsweringNode
+    package var leader: String?
+    package var epoch: UInt64
+    package var leaseLeftMs: Int64?
+    package var ready: Bool
+    /// Why the node is not ready.
+    package var reasons: [String]
+    package var redis: RedisState
+    /// The time since the store last confirmed what the node knows; nil if it never has.
+    package var syncAgeMs: Int64?
+    package var stale: Bool
+    /// The living nodes, including the one that answers.
+    package var nodes: [Peer]
+    /// Nodes that vanished without shutting down; they stay listed for a day.
+    package var nodesMissing: [Peer]
+    package var counters: Counters
+    /// One page of tokens and tickets.
+    package var apps: [Credential]
+    package var listing: Listing
+    /// Whether the node that answers sends alarms anywhere.
+    package var hasWebhook: Bool
+    /// The id of the client that asked.
+    package var client: String
+    /// Whether that client may use `/operate`.
+    package var canOperate: Bool
+    /// Whether that client may change apps and clients.
+    package var canAdmin: Bool
+    /// False while the node cannot reach the store or write in `node.state`.
+    package var acceptsChanges: Bool
+
+    package enum Level: String, Codable, Sendable {
+        case healthy = "well"
+        case attention
+        case bad
+    }
+
+    /// One problem, with all the apps that have it.
+    package struct Concern: Codable, Sendable {
+        /// See `Message.code`.
+        package var code: String
+        package var level: Level
+        package var errcode: Int?
+        package var summary: String
+        /// What to do about it.
+        package var advice: String?
+        /// The first five of `appCount` apps; empty if the problem is with a node or with Redis.
+        package var apps: [Credential]
+        package var appCount: Int
+    }
+
+    package struct AnsweringNode: Codable, Sendable {
+        package var name: String
+        package var address: String
+        package var role: String
+        package var uptimeSeconds: Int64
+    }
+
+    /// An entry in the cluster's list of nodes.
+    package struct Peer: Codable, Sendable {
+        package var name: String
+        package var address: String
+        package var leader: Bool
+        package var lastSeenMs: Int64
+        /// `unfit` for a while after it failed to reach WeChat, otherwise `fit`.
+        package var wechat: String
+        /// Whether its apps differ from those of the node that answers.
+        package var appsDiffer: Bool
+        /// Whether its clients differ from those of the node that answers.
+        package var clientsDiffer: Bool
+        /// The version of wxkeeper that it runs.
+        package var version: String?
+        /// A fingerprint of the apps and clients in its file; nodes that agree on them have the same.
+        package var configuration: String?
+        /// In RFC 3339, by its machine's clock.
+        package var startedAt: String?
+        /// The last reload that succeeded; nil if there was none.
+        package var reloadedAt: String?
+    }
+
+    /// An app's token, or one of its tickets.
+    package struct Credential: Codable, Sendable {
+        /// For a ticket, `APPID#TYPE`.
+        package var appid: String
+        package var name: String?
+        /// The app's `kind`.
+        package var kind: String?
+        /// Where the app is defined.
+        package var source: Registry.Source?
+        /// See `TokenType.name`.
+        package var tokenType: String
+        package var isHealthy: Bool
+        package var state: CredentialCondition
+        package var version: UInt64
+        package var fingerprint: String?
+        package var secondsLeft: Int64?
+        package var lifeSeconds: Int64?
+        package var ageSeconds: Int64?
+        /// Why the last call to WeChat failed.
+        package var lastFailure: Cause?
+        /// A follower knows this only after WeChat has refused a call.
+        package var nextAttemptSeconds: Int64?
+        package var rotationsToday: Int
+
+        private enum CodingKeys: String, CodingKey {
+            case appid, name, kind, source, state, version, fingerprint
+            case secondsLeft, lifeSeconds, ageSeconds, nextAttemptSeconds, rotationsToday
+            case tokenType = "line"
+            case isHealthy = "well"
+            case lastFailure = "trouble"
+        }
+    }
+
+    package struct Cause: Codable, Sendable {
+        package var errcode: Int?
+        package var summary: String
+    }
+
+    /// Which part of all credentials `apps` shows.
+    package struct Listing: Codable, Sendable {
+        package var total: Int
+        /// How many match the search.
+        package var found: Int
+        /// Pages count from 1.
+        package var page: Int
+        package var pages: Int
+        /// The size of a page.
+        package var limit: Int
+    }
+
+    /// Figures of the node that answers, counted since it started.
+    package struct Counters: Codable, Sendable {
+        package var apps: Int
+        package var unhealthyApps: Int
+        /// The time until the first token expires; zero if one is missing.
+        package var secondsLeft: Int64?
+        /// Tokens and tickets served.
+        package var reads: Int
+        package var refreshesDone: Int
+        package var refreshesFailed: Int
+
+        private enum CodingKeys: String, CodingKey {
+            case apps, secondsLeft, reads, refreshesDone, refreshesFailed
+            case unhealthyApps = "appsIll"
+        }
+    }
+}

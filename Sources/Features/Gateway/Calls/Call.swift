@@ -1,0 +1,118 @@
+import Basics
+import CurlClient
+import HTTPServer
+import HTTPTypes
+import HummingbirdCore
+import KeeperConfiguration
+import KeeperCore
+import Logging
+import WeChatAPI
+
+/// A request that may go to WeChat, rebuilt from the parts that we have checked.
+struct Call {
+    /// What the call shows to WeChat, and on whose behalf.
+    enum Kind {
+        case token(App, client: Client)
+        case login(App, client: Client)
+        case keyless(WeChatPath.Server)
+    }
+
+    /// Not `Accept-Encoding`, or we could not read errcodes.
+    private static let passedHeaders: Set = ["content-type", "content-encoding", "accept", "range", "user-agent"]
+    /// The Mini Program API signs its calls in headers that begin like this.
+    private static let passedHeaderPrefix = "wechatmp-"
+
+    let kind: Kind
+    let path: WeChatPath
+    let requester: Requester
+    private let method: HTTPRequest.Method
+    private let query: [QueryField]
+    private var headers: [String: String] = [:]
+
+    /// A call with the request's method, and with those of its headers that are meant for WeChat.
+    init(_ request: Request, to path: WeChatPath, query: [QueryField], as kind: Kind, from requester: Requester) {
+        self.requester = requester
+        self.kind = kind
+        self.path = path
+        self.query = query
+        method = request.method
+        for field in request.headers {
+            let name = field.name.canonicalName
+            if Self.passedHeaders.contains(name) || name.hasPrefix(Self.passedHeaderPrefix) {
+                headers[field.name.rawName] = field.value
+            }
+        }
+    }
+
+    /// A GET without headers, for the paths whose parameters we also take from a body.
+    init(getting path: WeChatPath, query: [QueryField], as kind: Kind, from requester: Requester) {
+        self.requester = requester
+        self.kind = kind
+        self.path = path
+        self.query = query
+        method = .get
+    }
+
+    /// The query of a request; nil if the request has a form that we do not pass on.
+    static func fields(of request: Request, to path: WeChatPath, knownTo directory: Directory) -> [QueryField]? {
+        guard path.isPlain, request.method == .get || request.method == .post else { return nil }
+        guard !path.holdsCredential(knownTo: directory) else { return nil }
+        return QueryField.all(in: request.uri.query)
+    }
+
+    var app: App? {
+        switch kind {
+        case .token(let app, _), .login(let app, _): app
+        case .keyless: nil
+        }
+    }
+
+    var client: Client? {
+        switch kind {
+        case .token(_, let client), .login(_, let client): client
+        case .keyless: nil
+        }
+    }
+
+    var isLogin: Bool {
+        guard case .login = kind else { return false }
+        return true
+    }
+
+    var destination: WeChatRoute.Destination {
+        switch kind {
+        case .token(let app, _), .login(let app, _): WeChatRoute.Destination(of: app)
+        case .keyless(.weChat): .weChat
+        case .keyless(.weCom): .weCom
+        }
+    }
+
+    /// The path without what might be secret.
+    var recordedPath: String { path.recorded(knownTo: requester.directory) }
+
+    /// What the log may say about the call; never its query.
+    var metadata: Logger.Metadata {
+        var metadata: Logger.Metadata = ["path": "\(recordedPath)"]
+        if let app, let client {
+            metadata["client"] = "\(client.id)"
+            metadata["app.id"] = "\(app.id)"
+            metadata["app.name"] = "\(app.name)"
+        }
+        return metadata
+    }
+
+    /// The path and query at this server; only a call of the kind `token` has a token.
+    func url(at server: HTTPURL, token: Token?) -> HTTPURL {
+        var fields = query.map(\.encoded)
+        if let token {
+            fields.insert("access_token=" + token.secret.percentEncoded(), at: 0)
+        }
+        var url = server.appending(path: path.text)
+        url.query = fields.isEmpty ? nil : fields.joined(separator: "&")
+        return url
+    }
+
+    func request(to server: HTTPURL, token: Token?, body: [UInt8]) -> CurlRequest {
+        CurlRequest(url(at: server, token: token), method: method.rawValue, headers: headers, body: body)
+    }
+}

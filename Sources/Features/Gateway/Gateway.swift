@@ -1,0 +1,207 @@
+import Basics
+package import CallLog
+package import HTTPServer
+import HTTPTypes
+package import HummingbirdCore
+import KeeperConfiguration
+import KeeperCore
+import Localization
+import Logging
+package import TokenAPI
+import WeChatAPI
+
+/// WeChat's API through this node, so that no program needs a secret or a place on WeChat's allow-list.
+///
+/// `WeChatPath` says what a call needs: the app's token (`TokenCalls`), its AppSecret (`Logins`) or nothing
+/// (`KeylessCalls`). The gateway shares no thread, connection or limit with the fetching of tokens.
+package final class Gateway: Sendable {
+    /// How long a shutdown goes on after the last call, for the responses that are still on their way.
+    private static let quietTime = Duration.seconds(2)
+
+    private let clientSlots: Slots
+    /// Apart from those of clients, so that calls without a key cannot crowd them out.
+    private let keylessSlots: Slots
+
+    private let upstream: Upstream
+    private let tokenCalls: TokenCalls
+    private let logins: Logins
+    let keylessCalls: KeylessCalls
+    private let callers: Callers
+    private let limiter: RateLimiter
+    private let log: RequestLog
+    private let recorder: TrafficRecorder
+    private let directory: CurrentDirectory
+    private let reservedPrefixes: [String]
+
+    /// Prepares a gateway for the `wechat` section of the configuration.
+    ///
+    /// - Parameter ownPaths: The paths of our own API. A request below one of them is misspelled, and is not a call.
+    package init(
+        tokens: Tokens,
+        callers: Callers,
+        recorder: TrafficRecorder,
+        resources: ServerResources,
+        ownPaths: [String]
+    ) {
+        directory = resources.directory
+        limiter = resources.limiter
+        log = resources.log
+        self.callers = callers
+        self.recorder = recorder
+
+        // WeChat has paths below `/card` too.
+        let firstSegments = Set(ownPaths.compactMap { $0.split(separator: "/").first }).subtracting(["card"])
+        reservedPrefixes = firstSegments.map { "/\($0)/" }
+
+        let configuration = directory.value.configuration
+        let budget = resources.budget
+        clientSlots = Slots(budget.calls)
+        keylessSlots = Slots(budget.keylessCalls)
+        let maxCalls = clientSlots.total + keylessSlots.total
+        upstream = Upstream(
+            route: WeChatRoute(configuration),
+            timeout: configuration.wechat.gatewayTimeout,
+            maxCalls: maxCalls,
+            tokens: tokens,
+            log: log
+        )
+        tokenCalls = TokenCalls(upstream: upstream, tokens: tokens, slots: clientSlots, limiter: limiter, log: log)
+        logins = Logins(upstream: upstream, slots: clientSlots, limiter: limiter, log: log)
+        keylessCalls = KeylessCalls(upstream: upstream, slots: keylessSlots, log: log)
+    }
+
+    /// Calls that have been accepted, and whose response has not left yet.
+    package var callsInFlight: Int { clientSlots.count + keylessSlots.count }
+
+    /// How many calls were sent since the start, repeats included.
+    package var callCounts: [CallCounter.Series: Int] { upstream.counter.counts }
+
+    /// Passes a request on or refuses it; nil if it is not meant for WeChat.
+    ///
+    /// Refusals come as WeChat's errors do, with HTTP 200. But a call that may have reached WeChat and got no answer
+    /// gets HTTP 504, and never errcode -1, which SDKs would repeat.
+    package func respond(to request: Request, query: RequestParameters, from requester: Requester) async -> Response? {
+        let start = ContinuousClock.now
+        let path = WeChatPath(request.uri.path)
+        var response: Response?
+        var failure: Failure?
+        var isRefused = false
+        do {
+            response = try await dispatch(request, to: path, query: query, from: requester)
+        } catch {
+            let mayHaveBeenDone = error.status == .gatewayTimeout
+            // A revocation cuts the body short. It must not hide a call that was sent, or an SDK might repeat that.
+            let revocation = mayHaveBeenDone ? nil : requester.revocation
+            let cause = revocation ?? error
+            log.note(cause, from: requester.address, isThrottled: !deservesOwnLine(cause, requester.directory))
+            isRefused = cause.status.kind == .clientError
+            failure = mayHaveBeenDone ? cause : cause.inWeChatStyle
+            response = failure.map { Response($0, to: request) }
+        }
+        guard let response else { return nil }
+
+        let took = ContinuousClock.now - start
+        if let call = CallRecord(
+            to: path,
+            query: query,
+            from: requester,
+            response: response,
+            failure: failure,
+            took: took
+        ) {
+            let isLogged = !isRefused || refusalDeservesEntry(ofClient: call.client, requester.directory)
+            recorder.noteCall(call, isLogged: isLogged)
+        }
+        return response
+    }
+
+    /// Returns when a shutdown has waited enough: shortly after the last gateway call, or else after `gatewayDrain`.
+    ///
+    /// By then the gateway has given up on a silent WeChat. Other slow callers must not keep the process alive.
+    package func waitForCalls() async throws {
+        let deadline = ContinuousClock.now + directory.value.configuration.wechat.gatewayDrain
+        var lastCall = ContinuousClock.now
+        while .now < min(lastCall + Self.quietTime, deadline) {
+            try await Task.sleep(for: .milliseconds(100))
+            if callsInFlight > 0 {
+                lastCall = .now
+            }
+        }
+    }
+
+    private func dispatch(
+        _ request: Request,
+        to path: WeChatPath,
+        query: RequestParameters,
+        from requester: Requester
+    ) async throws(Failure) -> Response? {
+        if let meant = path.likelyMeant {
+            let message = Message.wrongBaseURL(path: meant)
+            log.warn(message, metadata: ["address": "\(requester.address)"])
+            throw .weChat(40_066, message)
+        }
+
+        switch path.treatment {
+        case .token, .tokenIfNamed:
+            if reservedPrefixes.contains(where: path.hasPrefix) { return nil }
+            guard let caller = try callers.caller(of: request, to: path, query: query, from: requester) else {
+                return nil
+            }
+            return try await tokenCalls.passOn(request, to: path, by: caller, from: requester)
+        case .appSecret:
+            return try await logins.passOn(request, to: path, query: query, from: requester)
+        case .keyless(let right, let server):
+            return try await keylessCalls.passOn(request, to: path, at: server, needing: right, from: requester)
+        case .refused(let reason):
+            // No key would help, so the answer is the same without one.
+            let client = (try? callers.caller(of: request, to: path, query: query, from: requester))?.client.id
+            throw Failure(.forbidden, reason.message(path: path.pattern ?? "", client: client), client: client)
+        }
+    }
+
+    /// Each forbidden call of a client gets a line in the log, until they are so many that they would fill it.
+    private func deservesOwnLine(_ failure: Failure, _ directory: Directory) -> Bool {
+        guard failure.status == .forbidden, let id = failure.client, let client = directory.client(id: id) else {
+            return false
+        }
+        return limiter.tryToAdmit(client, .loggedRefusals) == .admitted
+    }
+
+    /// A refusal costs the caller nothing, so one in a loop could push everybody's failures out of the call log.
+    private func refusalDeservesEntry(ofClient id: String, _ directory: Directory) -> Bool {
+        guard let client = directory.client(id: id) else { return true }
+        return limiter.tryToAdmit(client, .recordedRefusals) == .admitted
+    }
+}
+
+extension Gateway: MetricsSource {
+    package func addMetrics(to metrics: inout MetricsText) {
+        let callCounts = callCounts
+        let calls = callCounts.map { series, count in
+            let labels: KeyValuePairs = [
+                "app": series.app, "client": series.client, "path": series.path, "errcode": series.errcode,
+            ]
+            return MetricsText.Sample(labels, count)
+        }
+        metrics.add("gateway_calls_total", "Calls passed on to WeChat, repeats included.", samples: calls)
+
+        // The series of the calls carry only appids, so `app_info` gives dashboards the names.
+        let directory = directory.value
+        let calledApps = Set(callCounts.keys.map(\.app)).sorted().compactMap(directory.app(id:))
+        let apps = metrics.listsAllApps ? directory.configuration.apps : calledApps
+        let names = apps.map { MetricsText.Sample(["app": $0.id.rawValue, "name": $0.name], 1) }
+        metrics.add("app_info", "Always 1; names the apps of gateway calls.", samples: names)
+
+        metrics.add("gateway_calls_in_flight", "Calls being passed on right now.", callsInFlight)
+    }
+}
+
+extension Requester {
+    /// Takes a slot for a call, and keeps the connection open until its response has been sent.
+    /// - Throws: 429 with errcode -1 if none is left, since nothing has been sent.
+    func beginCall(in slots: Slots, as holder: String) throws(Failure) -> Slots.Slot {
+        guard let slot = slots.take(for: holder) else { throw Failure(.tooManyRequests, .gatewayBusy, errcode: -1) }
+        try connection.keepOpen(holding: slot)
+        return slot
+    }
+}

@@ -1,0 +1,98 @@
+import Basics
+import HTTPServer
+import HTTPTypes
+import HummingbirdCore
+import KeeperConfiguration
+import Localization
+
+/// Calls that name no client: those with a user's token, and those to a group robot.
+///
+/// An SDK whose host was changed sends them here too. We are no open relay, so only the addresses of clients get them
+/// passed on. Everybody else is sent to WeChat, where these calls need nothing of ours.
+struct KeylessCalls: Sendable {
+    /// One web server sends these for all its users, so the limit for each address only stops a runaway loop.
+    static let maxCallsPerSecond = 10_000
+    private static let rateWindow = Duration.seconds(1)
+
+    let upstream: Upstream
+    let slots: Slots
+    let log: RequestLog
+    let limiter = AddressLimiter(maxCallsPerSecond, per: rateWindow)
+
+    func passOn(
+        _ request: Request,
+        to path: WeChatPath,
+        at server: WeChatPath.Server,
+        needing right: Client.Right,
+        from requester: Requester
+    ) async throws(Failure) -> Response {
+        let directory = requester.directory
+        guard let queryFields = Call.fields(of: request, to: path, knownTo: directory) else {
+            throw Failure(.forbidden, .malformedCall(client: nil))
+        }
+        // SDKs post the parameters of `/sns/` as a form, with the key as `secret`. Only a robot takes a real body.
+        let isForm = request.method == .post && server == .weChat
+        let formFields = isForm ? try await fields(inBodyOf: request) : []
+        let safeFormFields = formFields.safeForWeChat(client: nil, directory: directory, log: log)
+        let query = queryFields.safeForWeChat(client: nil, directory: directory, log: log) + safeFormFields
+        let call =
+            isForm
+            ? Call(getting: path, query: query, as: .keyless(server), from: requester)
+            : Call(request, to: path, query: query, as: .keyless(server), from: requester)
+
+        let address = requester.address
+        guard isOwnRequest(request, of: requester), directory.hasClient(at: address, with: right) else {
+            let message = Message.keylessRedirected(address: address, right: right.rawValue)
+            log.warn(message)
+            // After a 307 the caller would send its body to WeChat, key included. After a 303 it sends a bare GET.
+            let hasKeyInForm = safeFormFields.count < formFields.count
+            let isGetWithBody = request.method == .get && request.announcesBody
+            let status: HTTPResponse.Status = hasKeyInForm || isGetWithBody ? .seeOther : .temporaryRedirect
+            // The body is for programs that do not follow redirects.
+            var response = Response(Failure(status, message, errcode: 48_001), to: request)
+            response.headers[.location] = url(of: call, at: server, in: directory.configuration)
+            return response
+        }
+        guard limiter.admits(address) else {
+            let message = Message.keylessRateLimited(address: address, callsPerSecond: Self.maxCallsPerSecond)
+            throw Failure(.tooManyRequests, message, retryAfter: Self.rateWindow)
+        }
+
+        requester.attribution.note { $0.client = "" }
+        let slot = try requester.beginCall(in: slots, as: address.description)
+        let upload = isForm ? Upload() : Upload(of: request, on: requester.connection, copyingTo: nil)
+        let answer = try await upstream.send(call, upload, token: nil)
+        return Response(relaying: answer, on: requester.connection, holding: slot)
+    }
+
+    private func fields(inBodyOf request: Request) async throws(Failure) -> [QueryField] {
+        let body = try await request.collectUnauthenticatedBody()
+        let parameters = try RequestParameters(query: RequestParameters(), method: .post, body: body)
+        guard !parameters.areTooMany else { throw Failure(.forbidden, .malformedCall(client: nil)) }
+        return parameters.pairs.map { QueryField(name: $0.name, value: $0.value) }
+    }
+
+    /// A proxy or a browser inside the network lends its address to strangers, so their requests do not count.
+    private func isOwnRequest(_ request: Request, of requester: Requester) -> Bool {
+        let headers = request.headers
+        // We take the caller's address only from X-Forwarded-For.
+        let hasOtherProxyHeader = headers.contains(.forwarded) || headers.contains(.xRealIP)
+        let hasUnreadOrigin = hasOtherProxyHeader && !headers.contains(.xForwardedFor)
+        // The supplied load balancers say so when they overwrite another proxy's X-Forwarded-For.
+        let hasLostOrigin = headers[.forwarded] == "for=unknown"
+        let isProxied = requester.origin.isUntrustedProxy || hasUnreadOrigin || hasLostOrigin
+        return !isProxied && request.initiator != .otherSite
+    }
+
+    private func url(of call: Call, at server: WeChatPath.Server, in configuration: Configuration) -> String {
+        let base = server == .weCom ? configuration.wechat.wecomURL : configuration.wechat.baseURL
+        return call.url(at: base, token: nil).text
+    }
+}
+
+extension Request {
+    fileprivate var announcesBody: Bool {
+        let announcedBytes = headers[.contentLength].flatMap { Int($0) } ?? 0
+        return announcedBytes > 0 || headers.contains(.transferEncoding)
+    }
+}

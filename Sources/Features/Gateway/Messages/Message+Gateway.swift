@@ -1,0 +1,328 @@
+package import Basics
+package import Localization
+
+/// Why the gateway does not pass a call on to WeChat, or has no answer to it.
+extension Message {
+    // MARK: Passes and keys
+
+    package static let realToken = Message(
+        code: "gateway.real-token",
+        severity: .info,
+        summary: Localized(
+            en: """
+                access_token is neither a pass from this wxkeeper nor a client key, \
+                and WeChat's own tokens do not work here
+                """,
+            zh: "access_token 不是本服务签发的通行证，也不是客户端密钥；微信的真实 token 在这里不能使用"
+        ),
+        advice: Localized(
+            en: "fetch a pass from /cgi-bin/token or /cgi-bin/gettoken with a client that can call",
+            zh: "请用有 call 权限的客户端从 /cgi-bin/token 或 /cgi-bin/gettoken 获取通行证"
+        )
+    )
+
+    package static func realTokenAgain(address: IPAddress) -> Message {
+        Message(
+            code: "gateway.real-token-again",
+            severity: .warning,
+            summary: Localized(
+                en: "\(address) keeps sending an access_token that is neither a pass nor a client key",
+                zh: "\(address) 反复发来的 access_token 既不是通行证，也不是客户端密钥"
+            ),
+            advice: Localized(
+                en: """
+                    point the program's token URL at wxkeeper too, give it a client key as its secret, \
+                    add call to that client's can list, and clear the program's token cache
+                    """,
+                zh: """
+                    请把程序获取 token 的地址也改成 wxkeeper，secret 填客户端密钥，给该客户端加上 call 权限，\
+                    再清空程序的 token 缓存
+                    """
+            )
+        )
+    }
+
+    package static let badPass = Message(
+        code: "gateway.bad-pass",
+        severity: .info,
+        summary: Localized(
+            en: "the pass cannot be verified: it is damaged, or its key or the cluster secret has changed",
+            zh: "通行证校验失败：内容不完整，或者客户端密钥、集群密钥已更换"
+        ),
+        advice: Localized(en: "fetch a new access_token", zh: "请重新获取 access_token")
+    )
+
+    package static let expiredPass = Message(
+        code: "gateway.expired-pass",
+        severity: .info,
+        summary: Localized(en: "the pass has expired, or its key has ended", zh: "通行证已过期，或对应的密钥已失效"),
+        advice: Localized(en: "fetch a new access_token", zh: "请重新获取 access_token")
+    )
+
+    package static func basicAuthenticationRefused(client: String) -> Message {
+        Message(
+            code: "gateway.basic",
+            severity: .info,
+            summary: Localized(
+                en: """
+                    client \(client) used Basic authentication, which the gateway refuses where a browser may have \
+                    sent it by itself
+                    """,
+                zh: "客户端 \(client) 使用了 Basic 认证；该请求可能是浏览器自动发出的，所以网关不接受"
+            ),
+            advice: Localized(en: "send Authorization: Bearer KEY", zh: "请改用 Authorization: Bearer KEY")
+        )
+    }
+
+    // MARK: What a client may call
+
+    package static func mayNotCall(client: String) -> Message {
+        Message(
+            code: "gateway.no-right",
+            severity: .info,
+            summary: Localized(
+                en: "client \(client) may not call WeChat through wxkeeper",
+                zh: "客户端 \(client) 无权通过 wxkeeper 调用微信接口"
+            ),
+            advice: Localized(en: "add call to its can list", zh: "请在它的 can 中加上 call")
+        )
+    }
+
+    package static func appAmbiguous(client: String) -> Message {
+        Message(
+            code: "gateway.which-app",
+            severity: .info,
+            summary: Localized(en: "client \(client) has several apps", zh: "客户端 \(client) 可以使用多个应用"),
+            advice: Localized(en: "add from_appid=APPID to the query", zh: "请在 URL 中加上 from_appid=APPID")
+        )
+    }
+
+    package static func passForOtherApp(client: String, app: String) -> Message {
+        Message(
+            code: "gateway.other-app",
+            severity: .info,
+            summary: Localized(
+                en: "the pass of client \(client) is for \(app) only",
+                zh: "客户端 \(client) 的这张通行证只能用于 \(app)"
+            ),
+            advice: Localized(
+                en: "remove from_appid, or fetch a pass for that app",
+                zh: "请去掉 from_appid，或为目标应用另行获取通行证"
+            )
+        )
+    }
+
+    package static func pathNotAllowed(client: String, path: String) -> Message {
+        Message(
+            code: "gateway.path",
+            severity: .info,
+            summary: Localized(
+                en: "client \(client) may not call \(path)",
+                zh: "客户端 \(client) 无权调用 \(path)"
+            ),
+            advice: Localized(en: "add the path to its calls list", zh: "请把这个路径加入它的 calls")
+        )
+    }
+
+    package static func pathNotNamed(client: String, path: String) -> Message {
+        Message(
+            code: "gateway.not-named",
+            severity: .info,
+            summary: Localized(
+                en: "\(path) hands out a credential, and the calls list of client \(client) does not name it",
+                zh: "\(path) 会返回凭证，而客户端 \(client) 的 calls 里没有单独列出它"
+            ),
+            advice: Localized(
+                en: "add the whole path to that list; a prefix is not enough",
+                zh: "请把完整路径加入 calls，只写前缀不够"
+            )
+        )
+    }
+
+    // MARK: What nobody may call
+
+    package static func pathTakesSecret(_ path: String, client: String?) -> Message {
+        Message(
+            code: "gateway.never.secret",
+            severity: .info,
+            summary: Localized(
+                en: """
+                    this path (\(path)…) is never passed on\
+                    \(optional: client, prefix: ", for client ", suffix: " or any other"): \
+                    it needs a secret or token that wxkeeper does not supply
+                    """,
+                zh: """
+                    网关不转发 \(path) 下的这个接口\(optional: client, prefix: "（客户端 ", suffix: "）")：\
+                    wxkeeper 不提供该接口所需的密钥或 token
+                    """
+            ),
+            advice: Localized(en: "call WeChat directly for this path", zh: "这个接口请直接请求微信")
+        )
+    }
+
+    package static func pathResetsQuota(_ path: String, client: String?) -> Message {
+        Message(
+            code: "gateway.never.quota",
+            severity: .info,
+            summary: Localized(
+                en: """
+                    \(path) is never passed on\(optional: client, prefix: ", for client ", suffix: " or any other"): \
+                    an account may reset its quotas only a few times a month
+                    """,
+                zh: """
+                    网关不转发 \(path)\(optional: client, prefix: "（客户端 ", suffix: "）")：\
+                    每个账号每月只能重置几次额度
+                    """
+            ),
+            advice: Localized(en: "call WeChat directly for this path", zh: "这个接口请直接请求微信")
+        )
+    }
+
+    package static func pathRevealsToken(_ path: String, client: String?) -> Message {
+        Message(
+            code: "gateway.never.token",
+            severity: .info,
+            summary: Localized(
+                en: """
+                    \(path) is never passed on\(optional: client, prefix: ", for client ", suffix: " or any other"): \
+                    its answer shows a token or ticket
+                    """,
+                zh: """
+                    网关不转发 \(path)\(optional: client, prefix: "（客户端 ", suffix: "）")：\
+                    它的响应里有 token 或 ticket
+                    """
+            ),
+            advice: Localized(en: "call WeChat directly for this path", zh: "这个接口请直接请求微信")
+        )
+    }
+
+    package static func malformedCall(client: String?) -> Message {
+        Message(
+            code: "gateway.malformed",
+            severity: .info,
+            summary: Localized(
+                en: "the request\(optional: client, prefix: " of client ") was not passed on",
+                zh: "\(optional: client, prefix: "客户端 ", suffix: " 的")请求格式不符，未转发"
+            ),
+            advice: Localized(
+                en: """
+                    use GET or POST, spell the path as WeChat does (only letters, digits, _, - and /), \
+                    send at most 100 parameters, and access_token and from_appid at most once
+                    """,
+                zh: """
+                    请使用 GET 或 POST，路径按微信文档书写（只能包含字母、数字、_、- 和 /），参数不超过 100 个，\
+                    access_token 和 from_appid 不要重复
+                    """
+            )
+        )
+    }
+
+    package static let keyInBody = Message(
+        code: "gateway.key-in-body",
+        severity: .info,
+        summary: Localized(
+            en: "the request was not passed on, because its body contains a client key or a pass",
+            zh: "请求体里含有客户端密钥或通行证，未转发"
+        ),
+        advice: Localized(
+            en: "send it only in the query or in the Authorization header",
+            zh: "请只在 URL 参数或 Authorization 请求头里携带"
+        )
+    )
+
+    /// `path` is the one that was probably meant.
+    package static func wrongBaseURL(path: String) -> Message {
+        Message(
+            code: "wrong-base-url",
+            severity: .warning,
+            summary: Localized(
+                en: "no such path: the program's base URL is probably wrong",
+                zh: "路径不存在，多半是程序里的接口地址（base URL）填错了"
+            ),
+            advice: Localized(
+                en: """
+                    change it so that the program asks for \(path), with nothing before it; \
+                    some programs need /cgi-bin/ at the end of their base URL, and others add it themselves
+                    """,
+                zh: "请修改该地址，使请求路径正好是 \(path)；有的程序要求地址以 /cgi-bin/ 结尾，有的会自己加上"
+            )
+        )
+    }
+
+    // MARK: Calls in flight
+
+    package static let gatewayBusy = Message(
+        code: "gateway.busy",
+        severity: .warning,
+        summary: Localized(
+            en: "too many calls to WeChat are in flight, so this one was not sent",
+            zh: "正在转发的请求过多，本次请求未发出"
+        ),
+        advice: Localized(en: "try again shortly, or add nodes", zh: "请稍后重试，或增加节点")
+    )
+
+    /// It quotes neither the name nor the value, because either may be the key.
+    package static func parameterDropped(client: String?) -> Message {
+        Message(
+            code: "gateway.parameter-dropped",
+            severity: .info,
+            summary: Localized(
+                en: """
+                    a parameter was removed from a call\(optional: client, prefix: " of client "), \
+                    because it holds a key or a pass, or is named debug
+                    """,
+                zh: "\(optional: client, prefix: "客户端 ", suffix: " 的")请求中有参数含密钥或通行证，或名为 debug，已去掉该参数"
+            )
+        )
+    }
+
+    package static func callUnanswered(detail: String) -> Message {
+        Message(
+            code: "gateway.no-answer",
+            severity: .warning,
+            summary: Localized(
+                en: "the call was sent but WeChat did not answer, so it may have been done: \(detail)",
+                zh: "请求已发出，但微信没有响应，可能已经执行（curl 报错：\(detail)）"
+            ),
+            advice: Localized(
+                en: "check the result before you repeat it; if such calls need more time, raise wechat.call-timeout",
+                zh: "请先确认结果，再决定是否重发；如果这类请求本来就慢，请调大 wechat.call-timeout"
+            )
+        )
+    }
+
+    package static func spoolUnusable(folder: String) -> Message {
+        Message(
+            code: "gateway.no-spool",
+            severity: .warning,
+            summary: Localized(
+                en: """
+                    \(folder) is almost full or not writable, so a large upload cannot be repeated if its token has died
+                    """,
+                zh: "\(folder) 空间不足或不可写，大文件上传遇到 token 失效时不能自动重试"
+            ),
+            advice: Localized(
+                en: "free some space, or point TMPDIR at a writable folder",
+                zh: "请清理磁盘，或把 TMPDIR 设为可写目录"
+            )
+        )
+    }
+
+    package static func spoolFull(megabytes: Int) -> Message {
+        Message(
+            code: "gateway.spool-full",
+            severity: .warning,
+            summary: Localized(
+                en: """
+                    the uploads in flight have filled their \(megabytes) MB on disk, \
+                    so further ones go on but cannot be repeated if their token has died
+                    """,
+                zh: "正在上传的文件已占满 \(megabytes) MB 暂存空间，之后的上传照常转发，但遇到 token 失效时不能自动重试"
+            ),
+            advice: Localized(
+                en: "if this keeps happening, upload fewer files at a time, or add nodes",
+                zh: "如果反复出现，请降低上传并发数或增加节点"
+            )
+        )
+    }
+}

@@ -1,0 +1,92 @@
+package import Basics
+package import Localization
+
+/// What the gateway says about users' logins, and about calls that carry no key.
+extension Message {
+    package static func loginRepeatsParameter(client: String) -> Message {
+        Message(
+            code: "login.repeated",
+            severity: .info,
+            summary: Localized(
+                en: "a login of client \(client) repeats a parameter, and was not passed on",
+                zh: "客户端 \(client) 的登录请求里有重复的参数，未转发"
+            ),
+            advice: Localized(
+                en: "send each parameter once, and URL-encode the user's code",
+                zh: "每个参数只能出现一次，用户的 code 要做 URL 编码"
+            )
+        )
+    }
+
+    package static func loginToWeCom(client: String) -> Message {
+        Message(
+            code: "login.wecom",
+            severity: .info,
+            summary: Localized(
+                en: "client \(client) named a WeCom application, which has no login under /sns/",
+                zh: "客户端 \(client) 指定的是企业微信应用，不能通过 /sns/ 登录"
+            ),
+            advice: Localized(
+                en: """
+                    add call to its can list, and use /cgi-bin/auth/getuserinfo or /cgi-bin/miniprogram/jscode2session
+                    """,
+                zh: "请给它加上 call 权限，改用 /cgi-bin/auth/getuserinfo 或 /cgi-bin/miniprogram/jscode2session"
+            )
+        )
+    }
+
+    package static func loginAnswerUnexpected(status: Int) -> Message {
+        Message(
+            code: "login.not-json",
+            severity: .info,
+            summary: Localized(
+                en: """
+                    WeChat or a proxy answered the login with HTTP \(status) and not with WeChat's JSON; \
+                    the code may have been used
+                    """,
+                zh: "登录请求收到的不是微信的正常响应（HTTP \(status)），code 可能已被使用"
+            ),
+            advice: Localized(
+                en: "let the user log in again; if this goes on, run wxkeeper check --live",
+                zh: "请让用户重新登录；如果持续出现，请执行 wxkeeper check --live"
+            )
+        )
+    }
+
+    package static func keylessRedirected(address: IPAddress, right: String) -> Message {
+        Message(
+            code: "keyless.redirected",
+            severity: .info,
+            summary: Localized(
+                en: "a call without a key from \(address) was redirected to WeChat",
+                zh: "来自 \(address) 的请求不带密钥，已重定向到微信"
+            ),
+            advice: Localized(
+                en: """
+                    follow the redirect; or have it passed on: give a client the \(right) permission and this address \
+                    in its "from" list, and list any load balancer in node.trusted-proxies; \
+                    a request that has passed two proxies may be redirected all the same, see docs/gateway.md#login
+                    """,
+                zh: """
+                    请跟随重定向；如需由 wxkeeper 转发，请给某个客户端加上 \(right) 权限并把该地址加入它的 from，\
+                    负载均衡要加入 node.trusted-proxies。经过两层代理的请求仍可能被重定向，详见 docs/zh/gateway.md
+                    """
+            )
+        )
+    }
+
+    package static func keylessRateLimited(address: IPAddress, callsPerSecond: Int) -> Message {
+        Message(
+            code: "keyless.rate-limited",
+            severity: .warning,
+            summary: Localized(
+                en: "\(address) sends more than \(callsPerSecond) calls a second without a key",
+                zh: "\(address) 不带密钥的请求超过每秒 \(callsPerSecond) 次"
+            ),
+            advice: Localized(
+                en: "slow down, or send these calls to WeChat directly",
+                zh: "请降低频率，或让这些请求直接访问微信"
+            )
+        )
+    }
+}

@@ -1,0 +1,120 @@
+import Basics
+import HTTPServer
+import HTTPTypes
+import HummingbirdCore
+import KeeperConfiguration
+import KeeperCore
+import NIOCore
+import TokenAPI
+import WeChatAPI
+
+/// Calls in which the caller shows a pass or its key, and we put the app's token in its place.
+struct TokenCalls: Sendable {
+    let upstream: Upstream
+    let tokens: Tokens
+    let slots: Slots
+    let limiter: RateLimiter
+    let log: RequestLog
+    let spool = Spool()
+
+    func passOn(
+        _ request: Request,
+        to path: WeChatPath,
+        by caller: Caller,
+        from requester: Requester
+    ) async throws(Failure) -> Response {
+        try limiter.admit(caller.client, .calls)
+        let (app, fields) = try check(request, to: path, by: caller, in: requester.directory)
+        requester.attribution.note(app: app)
+        let call = Call(request, to: path, query: fields, as: .token(app, client: caller.client), from: requester)
+
+        let slot = try requester.beginCall(in: slots, as: caller.client.id)
+        let upload = Upload(of: request, on: requester.connection, copyingTo: spool)
+        defer {
+            if let warning = upload.spoolWarning {
+                log.warn(warning)
+            }
+        }
+        let answer = try await send(call, upload, for: app, client: caller.client, from: requester)
+        return Response(relaying: answer, on: requester.connection, holding: slot)
+    }
+
+    /// Repeats the call only if WeChat refused the token, only with a different one, and only once.
+    ///
+    /// WeChat checks the token before it does anything, so such a call has had no effect.
+    private func send(
+        _ call: Call,
+        _ upload: Upload,
+        for app: App,
+        client: Client,
+        from requester: Requester
+    ) async throws(Failure) -> Upstream.Answer {
+        let credential: Credential
+        do {
+            credential = try await currentCredential(of: app)
+        } catch {
+            upstream.counter.count(call, as: .notSent)
+            // Without the errcode of the failed fetch, the caller gets -1: nothing was sent.
+            throw Failure(.serviceUnavailable, error.message, retryAfter: error.retryAfter)
+        }
+
+        let first = try await upstream.send(call, upload, token: credential.token)
+        guard first.reply?.refusesToken == true else { return first }
+        guard let token = await tokens.replacement(for: credential, of: app, client: client, from: requester) else {
+            return first
+        }
+        // The replacement may be another account's, because a reload can come while we wait for it.
+        guard let current = try? await currentCredential(of: app), current.token == token else { return first }
+        guard upload.isRepeatable, requester.connection.channel.isActive else { return first }
+        upload.rewind()
+        return try await upstream.send(call, upload, token: token)
+    }
+
+    /// The app's token; throws if there is none, or if a reload has pointed the appid at another account meanwhile.
+    ///
+    /// `app`, and with it the server, dates from the arrival of the request, while tokens are looked up by appid alone.
+    /// Without this check, the new account's token would go to the old account's server.
+    private func currentCredential(of app: App) async throws(Failure) -> Credential {
+        let credential = try await tokens.token(of: app)
+        let account = app.spec.account { tokens.fingerprint(of: $0) }
+        guard credential.account == account else {
+            throw Failure(.serviceUnavailable, FetchFailure(.appRemoved).message, retryAfter: .seconds(1))
+        }
+        return credential
+    }
+
+    /// The app that the call is for, and the fields that WeChat may see; throws 403 if the client may not send it.
+    private func check(
+        _ request: Request,
+        to path: WeChatPath,
+        by caller: Caller,
+        in directory: Directory
+    ) throws(Failure) -> (app: App, fields: [QueryField]) {
+        let client = caller.client
+        guard client.can(.call) else { throw client.refusal(.mayNotCall(client: client.id)) }
+        guard let fields = Call.fields(of: request, to: path, knownTo: directory) else {
+            throw client.refusal(.malformedCall(client: client.id))
+        }
+        guard client.mayCall(path: path.text) else {
+            throw client.refusal(.pathNotAllowed(client: client.id, path: path.recorded(knownTo: directory)))
+        }
+        if case .tokenIfNamed = path.treatment, !client.calls.contains(path.text) {
+            throw client.refusal(.pathNotNamed(client: client.id, path: path.recorded(knownTo: directory)))
+        }
+
+        // WeChat might read a second token, or one that is spelled differently, in place of ours.
+        let ownFields = fields.filter(\.isMeantForUs)
+        let spelledRight = QueryField.ownNames.filter { name in ownFields.contains { $0.name.hasSameBytes(as: name) } }
+        guard spelledRight.count == ownFields.count else {
+            throw client.refusal(.malformedCall(client: client.id))
+        }
+
+        let namedApp = ownFields.first { $0.name == "from_appid" }?.value
+        let app = try directory.app(id: namedApp ?? caller.passApp?.id.rawValue, calledBy: client)
+        if let passApp = caller.passApp, passApp.id != app.id {
+            throw client.refusal(.passForOtherApp(client: client.id, app: passApp.label))
+        }
+        let otherFields = fields.filter { !$0.isMeantForUs }
+        return (app, otherFields.safeForWeChat(client: client.id, directory: directory, log: log))
+    }
+}

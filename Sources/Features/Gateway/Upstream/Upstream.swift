@@ -1,0 +1,138 @@
+import CurlClient
+import HTTPServer
+import HTTPTypes
+import KeeperConfiguration
+import KeeperCore
+import Logging
+import Synchronization
+import TokenAPI
+import WeChatAPI
+
+/// Sends calls to WeChat, each at most once, and notes what came of them.
+final class Upstream: Sendable {
+    /// The beginning of WeChat's response, and the way to the rest.
+    struct Answer {
+        /// The head and the first of the body, with the token masked.
+        let start: CurlResponse
+        let rest: CurlStream
+        /// Nil if the response is a file, or anything else that has no errcode.
+        let reply: WeChatReply?
+    }
+
+    /// How much of a response is read before the caller gets any; WeChat's errors are far shorter.
+    private static let peekBytes = 64 << 10
+    /// How much longer than `timeout` a call may take whose bytes keep moving, however slowly.
+    private static let maxTransferTime = Duration.seconds(600)
+
+    let counter = CallCounter()
+    private let route: WeChatRoute
+    private let timeout: Duration
+    private let curl: CurlClient
+    private let tokens: Tokens
+    private let log: RequestLog
+    /// The apps whose latest alarm about our address was raised by a login, so that a login that works may end it.
+    private let alarmsRaisedByLogin = Mutex<Set<AppID>>([])
+
+    init(route: WeChatRoute, timeout: Duration, maxCalls: Int, tokens: Tokens, log: RequestLog) {
+        self.route = route
+        self.timeout = timeout
+        self.tokens = tokens
+        self.log = log
+        curl = CurlClient(limit: maxCalls, keepsConnections: true)
+    }
+
+    /// - Throws: 503 if nothing was sent, and 504 if WeChat may have carried the call out. If the client
+    ///   has lost its access meanwhile, nothing is sent and that is the error.
+    func send(_ call: Call, _ upload: Upload, token: Token?) async throws(Failure) -> Answer {
+        try call.requester.confirmAccess()
+        guard var body = await upload.next() else {
+            throw failure(of: call, after: Self.incompleteBody(wasSent: false))
+        }
+        if upload.remainder == .nothing {
+            body = try body.withoutCredentials(knownTo: call.requester.directory)
+        }
+
+        do {
+            let (response, rest) = try await transfer(call, upload, startingWith: body, token: token)
+            return answer(to: call, from: response, rest: rest, token: token)
+        } catch {
+            throw failure(of: call, after: error)
+        }
+    }
+
+    private func answer(to call: Call, from response: CurlResponse, rest: CurlStream, token: Token?) -> Answer {
+        let reply = response.body.count <= Self.peekBytes ? WeChatReply(relayed: response) : nil
+        counter.count(call, as: response.status < 300 ? .errcode(reply?.errcode ?? 0) : .httpError(response.status))
+        call.requester.attribution.note { facts in
+            facts.errcode = reply?.errcode ?? 0
+            facts.rid = reply?.requestID
+        }
+        if let reply {
+            updateAddressAlarm(after: call, reply, token: token)
+        }
+        let masked = token.map { TokenMask($0).applied(to: response) }
+        return Answer(start: masked ?? response, rest: rest, reply: reply)
+    }
+
+    private func transfer(
+        _ call: Call,
+        _ upload: Upload,
+        startingWith body: [UInt8],
+        token: Token?
+    ) async throws(CurlError) -> (response: CurlResponse, stream: CurlStream) {
+        let deadline = ContinuousClock.now + timeout + Self.maxTransferTime
+        return try await route.call(to: call.destination, with: curl, before: deadline, isRelayed: true) { server in
+            var request = call.request(to: server, token: token, body: body)
+            request.remainder = upload.remainder
+            request.idleTimeout = timeout
+            request.endsAtEarlyJSON = true
+            return request
+        } finish: { stream throws(CurlError) in
+            while upload.remainder != .nothing {
+                guard let chunk = await upload.next() else { throw Self.incompleteBody(wasSent: true) }
+                let wantsMore = await stream.write(chunk, isLast: upload.remainder == .nothing)
+                guard wantsMore else { break }
+            }
+            return try await stream.read(atLeast: Self.peekBytes)
+        }
+    }
+
+    private static func incompleteBody(wasSent: Bool) -> CurlError {
+        CurlError(.cancelled, "the request's body is incomplete", wasSent: wasSent)
+    }
+
+    private func failure(of call: Call, after error: CurlError) -> Failure {
+        counter.count(call, as: error.wasSent ? .noAnswer : .notSent)
+        if !error.wasSent {
+            call.requester.attribution.note { $0.error = "not-sent" }
+        }
+        let message = error.wasSent ? .callUnanswered(detail: "\(error)") : error.fetchFailure.message
+        if error.cause != .cancelled {
+            log.warn(message, metadata: call.metadata)
+        }
+        return Failure(error.wasSent ? .gatewayTimeout : .serviceUnavailable, message)
+    }
+
+    /// Raises the alarm if WeChat has refused this node's address, and ends it after a call that was accepted.
+    private func updateAddressAlarm(after call: Call, _ reply: WeChatReply, token: Token?) {
+        // The alarm tells operators which address to allow, so a user's file must never raise it. Other calls will.
+        guard let app = call.app, !call.path.isDownload else { return }
+
+        if reply.refusesAddress {
+            alarmsRaisedByLogin.withLock { apps in
+                if call.isLogin {
+                    apps.insert(app.id)
+                } else {
+                    apps.remove(app.id)
+                }
+            }
+            tokens.noteAddressRefusal(reply.refusal(for: app, token: token).failure, of: app.id)
+        } else if reply.errcode == 0 {
+            // The allow-list may spare logins, so a login that works says nothing about other calls.
+            let endsAlarm = !call.isLogin || alarmsRaisedByLogin.withLock { $0.contains(app.id) }
+            if endsAlarm {
+                tokens.noteAddressRefusal(nil, of: app.id)
+            }
+        }
+    }
+}

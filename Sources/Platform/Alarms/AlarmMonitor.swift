@@ -1,0 +1,77 @@
+package import KeeperConfiguration
+package import KeeperCore
+import Localization
+package import Logging
+import Threads
+
+/// Checks a node's alarms every two seconds, logs new ones, and posts those that the `AlarmBook` selects.
+///
+/// It polls because most alarms mean that something has not happened, and there is no event for that.
+package struct AlarmMonitor: Sendable {
+    /// A node's alarms at one moment.
+    package struct Observation {
+        let alarms: [Alarm]
+        let unowned: [Alarm]
+
+        /// - Parameters:
+        ///   - alarms: Those that this node has to send, the most serious first.
+        ///   - unowned: Those that another node has to send.
+        package init(alarms: [Alarm], unowned: [Alarm]) {
+            self.alarms = alarms
+            self.unowned = unowned
+        }
+    }
+
+    private static let period = Duration.seconds(2)
+
+    private let directory: CurrentDirectory
+    /// Nil without a webhook.
+    private let sender: AlarmSender?
+    private let logger: Logger
+
+    /// Prepares a monitor, which posts on `board` if the webhook fails.
+    package init(directory: CurrentDirectory, board: AlarmBoard, logger: Logger) {
+        let configuration = directory.value.configuration
+        self.directory = directory
+        self.logger = logger
+        sender = Webhook(configuration, directory: directory).map { webhook in
+            AlarmSender(webhook: webhook, node: configuration.node.id, board: board, logger: logger)
+        }
+    }
+
+    /// Runs until `observe` returns nil or the task is cancelled.
+    package func run(now: () -> Instant, observe: () -> Observation?) async {
+        var book = AlarmBook()
+        var loggedSubjects: Set<Alarm.Subject> = []
+
+        while await Task.pause(for: Self.period), let observation = observe() {
+            let loggable = observation.alarms.filter(\.isLogged)
+            for alarm in loggable where !loggedSubjects.contains(alarm.subject) {
+                logger.log(alarm.message, metadata: directory.logMetadata(for: alarm.credentialID))
+            }
+            loggedSubjects = Set(loggable.map(\.subject))
+
+            await postDueAlarms(of: observation, book: &book, now: now)
+        }
+    }
+
+    /// Posts a test message, or returns nil without a webhook. A failure raises an alarm, and a success clears it.
+    package func sendTest() async -> Webhook.Delivery? {
+        await sender?.send(.test)
+    }
+
+    private func postDueAlarms(of observation: Observation, book: inout AlarmBook, now: () -> Instant) async {
+        guard let sender else { return }
+        let due = book.due(observation.alarms, unowned: observation.unowned, at: now())
+        guard !due.isEmpty else { return }
+
+        // What does not fit stays due, and goes out with a later message.
+        let batch = sender.webhook.formatter.batch(from: due)
+        let delivery = await sender.send(batch)
+        if delivery.isDelivered {
+            book.noteSent(batch.reports, at: now())
+        } else {
+            book.noteFailed(batch.reports, at: now())
+        }
+    }
+}

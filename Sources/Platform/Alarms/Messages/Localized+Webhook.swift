@@ -1,0 +1,116 @@
+package import KeeperCore
+package import Localization
+
+/// The lines of a post to the alarms' webhook; `apps` is nil for an alarm about the node or the cluster.
+extension Localized {
+    package static func alarmTitle(cluster: String?, node: NodeName) -> Localized {
+        Localized(
+            en: "wxkeeper: \(optional: cluster, prefix: "cluster ", suffix: ", ")reported by node \(node)",
+            zh: "wxkeeper 通知（\(optional: cluster, prefix: "集群 ", suffix: "，")由节点 \(node) 上报）"
+        )
+    }
+
+    package static func alarmRaised(_ alarm: Message, apps: Localized?) -> Localized {
+        Localized(
+            en: "[ALARM] \(optional: apps, suffix: ": ")\(alarm)",
+            zh: "【告警】\(optional: apps, suffix: " ")\(alarm)"
+        )
+    }
+
+    package static func alarmLasting(_ alarm: Message, apps: Localized?) -> Localized {
+        Localized(
+            en: "[ONGOING] \(optional: apps, suffix: ": ")\(alarm)",
+            zh: "【仍未恢复】\(optional: apps, suffix: " ")\(alarm)"
+        )
+    }
+
+    package static func alarmCleared(_ alarm: Message, apps: Localized?) -> Localized {
+        Localized(
+            en: "[RESOLVED] \(optional: apps, suffix: ": ")no longer the case: \(alarm)",
+            zh: "【已恢复】原告警：\(optional: apps, suffix: " ")\(alarm)"
+        )
+    }
+
+    package static let testAlarm = Localized(
+        en: "[TEST] Alarms will arrive here. This one needs no action.",
+        zh: "【测试】这是一条测试消息，无需处理。收到即表示告警通道正常。"
+    )
+
+    /// The URL ends the line, so that no chat takes punctuation for a part of it.
+    package static func pageLink(url: String) -> Localized {
+        Localized(en: "Status page: \(verbatim: url)", zh: "状态页：\(verbatim: url)")
+    }
+
+    package static func moreAlarms(count: Int) -> Localized {
+        Localized(en: "\(count) more on the status page", zh: "另有 \(count) 条，详见状态页")
+    }
+
+    /// Nil if the alarm has no advice.
+    package static func whatToDo(about alarm: Message) -> Localized? {
+        guard let advice = alarm.fullAdvice else { return nil }
+        return Localized(en: "What to do: \(advice)", zh: "处理方法：\(advice)")
+    }
+
+    /// Lists the names of the first of `total` apps.
+    package static func appList(_ names: [String], total: Int) -> Localized {
+        // Each name is cut and cleaned by itself, so that a long list does not lose its end.
+        let safeNames = names.map { $0.text(in: .english) }
+        let list = Localized(
+            en: "\(verbatim: safeNames.joined(separator: ", "))",
+            zh: "\(verbatim: safeNames.joined(separator: "、"))"
+        )
+        guard total > names.count else { return list }
+        return Localized(en: "\(list) (\(total) in all)", zh: "\(list) 等 \(total) 个应用")
+    }
+}
+
+extension Alarm {
+    /// The webhook gets this alarm too once it works again, so the text has to be true then.
+    package static func webhookFailing(on node: NodeName, error: String) -> Alarm {
+        let message = Message(
+            code: "webhook-failing",
+            severity: .warning,
+            summary: Localized(
+                en: "node \(node) could not deliver its last message to the alarms' webhook: \(error)",
+                zh: "节点 \(node) 上一条告警没有发出去：\(error)"
+            ),
+            advice: Localized(
+                en: """
+                    check alarms.webhook, alarms.format, alarms.secret and the robot's security settings; \
+                    then run wxkeeper alarm test
+                    """,
+                zh: """
+                    请检查 alarms.webhook、alarms.format、alarms.secret 和机器人的安全设置。\
+                    改好后用 wxkeeper alarm test 验证
+                    """
+            )
+        )
+        var alarm = Alarm(message)
+        alarm.isLogged = false
+        return alarm
+    }
+}
+
+extension Message {
+    package static let noWebhook = Message(
+        code: "no-webhook",
+        severity: .info,
+        summary: Localized(en: "alarms are off, because no webhook is set", zh: "还没有配置 webhook，不会发送告警"),
+        advice: Localized(
+            en: "set alarms.webhook on every node, and restart them",
+            zh: "请在每个节点上配置 alarms.webhook，然后重启"
+        )
+    )
+
+    package static func webhookFailed(error: String) -> Message {
+        Message(
+            code: "webhook-failed",
+            severity: .warning,
+            summary: Localized(en: "cannot send alarms: \(error)", zh: "告警发送失败：\(error)"),
+            advice: Localized(
+                en: "check alarms.webhook, alarms.format, alarms.secret and the robot's security settings",
+                zh: "请检查 alarms.webhook、alarms.format、alarms.secret 和机器人的安全设置"
+            )
+        )
+    }
+}

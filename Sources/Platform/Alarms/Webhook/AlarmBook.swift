@@ -1,0 +1,119 @@
+import KeeperCore
+
+/// Decides which alarms go to the webhook, and when.
+///
+/// An alarm is sent once it has lasted for `patience`, again every hour, and a last time when it is over.
+struct AlarmBook {
+    /// How long an alarm must last to be raised, and be gone to be cleared.
+    ///
+    /// A takeover or a restart of Redis is over by then.
+    static let patience = Duration.seconds(60)
+    /// A shorter gap does not restart the patience, or nobody would hear of a Redis that answers every other command.
+    private static let maxGap = Duration.seconds(15)
+
+    /// The course of one subject's alarm.
+    private struct Entry {
+        /// Its latest form.
+        var alarm: Alarm
+        /// Its place in the list in which it was last seen.
+        var position = 0
+        let firstSeen: Instant
+        var lastSeen: Instant
+        var lastDelivery: Delivery?
+        /// Any attempt to send the alarm sets this, because a message that timed out may still have arrived.
+        var needsAllClear = false
+    }
+
+    private struct Delivery {
+        let remedy: String?
+        let sentAt: Instant
+    }
+
+    private var entries: [Alarm.Subject: Entry] = [:]
+    private var pacer = AlarmPacer()
+
+    /// Takes note of the current alarms, and returns what is to be sent now, in the same order.
+    ///
+    /// After an attempt to send it, call `noteSent` or `noteFailed` before you ask again.
+    /// - Parameters:
+    ///   - alarms: The alarms that this node has to raise.
+    ///   - unowned: The alarms that another node has to raise. We may have raised them when we led, and then still owe
+    ///     the all-clear, but not before they are over.
+    ///   - now: The time of this check.
+    mutating func due(_ alarms: [Alarm], unowned: [Alarm], at now: Instant) -> [AlarmReport] {
+        updateEntries(alarms, unowned: unowned, at: now)
+        guard !entries.isEmpty, pacer.allowsMessage(at: now) else { return [] }
+
+        let hidden = (alarms + unowned).flatMap(\.hiddenSubjects)
+        let muted = Set(hidden + unowned.map(\.subject))
+        let audible = entries.filter { !muted.contains($0.key) }.values
+
+        var dueAlarms: [AlarmReport.State: [Alarm]] = [:]
+        for entry in audible.sorted(by: { $0.position < $1.position }) {
+            if let state = dueState(of: entry, at: now) {
+                dueAlarms[state, default: []].append(entry.alarm)
+            }
+        }
+
+        let reports = AlarmReport.State.allCases.flatMap { AlarmReport.reports(of: dueAlarms[$0, default: []], in: $0) }
+        return reports.filter { pacer.allows($0, at: now) }
+    }
+
+    mutating func noteSent(_ reports: [AlarmReport], at now: Instant) {
+        for report in reports {
+            for alarm in report.alarms {
+                if report.state == .cleared {
+                    entries[alarm.subject] = nil
+                } else {
+                    entries[alarm.subject]?.lastDelivery = Delivery(remedy: alarm.remedy, sentAt: now)
+                    entries[alarm.subject]?.needsAllClear = true
+                }
+            }
+        }
+        pacer.noteSent(reports, at: now)
+    }
+
+    mutating func noteFailed(_ reports: [AlarmReport], at now: Instant) {
+        for report in reports {
+            for alarm in report.alarms {
+                entries[alarm.subject]?.needsAllClear = true
+                if report.state == .cleared {
+                    // The all-clear may have arrived, so the alarm has to be raised again if it comes back.
+                    entries[alarm.subject]?.lastDelivery = nil
+                }
+            }
+        }
+        pacer.noteFailure(at: now)
+    }
+
+    private mutating func updateEntries(_ alarms: [Alarm], unowned: [Alarm], at now: Instant) {
+        for alarm in unowned {
+            entries[alarm.subject]?.lastSeen = now
+        }
+        for (position, alarm) in alarms.enumerated() {
+            var entry = entries[alarm.subject] ?? Entry(alarm: alarm, firstSeen: now, lastSeen: now)
+            entry.alarm = alarm
+            entry.position = position
+            entry.lastSeen = now
+            entries[alarm.subject] = entry
+        }
+        // An alarm that has passed before anybody was told is forgotten.
+        entries = entries.filter { _, entry in entry.needsAllClear || now - entry.lastSeen < Self.maxGap }
+    }
+
+    /// What is to be said about an alarm now; nil if nothing is.
+    private func dueState(of entry: Entry, at now: Instant) -> AlarmReport.State? {
+        let isGone = entry.lastSeen < now
+        if isGone {
+            return now - entry.lastSeen >= Self.patience ? .cleared : nil
+        }
+
+        let needsAnotherRemedy = entry.alarm.remedy != nil && entry.alarm.remedy != entry.lastDelivery?.remedy
+        if let delivery = entry.lastDelivery, !needsAnotherRemedy {
+            return now - delivery.sentAt >= entry.alarm.reminderInterval ? .lasting : nil
+        }
+
+        let hasLasted = now - entry.firstSeen >= Self.patience
+        return entry.alarm.isUrgent || hasLasted ? .raised : nil
+    }
+}

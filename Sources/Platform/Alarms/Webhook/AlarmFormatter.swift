@@ -1,0 +1,160 @@
+import Basics
+import KeeperConfiguration
+import KeeperCore
+import Localization
+
+/// Puts alarms into words for a chat, or into JSON for a program.
+struct AlarmFormatter {
+    /// The alarms of one message.
+    struct Batch {
+        static var test: Batch { Batch(reports: [], isTest: true) }
+
+        let reports: [AlarmReport]
+        /// How many more alarms are due, but did not fit.
+        var omittedCount = 0
+        var isTest = false
+    }
+
+    /// The body of the format `json`.
+    struct Document: Encodable {
+        struct Entry: Encodable {
+            let state: String
+            let kind: String
+            let severity: String
+            let summary: String
+            let advice: String?
+            let appid: String?
+            let name: String?
+            let errcode: Int?
+        }
+
+        let cluster: String?
+        let node: String
+        let text: String
+        let alarms: [Entry]
+        /// How many alarms are not listed.
+        let more: Int
+        let page: String?
+        /// Left out unless it is true.
+        let test: Bool?
+    }
+
+    /// WeCom's robots accept 2048.
+    private static let maxTextBytes = 2000
+    private static let maxAppsInHeadline = 5
+    private static let maxEntriesPerReport = 100
+
+    let language: Language
+    /// Nil for a single node.
+    let cluster: String?
+    let node: NodeName
+    /// The URL of the status page; nil if it has none that a browser could open.
+    let page: String?
+    let directory: CurrentDirectory
+
+    /// As many of the first reports as fit into one message, and at least one.
+    func batch(from reports: [AlarmReport]) -> Batch {
+        var count = 1
+        while count < reports.count, fits(reports.prefix(count + 1)) {
+            count += 1
+        }
+        let omitted = reports.dropFirst(count).flatMap(\.alarms)
+        return Batch(reports: Array(reports.prefix(count)), omittedCount: omitted.count)
+    }
+
+    /// The message for a chat; if its only report is too long, that is cut off, but not the link after it.
+    func text(of batch: Batch) -> String {
+        String(utf8: fullText(of: batch).utf8.prefix(maxBytesBeforeLink)) + link
+    }
+
+    func document(of batch: Batch) -> Document {
+        let entries = batch.reports.flatMap { report in
+            report.alarms.prefix(Self.maxEntriesPerReport).map { entry(for: $0, in: report.state) }
+        }
+        let unlistedCount = batch.reports.flatMap(\.alarms).count - entries.count
+        return Document(
+            cluster: cluster,
+            node: node.rawValue,
+            text: text(of: batch),
+            alarms: entries,
+            more: batch.omittedCount + unlistedCount,
+            page: page,
+            test: batch.isTest ? true : nil
+        )
+    }
+
+    /// The last paragraph of every message.
+    private var link: String {
+        guard let page else { return "" }
+        return "\n\n" + Localized.pageLink(url: page).text(in: language)
+    }
+
+    private var maxBytesBeforeLink: Int { max(Self.maxTextBytes - link.utf8.count, 0) }
+
+    /// Leaves room for the last line to count any number of omitted alarms.
+    private func fits(_ reports: ArraySlice<AlarmReport>) -> Bool {
+        let batch = Batch(reports: Array(reports), omittedCount: .max)
+        return fullText(of: batch).utf8.count <= maxBytesBeforeLink
+    }
+
+    private func fullText(of batch: Batch) -> String {
+        let blankLine = Localized(verbatim: "")
+        var lines = [Localized.alarmTitle(cluster: cluster, node: node)]
+
+        if batch.isTest {
+            lines += [blankLine, .testAlarm]
+        }
+        for report in withoutRepeatedCauses(batch.reports) {
+            lines += [blankLine, headline(of: report)]
+            if let advice = advice(for: report), !lines.contains(advice) {
+                lines.append(advice)
+            }
+        }
+        if batch.omittedCount > 0 {
+            lines += [blankLine, .moreAlarms(count: batch.omittedCount)]
+        }
+        return lines.map { $0.text(in: language) }.joined(separator: "\n")
+    }
+
+    /// Drops a report if the others in the same state already give the cause of each of its alarms.
+    private func withoutRepeatedCauses(_ reports: [AlarmReport]) -> [AlarmReport] {
+        AlarmReport.State.allCases.flatMap { state in
+            let inThisState = reports.filter { $0.state == state }
+            let subjects = Set(inThisState.flatMap(\.alarms).map(\.subject))
+            return inThisState.filter { report in
+                !report.alarms.allSatisfy { $0.explainedBy.map(subjects.contains) == true }
+            }
+        }
+    }
+
+    private func headline(of report: AlarmReport) -> Localized {
+        let message = report.message
+        let ids = report.credentialIDs
+        let labels = ids.prefix(Self.maxAppsInHeadline).map { directory[$0.app]?.label ?? $0.description }
+        let appList = ids.isEmpty ? nil : Localized.appList(labels, total: ids.count)
+
+        return switch report.state {
+        case .raised: .alarmRaised(message, apps: appList)
+        case .lasting: .alarmLasting(message, apps: appList)
+        case .cleared: .alarmCleared(message, apps: appList)
+        }
+    }
+
+    private func advice(for report: AlarmReport) -> Localized? {
+        report.state == .cleared ? nil : Localized.whatToDo(about: report.message)
+    }
+
+    private func entry(for alarm: Alarm, in state: AlarmReport.State) -> Document.Entry {
+        let message = alarm.message
+        return Document.Entry(
+            state: state.rawValue,
+            kind: alarm.kind,
+            severity: message.severity.rawValue,
+            summary: message.text(in: language),
+            advice: message.advice(in: language),
+            appid: alarm.credentialID?.description,
+            name: alarm.credentialID.flatMap { directory[$0.app]?.name },
+            errcode: message.errcode
+        )
+    }
+}

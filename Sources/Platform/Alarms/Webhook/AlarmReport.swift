@@ -1,0 +1,32 @@
+import Basics
+import KeeperCore
+import Localization
+
+/// One line of a chat message, which says that some alarms have begun, are over or still last.
+struct AlarmReport {
+    /// A message lists its reports in this order.
+    enum State: String, CaseIterable {
+        case raised
+        case cleared
+        /// A reminder.
+        case lasting
+    }
+
+    private struct Key: Hashable {
+        let kind: String
+        let message: Message
+    }
+
+    let state: State
+    /// Never empty. They have the same kind and message.
+    let alarms: [Alarm]
+
+    var kind: String { alarms[0].kind }
+    var message: Message { alarms[0].message }
+    var credentialIDs: [CredentialID] { alarms.compactMap(\.credentialID) }
+
+    /// Divides alarms into reports, and keeps their order.
+    static func reports(of alarms: [Alarm], in state: State) -> [AlarmReport] {
+        alarms.grouped { Key(kind: $0.kind, message: $0.message) }.map { AlarmReport(state: state, alarms: $0) }
+    }
+}

@@ -1,0 +1,159 @@
+import Basics
+import CurlClient
+import FoundationEssentials
+package import KeeperConfiguration
+import KeeperCore
+
+/// Posts alarms to a chat robot or a program.
+package struct Webhook: Sendable {
+    /// What came of one message.
+    package struct Delivery: Equatable, Sendable {
+        package let isDelivered: Bool
+        /// The status and the errcode, or why there was no response.
+        ///
+        /// It never shows the path or the query of the URL, because they contain the robot's key.
+        package let answer: String
+    }
+
+    private static let timeout = Duration.seconds(5)
+    private static let maxResponseBytes = 1 << 20
+    /// Shorter parts of a robot's URL are words such as `send`, and no keys.
+    private static let minKeyBytes = 8
+
+    let formatter: AlarmFormatter
+    private let settings: AlarmSettings
+    private let proxy: Secret?
+
+    /// Nil if the configuration has no section `alarms`.
+    package init?(_ configuration: Configuration, directory: CurrentDirectory) {
+        guard let settings = configuration.alarms else { return nil }
+        self.settings = settings
+        // The proxy is meant for WeChat's hosts, and only WeCom's robots are on one of those.
+        proxy = settings.format == .wecom ? configuration.wechat.proxy : nil
+        formatter = AlarmFormatter(
+            language: settings.language,
+            cluster: configuration.cluster?.name,
+            node: configuration.node.id,
+            page: Self.page(of: configuration),
+            directory: directory
+        )
+    }
+
+    /// Posts a message that says that it is only a test; takes at most five seconds.
+    package func postTest() async -> Delivery {
+        await post(.test)
+    }
+
+    /// Posts one message, once.
+    func post(_ batch: AlarmFormatter.Batch) async -> Delivery {
+        do {
+            let response = try await CurlClient.shared.send(request(for: batch, at: .now), timeout: Self.timeout)
+            return delivery(status: response.status, body: response.body)
+        } catch {
+            // A `CurlError` quotes no more of a URL than its host and port.
+            return Delivery(isDelivered: false, answer: "\(error)")
+        }
+    }
+
+    /// The request in the configured format, signed if there is a secret.
+    func request(for batch: AlarmFormatter.Batch, at date: Date) -> CurlRequest {
+        let unixSeconds = Int(date.timeIntervalSince1970)
+        var url = settings.webhook
+        let body: [UInt8]
+
+        switch settings.format {
+        case .json:
+            body = JSON.encode(formatter.document(of: batch))
+        case .wecom:
+            body = textMessage(of: batch)
+        case .dingtalk:
+            url = signedForDingTalk(url, at: unixSeconds)
+            body = textMessage(of: batch)
+        case .feishu:
+            let signature = feishuSignatureMembers(at: unixSeconds)
+            let text = JSON.quoted(formatter.text(of: batch))
+            body = Array(#"{\#(signature)"msg_type":"text","content":{"text":\#(text)}}"#.utf8)
+        }
+
+        let headers = ["Content-Type": "application/json; charset=utf-8"]
+        var request = CurlRequest(url, method: "POST", headers: headers, body: body)
+        request.responseLimit = Self.maxResponseBytes
+        request.proxy = proxy
+        return request
+    }
+
+    /// What a response says about the message.
+    ///
+    /// Robots answer 200 even to a message that they drop. WeCom and DingTalk then set `errcode`, and Feishu `code`.
+    /// We look for those in the format `json` too, because its URL may be a robot's by mistake.
+    func delivery(status: Int, body: [UInt8]) -> Delivery {
+        guard (200..<300).contains(status) else { return Delivery(isDelivered: false, answer: "HTTP \(status)") }
+
+        let isProgram = settings.format == .json
+        let reply = JSON.Object(body)
+        guard let reply, let code = reply.integer("errcode") ?? reply.integer("code") else {
+            let answer = isProgram ? "HTTP \(status)" : "HTTP \(status), errcode missing"
+            return Delivery(isDelivered: isProgram, answer: answer)
+        }
+
+        var answer = "HTTP \(status), errcode \(code)"
+        if isProgram {
+            // Many programs repeat the HTTP status in `code`. Their words are not quoted: any of them may be a key.
+            return Delivery(isDelivered: (0..<300).contains(code), answer: answer)
+        }
+        if code != 0, let reason = reason(in: reply) {
+            answer += " (\(reason))"
+        }
+        return Delivery(isDelivered: code == 0, answer: answer)
+    }
+
+    /// A robot's own words, which tell what its code does not: DingTalk has one code for all its security settings.
+    private func reason(in reply: JSON.Object) -> String? {
+        guard let words = reply.string("errmsg") ?? reply.string("msg") else { return nil }
+
+        // WeCom appends a hint that differs with every request, which would make each failure look like a new one.
+        let bytes = Array(words.utf8.prefix(Excerpt.maxBytes))
+        let end = bytes.firstRange(of: ", hint:".utf8)?.lowerBound ?? bytes.endIndex
+        return String(utf8: bytes[..<end]).redacting(secrets)
+    }
+
+    /// The parts of the URL that may be a robot's key, and the secret that signs.
+    private var secrets: [String] {
+        let url = settings.webhook
+        let queryValues = url.query?.split(separator: "&").map { $0.drop { $0 != "=" }.dropFirst() } ?? []
+        let parts = url.path.split(separator: "/") + queryValues
+
+        var secrets = parts.filter { $0.utf8.count >= Self.minKeyBytes }.map(String.init)
+        if let signingSecret = settings.secret {
+            secrets.append(signingSecret.reveal())
+        }
+        return secrets
+    }
+
+    /// Nil for a single node that listens on an address such as 0.0.0.0, and does not say where it is.
+    private static func page(of configuration: Configuration) -> String? {
+        let url = configuration.alarms?.page ?? configuration.node.advertise
+        return url.address.isConcrete ? url.text + "/" : nil
+    }
+
+    /// The body that the robots of both WeCom and DingTalk take.
+    private func textMessage(of batch: AlarmFormatter.Batch) -> [UInt8] {
+        let text = JSON.quoted(formatter.text(of: batch))
+        return Array(#"{"msgtype":"text","text":{"content":\#(text)}}"#.utf8)
+    }
+
+    /// DingTalk signs "milliseconds\nsecret" with the secret, and expects the signature in the query.
+    private func signedForDingTalk(_ url: HTTPURL, at unixSeconds: Int) -> HTTPURL {
+        guard let secret = settings.secret?.reveal() else { return url }
+        let timestamp = String(unixSeconds * 1000)
+        let signature = Data(Crypto.hmac("\(timestamp)\n\(secret)".utf8, key: secret.utf8))
+        return url.appending(query: [("timestamp", timestamp), ("sign", signature.base64EncodedString())])
+    }
+
+    /// Feishu signs an empty message with the key "seconds\nsecret", and expects the signature in the body.
+    private func feishuSignatureMembers(at unixSeconds: Int) -> String {
+        guard let secret = settings.secret?.reveal() else { return "" }
+        let signature = Data(Crypto.hmac([], key: "\(unixSeconds)\n\(secret)".utf8))
+        return #""timestamp":"\#(unixSeconds)","sign":"\#(signature.base64EncodedString())","#
+    }
+}

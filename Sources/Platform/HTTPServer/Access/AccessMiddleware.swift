@@ -1,0 +1,58 @@
+import HTTPTypes
+import Hummingbird
+import KeeperConfiguration
+
+/// Asks the `Gatekeeper` before a route's handler runs, and turns away a wrong spelling or method.
+///
+/// Usual reads such as `GET /token` never come here. A check for our own routes belongs in `Gatekeeper.admit`, and one
+/// for every caller in `Requester.accept(as:)`.
+struct AccessMiddleware: RouterMiddleware {
+    let route: Route
+    /// Those of all routes with the same path.
+    let allowedMethods: [HTTPRequest.Method]
+    let gatekeeper: Gatekeeper
+
+    @concurrent
+    func handle(
+        _ request: Request,
+        context: RouteContext,
+        next: @concurrent (Request, RouteContext) async throws -> Response
+    ) async throws -> Response {
+        // The router ignores extra slashes.
+        guard route.toleratesExtraSlashes || !Self.hasExtraSlashes(request.uri.path) else { throw HTTPError(.notFound) }
+
+        do {
+            var context = context
+            context.client = try gatekeeper.admit(
+                context.requester,
+                to: route,
+                authorization: request.headers[.authorization],
+                session: request.cookies[Sessions.cookieName]?.value,
+                initiator: request.initiator,
+                query: context.query
+            )
+            guard route.passesOn(request.method) else { return wrongMethod(request) }
+            let response = try await next(request, context)
+
+            // An admin may end its own key, and must still get the response. A change checks the key when it commits.
+            if route.audience != .client(.admin) {
+                try context.requester.confirmAccess()
+            }
+            return response
+        } catch let failure as Failure {
+            // To the handler, a body that was cut short by a revocation looks like any other incomplete one.
+            throw route.inStyleOfAudience(context.requester.revocation ?? failure)
+        }
+    }
+
+    private static func hasExtraSlashes(_ path: String) -> Bool {
+        path != "/" + path.split(separator: "/").joined(separator: "/")
+    }
+
+    private func wrongMethod(_ request: Request) -> Response {
+        let allowed = allowedMethods.map(\.rawValue).joined(separator: ", ")
+        var response = Response(Failure(.methodNotAllowed, .wrongMethod(allowed: allowed)), to: request)
+        response.headers[.allow] = allowed
+        return response
+    }
+}

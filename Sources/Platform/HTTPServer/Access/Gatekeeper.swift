@@ -1,0 +1,101 @@
+import FoundationEssentials
+import HTTPTypes
+package import KeeperConfiguration
+
+/// Decides whether a request may use a route.
+struct Gatekeeper: Sendable {
+    let limiter: RateLimiter
+    let sessions: Sessions
+
+    /// Checks all that the route's row demands, and returns the client if the route is for clients.
+    ///
+    /// A request reaches a route through the `AccessMiddleware` or, if it is a usual read, through the `ReadResponder`.
+    /// Both call this, but it checks only routes for clients: the drop-in paths and the gateway find their keys by
+    /// themselves. A check that must hold for every caller belongs in `Requester.accept(as:)`.
+    ///
+    /// `authorization` is the value of that header, and `session` that of the page's cookie. The header counts if there
+    /// are both.
+    /// - Throws: 401 without a key, 403 without the right, 400 for an unknown parameter, and 429 beyond the `limits`.
+    func admit(
+        _ requester: Requester,
+        to route: Route,
+        authorization: String?,
+        session: String? = nil,
+        initiator: Initiator,
+        query: RequestParameters
+    ) throws(Failure) -> Client? {
+        guard case .client(let right) = route.audience else { return nil }
+
+        let isCrossSite = Self.couldDoHarm(initiator, with: right)
+        let client: Client
+        if authorization == nil, let session, Sessions.rights.contains(right) {
+            client = try authenticate(session: session, from: requester, isCrossSite: isCrossSite)
+        } else {
+            client = try authenticate(authorization, from: requester, isCrossSite: isCrossSite)
+        }
+        try client.require(right)
+        try query.check(against: route.parameters)
+        // A refresh returns the token too, so it counts as a read.
+        if right == .read || right == .refresh {
+            try client.require(.read)
+            try limiter.admit(client, .reads)
+        }
+        return client
+    }
+
+    /// The client behind the header; throws 401 without one, and 403 if it may not connect from where it is.
+    /// - Parameter isCrossSite: whether another site's page may have sent the request, and so could do harm with it.
+    func authenticate(_ header: String?, from requester: Requester, isCrossSite: Bool) throws(Failure) -> Client {
+        guard let header else { throw .keyMissing }
+        guard let authorization = Authorization(header), let holder = requester.holder(of: authorization) else {
+            throw Failure(.unauthorized, .keyUnknown)
+        }
+        try requester.accept(as: holder)
+        // A browser adds the status page's password to requests from any site.
+        if authorization.isBasic, isCrossSite {
+            throw Failure(.forbidden, .crossSite)
+        }
+        return holder.client
+    }
+
+    private func authenticate(session: String, from requester: Requester, isCrossSite: Bool) throws(Failure) -> Client {
+        let now = Int(Date.now.timeIntervalSince1970)
+        guard let holder = sessions.holder(of: session, in: requester.directory, at: now) else { throw .keyMissing }
+        // `SameSite` does not keep out a page on another port or a sibling host.
+        guard !isCrossSite else { throw Failure(.forbidden, .crossSite) }
+        try requester.accept(as: holder)
+        return holder.client
+    }
+
+    private static func couldDoHarm(_ initiator: Initiator, with right: Client.Right) -> Bool {
+        switch initiator {
+        case .caller:
+            return false
+        case .otherSite:
+            // Looking changes and uses up nothing, so other sites may link to the page.
+            return right != .observe
+        case .possibleForm:
+            // curl labels JSON as a form too, so only the operators' paths are this strict.
+            return right == .operate || right == .admin
+        }
+    }
+}
+
+extension Requester {
+    /// The app that a client means on one of our own paths: the one with this name, or else its only one.
+    package func app(named name: String?, by client: Client?) throws(Failure) -> App {
+        guard let client else { throw .keyMissing }
+        do {
+            let app = try directory.app(id: name, for: client)
+            attribution.note(app: app)
+            return app
+        } catch {
+            // The name is not quoted: it may be a secret in the wrong place.
+            switch error {
+            case .ambiguous: throw Failure(.badRequest, .appidRequired)
+            case .notKept: throw Failure(.notFound, .appNotKept)
+            case .notAllowed: throw client.refusal(.appNotAllowed(client: client.id))
+            }
+        }
+    }
+}

@@ -1,0 +1,57 @@
+import Basics
+package import KeeperConfiguration
+
+/// Signs and verifies the cookie of the page's login; every node can verify those of every other, and nothing is stored.
+///
+/// The value is `EXPIRY:SIGNATURE:CLIENT`. The signature also covers the key that logged in, so a session ends with it.
+package struct Sessions: Sendable {
+    package static let cookieName = "wxkeeper_session"
+    package static let lifetimeSeconds = 12 * 3600
+    /// The paths that a session opens; never the gateway, and nothing that returns a token.
+    static let rights: Set<Client.Right> = [.observe, .operate, .admin]
+    private static let cookiePrefix = Array("\(cookieName)=".utf8)
+    /// Several times the longest that we issue.
+    private static let maxCookieBytes = 512
+
+    let signingKey: [UInt8]
+
+    /// Returns our `NAME=VALUE` from a `Cookie` header, which may have thousands of other cookies in any encoding.
+    static func cookie(in header: String) -> String? {
+        let bytes = Array(header.utf8)
+        let prefix = cookiePrefix
+        let separator = UInt8(ascii: ";")
+
+        var isAtStartOfCookie = true
+        var index = 0
+        while index < bytes.count {
+            let byte = bytes[index]
+            if isAtStartOfCookie, byte == prefix[0], bytes[index...].starts(with: prefix) {
+                let cookie = bytes[index...].prefix(maxCookieBytes).prefix { $0.isVisible && $0 != separator }
+                return String(utf8: cookie)
+            }
+            isAtStartOfCookie = byte == separator || (isAtStartOfCookie && byte.isSpaceOrControl)
+            index += 1
+        }
+        return nil
+    }
+
+    /// The value of a new cookie; `now` is in Unix seconds.
+    package func issue(to holder: Directory.KeyHolder, at now: Int) -> String {
+        value(for: holder, expiry: now + Self.lifetimeSeconds)
+    }
+
+    /// Who has logged in; nil unless the value is genuine, and both it and its key are still good at `now`.
+    func holder(of cookie: String, in directory: Directory, at now: Int) -> Directory.KeyHolder? {
+        let parts = cookie.split(separator: ":", maxSplits: 2)
+        guard parts.count == 3, let expiry = Int(parts[0]), now < expiry else { return nil }
+        guard let client = directory.client(id: String(parts[2])) else { return nil }
+
+        let holders = client.keys.filter { $0.works(at: now) }.map { Directory.KeyHolder(client: client, key: $0) }
+        return holders.first { Crypto.isEqual(value(for: $0, expiry: expiry).utf8, cookie.utf8) }
+    }
+
+    private func value(for holder: Directory.KeyHolder, expiry: Int) -> String {
+        let signed = holder.key.digest + "\(expiry) \(holder.client.id)".utf8
+        return "\(expiry):\(Crypto.hmac(signed, key: signingKey).hex):\(holder.client.id)"
+    }
+}

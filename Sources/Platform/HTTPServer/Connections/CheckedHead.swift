@@ -1,0 +1,134 @@
+import Basics
+import HTTPTypes
+import NIOHTTP1
+import NIOHTTPTypesHTTP1
+
+/// The head of a request, after the checks that NIO's decoder leaves to us.
+struct CheckedHead {
+    static let maxTargetBytes = 4096
+    /// Of all names and values together.
+    static let maxHeaderBytes = 8192
+    static let maxHeaderCount = 100
+    /// The methods that reach the router; others get 501.
+    static let methods: [HTTPRequest.Method] = [.get, .head, .post, .put, .patch, .delete, .options]
+    private static let nonASCIIPlaceholder = "?"
+    private static let browserHeaderNames = HTTPField.Name.browserHeaders.map(\.canonicalName)
+
+    /// The target is a path with its query, all header values are ASCII, and `Cookie` has only our session.
+    ///
+    /// So later code may compare these strings freely: Swift takes seconds for a few thousand combining marks.
+    private(set) var head: HTTPRequestHead
+    private(set) var contentLength = 0
+    private(set) var isChunked = false
+    private(set) var expectsContinue = false
+    private(set) var offersUpgrade = false
+    /// False if the decoder or Hummingbird will stop after this request; each has its own way to read `Connection`.
+    private(set) var isKeepAlive: Bool
+
+    // The `ReadResponder` needs these, and would otherwise look through the headers again.
+    private(set) var authorization: String?
+    /// All `X-Forwarded-For` headers as one list.
+    private(set) var forwardedFor: String?
+    private(set) var hasContentEncoding = false
+    private(set) var hasBrowserHeader = false
+
+    /// Throws if the head is too large, asks for what we do not support, or is ambiguous (RFC 9112).
+    init(_ head: HTTPRequestHead) throws(Failure) {
+        self.head = head
+        isKeepAlive = head.isKeepAlive
+        try checkHeaders()
+        guard head.uri.utf8.count <= Self.maxTargetBytes else { throw Failure(.uriTooLong, .headTooLarge) }
+        guard let method = try? HTTPRequest.Method(head.method), Self.methods.contains(method) else {
+            throw Failure(.notImplemented, .unsupportedHTTP(name: head.method.rawValue))
+        }
+        if head.uri.utf8.first != UInt8(ascii: "/") {
+            self.head.uri = try Self.pathAndQuery(ofAbsoluteTarget: head.uri)
+        }
+    }
+
+    /// Looks at each header once, since every read of a token pays for it.
+    private mutating func checkHeaders() throws(Failure) {
+        var byteCount = 0
+        var hostCount = 0
+        var authorizationCount = 0
+        var needsCleaning = false
+        for (name, sentValue) in head.headers {
+            byteCount += name.utf8.count + sentValue.utf8.count
+            var value = sentValue
+            if !value.isASCII {
+                value = Self.nonASCIIPlaceholder
+                needsCleaning = true
+            }
+
+            if name.equalsIgnoringCase("host") {
+                hostCount += 1
+            } else if name.equalsIgnoringCase("authorization") {
+                authorizationCount += 1
+                authorization = value
+            } else if name.equalsIgnoringCase("connection"), value.trimmed.equalsIgnoringCase("close") {
+                isKeepAlive = false
+            } else if name.equalsIgnoringCase("upgrade") {
+                offersUpgrade = true
+            } else if name.equalsIgnoringCase("content-length") {
+                contentLength = Int(value.trimmed) ?? .max
+            } else if name.equalsIgnoringCase("transfer-encoding") {
+                try noteTransferEncoding(value)
+            } else if name.equalsIgnoringCase("expect") {
+                try noteExpectation(value)
+            } else if name.equalsIgnoringCase("x-forwarded-for") {
+                forwardedFor = forwardedFor.map { "\($0),\(value)" } ?? value
+            } else if name.equalsIgnoringCase("cookie") {
+                needsCleaning = true
+            } else if name.equalsIgnoringCase("content-encoding") {
+                hasContentEncoding = true
+            } else if Self.browserHeaderNames.contains(where: { name.equalsIgnoringCase($0) }) {
+                hasBrowserHeader = true
+            }
+        }
+
+        guard byteCount <= Self.maxHeaderBytes else { throw Failure(.requestHeaderFieldsTooLarge, .headTooLarge) }
+        guard authorizationCount <= 1 else { throw Failure(.badRequest, .notOnce(name: "Authorization")) }
+        let mayLackHost = head.version == .http1_0 && hostCount == 0
+        guard hostCount == 1 || mayLackHost else { throw Failure(.badRequest, .notOnce(name: "Host")) }
+        if needsCleaning {
+            head.headers = HTTPHeaders(head.headers.compactMap(Self.cleaned))
+        }
+    }
+
+    /// Drops all cookies but ours, because Hummingbird takes milliseconds to parse a header with thousands.
+    private static func cleaned(_ header: (name: String, value: String)) -> (String, String)? {
+        guard header.name.equalsIgnoringCase("cookie") else {
+            return (header.name, header.value.isASCII ? header.value : nonASCIIPlaceholder)
+        }
+        return Sessions.cookie(in: header.value).map { (header.name, $0) }
+    }
+
+    /// Accepts only what llhttp, the parser in NIO's decoder, also takes for chunked.
+    ///
+    /// It skips spaces after the word, but takes a tab for a part of it. If such a request also offers an upgrade, it
+    /// ends at its head without an error, and the call would reach WeChat with an empty body.
+    private mutating func noteTransferEncoding(_ value: String) throws(Failure) {
+        let hasTab = value.utf8.contains(UInt8(ascii: "\t"))
+        let saysChunked = value.trimmed.equalsIgnoringCase("chunked") && !hasTab
+        guard saysChunked, head.version == .http1_1, !isChunked else {
+            throw Failure(.notImplemented, .unsupportedHTTP(name: "Transfer-Encoding"))
+        }
+        isChunked = true
+    }
+
+    private mutating func noteExpectation(_ value: String) throws(Failure) {
+        guard value.trimmed.equalsIgnoringCase("100-continue") else {
+            throw Failure(.expectationFailed, .unsupportedHTTP(name: "Expect"))
+        }
+        expectsContinue = head.version == .http1_1
+    }
+
+    /// A program that takes us for its proxy sends the whole URL (RFC 9112, 3.2.2).
+    private static func pathAndQuery(ofAbsoluteTarget target: String) throws(Failure) -> String {
+        for scheme in ["http://", "https://"] where target.utf8.starts(with: scheme.utf8) {
+            let rest = target.utf8.dropFirst(scheme.utf8.count).drop { !"/?".utf8.contains($0) }
+            if rest.first == UInt8(ascii: "/") { return String(utf8: rest) }
+        }
+        throw Failure(.badRequest, .malformedRequest)
+    }
+}

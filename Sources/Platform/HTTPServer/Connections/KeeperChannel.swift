@@ -1,0 +1,84 @@
+import HummingbirdCore
+import Logging
+import NIOCore
+import NIOHTTP1
+import NIOSSL
+
+/// The pipeline of a caller's connection, for Hummingbird's server.
+///
+///     ProtocolCheck → NIOSSL → RecordSplitter → InputFilter → NIOHTTP1
+///         → ExchangeHandler → ReadHandler → RouterHandover → router
+///
+/// Unlike Hummingbird's own `HTTP1Channel`, it answers reads on the event loop, at less than half the cost of a route.
+///
+/// The handlers call `wrapInboundOut` and its relatives on `self`. Called on `Self`, as NIO's examples do, they are not
+/// specialized, and every part of every request goes through several dynamic casts.
+struct KeeperChannel: HTTPChannelHandler {
+    struct Value: ServerChildChannelValue {
+        let channel: any Channel
+        /// Nil if the connection ends without having needed the router.
+        let routed: EventLoopFuture<RouterHandover.RoutedChannel?>
+    }
+
+    /// Small, because every connection keeps its buffer, and because one read is all that a caller may make us parse
+    /// before the others have their turn.
+    private static let readSize = 4096
+
+    let responder: Responder
+    let reads: ReadResponder?
+    let connections: ConnectionTable
+    let settings: ExchangeHandler.Settings
+    let tls: ServerTLS?
+    let log: RequestLog
+
+    func setup(channel: any Channel, logger: Logger) -> EventLoopFuture<Value> {
+        channel.eventLoop.makeCompletedFuture {
+            try channel.syncOptions?.setOption(.maxMessagesPerRead, value: 1)
+            try channel.syncOptions?.setOption(
+                .recvAllocator,
+                value: FixedSizeRecvByteBufferAllocator(capacity: Self.readSize)
+            )
+            let connection = Connection(channel)
+            try addHandlers(for: connection)
+
+            let routed = channel.eventLoop.makePromise(of: RouterHandover.RoutedChannel?.self)
+            try channel.pipeline.syncOperations.addHandler(RouterHandover(fulfilling: routed))
+
+            let closedCount = connections.add(connection)
+            if closedCount > 0 {
+                log.warn(.connectionsClosed(count: closedCount))
+            }
+            return Value(channel: channel, routed: routed.futureResult)
+        }
+    }
+
+    @concurrent
+    func handle(value: Value, logger: Logger) async {
+        let routed = await withTaskCancellationHandler {
+            try? await value.routed.get()
+        } onCancel: {
+            value.channel.close(promise: nil)
+        }
+        guard let routed else { return }
+        await handleHTTP(asyncChannel: routed, logger: logger)
+    }
+
+    /// Sets up all that comes before the router.
+    func addHandlers(for connection: Connection) throws {
+        let pipeline = connection.channel.pipeline.syncOperations
+        try pipeline.addHandler(ProtocolCheck(expectsTLS: tls != nil, log: log))
+        if let tls {
+            try pipeline.addHandler(NIOSSLServerHandler(context: tls.context))
+            try pipeline.addHandler(RecordSplitter())
+        }
+
+        var decoderLimits = NIOHTTPDecoderLimitConfiguration()
+        decoderLimits.maxHeaderFieldCount = CheckedHead.maxHeaderCount
+        let exchanges = ExchangeHandler(for: connection, usesTLS: tls != nil, settings: settings)
+        try pipeline.addHandler(InputFilter(for: exchanges))
+        try pipeline.addHandler(HTTPResponseEncoder())
+        try pipeline.addHandler(ByteToMessageHandler(HTTPRequestDecoder(limitConfiguration: decoderLimits)))
+        try pipeline.addHandler(exchanges)
+        try pipeline.addHandler(ReadHandler(for: connection, reads: reads))
+    }
+}

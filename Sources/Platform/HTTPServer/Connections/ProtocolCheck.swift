@@ -1,0 +1,46 @@
+import Localization
+import NIOCore
+
+/// Recognizes by its first bytes a caller that speaks the wrong protocol, and tells the log what to change.
+///
+/// The caller itself only sees a closed connection, and neither NIOSSL nor the HTTP decoder could name the cause.
+final class ProtocolCheck: ChannelInboundHandler {
+    typealias InboundIn = ByteBuffer
+
+    /// The type of the record that opens a TLS connection (RFC 8446, 5.1).
+    private static let tlsHandshake: UInt8 = 22
+    /// The beginnings of versions 1 and 2 of HAProxy's PROXY protocol.
+    private static let proxySignatures = ["PROXY ", "\r\n\r\n\0\r\nQUIT"]
+
+    private let expectsTLS: Bool
+    private let log: RequestLog
+    private var hasChecked = false
+
+    init(expectsTLS: Bool, log: RequestLog) {
+        self.expectsTLS = expectsTLS
+        self.log = log
+    }
+
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+        if !hasChecked, let mistake = mistake(in: unwrapInboundIn(data).readableBytesView, context) {
+            log.warn(mistake)
+            context.close(promise: nil)
+            return
+        }
+        hasChecked = true
+        context.fireChannelRead(data)
+    }
+
+    private func mistake(in bytes: ByteBufferView, _ context: ChannelHandlerContext) -> Message? {
+        if Self.proxySignatures.contains(where: { bytes.starts(with: $0.utf8) }) {
+            return .proxyProtocol(address: peer(context))
+        }
+        let speaksTLS = bytes.first == Self.tlsHandshake
+        guard speaksTLS != expectsTLS else { return nil }
+        return speaksTLS ? .httpsOnHTTPPort(address: peer(context)) : .httpOnHTTPSPort(address: peer(context))
+    }
+
+    private func peer(_ context: ChannelHandlerContext) -> String {
+        context.remoteAddress?.ipAddress ?? "?"
+    }
+}

@@ -1,0 +1,71 @@
+import HTTPTypes
+import NIOCore
+import NIOHTTP1
+
+/// Answers reads of tokens and tickets on the event loop, and passes every other request on to the router.
+///
+/// A read needs nothing but memory, so the router's task and its two changes of thread would be most of its cost. The
+/// `ReadResponder` runs the same functions as the routes do, so it does not matter to a caller who answers.
+final class ReadHandler: ChannelInboundHandler {
+    typealias InboundIn = ExchangeHandler.RequestPart
+    typealias InboundOut = HTTPServerRequestPart
+    typealias OutboundOut = HTTPServerResponsePart
+
+    private let connection: Connection
+    /// Nil at a port that serves no tokens.
+    private let reads: ReadResponder?
+    /// The current request if it is a read, which is held back from the router.
+    private var pending: ReadResponder.PendingRead?
+
+    init(for connection: Connection, reads: ReadResponder?) {
+        self.connection = connection
+        self.reads = reads
+    }
+
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+        switch unwrapInboundIn(data) {
+        case .head(let request):
+            pending = reads?.begin(request)
+            if pending == nil {
+                passOn(.head(request.head), context)
+            }
+        case .body(let bytes):
+            guard let read = pending else { return passOn(.body(bytes), context) }
+            read.body += bytes.readableBytesView
+        case .end:
+            guard let read = pending else { return passOn(.end(nil), context) }
+            pending = nil
+            answer(read, context)
+        }
+    }
+
+    private func answer(_ read: ReadResponder.PendingRead, _ context: ChannelHandlerContext) {
+        if let response = reads?.respond(to: read, on: connection) {
+            response.write { context.write(wrapOutboundOut($0), promise: nil) }
+            context.flush()
+        } else {
+            passOn(.head(read.request.head), context)
+            passOn(.body(ByteBuffer(bytes: read.body)), context)
+            passOn(.end(nil), context)
+        }
+    }
+
+    private func passOn(_ part: HTTPServerRequestPart, _ context: ChannelHandlerContext) {
+        context.fireChannelRead(wrapInboundOut(part))
+    }
+}
+
+extension JSONResponse {
+    /// Hands over the response in the three parts that NIO's encoder takes.
+    func write(to writer: (HTTPServerResponsePart) -> Void) {
+        let framing = [("Content-Type", Self.contentType), ("Content-Length", String(body.readableBytes))]
+        let head = HTTPResponseHead(
+            version: .http1_1,
+            status: HTTPResponseStatus(statusCode: status.code),
+            headers: HTTPHeaders(framing + headers)
+        )
+        writer(.head(head))
+        writer(.body(.byteBuffer(body)))
+        writer(.end(nil))
+    }
+}

@@ -1,0 +1,130 @@
+package import Basics
+package import Localization
+
+/// Why a caller is not let in, or may not do what it asks.
+extension Message {
+    // MARK: Keys
+
+    package static let keyMissing = Message(
+        code: "key-missing",
+        severity: .info,
+        summary: Localized(en: "missing credentials", zh: "请求没有带密钥"),
+        advice: Localized(
+            en: "send the header Authorization: Bearer KEY",
+            zh: "请加上请求头 Authorization: Bearer KEY"
+        )
+    )
+
+    package static let keyUnknown = Message(
+        code: "key-unknown",
+        severity: .warning,
+        summary: Localized(en: "unknown, revoked or expired client key", zh: "客户端密钥不存在、已吊销或已过期"),
+        advice: Localized(
+            en: "use a current key of a client; with Basic, the user name is the client's id",
+            zh: "请使用客户端当前有效的密钥；用 Basic 认证时，用户名填客户端的 id"
+        )
+    )
+
+    package static func permissionsChanged(client: String) -> Message {
+        Message(
+            code: "permissions-changed",
+            severity: .warning,
+            summary: Localized(
+                en: "client \(client) lost a permission while this request was in progress",
+                zh: "请求处理期间，客户端 \(client) 的权限被收紧"
+            ),
+            advice: Localized(en: "send the request again", zh: "请重新发送请求")
+        )
+    }
+
+    package static let crossSite = Message(
+        code: "cross-site",
+        severity: .warning,
+        summary: Localized(
+            en: "refused a request that may come from another site's page",
+            zh: "请求可能来自其他网站的页面，已拒绝"
+        ),
+        advice: Localized(
+            en: "use Authorization: Bearer KEY, or send application/json from the same origin",
+            zh: "请改用 Authorization: Bearer KEY，或从同源页面以 application/json 提交"
+        )
+    )
+
+    // MARK: Rights and limits
+
+    package static func rightMissing(client: String, right: String) -> Message {
+        Message(
+            code: "right-missing",
+            severity: .warning,
+            summary: Localized(
+                en: "client \(client) lacks the \(right) permission",
+                zh: "客户端 \(client) 没有 \(right) 权限"
+            ),
+            advice: Localized(en: "add it to the client's \"can\" list", zh: "请把它加入该客户端的 can")
+        )
+    }
+
+    package static func addressNotAllowed(client: String, address: IPAddress) -> Message {
+        Message(
+            code: "address-not-allowed",
+            severity: .warning,
+            summary: Localized(
+                en: "client \(client) may not connect from \(address)",
+                zh: "客户端 \(client) 不允许从 \(address) 访问"
+            ),
+            advice: Localized(
+                en: """
+                    add the address to the client's "from" list, or to node.trusted-proxies if it is your load balancer
+                    """,
+                zh: "请把该地址加入客户端的 from；如果它是负载均衡，请加入 node.trusted-proxies"
+            )
+        )
+    }
+
+    /// `limit` is the setting as the configuration has it, such as `limits.reads: 100/s`.
+    package static func rateLimited(client: String, limit: String) -> Message {
+        Message(
+            code: "rate-limited",
+            severity: .warning,
+            summary: Localized(
+                en: "client \(client) is over its rate limit (\(limit))",
+                zh: "客户端 \(client) 请求过于频繁（\(limit)）"
+            ),
+            advice: Localized(en: "slow down, or raise the limit", zh: "请降低频率，或调高限额")
+        )
+    }
+
+    // MARK: Apps
+
+    package static func appNotAllowed(client: String) -> Message {
+        Message(
+            code: "app-not-allowed",
+            severity: .warning,
+            summary: Localized(en: "client \(client) may not use this app", zh: "客户端 \(client) 无权访问该应用"),
+            advice: Localized(
+                en: "check the appid, or add it to the client's \"apps\" list",
+                zh: "请检查 appid，或把它加入该客户端的 apps"
+            )
+        )
+    }
+
+    package static let appNotKept = Message(
+        code: "app-not-kept",
+        severity: .info,
+        summary: Localized(en: "no such app is configured", zh: "没有配置该应用"),
+        advice: Localized(
+            en: "check the appid or corpid, or add the app under apps",
+            zh: "请检查 appid 或 corpid，或在 apps 中添加该应用"
+        )
+    )
+
+    package static let appidRequired = Message(
+        code: "appid-required",
+        severity: .info,
+        summary: Localized(en: "appid is missing", zh: "缺少 appid"),
+        advice: Localized(
+            en: "it can only be left out if the key is for exactly one app",
+            zh: "只有密钥仅对应一个应用时才能省略"
+        )
+    )
+}

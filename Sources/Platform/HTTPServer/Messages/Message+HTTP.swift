@@ -1,0 +1,231 @@
+package import Localization
+
+/// What is wrong with the form of a request, or with its connection.
+extension Message {
+    package static let tooManyInProgress = Message(
+        code: "too-many-in-progress",
+        severity: .info,
+        summary: Localized(en: "too many requests to this path are in progress", zh: "该接口正在处理的请求过多"),
+        advice: Localized(en: "send fewer at a time, and retry in a second", zh: "请降低并发，一秒后重试")
+    )
+
+    // MARK: Paths and methods
+
+    package static func unknownPath(suggestion: String?) -> Message {
+        Message(
+            code: "unknown-path",
+            severity: .info,
+            summary: Localized(
+                en: "no such path\(optional: suggestion, prefix: " (did you mean ", suffix: "?)")",
+                zh: "路径不存在\(optional: suggestion, prefix: "（是不是 ", suffix: "？）")"
+            ),
+            advice: Localized(en: "/openapi.yaml lists all paths", zh: "全部接口见 /openapi.yaml")
+        )
+    }
+
+    package static func wrongMethod(allowed: String) -> Message {
+        Message(
+            code: "wrong-method",
+            severity: .info,
+            summary: Localized(en: "method not allowed", zh: "请求方法不对"),
+            advice: Localized(en: "use \(allowed)", zh: "请使用 \(allowed)")
+        )
+    }
+
+    // MARK: Parameters and bodies
+
+    package static func unknownParameter(name: String, suggestion: String?, known: [String]) -> Message {
+        let list = known.isEmpty ? nil : known.joined(separator: ", ")
+        return Message(
+            code: "unknown-parameter",
+            severity: .info,
+            summary: Localized(
+                en: """
+                    unknown parameter "\(name)"\(optional: suggestion, prefix: " (did you mean \"", suffix: "\"?)")\
+                    \(optional: list, prefix: "; allowed: ")
+                    """,
+                zh: """
+                    未知参数“\(name)”\(optional: suggestion, prefix: "（是不是“", suffix: "”？）")\
+                    \(optional: list, prefix: "，可用参数：")
+                    """
+            ),
+            advice: Localized(
+                en: "if it is part of another value, URL-encode that value",
+                zh: "如果它是某个参数值的一部分，请先对该值做 URL 编码"
+            )
+        )
+    }
+
+    package static func parameterRequired(name: String, maxBytes: Int? = nil) -> Message {
+        Message(
+            code: "parameter-required",
+            severity: .info,
+            summary: Localized(
+                en: "\(name) is missing\(optional: maxBytes, prefix: " or longer than ", suffix: " bytes")",
+                zh: "缺少 \(name)\(optional: maxBytes, prefix: "，或其长度超过 ", suffix: " 字节")"
+            )
+        )
+    }
+
+    package static func notOnce(name: String) -> Message {
+        Message(
+            code: "not-once",
+            severity: .info,
+            summary: Localized(en: "\(name) must appear exactly once", zh: "\(name) 必须且只能出现一次")
+        )
+    }
+
+    package static func badChoice(name: String, found: String, allowed: [String]) -> Message {
+        let list = allowed.joined(separator: ", ")
+        return Message(
+            code: "bad-choice",
+            severity: .info,
+            summary: Localized(en: "\(name) is \"\(found)\"", zh: "参数 \(name) 不能是“\(found)”"),
+            advice: Localized(en: "use one of: \(list)", zh: "可选值：\(list)")
+        )
+    }
+
+    package static func badNumber(name: String, found: String, max: Int) -> Message {
+        Message(
+            code: "bad-number",
+            severity: .info,
+            summary: Localized(en: "\(name) is \"\(found)\"", zh: "参数 \(name) 不能是“\(found)”"),
+            advice: Localized(en: "use a whole number from 1 to \(max)", zh: "请填写 1 到 \(max) 之间的整数")
+        )
+    }
+
+    package static func jsonRequired(members: [String]) -> Message {
+        let list = members.joined(separator: ", ")
+        return Message(
+            code: "json-required",
+            severity: .info,
+            summary: Localized(
+                en: "the body must be a JSON object with these members: \(list)",
+                zh: "请求体必须是 JSON 对象，字段为：\(list)"
+            )
+        )
+    }
+
+    package static func bodyTooLarge(maxBytes: Int) -> Message {
+        Message(
+            code: "body-too-large",
+            severity: .info,
+            summary: Localized(
+                en: "the body is incomplete or larger than \(maxBytes) bytes",
+                zh: "请求体不完整，或超过 \(maxBytes) 字节"
+            )
+        )
+    }
+
+    // MARK: The protocol
+
+    package static let headTooLarge = Message(
+        code: "head-too-large",
+        severity: .info,
+        summary: Localized(en: "the request is too large", zh: "请求过大"),
+        advice: Localized(
+            en: "stay within 4 KB for the URL, and 8 KB and 100 lines for the headers",
+            zh: "URL 不能超过 4 KB，请求头不能超过 8 KB、100 行"
+        )
+    )
+
+    package static let malformedRequest = Message(
+        code: "malformed-request",
+        severity: .info,
+        summary: Localized(en: "the request is not valid HTTP/1.1", zh: "请求不符合 HTTP/1.1 规范")
+    )
+
+    /// `name` is that of a header or a method.
+    package static func unsupportedHTTP(name: String) -> Message {
+        Message(
+            code: "unsupported-http",
+            severity: .info,
+            summary: Localized(en: "this use of \(name) is not supported", zh: "不支持 \(name) 的这种用法")
+        )
+    }
+
+    package static func proxyProtocol(address: String) -> Message {
+        Message(
+            code: "proxy-protocol",
+            severity: .warning,
+            summary: Localized(
+                en: "\(address) sends the PROXY protocol, which is not supported",
+                zh: "\(address) 使用了 PROXY 协议，本节点不支持"
+            ),
+            advice: Localized(
+                en: "turn off send-proxy or proxy_protocol, and use X-Forwarded-For with node.trusted-proxies",
+                zh: "请关闭 send-proxy 或 proxy_protocol，改用 X-Forwarded-For 和 node.trusted-proxies"
+            )
+        )
+    }
+
+    package static func httpsOnHTTPPort(address: String) -> Message {
+        Message(
+            code: "https-on-http",
+            severity: .warning,
+            summary: Localized(
+                en: "\(address) speaks TLS (https) to this plain HTTP port",
+                zh: "\(address) 用 https 访问了 HTTP 端口"
+            ),
+            advice: Localized(en: "use http://, or configure node.tls", zh: "请改用 http://，或配置 node.tls")
+        )
+    }
+
+    package static func httpOnHTTPSPort(address: String) -> Message {
+        Message(
+            code: "http-on-https",
+            severity: .warning,
+            summary: Localized(
+                en: "\(address) speaks plain HTTP to this TLS port",
+                zh: "\(address) 用 http 访问了 TLS 端口"
+            ),
+            advice: Localized(en: "use https://", zh: "请改用 https://")
+        )
+    }
+
+    package static func connectionsClosed(count: Int) -> Message {
+        Message(
+            code: "connections-closed",
+            severity: .warning,
+            summary: Localized(
+                en: "there are too many connections, so \(count) were closed, from whoever had the most",
+                zh: "连接数达到上限，已从占用最多的一方关闭 \(count) 个连接"
+            ),
+            advice: Localized(
+                en: "look for a caller that leaks connections, or add a load balancer",
+                zh: "请检查是否有客户端泄漏连接，或在前面加一层负载均衡"
+            )
+        )
+    }
+
+    /// Names only the error's type, since its description may quote the request.
+    package static func internalError(_ error: any Error) -> Message {
+        let typeName = String(describing: type(of: error))
+        return Message(
+            code: "internal-error",
+            severity: .critical,
+            summary: Localized(en: "internal error (\(typeName))", zh: "内部错误（\(typeName)）"),
+            advice: Localized(en: "please report this as a bug", zh: "请提交 issue")
+        )
+    }
+
+    package static let tooManyQueries = Message(
+        code: "too-many-queries",
+        severity: .info,
+        summary: Localized(
+            en: "this client has too many status requests in progress",
+            zh: "该客户端同时发起的状态查询过多"
+        ),
+        advice: Localized(en: "wait for their answers", zh: "请等待之前的请求返回")
+    )
+
+    package static let connectionClosing = Message(
+        code: "http.connection-closing",
+        severity: .warning,
+        summary: Localized(
+            en: "the node has too many connections and is closing this one, so the request was not carried out",
+            zh: "节点连接数已满，正在关闭本连接，请求未执行"
+        ),
+        advice: Localized(en: "try again shortly, or add nodes", zh: "请稍后重试，或增加节点")
+    )
+}

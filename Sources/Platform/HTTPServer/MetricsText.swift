@@ -1,0 +1,99 @@
+package import Basics
+
+/// A part of the program that has metrics of its own.
+package protocol MetricsSource: Sendable {
+    /// Appends the current values. It runs on the render queue, not on a thread that serves reads.
+    func addMetrics(to metrics: inout MetricsText)
+}
+
+/// Writes Prometheus's text format.
+///
+/// Every `add` appends one metric, with its name behind `wxkeeper_`. A name that ends in `_total` is a counter, and
+/// any other is a gauge.
+package struct MetricsText {
+    package struct Sample {
+        let labels: KeyValuePairs<String, String>
+        let value: String
+
+        package init(_ labels: KeyValuePairs<String, String>, _ value: some CustomStringConvertible) {
+            self.labels = labels
+            self.value = value.description
+        }
+    }
+
+    /// Whether the request has asked for a series for every app, of which there may be ten thousand.
+    package let listsAllApps: Bool
+    package private(set) var text = ""
+
+    package init(listsAllApps: Bool) {
+        self.listsAllApps = listsAllApps
+    }
+
+    package mutating func add(_ name: String, _ help: String, samples: [Sample]) {
+        writeHeader(name, help, type: name.hasSuffix("_total") ? "counter" : "gauge")
+        for sample in samples {
+            write(name, sample)
+        }
+    }
+
+    /// Adds a metric without labels; for nil, it is described but has no sample.
+    package mutating func add(_ name: String, _ help: String, _ value: (some CustomStringConvertible)?) {
+        guard let value else { return add(name, help, samples: []) }
+        add(name, help, samples: [Sample([:], value)])
+    }
+
+    /// Adds a metric that is 1 or 0.
+    package mutating func add(_ name: String, _ help: String, flag: Bool) {
+        add(name, help, flag ? 1 : 0)
+    }
+
+    /// Adds a metric with one label, whose values are the dictionary's keys.
+    package mutating func add(_ name: String, _ help: String, by label: String, _ counts: [some Comparable: Int]) {
+        let samples = counts.sorted { $0.key < $1.key }.map { Sample([label: "\($0.key)"], $0.value) }
+        add(name, help, samples: samples)
+    }
+
+    /// Adds a metric with two labels: one for the dictionary's keys, and one for the cases of its tallies.
+    package mutating func add<Label>(
+        _ name: String,
+        _ help: String,
+        by rowLabel: String,
+        and columnLabel: String,
+        _ tallies: [String: Tally<Label>]
+    ) {
+        var samples: [Sample] = []
+        for (row, tally) in tallies.sorted(by: { $0.key < $1.key }) {
+            for (column, count) in tally.counts.sorted(by: { $0.key < $1.key }) {
+                samples.append(Sample([rowLabel: row, columnLabel: column], count))
+            }
+        }
+        add(name, help, samples: samples)
+    }
+
+    package mutating func add(_ name: String, _ help: String, histogram: Histogram) {
+        writeHeader(name, help, type: "histogram")
+        for (bound, count) in zip(Histogram.upperBounds, histogram.cumulativeCounts) {
+            write("\(name)_bucket", Sample(["le": "\(bound)"], count))
+        }
+        write("\(name)_bucket", Sample(["le": "+Inf"], histogram.count))
+        write("\(name)_sum", Sample([:], histogram.sum.inSeconds))
+        write("\(name)_count", Sample([:], histogram.count))
+    }
+
+    private mutating func writeHeader(_ name: String, _ help: String, type: String) {
+        text += "# HELP wxkeeper_\(name) \(help)\n"
+        text += "# TYPE wxkeeper_\(name) \(type)\n"
+    }
+
+    private mutating func write(_ name: String, _ sample: Sample) {
+        let pairs = sample.labels.map { label, value in "\(label)=\(Self.quoted(value))" }
+        let labels = pairs.isEmpty ? "" : "{\(pairs.joined(separator: ","))}"
+        text += "wxkeeper_\(name)\(labels) \(sample.value)\n"
+    }
+
+    /// Once the control characters are gone, JSON's escapes are those of Prometheus.
+    private static func quoted(_ value: String) -> String {
+        let printable = value.utf8.filter { $0 >= UInt8(ascii: " ") }
+        return JSON.quoted(String(utf8: printable))
+    }
+}

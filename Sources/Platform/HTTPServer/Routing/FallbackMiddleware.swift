@@ -1,0 +1,35 @@
+import Basics
+import HTTPTypes
+import Hummingbird
+
+/// Offers every request that has no route to the fallback, and responds with 404 if that declines it.
+struct FallbackMiddleware: RouterMiddleware {
+    let fallback: RouteTable.Fallback
+    let gatekeeper: Gatekeeper
+    /// For the suggestion in a 404.
+    let knownPaths: [String]
+
+    @concurrent
+    func handle(
+        _ request: Request,
+        context: RouteContext,
+        next: @concurrent (Request, RouteContext) async throws -> Response
+    ) async throws -> Response {
+        do {
+            return try await next(request, context)
+        } catch let error as HTTPError where error.status == .notFound {
+            return try await respondWithoutRoute(to: request, context: context)
+        }
+    }
+
+    private func respondWithoutRoute(to request: Request, context: RouteContext) async throws(Failure) -> Response {
+        if let response = await fallback(request, context) {
+            return response
+        }
+        // Only a client learns which paths exist.
+        let header = request.headers[.authorization]
+        _ = try gatekeeper.authenticate(header, from: context.requester, isCrossSite: request.initiator == .otherSite)
+        let suggestion = Suggestion.closest(to: request.uri.path, among: knownPaths)
+        throw Failure(.notFound, .unknownPath(suggestion: suggestion))
+    }
+}

@@ -1,0 +1,34 @@
+package import HTTPTypes
+package import HummingbirdCore
+package import KeeperConfiguration
+
+/// A request for a token or a ticket, whether the router or the `ReadHandler` has received it.
+package struct ReadRequest {
+    package let method: HTTPRequest.Method
+    /// The route's own spelling.
+    package let path: String
+    package let query: RequestParameters
+    package let body: [UInt8]
+    package let requester: Requester
+    /// Whose key is in `Authorization`; nil on the drop-in paths, where the key is a parameter.
+    package var client: Client?
+
+    /// The parameters of a drop-in path, from the query and the body.
+    package var parameters: RequestParameters {
+        get throws(Failure) { try RequestParameters(query: query, method: method, body: body) }
+    }
+}
+
+extension ReadRequest {
+    /// Waits for the body of a request that the router has received.
+    package init(_ request: Request, to path: String, context: RouteContext) async throws(Failure) {
+        self.init(
+            method: request.method,
+            path: path,
+            query: context.query,
+            body: try await request.collectUnauthenticatedBody(),
+            requester: context.requester,
+            client: context.client
+        )
+    }
+}

@@ -1,0 +1,93 @@
+import Basics
+import HTTPTypes
+import KeeperConfiguration
+import Localization
+import NIOHTTP1
+
+/// Takes a read to its route without the router, past the same `Gatekeeper`.
+///
+/// It takes only the usual forms of a read. The router answers the others, such as HEAD, extra slashes, a body in
+/// chunks or a request from a browser.
+struct ReadResponder: Sendable {
+    /// A read whose head has arrived; a class, so that it is not copied while it waits for its body.
+    final class PendingRead {
+        let request: CheckedHead
+        var body: [UInt8] = []
+        fileprivate let route: Route
+        fileprivate let query: ArraySlice<UInt8>
+
+        fileprivate init(_ request: CheckedHead, route: Route, query: ArraySlice<UInt8>) {
+            self.request = request
+            self.route = route
+            self.query = query
+        }
+    }
+
+    private let routesByPath: [String: Route]
+    private let gatekeeper: Gatekeeper
+    private let directory: CurrentDirectory
+    private let log: RequestLog
+    private let observer: any RequestObserver
+
+    init(_ table: RouteTable, directory: CurrentDirectory, log: RequestLog) {
+        routesByPath = Dictionary(uniqueKeysWithValues: table.routes.filter { $0.read != nil }.map { ($0.path, $0) })
+        gatekeeper = table.gatekeeper
+        observer = table.observer
+        self.directory = directory
+        self.log = log
+    }
+
+    /// Nil if the request is for the router.
+    func begin(_ request: CheckedHead) -> PendingRead? {
+        // The target is split as Hummingbird splits it.
+        let target = Array(request.head.uri.utf8)
+        let path = target.prefix { $0 != UInt8(ascii: "?") }
+        guard let route = routesByPath[String(utf8: path)], isUsual(request, for: route.audience) else { return nil }
+
+        let query = target.dropFirst(path.count + 1).prefix { $0 != UInt8(ascii: "#") }
+        return PendingRead(request, route: route, query: query)
+    }
+
+    /// Nil if the request turns out to need more than memory.
+    func respond(to read: PendingRead, on connection: Connection) -> JSONResponse? {
+        let requester = Requester(on: connection, forwardedFor: read.request.forwardedFor, directory: directory)
+        defer { observer.noteKey(of: requester) }
+        var request = ReadRequest(
+            method: read.request.head.method == .POST ? .post : .get,
+            path: read.route.path,
+            query: RequestParameters(query: read.query),
+            body: read.body,
+            requester: requester
+        )
+        do throws(Failure) {
+            // A client's usual read has neither a browser's headers nor a body, so nothing points to a page.
+            request.client = try gatekeeper.admit(
+                requester,
+                to: read.route,
+                authorization: read.request.authorization,
+                initiator: .caller,
+                query: request.query
+            )
+            guard let response = try read.route.read?(request) else { return nil }
+            observer.noteRead(at: read.route.path, by: requester, hasFailed: false)
+            return response
+        } catch {
+            observer.noteRead(at: read.route.path, by: requester, hasFailed: true)
+            log.note(error, from: requester.address)
+            let language = Language(tag: read.request.head.headers.first(name: "Accept-Language"))
+            return JSONResponse(read.route.inStyleOfAudience(error), in: language)
+        }
+    }
+
+    private func isUsual(_ request: CheckedHead, for audience: Route.Audience) -> Bool {
+        guard !request.isChunked, !request.hasContentEncoding, !request.hasBrowserHeader else { return false }
+        let method = request.head.method
+        let isBareGet = method == .GET && request.contentLength == 0
+        let isSmallPost = method == .POST && request.contentLength <= RequestParameters.maxUnauthenticatedBodyBytes
+        switch audience {
+        case .client: return isBareGet && request.authorization != nil
+        case .sdk: return isBareGet || isSmallPost
+        case .anyone, .peer: return false
+        }
+    }
+}

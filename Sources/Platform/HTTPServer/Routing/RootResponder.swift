@@ -1,0 +1,74 @@
+import HTTPTypes
+import Hummingbird
+import KeeperConfiguration
+import Localization
+import Logging
+import NIOCore
+
+/// Gives each request its context, hands it to the router, and turns whatever is thrown into a response.
+struct RootResponder: HTTPResponder {
+    /// All that Hummingbird knows about a request.
+    struct Context: InitializableFromSource {
+        let channel: any Channel
+        let logger: Logger
+
+        init(source: ApplicationRequestContextSource) {
+            channel = source.channel
+            logger = source.logger
+        }
+    }
+
+    // An SDK behind two proxies stays well below these.
+    private static let usualHeadBytes = 2048
+    private static let usualHeaderCount = 32
+
+    let router: RouterResponder<RouteContext>
+    let connections: ConnectionTable
+    /// The connections that have sent a large head, which Hummingbird keeps in memory until their next request.
+    let largeHeads: ConnectionTable
+    let directory: CurrentDirectory
+    let log: RequestLog
+    let observer: any RequestObserver
+
+    @concurrent
+    func respond(to request: Request, context: Context) async throws -> Response {
+        let channel = context.channel
+        guard let connection = connections.connection(of: channel) else { throw ChannelError.ioOnClosedChannel }
+        if Self.hasLargeHead(request) {
+            let closedCount = largeHeads.add(connection)
+            if closedCount > 0 {
+                log.warn(.connectionsClosed(count: closedCount))
+            }
+        }
+        let requester = Requester(on: connection, forwardedFor: request.headers[.xForwardedFor], directory: directory)
+        defer { observer.noteKey(of: requester) }
+        let query = RequestParameters(query: ArraySlice((request.uri.query ?? "").utf8))
+        let source = RouteContext.Source(requester: requester, query: query, logger: context.logger)
+        var request = request
+        request.body = requester.confirmingAccess(whileReading: request.body)
+
+        do {
+            return try await router.respond(to: request, context: RouteContext(source: source))
+        } catch let failure as Failure {
+            log.note(failure, from: requester.address)
+            return Response(failure, to: request)
+        } catch let error as HTTPError where error.status == .notFound {
+            // This happens only at `node.public`, whose router has no gateway behind it.
+            return Response(Failure(.notFound, .unknownPath(suggestion: nil)), to: request)
+        } catch {
+            // A caller that has gone away makes handlers fail too. That is not our fault, and nobody needs an answer.
+            guard channel.isActive else { throw error }
+            let message = Message.internalError(error)
+            log.warn(message)
+            return Response(Failure(.internalServerError, message), to: request)
+        }
+    }
+
+    private static func hasLargeHead(_ request: Request) -> Bool {
+        guard request.headers.count <= usualHeaderCount else { return true }
+        let targetBytes = request.head.path?.utf8.count ?? 0
+        let hostBytes = request.head.authority?.utf8.count ?? 0
+        let headerBytes = request.headers.reduce(0) { $0 + $1.name.rawName.utf8.count + $1.value.utf8.count }
+        return targetBytes + hostBytes + headerBytes > usualHeadBytes
+    }
+}

@@ -1,0 +1,100 @@
+package import HTTPTypes
+package import Hummingbird
+package import KeeperConfiguration
+
+/// One row of the route table.
+package struct Route: Sendable {
+    package typealias Handler = @Sendable (Request, RouteContext) async throws -> Response
+    /// Answers from memory, and so may run on the event loop; nil leaves the request to the `Handler`.
+    package typealias Read = @Sendable (ReadRequest) throws(Failure) -> JSONResponse?
+
+    package enum Audience: Equatable {
+        /// Needs no key, and ignores parameters: health checkers add their own.
+        case anyone
+        /// Needs a key with this right, and refuses unknown parameters.
+        case client(Client.Right)
+        /// One of WeChat's paths: the handler checks the method and `secret`, and failures come with HTTP 200.
+        case sdk
+        /// Another node, which the handler recognizes by the seal on the body.
+        case peer
+    }
+
+    let method: HTTPRequest.Method
+    /// A segment `{name}` stands for any.
+    package let path: String
+    package let audience: Audience
+    /// The names that a client's query may have.
+    let parameters: [String]
+    let read: Read?
+    let handler: Handler
+    /// Whether `node.public` serves it too.
+    private(set) var isPublic = false
+    /// Runs before the access check.
+    private(set) var middleware: (any MiddlewareProtocol<Request, Response, RouteContext>)?
+
+    package init(
+        _ method: HTTPRequest.Method,
+        _ path: String,
+        for audience: Audience,
+        parameters: [String] = [],
+        read: Read? = nil,
+        use handler: @escaping Handler
+    ) {
+        self.method = method
+        self.path = path
+        self.audience = audience
+        self.parameters = parameters
+        self.read = read
+        self.handler = handler
+    }
+
+    /// A route that always answers from memory.
+    package init(
+        _ method: HTTPRequest.Method,
+        _ path: String,
+        for audience: Audience,
+        parameters: [String] = [],
+        read: @escaping @Sendable (ReadRequest) throws(Failure) -> JSONResponse
+    ) {
+        self.init(method, path, for: audience, parameters: parameters, read: read) { request, context in
+            try await Response(read(ReadRequest(request, to: path, context: context)))
+        }
+    }
+
+    /// Returns a route that is also served at `node.public`.
+    package func madePublic() -> Route {
+        var route = self
+        route.isPublic = true
+        return route
+    }
+
+    /// Returns a route whose requests pass through `middleware` before their access is checked.
+    package func behind(_ middleware: some RouterMiddleware<RouteContext>) -> Route {
+        var route = self
+        route.middleware = middleware
+        return route
+    }
+
+    /// Whether the usage counts its requests: those for tokens, tickets and signatures, and reports.
+    var countsAsRead: Bool { [.sdk, .client(.read), .client(.refresh)].contains(audience) }
+
+    var allowedMethods: [HTTPRequest.Method] {
+        guard method == .get else { return [method] }
+        // HAProxy's health check uses OPTIONS by default.
+        return audience == .anyone ? [.get, .head, .options] : [.get, .head]
+    }
+
+    /// Whether the handler gets a request with this method; on WeChat's paths it answers a wrong one as WeChat does.
+    func passesOn(_ method: HTTPRequest.Method) -> Bool {
+        audience == .sdk || allowedMethods.contains(method)
+    }
+
+    func inStyleOfAudience(_ failure: Failure) -> Failure {
+        audience == .sdk ? failure.inWeChatStyle : failure
+    }
+
+    /// Programs join base URLs carelessly, but paths that a proxy may want to block have only one spelling.
+    var toleratesExtraSlashes: Bool {
+        ![.client(.observe), .client(.operate), .client(.admin), .peer].contains(audience)
+    }
+}

@@ -1,0 +1,70 @@
+import HTTPTypes
+package import Hummingbird
+
+/// Is told who has made each request, on the thread that serves it, and so must not block.
+package protocol RequestObserver: Sendable {
+    /// Called at the end of every request.
+    func noteKey(of requester: Requester)
+
+    /// Called at the end of every request to a route that `countsAsRead`.
+    func noteRead(at path: String, by requester: Requester, hasFailed: Bool)
+}
+
+/// Every path that a node serves itself, from which it builds its routers.
+package struct RouteTable: Sendable {
+    /// Responds to a request that has no route, or returns nil to let it have a 404.
+    package typealias Fallback = @Sendable (Request, RouteContext) async -> Response?
+
+    let routes: [Route]
+    let fallback: Fallback
+    let gatekeeper: Gatekeeper
+    let observer: any RequestObserver
+
+    /// Whether a request's target has a route, with its slashes ignored.
+    ///
+    /// Where a route has a `{name}`, every path with the same first segment counts.
+    func contains(target: String) -> Bool {
+        let segments = target.prefix { $0 != "?" && $0 != "#" }.split(separator: "/")
+        return routes.contains { route in
+            let pattern = route.path.split(separator: "/")
+            return pattern.contains("{name}") ? pattern.first == segments.first : pattern == segments
+        }
+    }
+
+    /// The router at `node.listen`.
+    func makeRouter() -> RouterResponder<RouteContext> {
+        let router = Router(context: RouteContext.self)
+        let knownPaths = Array(Set(routes.map(\.path)))
+        router.add(middleware: FallbackMiddleware(fallback: fallback, gatekeeper: gatekeeper, knownPaths: knownPaths))
+        add(routes, to: router)
+        return router.buildResponder()
+    }
+
+    /// The router at `node.public`, where no key gives access to anything.
+    func makePublicRouter() -> RouterResponder<RouteContext> {
+        let router = Router(context: RouteContext.self)
+        add(routes.filter(\.isPublic), to: router)
+        return router.buildResponder()
+    }
+
+    private func add(_ routes: [Route], to router: Router<RouteContext>) {
+        for (path, routes) in Dictionary(grouping: routes, by: \.path) {
+            let allowedMethods = routes.flatMap(\.allowedMethods)
+            // With the wrong method, a request must get 405 here rather than go to the fallback.
+            for method in CheckedHead.methods {
+                let route = routes.first { $0.allowedMethods.contains(method) } ?? routes[0]
+                let group = router.group()
+                if route.countsAsRead {
+                    group.add(middleware: ReadCountingMiddleware(path: path, observer: observer))
+                }
+                if let middleware = route.middleware {
+                    group.add(middleware: middleware)
+                }
+                group.add(
+                    middleware: AccessMiddleware(route: route, allowedMethods: allowedMethods, gatekeeper: gatekeeper)
+                )
+                group.on(RouterPath(path), method: method) { try await route.handler($0, $1) }
+            }
+        }
+    }
+}

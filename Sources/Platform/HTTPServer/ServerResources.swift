@@ -1,0 +1,47 @@
+import Certificates
+import FoundationEssentials
+package import KeeperConfiguration
+package import Logging
+
+/// What the server shares with the controllers of all modules.
+package struct ServerResources: Sendable {
+    package let directory: CurrentDirectory
+    let limits: ConnectionLimits
+    package let limiter = RateLimiter()
+    package let log: RequestLog
+    package let sessions: Sessions
+    package let renderQueue: RenderQueue
+    /// For all requests below `/operate`.
+    package let operationSlots: Slots
+
+    /// The connections at `node.listen`.
+    let connections: ConnectionTable
+    /// Nil if `node.listen` uses plain HTTP.
+    let tls: ServerTLS?
+
+    /// - Parameter sessionKey: Signs the console's cookies, and must be the same on all nodes.
+    /// - Throws: If NIOSSL rejects the certificate.
+    package init(directory: CurrentDirectory, limits: ConnectionLimits, sessionKey: [UInt8], logger: Logger) throws {
+        self.directory = directory
+        self.limits = limits
+        log = RequestLog(logger)
+        sessions = Sessions(signingKey: sessionKey)
+        renderQueue = RenderQueue(cap: limits.budget.renders)
+        operationSlots = Slots(limits.budget.operations)
+        connections = ConnectionTable(limit: limits.count)
+        tls = try directory.value.configuration.node.tls.map(ServerTLS.init)
+    }
+
+    /// The caps of every feature.
+    package var budget: ResourceBudget { limits.budget }
+}
+
+extension ServerResources: MetricsSource {
+    package func addMetrics(to metrics: inout MetricsText) {
+        metrics.add("refused_total", "Requests refused, by HTTP status.", by: "status", log.refusalCounts)
+        metrics.add("connections", "Open connections.", connections.count)
+
+        let certificateSecondsLeft = tls.map { $0.identity.expiry - Int(Date.now.timeIntervalSince1970) }
+        metrics.add("certificate_left_seconds", "Time until node.tls expires.", certificateSecondsLeft)
+    }
+}

@@ -1,0 +1,300 @@
+import Basics
+package import Localization
+
+/// What may be written at some place in a configuration: the second half of `found …; allowed: …`.
+package struct Allowed: Localizable, Sendable {
+    private let phrase: Localized
+
+    private init(en: Localized.Template, zh: Localized.Template) {
+        phrase = Localized(en: en, zh: zh)
+    }
+
+    package func text(in language: Language) -> String {
+        phrase.text(in: language)
+    }
+}
+
+extension Allowed {
+    // MARK: YAML
+
+    package static let oneDocument = Allowed(
+        en: "one YAML document, indented with spaces",
+        zh: "一份用空格缩进的 YAML 文档"
+    )
+
+    package static func documentSize(levels: Int, values: Int) -> Allowed {
+        Allowed(en: "\(levels) levels and \(values) values", zh: "最多 \(levels) 层、\(values) 个值")
+    }
+
+    package static let valueWithoutAlias = Allowed(en: "the value itself", zh: "直接写出的值")
+
+    package static let utf8 = Allowed(en: "text in UTF-8, not GBK", zh: "UTF-8 编码的文本，不能是 GBK")
+
+    package static let plainSpace = Allowed(en: "a plain space, or nothing", zh: "半角空格，或者删掉")
+
+    package static func ascii(_ character: Character) -> Allowed {
+        let ascii = Allowed(en: "the ASCII `\(String(character))`", zh: "半角的 `\(String(character))`")
+        guard character == ":" else { return ascii }
+        return Allowed(en: "\(ascii), and a space if it follows a key", zh: "\(ascii)，键名后的冒号还要跟一个空格")
+    }
+
+    // MARK: Sections and lists
+
+    package static let mapping = Allowed(
+        en: "key: value, with a space after the colon",
+        zh: "键: 值（冒号后面要有空格）"
+    )
+
+    package static func list(count: ClosedRange<Int>) -> Allowed {
+        Allowed(
+            en: "a list of \(count.lowerBound) to \(count.upperBound) items, such as [a, b]",
+            zh: "\(count.lowerBound) 到 \(count.upperBound) 项的列表，例如 [a, b]"
+        )
+    }
+
+    package static let nameOfClient = Allowed(
+        en: "a name such as shop, and not a key or only dots",
+        zh: "shop 这样的名称，不能是密钥，也不能只有点号"
+    )
+
+    package static let eachKeyOnce = Allowed(en: "each key once", zh: "每项只写一次")
+
+    package static let eachValueOnce = Allowed(en: "each value once", zh: "互不相同的值")
+
+    package static func only(with setting: String) -> Allowed {
+        Allowed(en: "only with \(setting)", zh: "与 \(setting) 一起使用")
+    }
+
+    package static let onlyInFile = Allowed(en: "only in the configuration file", zh: "写在配置文件里")
+
+    package static let nameInPath = Allowed(en: "the same, or leave it out", zh: "相同的名称，或者不填")
+
+    // MARK: Plain values
+
+    package static let anyText = Allowed(en: "text", zh: "文本")
+
+    package static func text(maxBytes: Int) -> Allowed {
+        Allowed(en: "at most \(maxBytes) bytes", zh: "最多 \(maxBytes) 字节")
+    }
+
+    package static func name(punctuation: String) -> Allowed {
+        Allowed(en: "up to 64 letters, digits and \(punctuation)", zh: "字母、数字和 \(punctuation)，最多 64 个字符")
+    }
+
+    /// Lists `words`, and suggests the one that is closest to what was written, if any is close.
+    package static func oneOf(_ words: [String], insteadOf written: String) -> Allowed {
+        let list = words.joined(separator: ", ")
+        guard let closest = Suggestion.closest(to: written, among: words) else {
+            return Allowed(en: "\(list)", zh: "\(list)")
+        }
+        return Allowed(en: "\(list); did you mean \(closest)?", zh: "\(list)；是不是想写 \(closest)？")
+    }
+
+    package static func duration(in range: ClosedRange<Duration>, orZero: Bool) -> Allowed {
+        let zero = orZero ? "0s, " : ""
+        let low: String = range.lowerBound.text
+        let high: String = range.upperBound.text
+        return Allowed(
+            en: "\(zero)\(low) to \(high), with a unit (ms, s, m, h)",
+            zh: "\(zero)\(low) 到 \(high)，要带单位（ms、s、m、h）"
+        )
+    }
+
+    package static let date = Allowed(en: "a date, such as 2027-01-31", zh: "日期，例如 2027-01-31")
+
+    package static func rate(max: Int) -> Allowed {
+        Allowed(en: "1/s to \(max)/s", zh: "1/s 到 \(max)/s")
+    }
+
+    // MARK: Variables
+
+    package static let variableName = Allowed(en: "the name of a variable", zh: "环境变量名")
+
+    package static let variableThatIsSet = Allowed(en: "a variable that is set", zh: "已设置的环境变量")
+
+    package static let variableReference = Allowed(
+        en: "${NAME}, or $${ for a literal ${",
+        zh: "${NAME}；要表示 ${ 本身请写 $${"
+    )
+
+    /// Adds that a variable can stand in for the key.
+    package func orVariable(_ name: String) -> Allowed {
+        Allowed(en: "\(self); or set \(name)", zh: "\(self)；也可以设置 \(name)")
+    }
+
+    // MARK: Secrets
+
+    package static func secret(length: ClosedRange<Int>) -> Allowed {
+        Allowed(
+            en: "\(length.lowerBound) to \(length.upperBound) printable ASCII characters",
+            zh: "\(length.lowerBound) 到 \(length.upperBound) 个可见的 ASCII 字符"
+        )
+    }
+
+    /// A mapping with one of these keys, such as `{ file: … }`.
+    package static func exactlyOne(of keys: [String]) -> Allowed {
+        let forms = keys.map { "{ \($0): … }" }.joined(separator: ", ")
+        return Allowed(en: "exactly one of \(forms)", zh: "\(forms) 中的一种")
+    }
+
+    package static let secretAsText = Allowed(en: "the secret itself, as a string", zh: "字符串形式的 AppSecret")
+
+    package static let keyDigest = Allowed(
+        en: "the 64 hex digits that wxkeeper keygen prints",
+        zh: "wxkeeper keygen 输出的 64 位十六进制数"
+    )
+
+    // MARK: Files and certificates
+
+    package static let readableFile = Allowed(
+        en: "the path of a readable file, absolute or relative to the configuration",
+        zh: "可读文件的路径，相对路径从配置文件所在目录算起"
+    )
+
+    package static let writableFolder = Allowed(
+        en: "a folder that this user can write or create",
+        zh: "当前用户可以写入或创建的目录"
+    )
+
+    package static let pemCertificates = Allowed(en: "certificates in PEM", zh: "PEM 格式的证书")
+
+    package static let pemPrivateKey = Allowed(en: "a key in PEM without a password", zh: "不带密码的 PEM 私钥")
+
+    package static let keyOfFirstCertificate = Allowed(en: "the key of the first certificate", zh: "第一张证书的私钥")
+
+    package static let strongCertificate = Allowed(
+        en: "SHA-256 or better, and ECDSA or at least 2048 bits of RSA",
+        zh: "SHA-256 及以上签名，ECDSA 或 2048 位以上的 RSA"
+    )
+
+    // MARK: Addresses
+
+    package static let network = Allowed(
+        en: "an IP address or a network, such as 10.1.0.0/16",
+        zh: "IP 地址或网段，例如 10.1.0.0/16"
+    )
+
+    package static let listenAddress = Allowed(
+        en: "host:port, such as 0.0.0.0:2130",
+        zh: "主机:端口，例如 0.0.0.0:2130"
+    )
+
+    package static func advertisedURL(scheme: String) -> Allowed {
+        Allowed(
+            en: "the URL at which other nodes reach this one, such as \(scheme)://10.0.0.11:2130",
+            zh: "其他节点访问本节点用的 URL，例如 \(scheme)://10.0.0.11:2130"
+        )
+    }
+
+    package static let wechatURL = Allowed(
+        en: "https://host[:port], or http:// to a private IP address or this machine",
+        zh: "https://主机[:端口]，只有内网 IP 和本机地址可以用 http://"
+    )
+
+    package static let proxyURL = Allowed(en: "http://[user:password@]host:port", zh: "http://[用户名:密码@]主机:端口")
+
+    package static let webhookURL = Allowed(en: "an https:// or http:// URL", zh: "https:// 或 http:// 开头的 URL")
+
+    package static let pageURL = Allowed(
+        en: "the URL at which people open the status page, without a query, such as https://wxkeeper.example.com",
+        zh: "在浏览器里打开状态页的 URL，不带查询参数，例如 https://wxkeeper.example.com"
+    )
+
+    // MARK: The Redis URL
+
+    package static let redisURL = Allowed(
+        en: "redis://[user:password@]host[:port][/db] or redis+sentinel://host,host,host/MASTER[/db]; rediss for TLS",
+        zh: "redis://[用户名:密码@]主机[:端口][/库号] 或 redis+sentinel://主机,主机,主机/主节点名[/库号]；TLS 用 rediss"
+    )
+
+    package static let redisLogin = Allowed(
+        en: "redis://:password@host or redis://user:password@host",
+        zh: "redis://:密码@主机 或 redis://用户名:密码@主机"
+    )
+
+    package static func redisDatabase(max: Int) -> Allowed {
+        Allowed(en: "one number from 0 to \(max)", zh: "0 到 \(max) 之间的一个数")
+    }
+
+    package static let percentEncoding = Allowed(
+        en: "%25 for %, %2F for /, %23 for #, %3F for ?; or insert the password with ${NAME}",
+        zh: "% 写成 %25，/ 写成 %2F，# 写成 %23，? 写成 %3F；也可以用 ${NAME} 引用密码"
+    )
+
+    // MARK: Apps
+
+    package static let listOfApps = Allowed(
+        en: "a list of apps, or a client that can admin",
+        zh: "应用列表；有 admin 权限的客户端时可以不填"
+    )
+
+    package static func displayName(maxLength: Int) -> Allowed {
+        Allowed(en: "up to \(maxLength) printable characters", zh: "最多 \(maxLength) 个可见字符")
+    }
+
+    package static let jsDomain = Allowed(
+        en: "a host without https:// or a path, such as shop.example.com",
+        zh: "不带 https:// 和路径的域名，例如 shop.example.com"
+    )
+
+    package static let wecomMirror = Allowed(
+        en: "for WeCom only { key: …, expires-key: … }",
+        zh: "{ key: …, expires-key: … }（企业微信只支持这种写法）"
+    )
+
+    package static func mirrorKey(maxLength: Int) -> Allowed {
+        Allowed(
+            en: "up to \(maxLength) printable ASCII characters, outside wxkeeper:*",
+            zh: "最多 \(maxLength) 个可见的 ASCII 字符，不能以 wxkeeper: 开头"
+        )
+    }
+
+    // MARK: Clients
+
+    package static let keyOrKeys = Allowed(en: "key or keys", zh: "key 或 keys")
+
+    package static let adminOfItsOwn = Allowed(en: "a separate client for that right", zh: "另建一个客户端来授予该权限")
+
+    package static let appidsOrAll = Allowed(en: "a list of appids, or all", zh: "appid 列表或 all")
+
+    package static let listedAppid = Allowed(en: "an appid that is listed under apps", zh: "apps 里已有的 appid")
+
+    package static let keptAppid = Allowed(en: "an appid that wxkeeper app list shows", zh: "已添加的 appid")
+
+    package static let pathPrefix = Allowed(
+        en: "a path prefix without *, such as /cgi-bin/message/",
+        zh: "不带 * 的路径前缀，例如 /cgi-bin/message/"
+    )
+}
+
+extension Allowed {
+    // MARK: Callbacks
+
+    package static func aesKey(length: Int) -> Allowed {
+        Allowed(
+            en: "the EncodingAESKey from WeChat's console, which has \(length) letters and digits",
+            zh: "微信后台的 EncodingAESKey，由 \(length) 位字母和数字组成"
+        )
+    }
+
+    package static let portOfItsOwn = Allowed(en: "a port of its own", zh: "单独的端口")
+
+    package static let subscriberURL = Allowed(
+        en: "an http:// or https:// URL, unless the subscriber has a client instead",
+        zh: "http:// 或 https:// 开头的 URL；也可以改填 client"
+    )
+
+    package static let addressInSubscriberNetworks = Allowed(
+        en: "a URL with an IP address in node.subscriber-networks; only the file may name other hosts",
+        zh: "主机为 node.subscriber-networks 范围内 IP 地址的 URL；其他主机只能写在配置文件里"
+    )
+
+    package static let oneThatReplies = Allowed(en: "one subscriber that replies", zh: "最多一个订阅方负责回复")
+
+    package static func megabytes(in range: ClosedRange<Int>) -> Allowed {
+        Allowed(
+            en: "a size from \(range.lowerBound)MB to \(range.upperBound)MB",
+            zh: "\(range.lowerBound)MB 到 \(range.upperBound)MB 之间的大小"
+        )
+    }
+}

@@ -1,0 +1,151 @@
+package import Basics
+package import Localization
+
+/// What is said about a place in a configuration, after its file, line and key.
+///
+/// Paths and URLs are the operator's own and appear in full, because the advice is of no use with half a path.
+package struct ProblemText: Localizable, Hashable, Sendable {
+    private let phrase: Localized
+
+    private init(en: Localized.Template, zh: Localized.Template) {
+        phrase = Localized(en: en, zh: zh)
+    }
+
+    package func text(in language: Language) -> String {
+        phrase.text(in: language)
+    }
+}
+
+extension ProblemText {
+    // MARK: Mistakes
+
+    /// The form that most mistakes take.
+    package static func mismatch(found: Found, allowed: Allowed) -> ProblemText {
+        ProblemText(en: "found \(found); allowed: \(allowed)", zh: "\(found)；应为：\(allowed)")
+    }
+
+    package static func unreadableConfiguration(reason: String) -> ProblemText {
+        ProblemText(en: "cannot read the file: \(reason)", zh: "文件读取失败（\(reason)）")
+    }
+
+    package static let missingVariable = ProblemText(
+        en: "not set; set it, or use --config FILE",
+        zh: "未设置；请设置该环境变量，或用 --config 指定配置文件"
+    )
+
+    package static func userCannotRead(user: String, path: String) -> ProblemText {
+        ProblemText(
+            en: """
+                the node runs as \(user), who cannot read this file; \
+                run chown \(user) \(verbatim: path), and check the folders above it
+                """,
+            zh: "节点以 \(user) 用户运行，该用户读不了这个文件；请执行 chown \(user) \(verbatim: path)，并检查上级目录的权限"
+        )
+    }
+
+    package static func userCannotWrite(user: String) -> ProblemText {
+        ProblemText(
+            en: "the node runs as \(user), who cannot write there; create the folder and chown it to that user",
+            zh: "节点以 \(user) 用户运行，该用户无法写入这个目录；请创建目录，并用 chown 把属主改为该用户"
+        )
+    }
+
+    // MARK: Warnings about secrets
+
+    package static let plainCallbacks = ProblemText(
+        en: """
+            in plain mode the signature does not cover the message, so whoever sees one push can forge others; \
+            choose safe mode in WeChat's console, and set aes-key
+            """,
+        zh: "明文模式的签名不校验消息内容，截获一次推送就能伪造消息；建议在微信后台改用安全模式，并配置 aes-key"
+    )
+
+    package static let publicConfiguration = ProblemText(
+        en: """
+            every user can read the secrets in this file; \
+            chown it to the user that runs wxkeeper, then chmod 600 it
+            """,
+        zh: "配置文件里有密钥，但所有用户都能读；请先用 chown 把属主改为运行 wxkeeper 的用户，再执行 chmod 600"
+    )
+
+    package static let publicSecretFile = ProblemText(
+        en: "every user can read this file; chown it to the user that runs wxkeeper, then chmod 400 it",
+        zh: "所有用户都能读这个文件；请先用 chown 把属主改为运行 wxkeeper 的用户，再执行 chmod 400"
+    )
+
+    package static let plaintextListener = ProblemText(
+        en: "keys and tokens cross the network unencrypted; set node.tls, or node.plaintext: true if you trust it",
+        zh: "密钥和 token 会以明文传输；请配置 node.tls，内网可信时也可以设置 node.plaintext: true"
+    )
+
+    package static func plaintextWeChat(url: HTTPURL) -> ProblemText {
+        ProblemText(
+            en: """
+                secrets and tokens cross the network to \(verbatim: url.description) unencrypted; \
+                use https:// if that server offers it
+                """,
+            zh: "AppSecret 和 token 会以明文发往 \(verbatim: url.description)；如果对方支持，请改用 https://"
+        )
+    }
+
+    package static let plaintextWebhook = ProblemText(
+        en: "http:// reveals the webhook's key on the network; use https://",
+        zh: "http:// 会明文传输 webhook 地址，建议改用 https://"
+    )
+
+    // MARK: Other warnings
+
+    package static func certificateExpires(lastDay: String) -> ProblemText {
+        ProblemText(
+            en: "the certificate's last day is \(lastDay); renew it",
+            zh: "证书有效期到 \(lastDay) 为止，请更换"
+        )
+    }
+
+    package static let certificateWithoutChain = ProblemText(
+        en: """
+            the certificate comes without its chain, which most clients need; \
+            append the intermediate certificates (fullchain.pem)
+            """,
+        zh: "缺少证书链，多数客户端会校验失败；请把中间证书追加到文件末尾（即 fullchain.pem）"
+    )
+
+    package static func advertisesOtherScheme(than scheme: String) -> ProblemText {
+        ProblemText(
+            en: "this node listens with \(scheme)://, but the URL does not",
+            zh: "本节点监听的是 \(scheme)://，与此 URL 不一致"
+        )
+    }
+
+    package static func advertisesLoopback(url: String) -> ProblemText {
+        ProblemText(
+            en: "nodes on other machines cannot reach \(verbatim: url); set node.listen and node.advertise",
+            zh: "其他机器上的节点访问不到 \(verbatim: url)；请设置 node.listen 和 node.advertise"
+        )
+    }
+
+    package static func overlapTooShort(_ overlap: Duration, repair: Duration) -> ProblemText {
+        ProblemText(
+            en: """
+                \(overlap.text) is shorter than a takeover and a repair (\(repair.text)), \
+                so callers may get a dead token; lower cluster.lease.ttl or wechat.timeout
+                """,
+            zh: "\(overlap.text) 不够完成接管和修复（\(repair.text)），调用方可能拿到失效的 token；请调小 cluster.lease.ttl 或 wechat.timeout"
+        )
+    }
+
+    package static let appidLooksLikeCorpID = ProblemText(
+        en: "this looks like a WeCom corpid; such an app needs kind: wecom and corpid in the configuration file",
+        zh: "这看起来是企业微信的 corpid；企业微信应用要在配置文件里填写 kind: wecom 和 corpid"
+    )
+
+    package static func unknownVariable(suggestion: String?) -> ProblemText {
+        guard let suggestion else {
+            return ProblemText(en: "unknown variable; it is ignored", zh: "未知的环境变量，已忽略")
+        }
+        return ProblemText(
+            en: "unknown variable; did you mean \(verbatim: suggestion)?",
+            zh: "未知的环境变量，是不是想写 \(verbatim: suggestion)？"
+        )
+    }
+}

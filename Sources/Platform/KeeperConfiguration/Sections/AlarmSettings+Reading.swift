@@ -1,0 +1,39 @@
+import Basics
+import Localization
+
+extension AlarmSettings {
+    /// The link must leave room for the alarm in a message of 2 000 bytes.
+    private static let maxPageBytes = 300
+
+    /// Reads `alarms`; nil if the section is left out or blank, or if its webhook is wrong.
+    init?(_ section: Value) {
+        guard section.isGiven else { return nil }
+
+        let webhook = Self.webhook(section.key("webhook").required)
+        format = section.key("format").choice(of: Format.allCases) ?? .json
+        let usualLanguage: Language = format == .json ? .english : .chinese
+        language = section.key("language").choice(of: Language.allCases) ?? usualLanguage
+        secret = section.key("secret").secret(minLength: 1)
+        page = section.key("page").baseURL(.pageURL) { $0.text.utf8.count <= Self.maxPageBytes }
+
+        let isSigned = format == .dingtalk || format == .feishu
+        if !isSigned {
+            section.key("secret").forbid(without: "format: dingtalk | feishu")
+        }
+
+        guard let webhook else { return nil }
+        self.webhook = webhook
+    }
+
+    private static func webhook(_ value: Value) -> HTTPURL? {
+        guard let secret = value.secret(minLength: 1) else { return nil }
+        guard let url = try? HTTPURL(secret.reveal()) else {
+            value.reject(found: .hiddenValue, allowed: .webhookURL)
+            return nil
+        }
+        if url.exposesPlaintext {
+            value.warn(.plaintextWebhook)
+        }
+        return url
+    }
+}

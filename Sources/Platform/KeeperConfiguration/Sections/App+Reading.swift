@@ -1,0 +1,100 @@
+import Basics
+import KeeperCore
+
+extension App {
+    package static let maxCount = 20_000
+    private static let maxNameLength = 64
+    private static let appidPunctuation = "_-"
+
+    /// The words of `api`.
+    private enum API: String, CaseIterable {
+        case stable, classic
+    }
+
+    /// Reads `apps`.
+    ///
+    /// The variables apply to one app: the one that `WXKEEPER_APPID` names, or without that variable the only one.
+    /// If the file has no such app, they add it.
+    static func all(in list: Value, hasRedis: Bool) -> [App] {
+        var sections = list.list(maxCount: maxCount)
+        var overriddenIndex = index(overriddenBy: list.variable("WXKEEPER_APPID"), in: sections)
+
+        let variables = ["WXKEEPER_APPID", "WXKEEPER_APPSECRET", "WXKEEPER_API"].map(list.variable)
+        // If no app can come from elsewhere, one is added in any case, so that the mistakes name the missing variables.
+        let hasOtherSource = list.reader.file != nil || list.variable("WXKEEPER_ADMIN_KEY").isGiven
+        let usesVariables = variables.contains(where: \.isGiven) || !hasOtherSource
+        if usesVariables && overriddenIndex == nil {
+            overriddenIndex = sections.count
+            sections.append(list.item(at: sections.count, nil))
+        }
+
+        return sections.enumerated().map { index, section in
+            App(section, takesVariables: index == overriddenIndex, hasRedis: hasRedis)
+        }
+    }
+
+    private static func index(overriddenBy appid: Value, in sections: [Value]) -> Int? {
+        guard appid.isGiven else {
+            return sections.count == 1 ? 0 : nil
+        }
+        return sections.firstIndex { $0.key("appid").name(punctuation: appidPunctuation) == appid.written }
+    }
+
+    init(_ section: Value, takesVariables: Bool, hasRedis: Bool) {
+        let appid = section.key("appid", or: takesVariables ? "WXKEEPER_APPID" : nil).required
+        let secret = section.key("secret", or: takesVariables ? "WXKEEPER_APPSECRET" : nil).required
+        let api = section.key("api", or: takesVariables ? "WXKEEPER_API" : nil)
+
+        self.init(
+            id: AppID(appid.name(punctuation: Self.appidPunctuation) ?? ""),
+            secret: secret.secret() ?? Secret("")
+        )
+        appid.requireUnique(id.rawValue, among: .apps)
+        name = Self.displayName(section.key("name")) ?? name
+
+        kind = section.key("kind").choice(of: Kind.allCases) ?? .officialAccount
+        let isWeCom = kind == .wecom
+        if isWeCom {
+            tokenType = .wecom
+            corporation = section.key("corpid").required.name(punctuation: Self.appidPunctuation)
+            api.forbid(without: "kind: official-account | mini-program")
+        } else {
+            tokenType = api.choice(of: API.allCases) == .classic ? .classic : .stable
+            section.key("corpid").forbid(without: "kind: wecom")
+            if id.rawValue.looksLikeCorpID {
+                appid.warn(.appidLooksLikeCorpID)
+            }
+        }
+
+        // A server of the caller's choice could be sent the secret of an app that somebody else has added.
+        baseURL = section.key("base-url").onlyInFile.wechatURL()?.text
+        tickets = Self.tickets(in: section.key("tickets"), isWeCom: isWeCom)
+        jsDomains = section.key("js-domains").list(mayBeEmpty: false).compactMap(Self.jsDomain)
+        takesSecretAsKey = section.key("drop-in").word(of: ["appsecret"]) != nil
+        mirrors = MirrorKey.all(in: section.key("publish"), of: id, isWeCom: isWeCom, hasRedis: hasRedis)
+        callback = CallbackSettings(section.key("callback"), of: self)
+    }
+
+    static func displayName(_ value: Value) -> String? {
+        value.text(.displayName(maxLength: maxNameLength), where: isDisplayName)
+    }
+
+    /// A name appears in logs and chats, where an invisible character or a line break could forge other text.
+    private static func isDisplayName(_ text: String) -> Bool {
+        let unprintable: [Unicode.GeneralCategory] = [.control, .format, .lineSeparator, .paragraphSeparator]
+        let isPrintable = text.unicodeScalars.allSatisfy { !unprintable.contains($0.properties.generalCategory) }
+        return isPrintable && (1...maxNameLength).contains(text.unicodeScalars.count)
+    }
+
+    /// Returns each ticket once and in a fixed order, however the list is written.
+    private static func tickets(in list: Value, isWeCom: Bool) -> [TicketType] {
+        let offered: [TicketType] = isWeCom ? [.jsapi, .agent] : [.jsapi, .card]
+        let chosen = list.list().compactMap { $0.choice(of: offered) }
+        return offered.filter(chosen.contains)
+    }
+
+    private static func jsDomain(_ value: Value) -> String? {
+        let domain = value.text(.jsDomain) { HostPort($0, defaultPort: 443) != nil }
+        return domain?.lowercased()
+    }
+}

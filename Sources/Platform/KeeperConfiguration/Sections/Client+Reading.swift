@@ -1,0 +1,104 @@
+import Basics
+import KeeperCore
+
+extension Client {
+    package static let maxCount = 10_000
+    private static let defaultRights: Set<Right> = [.read, .refresh]
+
+    /// Reads `clients`.
+    ///
+    /// `WXKEEPER_CLIENT_KEY` replaces the keys of the client `default`, or else adds that client. `WXKEEPER_ADMIN_KEY`
+    /// does the same for the client `admin`.
+    static func all(in list: Value, knownApps: Set<AppID>) -> [Client] {
+        let defaultKey = list.variable("WXKEEPER_CLIENT_KEY")
+        let adminKey = list.variable("WXKEEPER_ADMIN_KEY")
+        let variables = [defaultID: defaultKey, adminID: adminKey].filter(\.value.isGiven)
+        var clients = list.list(maxCount: maxCount).map {
+            Client($0, keyVariables: variables, isKnown: knownApps.contains)
+        }
+
+        func addClient(_ id: String, keyIn variable: Value, make: (Secret) -> Client) {
+            guard !clients.contains(where: { $0.id == id }), let key = variable.secret() else { return }
+            let client = make(key)
+            variable.requireUnique(client.keys[0].digest.hex, among: .clientKeys)
+            clients.append(client)
+        }
+        addClient(defaultID, keyIn: defaultKey, make: Client.init(defaultKey:))
+        addClient(adminID, keyIn: adminKey, make: Client.init(adminKey:))
+        return clients
+    }
+
+    /// Reads one client; one from the API has no keys here, because the node makes them.
+    ///
+    /// - Parameters:
+    ///   - section: Its settings.
+    ///   - keyVariables: The variables that replace keys, by the id of their client.
+    ///   - isKnown: Whether an app may be listed.
+    init(_ section: Value, keyVariables: [String: Value] = [:], isKnown: (AppID) -> Bool) {
+        id = section.key("id").required.name() ?? ""
+        section.key("id").requireUnique(id, among: .clients)
+        keys = Self.keyValues(in: section, replacedBy: keyVariables[id]).compactMap(Self.key)
+
+        rights = Self.rights(section.key("can"))
+        let isAdmin = rights.contains(.admin)
+        if isAdmin, id == Self.defaultID {
+            section.key("can").reject(found: .adminForDefault, allowed: .adminOfItsOwn)
+        }
+        apps = Self.apps(section.key("apps").required(if: !isAdmin), isKnown: isKnown)
+        calls = section.key("calls").list(mayBeEmpty: false).compactMap(Self.pathPrefix)
+        if !rights.contains(.call) {
+            section.key("calls").forbid(without: "can: [call]")
+        }
+
+        networks = section.key("from").networks(mayBeEmpty: false)
+
+        limits.reads = section.key("limits").key("reads").notBlank.rate()
+        limits.reports = section.key("limits").key("reports").notBlank.rate() ?? limits.reports
+        limits.calls = section.key("limits").key("calls").notBlank.rate()
+    }
+
+    /// Where the client's keys are written: in the variable, in `keys` or in `key`.
+    private static func keyValues(in section: Value, replacedBy variable: Value?) -> [Value] {
+        let single = section.key("key").onlyInFile
+        let list = section.key("keys").onlyInFile
+        if section.reader.isFromAPI { return [] }
+        if single.isGiven && list.isGiven {
+            list.reject(found: .bothKeyAndKeys, allowed: .keyOrKeys)
+        }
+
+        if let variable { return [variable] }
+        return list.isGiven ? list.list(maxCount: 2, mayBeEmpty: false) : [single]
+    }
+
+    private static func key(_ value: Value) -> Key? {
+        let expiry = value.isMapping ? value.key("until").notBlank.endOfDay() : nil
+        guard let digest = value.required.keyDigest() else { return nil }
+
+        value.requireUnique(digest.hex, among: .clientKeys)
+        return Key(digest: digest, expiry: expiry)
+    }
+
+    /// Reads a list of appids, or the word `all`, for which it returns nil.
+    private static func apps(_ value: Value, isKnown: (AppID) -> Bool) -> Set<AppID>? {
+        guard value.isList else {
+            _ = value.notBlank.text(.appidsOrAll) { $0 == "all" }
+            return nil
+        }
+        let allowed: Allowed = value.reader.isFromAPI ? .keptAppid : .listedAppid
+        let appids = value.list(maxCount: App.maxCount).compactMap { item in
+            // Swift takes some non-ASCII characters as equal to ASCII ones, such as the Kelvin sign and K.
+            item.text(allowed) { $0.isName() && isKnown(AppID($0)) }
+        }
+        return Set(appids.map { AppID($0) })
+    }
+
+    private static func rights(_ value: Value) -> Set<Right> {
+        let items = value.list(mayBeEmpty: false)
+        if items.isEmpty { return defaultRights }
+        return Set(items.compactMap { $0.choice(of: Right.allCases) })
+    }
+
+    private static func pathPrefix(_ value: Value) -> String? {
+        value.text(.pathPrefix) { $0.hasPrefix("/") && $0.isName(punctuation: "/._-", limit: 256) }
+    }
+}

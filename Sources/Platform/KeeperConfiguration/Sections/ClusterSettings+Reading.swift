@@ -1,0 +1,69 @@
+import Basics
+import Certificates
+import RedisClient
+
+extension ClusterSettings {
+    /// Reads `cluster`; nil for a single node.
+    init?(_ section: Value, needsSecret: Bool = true) {
+        let url = section.key("redis", or: "WXKEEPER_REDIS")
+        let secret = section.key("secret", or: "WXKEEPER_CLUSTER_SECRET")
+
+        // An empty `cluster:` is a mistake, not a single node: single nodes would replace each other's tokens.
+        guard section.isPresent || url.isGiven || secret.isGiven else { return nil }
+
+        name = section.key("name").name() ?? Self.defaultName
+
+        let route = Self.route(url: url.required, tls: section.key("redis-tls"), sentinel: section.key("sentinel"))
+        redis = route ?? .address(RedisEndpoint(host: "localhost"))
+        redisCA = section.key("redis-tls").key("ca").filePath()
+        redisBudget = section.key("redis-budget").size(megabytes: 1...65_536) ?? Self.defaultRedisBudget
+
+        let clusterSecret = needsSecret ? secret.required.secret() : nil
+        self.secret = clusterSecret ?? Secret("")
+
+        let previous = section.key("previous-secret", or: "WXKEEPER_CLUSTER_PREVIOUS_SECRET")
+        previousSecret = needsSecret ? previous.secret() : nil
+    }
+
+    /// Reads `cluster.redis` with the two sections that belong to it.
+    private static func route(url urlValue: Value, tls tlsSection: Value, sentinel: Value) -> RedisRoute? {
+        // Everything is read before the URL is judged, so that one pass reports all mistakes.
+        let sentinelUser = sentinel.key("user").name()
+        let sentinelPassword = sentinel.key("password").required(if: sentinel.isGiven).secret(minLength: 1)
+        let url = redisURL(urlValue)
+        let certificates = tlsSection.clientTLS()
+        guard let url else { return nil }
+
+        if !url.isTLS {
+            tlsSection.forbid(without: "rediss://")
+        }
+        let tls = url.isTLS ? certificates : nil
+        let server = RedisEndpoint(
+            host: url.hosts[0].host,
+            port: url.hosts[0].port,
+            user: url.user,
+            password: url.password,
+            database: url.database,
+            tls: tls
+        )
+
+        guard let master = url.master else {
+            sentinel.forbid(without: "redis+sentinel://")
+            return .address(server)
+        }
+        let sentinels = url.hosts.map {
+            RedisEndpoint(host: $0.host, port: $0.port, user: sentinelUser, password: sentinelPassword, tls: tls)
+        }
+        return .sentinel(master: master, sentinels: sentinels, server: server)
+    }
+
+    static func redisURL(_ value: Value) -> RedisURL? {
+        guard let text = value.plainOrSecretText(.redisURL) else { return nil }
+        do {
+            return try RedisURL(text)
+        } catch {
+            value.reject(found: error.found, allowed: error.allowed)
+            return nil
+        }
+    }
+}

@@ -1,0 +1,63 @@
+import KeeperCore
+
+/// Each section reads itself from a `Value`, and asking for a key is what makes it a known key.
+///
+/// A wrong value is recorded and reads as nil, so that one pass finds every mistake. The section then goes on with a
+/// placeholder, such as an empty secret, which does no harm: a configuration with mistakes is never returned.
+extension Configuration {
+    /// Reads a file and the variables that override it, or the variables alone.
+    ///
+    /// - Parameters:
+    ///   - file: The path of the YAML file, if there is one.
+    ///   - environment: The variables.
+    ///   - user: Who will run the node, if root reads on its behalf; what that user cannot open is a mistake.
+    /// - Throws: All mistakes at once.
+    package init(file: String?, environment: [String: String], for user: SystemUser? = nil) throws(ConfigurationError) {
+        try self.init(Reader(file: file, environment: environment, serviceUser: user))
+    }
+
+    /// Reads YAML text, in which relative paths start at `folder`.
+    package init(yaml: String, environment: [String: String] = [:], folder: String = ".") throws(ConfigurationError) {
+        try self.init(Reader(Array(yaml.utf8), file: "wxkeeper.yaml", folder: folder, environment: environment))
+    }
+
+    init(_ reader: Reader) throws(ConfigurationError) {
+        let root = try reader.parse()
+        cluster = ClusterSettings(root.key("cluster"))
+        node = NodeSettings(root.key("node"), cluster: cluster)
+        wechat = WeChatSettings(root.key("wechat"))
+        schedule = Schedule(lease: root.key("cluster").key("lease"), wechat: root.key("wechat"))
+        apps = App.all(in: root.key("apps"), hasRedis: cluster != nil)
+        clients = Client.all(in: root.key("clients"), knownApps: Set(apps.map(\.id)))
+        let canGetApps = clients.contains { $0.can(.admin) }
+        if apps.isEmpty, !root.key("apps").isGiven, !canGetApps {
+            root.key("apps").reject(allowed: .listOfApps)
+        }
+        alarms = AlarmSettings(root.key("alarms"))
+
+        // Only now has every known key and variable been asked for.
+        root.rejectUnknownKeys()
+        reader.warnOfUnknownVariables()
+
+        try reader.finish()
+        warnings = reader.warnings
+    }
+
+    /// Reads only what it takes to find this node's lease; nil for a single node.
+    ///
+    /// Other sections may be wrong, and no secret file is opened for them. The cluster's `secret` is left empty.
+    package static func membership(
+        file: String?,
+        environment: [String: String]
+    ) throws(ConfigurationError) -> Membership? {
+        let reader = try Reader(file: file, environment: environment)
+        let root = try reader.parse(only: ["cluster", "node"])
+
+        var membership: Membership?
+        if let cluster = ClusterSettings(root.key("cluster"), needsSecret: false) {
+            membership = Membership(node: NodeSettings.id(in: root.key("node")), cluster: cluster)
+        }
+        try reader.finish()
+        return membership
+    }
+}

@@ -1,0 +1,85 @@
+import Basics
+package import KeeperCore
+
+extension MirrorKey {
+    private static let maxMirrorsPerApp = 16
+    private static let maxNameLength = 256
+
+    /// The programs whose keys we know, so that a mirror for them is one word.
+    private enum Preset: String, CaseIterable {
+        case seed
+        case silenceper
+        case wechatpy
+        case wxJavaMiniProgram = "wxjava-ma"
+        case wxJavaOfficialAccount = "wxjava-mp"
+
+        /// The keys under which that program looks for an app's token.
+        func keys(of app: AppID) -> [MirrorKey] {
+            switch self {
+            case .seed:
+                [MirrorKey("WCH_access_token", .token), MirrorKey("WCH_expires_in", .end(lessSeconds: 120))]
+            case .silenceper:
+                [MirrorKey("gowechat_officialaccount__access_token_\(app)", .token)]
+            case .wechatpy:
+                [
+                    MirrorKey("wechatpy:\(app)_access_token", .quotedToken),
+                    MirrorKey("wechatpy:\(app)_access_token_expires_at", .end(lessSeconds: 0)),
+                ]
+            case .wxJavaMiniProgram:
+                [MirrorKey("wa:access_token:\(app)", .token)]
+            case .wxJavaOfficialAccount:
+                [MirrorKey("wx:access_token:\(app)", .token)]
+            }
+        }
+    }
+
+    /// The presets that an app publishes, followed by the names of its other keys.
+    package static func names(of app: App) -> [String] {
+        let presets = Preset.allCases.filter { $0.keys(of: app.id).allSatisfy(app.mirrors.contains) }
+        let keysOfPresets = presets.flatMap { $0.keys(of: app.id) }
+        return presets.map(\.rawValue) + app.mirrors.filter { !keysOfPresets.contains($0) }.map(\.name)
+    }
+
+    /// Reads an app's `publish`.
+    static func all(in list: Value, of app: AppID, isWeCom: Bool, hasRedis: Bool) -> [MirrorKey] {
+        var allKeys: [MirrorKey] = []
+        for mirror in list.list(maxCount: maxMirrorsPerApp) {
+            let keys = keys(in: mirror, of: app, isWeCom: isWeCom)
+            for key in keys {
+                mirror.requireUnique(key.name, among: .mirrorKeys)
+            }
+            if !hasRedis {
+                mirror.forbid(without: "cluster.redis")
+            }
+            allKeys += keys
+        }
+        return allKeys
+    }
+
+    /// Reads one mirror: the name of a preset, or `{ key: …, expires-key: … }`.
+    private static func keys(in mirror: Value, of app: AppID, isWeCom: Bool) -> [MirrorKey] {
+        if mirror.isMapping {
+            // Otherwise an admin could overwrite any key in a Redis that other programs share.
+            guard mirror.onlyInFile.isGiven else { return [] }
+            let token = key(mirror.key("key").required, holding: .token)
+            let expiry = key(mirror.key("expires-key"), holding: .end(lessSeconds: 0))
+            return [token, expiry].compactMap(\.self)
+        }
+        if isWeCom {
+            mirror.reject(allowed: .wecomMirror)
+            return []
+        }
+        return mirror.choice(of: Preset.allCases)?.keys(of: app) ?? []
+    }
+
+    private static func key(_ value: Value, holding content: Content) -> MirrorKey? {
+        guard let name = value.text(.mirrorKey(maxLength: maxNameLength), where: isAllowedName) else { return nil }
+        return MirrorKey(name, content)
+    }
+
+    private static func isAllowedName(_ name: String) -> Bool {
+        let isPrintable = (1...maxNameLength).contains(name.utf8.count) && name.utf8.allSatisfy(\.isVisible)
+        // A mirror must not overwrite the cluster's own keys.
+        return isPrintable && !name.hasPrefix("wxkeeper:")
+    }
+}

@@ -1,0 +1,94 @@
+import Basics
+import Certificates
+import FoundationEssentials
+import KeeperCore
+import RedisClient
+
+extension NodeSettings {
+    private static let hostName = ProcessInfo.processInfo.hostName
+    private static let defaultInboxSize = 256 << 20
+
+    /// Reads `node`; `cluster` is nil for a single node.
+    init(_ section: Value, cluster: ClusterSettings?) {
+        let listenValue = section.key("listen", or: "WXKEEPER_LISTEN")
+        let authorities = section.key("peers-ca").certificateFile()
+        let defaultDrain: Duration = cluster == nil ? .zero : .seconds(6)
+
+        id = Self.id(in: section)
+        listen = listenValue.read(.listenAddress) { HostPort($0) } ?? Self.defaultListen
+        advertise = Self.advertise(in: section, listen: listen, cluster: cluster)
+        drain = section.key("drain").duration(in: .zero ... .seconds(300)) ?? defaultDrain
+        tls = section.key("tls").serverTLS(privateAuthorities: authorities?.certificates ?? [])
+        publicAddress = section.key("public").read(.listenAddress) { HostPort($0) }
+        publicTLS = section.key("public-tls").serverTLS(privateAuthorities: [])
+        peersCA = authorities?.path
+        trustedProxies = section.key("trusted-proxies").networks()
+        let networks = section.key("subscriber-networks")
+        subscriberNetworks = networks.isGiven ? networks.networks() : Network.allPrivate
+        inboxSize = section.key("inbox-size").size(megabytes: 1...65_536) ?? Self.defaultInboxSize
+        state = Self.state(section.key("state", or: "WXKEEPER_STATE"), isEssential: cluster == nil)
+
+        if !section.key("public").isGiven {
+            section.key("public-tls").forbid(without: "node.public")
+        }
+        if publicAddress?.port == listen.port {
+            section.key("public").reject(found: .duplicate(of: "node.listen"), allowed: .portOfItsOwn)
+        }
+
+        let acceptsPlaintext = section.key("plaintext", or: "WXKEEPER_PLAINTEXT").flag() ?? false
+        let exposesPlaintext = tls == nil && !listen.isLoopback
+        if exposesPlaintext && !acceptsPlaintext {
+            listenValue.warn(.plaintextListener)
+        }
+    }
+
+    /// Reads `node.id`, which may be left out if the host name will do as a name.
+    static func id(in section: Value) -> NodeName {
+        let value = section.key("id", or: "WXKEEPER_NODE_ID").required(if: !hostName.isName())
+        return NodeName(value.name() ?? hostName)
+    }
+
+    private static func advertise(in section: Value, listen: HostPort, cluster: ClusterSettings?) -> HTTPURL {
+        let isTLS = section.key("tls").isGiven
+        let scheme = isTLS ? "https" : "http"
+
+        // An address such as 0.0.0.0 does not tell the other nodes where to find this one.
+        let isRequired = cluster != nil && !listen.isConcrete
+        let value = section.key("advertise", or: "WXKEEPER_ADVERTISE").required(if: isRequired)
+        let configured = value.baseURL(.advertisedURL(scheme: scheme)) { url in
+            let hasPath = url.path.utf8.count > 1
+            return url.address.isConcrete && !hasPath
+        }
+        let url = configured ?? HTTPURL(isTLS: isTLS, address: listen)
+
+        if url.isTLS != isTLS {
+            value.warn(.advertisesOtherScheme(than: scheme))
+        }
+        // If Redis is on another machine, the other nodes probably are too.
+        if let cluster, !cluster.redis.isOnThisMachine, url.address.isLoopback {
+            value.warn(.advertisesLoopback(url: url.text))
+        }
+        return url
+    }
+
+    /// Reads `node.state`; the folder is checked only if it `isEssential`, for a node of a cluster serves without it.
+    private static func state(_ value: Value, isEssential: Bool) -> String {
+        guard let folder = value.read(.writableFolder, value.reader.resolve) else {
+            return defaultState(value.reader.environment)
+        }
+        guard isEssential else { return folder }
+
+        if !Folder.isWritable(folder) {
+            value.reject(allowed: .writableFolder)
+        } else if let user = value.reader.serviceUser, user.isDenied(writingIn: folder) {
+            value.reject(.userCannotWrite(user: user.name))
+        }
+        return folder
+    }
+}
+
+extension RedisRoute {
+    fileprivate var isOnThisMachine: Bool {
+        endpoints.allSatisfy { HostPort(host: $0.host, port: $0.port).isLoopback }
+    }
+}

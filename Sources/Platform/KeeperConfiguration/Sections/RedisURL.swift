@@ -1,0 +1,114 @@
+import Basics
+
+/// The parts of `redis://[user:password@]host[:port][/db]` or `redis+sentinel://[user:password@]hosts/MASTER[/db]`.
+struct RedisURL {
+    /// Quotes nothing, because a stray character can shift the password into any part of the URL.
+    struct Mistake: Error {
+        var found: Found
+        var allowed: Allowed = .redisURL
+    }
+
+    private static let schemes = ["redis", "rediss", "redis+sentinel", "rediss+sentinel"]
+    private static let maxSentinels = 16
+    private static let maxDatabase = 1023
+
+    private(set) var isTLS: Bool
+    /// One server, or the sentinels; never empty.
+    private(set) var hosts: [HostPort]
+    /// The name by which the sentinels know the master; nil without sentinels.
+    private(set) var master: String?
+    private(set) var user: String?
+    private(set) var password: Secret?
+    private(set) var database = 0
+
+    init(_ text: String) throws(Mistake) {
+        let url = try Self.parts(of: text)
+        let hasSentinels = url.scheme.hasSuffix("+sentinel")
+        isTLS = url.scheme.hasPrefix("rediss")
+        hosts = try Self.hosts(in: url.hosts, areSentinels: hasSentinels)
+
+        if let login = url.userInfo {
+            try readLogin(login)
+        }
+
+        var path = url.path.split(separator: "/").map(String.init)
+        if hasSentinels {
+            guard let name = path.first, name.isName() else { throw Mistake(found: .noMasterName) }
+            master = path.removeFirst()
+        }
+        database = try Self.database(path: path, query: url.query ?? "")
+    }
+
+    private static func parts(of text: String) throws(Mistake) -> URLParts {
+        // Other programs accept these, so say that we do not rather than that the URL is malformed.
+        let scheme = text.prefix { $0 != ":" }
+        let hasSocketScheme = scheme.hasSuffix("unix") || scheme.hasSuffix("socket")
+        let isBarePath = text.hasPrefix("/") || text.contains(":///")
+        if hasSocketScheme || isBarePath {
+            throw Mistake(found: .unixSocket)
+        }
+        if scheme.hasSuffix("cluster") {
+            throw Mistake(found: .redisCluster)
+        }
+
+        // Valkey's schemes mean the same as those of Redis.
+        let redisText = text.hasPrefix("valkey") ? "redis" + text.dropFirst("valkey".count) : text
+        guard let url = URLParts(redisText), schemes.contains(url.scheme) else {
+            throw Mistake(found: .noRedisScheme)
+        }
+
+        guard text.utf8.allSatisfy(\.isVisible), hasEncodedLogin(url) else {
+            throw Mistake(found: .unencodedCharacter, allowed: .percentEncoding)
+        }
+        return url
+    }
+
+    /// Whether the login seems to have been percent-encoded where it had to be.
+    private static func hasEncodedLogin(_ url: URLParts) -> Bool {
+        // A raw `#`, `/` or `?` in a password ends the host early, and pushes the `@` into a later part of the URL.
+        let pathAndQuery = url.path + (url.query ?? "")
+        if url.fragment != nil || pathAndQuery.contains("@") { return false }
+
+        // Each `%` must be followed by two hex digits.
+        let escapes = (url.userInfo ?? "").split(separator: "%", omittingEmptySubsequences: false).dropFirst()
+        return escapes.allSatisfy { [UInt8](hex: $0.prefix(2))?.count == 1 }
+    }
+
+    private static func hosts(in list: String, areSentinels: Bool) throws(Mistake) -> [HostPort] {
+        let defaultPort = areSentinels ? 26379 : 6379
+        let names = list.split(separator: ",", omittingEmptySubsequences: false)
+        let hosts = names.compactMap { HostPort($0, defaultPort: defaultPort) }
+        guard hosts.count == names.count else { throw Mistake(found: .badHostOrPort) }
+
+        let maxCount = areSentinels ? maxSentinels : 1
+        guard hosts.count <= maxCount else { throw Mistake(found: .tooManyHosts) }
+        return hosts
+    }
+
+    /// Reads `user:password` or `:password`; a colon alone means no login.
+    private mutating func readLogin(_ login: String) throws(Mistake) {
+        // Clients disagree on whether a single word is the user or the password.
+        let parts = login.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
+        guard parts.count == 2 else { throw Mistake(found: .loginWithoutColon, allowed: .redisLogin) }
+
+        if !parts[0].isEmpty {
+            user = parts[0].percentDecoded
+        }
+        if user != nil || !parts[1].isEmpty {
+            password = Secret(parts[1].percentDecoded)
+        }
+    }
+
+    /// Reads the number of the database, which stands either in the path or in `?db=`.
+    private static func database(path: [String], query: String) throws(Mistake) -> Int {
+        let options = Form.fields(ArraySlice(query.utf8))
+        guard options.allSatisfy({ $0.name == "db" }) else { throw Mistake(found: .unknownRedisOption) }
+
+        let numbers = path + options.map(\.value)
+        if numbers.isEmpty { return 0 }
+        guard numbers.count == 1, let number = Int(numbers[0]), (0...maxDatabase).contains(number) else {
+            throw Mistake(found: .badDatabase, allowed: .redisDatabase(max: maxDatabase))
+        }
+        return number
+    }
+}

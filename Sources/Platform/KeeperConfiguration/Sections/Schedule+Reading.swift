@@ -1,0 +1,24 @@
+import KeeperCore
+
+extension Schedule {
+    /// Reads `cluster.lease` and the times in `wechat`.
+    ///
+    /// `wechat.timeout` limits our own calls, which fetch tokens. `wechat.call-timeout` is the gateway's, and is read
+    /// by `WeChatSettings`.
+    init(lease: Value, wechat: Value) {
+        let defaults = Schedule()
+        let secondToHour = Duration.seconds(1) ... .seconds(3600)
+        self.init(
+            ttl: lease.key("ttl").duration(in: Self.allowedTTL) ?? defaults.ttl,
+            callTimeout: wechat.key("timeout").duration(in: Self.allowedCallTimeout) ?? defaults.callTimeout,
+            overlap: wechat.key("overlap").duration(in: secondToHour) ?? defaults.overlap,
+            watch: wechat.key("watch").duration(in: secondToHour, orZero: true) ?? defaults.watch
+        )
+
+        // If a leader dies during a call, the next one waits for the lease and for that call, then makes its own.
+        let repair = ttl + callWindow + callTimeout
+        if overlap < repair {
+            wechat.key("overlap").warn(.overlapTooShort(overlap, repair: repair))
+        }
+    }
+}

@@ -1,0 +1,80 @@
+import Basics
+import KeeperCore
+
+extension Subscriber {
+    private static let maxCount = 32
+
+    /// Reads an app's `callback.subscribers`; one without keys of its own gets those of `callback`.
+    static func all(in list: Value, of app: App, inheriting callback: CallbackSettings) -> [Subscriber] {
+        var subscribers: [Subscriber] = []
+        var replyingKeyPath: String?
+        for section in list.list(maxCount: maxCount) {
+            let subscriber = Subscriber(section, of: app, inheriting: callback)
+            subscribers.append(subscriber)
+            guard subscriber.replies != .never else { continue }
+
+            if let replyingKeyPath {
+                section.key("replies").reject(found: .duplicate(of: replyingKeyPath), allowed: .oneThatReplies)
+            }
+            replyingKeyPath = section.key("replies").keyPath
+        }
+        return subscribers
+    }
+
+    private init(_ section: Value, of app: App, inheriting callback: CallbackSettings) {
+        let name = section.key("id").required.name() ?? ""
+        section.key("id").requireUnique(name, among: .subscribers(of: app.id.rawValue))
+
+        self.init(
+            id: ID(app: app.id, name: name, corporation: app.corporation),
+            destination: Self.destination(in: section, of: app),
+            token: section.key("token").secret(minLength: CallbackSettings.minTokenLength) ?? callback.token,
+            aesKey: Self.aesKey(in: section, of: app, inheriting: callback)
+        )
+        types = section.key("types").list(mayBeEmpty: false).compactMap { $0.name() }
+        replies = section.key("replies").choice(of: Replies.allCases) ?? .never
+        if replies != .never, section.key("client").isGiven {
+            section.key("replies").forbid(without: "url")
+        }
+    }
+
+    private static func destination(in section: Value, of app: App) -> Destination {
+        let client = section.key("client")
+        guard client.isGiven else {
+            return url(section.key("url").required).map(Destination.url) ?? .client("")
+        }
+
+        if section.key("url").isGiven {
+            section.key("url").reject(found: .keyWithoutEffect, allowed: .exactlyOne(of: ["url", "client"]))
+        }
+        let id = client.name() ?? ""
+        client.requireUnique(id, among: .subscribedClients(of: app.id.rawValue))
+        return .client(id)
+    }
+
+    /// Whoever may use the API must not be able to have a node post to any place that it can reach.
+    ///
+    /// A host name could lead elsewhere tomorrow, so only an address will do there.
+    private static func url(_ value: Value) -> HTTPURL? {
+        guard let url = value.read(.subscriberURL, { try? HTTPURL($0) }) else { return nil }
+        guard let networks = value.reader.subscriberNetworks else { return url }
+
+        let host = url.address.host == "localhost" ? "127.0.0.1" : url.address.host
+        guard let address = IPAddress(host), networks.contains(where: { $0.contains(address) }) else {
+            value.reject(allowed: .addressInSubscriberNetworks)
+            return nil
+        }
+        return url
+    }
+
+    private static func aesKey(in section: Value, of app: App, inheriting callback: CallbackSettings) -> Secret? {
+        let modes: [CallbackSettings.Mode] = app.kind == .wecom ? [.safe] : [.safe, .plain]
+        let mode = section.key("mode").choice(of: modes)
+        if mode == .plain {
+            section.key("aes-key").forbid(without: "mode: safe")
+            return nil
+        }
+        let needsOwnKey = mode == .safe && callback.aesKey == nil
+        return CallbackSettings.aesKey(section.key("aes-key").required(if: needsOwnKey)) ?? callback.aesKey
+    }
+}

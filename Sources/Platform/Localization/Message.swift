@@ -1,0 +1,63 @@
+/// Something to tell a person: in `errmsg`, on the status page, in an alarm, in the history or in the log.
+///
+/// A message is only words, and never contains a secret. Code that has to decide something looks at the value behind
+/// it, such as a `FetchFailure` or a `StoreError`. Each module keeps its own messages in a folder `Messages`.
+package struct Message: Error, Localizable, Hashable, Codable, Sendable {
+    /// Names the message in the log and in `/status`; people search and alert by it, so it does not change.
+    ///
+    /// It names the words, so it can differ from the `Alarm.kind`: `stopped` and `failing` are both `failing`.
+    package let code: String
+    package let severity: Severity
+    /// What happened, without a full stop.
+    package var summary: Localized
+    /// What to do, starting with the first step, which the status page prints in bold up to the first `;` or `。`.
+    package let advice: Localized?
+    /// What it means for callers; this follows the advice, but is not passed on to a message that this one causes.
+    package let consequence: Localized?
+    /// WeChat's `errcode`, if it gave one.
+    package var errcode: Int?
+
+    /// Makes a message, which takes the advice and the errcode of its `cause` because those are more specific.
+    ///
+    /// The summary has to mention the cause itself.
+    package init(
+        code: String,
+        severity: Severity,
+        summary: Localized,
+        advice: Localized? = nil,
+        consequence: Localized? = nil,
+        cause: Message? = nil
+    ) {
+        self.code = code
+        self.severity = severity
+        self.summary = summary
+        self.advice = cause?.advice ?? advice
+        self.consequence = consequence
+        errcode = cause?.errcode
+    }
+
+    /// The summary, which is also how the message appears inside another.
+    package func text(in language: Language = .english) -> String {
+        summary.text(in: language)
+    }
+
+    /// The advice, followed by the consequence.
+    package func advice(in language: Language = .english) -> String? {
+        fullAdvice?.text(in: language)
+    }
+
+    /// The summary and the advice on one line, for `errmsg` and the log.
+    package func sentence(in language: Language = .english) -> String {
+        summary.followed(by: fullAdvice).text(in: language)
+    }
+
+    /// The advice and the consequence as one phrase.
+    package var fullAdvice: Localized? { advice?.followed(by: consequence) ?? consequence }
+}
+
+extension Localized {
+    fileprivate func followed(by clause: Localized?) -> Localized {
+        guard let clause else { return self }
+        return Localized(en: "\(self); \(clause)", zh: "\(self)。\(clause)")
+    }
+}

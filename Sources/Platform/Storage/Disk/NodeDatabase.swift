@@ -1,0 +1,172 @@
+import Dispatch
+package import FoundationEssentials
+package import GRDB
+import Glibc
+import KeeperConfiguration
+package import KeeperCore
+import NIOCore
+import NIOPosix
+import Synchronization
+import Threads
+
+/// An SQLite file in a node's state folder, which must never get in the way of its tokens.
+///
+/// It is opened on demand, and again after any error. A damaged file is set aside and begun anew. Nothing is added
+/// while the disk is nearly full, and nobody waits longer than three seconds for a disk that hangs.
+package final class NodeDatabase: Sendable {
+    package enum Write: Sendable {
+        /// A power cut may undo it, but cannot damage the file.
+        case addition
+        /// It is on the disk when the call returns.
+        case durableAddition
+        /// Like `addition`, but it needs no room, and so also runs while the disk is nearly full.
+        case removal
+    }
+
+    private static let timeout = Duration.seconds(3)
+    /// Twice what the state file of the largest installation needs in order to be rewritten.
+    package static let minFreeBytes = 128 << 20
+    /// A disk that hangs would otherwise collect commands without end.
+    private static let maxWaitingCommands = 2000
+    /// Without `auto_vacuum`, a file that has once filled the disk would never give the space back.
+    private static let settings = """
+        PRAGMA auto_vacuum = FULL;
+        PRAGMA journal_mode = WAL;
+        PRAGMA journal_size_limit = 4194304;
+        PRAGMA cache_size = -512;
+        """
+
+    private enum State {
+        case unopened
+        case open(DatabaseQueue)
+        case closed
+    }
+
+    private let folder: String
+    private let path: String
+    private let schema: String
+    private let minFreeBytes: Int
+    /// All use of the file happens here, because it blocks.
+    private let queue = DispatchQueue(label: "sqlite")
+    private let state = Mutex(State.unopened)
+    private let waitingCount = Atomic(0)
+    private let lastDamage = Mutex<Date?>(nil)
+
+    /// - Parameter schema: statements that create whatever is missing; they run whenever the file is opened.
+    package init(name: String, in folder: String, schema: String, minFreeBytes: Int = minFreeBytes) {
+        self.folder = folder
+        self.schema = schema
+        self.minFreeBytes = minFreeBytes
+        path = "\(folder)/\(name)"
+    }
+
+    /// When the file was last set aside.
+    package var damagedAt: Date? { lastDamage.withLock { $0 } }
+
+    /// Whether the file has been created, which is checked on the caller's thread.
+    package var exists: Bool { FileManager.default.fileExists(atPath: path) }
+
+    /// Runs `body` outside a transaction.
+    package func read<Value: Sendable>(
+        _ body: @escaping @Sendable (Database) throws -> Value
+    ) async throws(StoreError) -> Value {
+        try await perform { try self.connection().inDatabase(body) }
+    }
+
+    /// Runs `body` in a transaction.
+    package func write<Value: Sendable>(
+        _ kind: Write = .addition,
+        _ body: @escaping @Sendable (Database) throws -> Value
+    ) async throws(StoreError) -> Value {
+        try await perform {
+            let connection = try self.connection()
+            if kind != .removal, (try? self.requireRoom()) == nil {
+                // What was deleted lately leaves the file only with a checkpoint.
+                try connection.inDatabase { _ = try $0.checkpoint(.truncate) }
+                try self.requireRoom()
+            }
+            let level = kind == .durableAddition ? "FULL" : "NORMAL"
+            try connection.inDatabase { try $0.execute(sql: "PRAGMA synchronous = \(level)") }
+            return try connection.write(body)
+        }
+    }
+
+    /// Closes the file for good.
+    package func close() async {
+        try? await perform { self.state.withLock { $0 = .closed } }
+    }
+
+    private func perform<Value: Sendable>(
+        _ work: @escaping @Sendable () throws -> Value
+    ) async throws(StoreError) -> Value {
+        guard waitingCount.load(ordering: .relaxed) < Self.maxWaitingCommands else { throw .timedOut }
+        waitingCount.add(1, ordering: .relaxed)
+        let promise = MultiThreadedEventLoopGroup.singleton.any().makePromise(of: Result<Value, StoreError>.self)
+        queue.async {
+            promise.succeed(Result(catching: work).mapError(self.recover))
+            self.waitingCount.subtract(1, ordering: .relaxed)
+        }
+        guard let outcome = await promise.futureResult.value(before: .now + Self.timeout) else {
+            throw .timedOut
+        }
+        return try outcome.get()
+    }
+
+    // MARK: On the queue
+
+    private func connection() throws -> DatabaseQueue {
+        try state.withLock { state in
+            switch state {
+            case .open(let connection):
+                return connection
+            case .closed:
+                throw StoreError.closed
+            case .unopened:
+                let connection = try openFile()
+                state = .open(connection)
+                return connection
+            }
+        }
+    }
+
+    private func openFile() throws -> DatabaseQueue {
+        if !exists {
+            try requireRoom()
+            // SQLite would make the file readable by everybody. Its other files get the mode of this one.
+            // SAFETY: C reads the path only during the call.
+            let descriptor = unsafe open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0o600)
+            guard descriptor >= 0 else { throw StoreError.file(path) }
+            Glibc.close(descriptor)
+        }
+        let connection = try DatabaseQueue(path: path)
+        try connection.inDatabase { try $0.execute(sql: Self.settings + schema) }
+        return connection
+    }
+
+    private func requireRoom() throws(StoreError) {
+        var disk = statvfs()
+        // SAFETY: `statvfs` reads the path and fills the struct, and keeps no pointer to either.
+        guard unsafe statvfs(folder, &disk) == 0 else { throw .file(folder) }
+        // A file system may report any figures, and a product of integers would trap if it overflowed.
+        let freeBytes = Double(disk.f_bavail) * Double(disk.f_frsize)
+        guard freeBytes >= Double(minFreeBytes) else { throw .file(path, code: ENOSPC) }
+    }
+
+    /// Lets the next command start afresh, and words the error without SQLite's text, which may quote data.
+    private func recover(from error: any Error) -> StoreError {
+        if let error = error as? StoreError { return error }
+        state.withLock { $0 = .unopened }
+
+        // Any other error is a value of the wrong type.
+        let code = (error as? DatabaseError)?.resultCode ?? .SQLITE_CORRUPT
+        if code == .SQLITE_CORRUPT || code == .SQLITE_NOTADB {
+            lastDamage.withLock { $0 = .now }
+            for suffix in ["", "-wal", "-shm"] {
+                try? FileManager.default.removeItem(atPath: path + ".damaged" + suffix)
+                try? FileManager.default.moveItem(atPath: path + suffix, toPath: path + ".damaged" + suffix)
+            }
+            return .rejected(.systemError(Excerpt("\(path) was damaged, and has been begun anew")))
+        }
+        return .file(path, code: code == .SQLITE_FULL ? ENOSPC : EIO)
+    }
+}

@@ -1,0 +1,217 @@
+package import KeeperCore
+package import Localization
+
+extension StoreError {
+    package var message: Message {
+        switch self {
+        case .unreachable(let failure): failure.message
+        case .timedOut: ConnectionFailure.noAnswer.message
+        case .rejected(let refusal): refusal.message
+        }
+    }
+
+    /// The words for an error of the node's own disk, where a timeout has nothing to do with Redis.
+    package var diskMessage: Message {
+        refusal?.message ?? .diskSlow
+    }
+}
+
+extension ConnectionFailure {
+    fileprivate var message: Message {
+        switch self {
+        case .server(let address, let cause):
+            Message(
+                code: "at-address",
+                severity: .info,
+                summary: Localized(en: "\(address): \(cause.message)", zh: "\(address) \(cause.message)"),
+                cause: cause.message
+            )
+        case .hostUnknown:
+            Message(
+                code: "host-unknown",
+                severity: .info,
+                summary: Localized(en: "the host name cannot be resolved", zh: "域名解析失败")
+            )
+        case .refused:
+            Message(
+                code: "connection-refused",
+                severity: .info,
+                summary: Localized(en: "connection refused", zh: "连接被拒绝")
+            )
+        case .closed:
+            Message(
+                code: "connection-closed",
+                severity: .info,
+                summary: Localized(en: "the connection was closed", zh: "连接已断开")
+            )
+        case .noAnswer:
+            Message(
+                code: "no-answer",
+                severity: .info,
+                summary: Localized(en: "no answer in time", zh: "响应超时")
+            )
+        case .unexpectedReply:
+            StoreRefusal.redis(.unexpectedReply).message
+        case .tls(let reason):
+            reason.message
+        case .noSentinel(let cause):
+            Message(
+                code: "no-sentinel",
+                severity: .info,
+                summary: Localized(
+                    en: "no sentinel names the master: \(cause.message)",
+                    zh: "无法从哨兵获取主库地址：\(cause.message)"
+                ),
+                cause: cause.message
+            )
+        case .sentinelsRefuse:
+            Message(
+                code: "sentinel-refuses",
+                severity: .info,
+                summary: Localized(en: "the sentinels refuse our requests", zh: "哨兵拒绝了请求"),
+                advice: Localized(
+                    en: "check the addresses in cluster.redis and the login in cluster.sentinel",
+                    zh: "请检查 cluster.redis 中的地址，以及 cluster.sentinel 的用户名和密码"
+                )
+            )
+        case .unknownMaster(let name):
+            Message(
+                code: "unknown-master",
+                severity: .info,
+                summary: Localized(en: "there is no master called \(name)", zh: "没有名为 \(name) 的主库"),
+                advice: Localized(en: "correct the name in cluster.redis", zh: "请修改 cluster.redis 中的主库名称")
+            )
+        case .systemError(let error):
+            StoreRefusal.systemError(error).message
+        }
+    }
+}
+
+extension ConnectionFailure.TLSReason {
+    fileprivate var message: Message {
+        switch self {
+        case .unsupportedVersion:
+            Message(
+                code: "redis-tls-version",
+                severity: .info,
+                summary: Localized(
+                    en: "this port does not offer TLS 1.2 or later",
+                    zh: "该端口不支持 TLS 1.2 及以上版本"
+                ),
+                advice: Localized(en: "use the TLS port, or redis://", zh: "请改用 TLS 端口，或改用 redis://")
+            )
+        case .clientCertificateRejected:
+            Message(
+                code: "redis-tls-client",
+                severity: .info,
+                summary: Localized(
+                    en: "our client certificate is missing, expired or not trusted",
+                    zh: "客户端证书缺失、过期或不受信任"
+                ),
+                advice: Localized(
+                    en: "check cluster.redis-tls.certificate",
+                    zh: "请检查 cluster.redis-tls.certificate"
+                )
+            )
+        case .wrongName:
+            Message(
+                code: "redis-tls-name",
+                severity: .info,
+                summary: Localized(
+                    en: "its certificate is for another name or address",
+                    zh: "证书与域名或 IP 不匹配"
+                ),
+                advice: Localized(
+                    en: "use the certificate's name in cluster.redis",
+                    zh: "请在 cluster.redis 中使用证书上的域名"
+                )
+            )
+        case .wrongDate:
+            Message(
+                code: "redis-tls-date",
+                severity: .info,
+                summary: Localized(
+                    en: "its certificate has expired or is not valid yet",
+                    zh: "证书已过期或尚未生效"
+                ),
+                advice: Localized(en: "renew it, or correct this machine's clock", zh: "请更换证书，或校准本机时间")
+            )
+        case .unknownAuthority:
+            Message(
+                code: "redis-tls-authority",
+                severity: .info,
+                summary: Localized(
+                    en: "its certificate is signed by an unknown authority",
+                    zh: "证书的签发机构不受信任"
+                ),
+                advice: Localized(en: "set cluster.redis-tls.ca", zh: "请设置 cluster.redis-tls.ca")
+            )
+        case .other(let detail):
+            Message(
+                code: "redis-tls",
+                severity: .info,
+                summary: Localized(en: "TLS failed: \(detail)", zh: "TLS 连接失败：\(detail)"),
+                advice: Localized(
+                    en: "check Redis's certificate and cluster.redis-tls",
+                    zh: "请检查 Redis 的证书和 cluster.redis-tls 配置"
+                )
+            )
+        }
+    }
+}
+
+extension Message {
+    package static let diskSlow = Message(
+        code: "disk-slow",
+        severity: .critical,
+        summary: Localized(en: "the state file cannot be accessed in time", zh: "读写状态文件超时"),
+        advice: Localized(
+            en: "check the machine's load and the disk of node.state",
+            zh: "请检查机器负载和 node.state 所在的磁盘"
+        )
+    )
+}
+
+extension StoreError {
+    /// The error as it affects an optional feature, whose limits are stricter than those for tokens.
+    package func message(for feature: Localized) -> Message {
+        let summary: Localized
+        let advice: Localized
+        switch self {
+        case .rejected(.redis(.outOfMemory, _)):
+            summary = Localized(
+                en: "Redis uses over three quarters of its maxmemory, or was full within the last ten minutes",
+                zh: "Redis 内存用量已超过 maxmemory 的四分之三，或最近 10 分钟内曾经写满"
+            )
+            advice = Localized(
+                en: "raise maxmemory, free some memory, or lower cluster.redis-budget",
+                zh: "请调大 maxmemory、清理数据，或调小 cluster.redis-budget"
+            )
+        case .rejected(.redis(.noPermission, _)), .rejected(.redis(.commandUnavailable, _)),
+            .rejected(.redis(.tooOld, _)):
+            summary = Localized(en: "Redis forbids a command needed for \(feature)", zh: "Redis 禁用了\(feature)需要的命令")
+            advice = Localized(
+                en: "allow all commands of the ACL line in docs/redis.md",
+                zh: "请按 docs/zh/redis.md 里的 ACL 开放命令"
+            )
+        case .rejected(.file(.diskFull, let path)):
+            summary = Localized(en: "the disk of \(path) has less than 128 MB free", zh: "\(path) 所在磁盘的剩余空间不足 128 MB")
+            advice = Localized(en: "free some space", zh: "请清理磁盘")
+        case .rejected(.file(_, let path)):
+            summary = Localized(en: "cannot use \(path)", zh: "无法读写 \(path)")
+            advice = Localized(en: "check its owner, its mode and the disk", zh: "请检查属主、权限和磁盘")
+        case .rejected(.systemError(let detail)):
+            return Message(
+                code: "feature-store",
+                severity: .warning,
+                summary: Localized(en: "\(detail)", zh: "\(detail)")
+            )
+        case .timedOut:
+            summary = Localized(en: "the store does not answer in time", zh: "存储响应超时")
+            advice = Localized(en: "check Redis or, on a single node, the disk", zh: "请检查 Redis；单节点请检查磁盘")
+        case .rejected, .unreachable:
+            return message
+        }
+        return Message(code: "feature-store", severity: .warning, summary: summary, advice: advice)
+    }
+}

@@ -1,0 +1,39 @@
+package import KeeperCore
+package import RedisClient
+
+/// An optional feature's own connection to the cluster's Redis, so that a slow script cannot delay the lease's replies.
+///
+/// It connects on demand, and follows the same server as the session that made it.
+package struct FeatureConnection: Sendable {
+    let link: RedisLink
+
+    /// Runs a script at most once.
+    ///
+    /// After `timedOut` it may have run.
+    package func run(
+        _ script: LuaScript,
+        keys: [String],
+        arguments: [String],
+        before deadline: ContinuousClock.Instant
+    ) async throws(StoreError) -> RedisReply {
+        do {
+            let connection = try await link.connection(before: deadline)
+            return try await connection.run(script, keys: keys, arguments: arguments, before: deadline)
+        } catch {
+            throw StoreError(error, script: nil)
+        }
+    }
+
+    /// Removes keys if it can, with `DEL` where `UNLINK` is denied.
+    package func remove(keys: [String]) async {
+        for command in ["UNLINK", "DEL"] {
+            let reply = try? await link.connection().send([command] + keys)
+            if reply != nil { return }
+        }
+    }
+
+    /// Closes the connection for good.
+    package func close() async {
+        await link.close()
+    }
+}

@@ -1,0 +1,112 @@
+import Synchronization
+
+/// How much of Redis's memory the optional features may use at the moment, so that they never cost a token.
+///
+/// The limits are for the whole cluster. Each feature counts its own bytes, including Redis's overhead.
+package struct RedisBudget: Sendable, Equatable {
+    /// The default of `cluster.redis-budget`.
+    package static let defaultBytes = 32 << 20
+
+    /// For the queues and receipts of callbacks.
+    package var eventBytes: Int
+    /// For the call log, the usage and the sightings of keys.
+    package var callLogBytes: Int
+    /// Whether Redis has rejected a write of this node for lack of memory within the last ten minutes.
+    ///
+    /// Both limits are then zero, and each feature deletes what it has in Redis.
+    package var isSuspended: Bool
+
+    /// Gives three quarters to the events, and the rest to the call log.
+    package init(totalBytes: Int, isSuspended: Bool = false) {
+        callLogBytes = totalBytes / 4
+        eventBytes = totalBytes - callLogBytes
+        self.isSuspended = isSuspended
+    }
+}
+
+/// Decides on the `RedisBudget` from the setting, what `INFO` says, and Redis's `OOM` errors.
+package struct RedisBudgetPolicy {
+    /// What `INFO memory` reports, in bytes.
+    package struct Memory {
+        let used: Int
+        /// Nil if the server has no `maxmemory`.
+        let limit: Int?
+
+        package init(used: Int, limit: Int?) {
+            self.used = used
+            self.limit = limit
+        }
+    }
+
+    private static let suspension = Duration.seconds(600)
+    /// An `OOM` error does not say how much would have fitted, so this is what the smallest Redis in use can hold.
+    private static let bytesAfterSuspension = 1 << 20
+    /// With less, pull subscribers would get no events.
+    private static let minReducedBytes = 256 << 10
+
+    private let configuredBytes: Int
+    private var maxMemory: Int?
+    /// Keeps us from filling Redis again after a suspension; nil once there is evidence of room.
+    private var reducedBytes: Int?
+    private var suspendedUntil: ContinuousClock.Instant?
+
+    init(configuredBytes: Int) {
+        self.configuredBytes = configuredBytes
+    }
+
+    func budget(at now: ContinuousClock.Instant) -> RedisBudget {
+        isSuspended(at: now) ? RedisBudget(totalBytes: 0, isSuspended: true) : RedisBudget(totalBytes: totalBytes)
+    }
+
+    /// Begins a suspension, or extends the current one.
+    mutating func noteOutOfMemory(at now: ContinuousClock.Instant) {
+        if !isSuspended(at: now) {
+            reducedBytes = max(min(totalBytes / 2, Self.bytesAfterSuspension), Self.minReducedBytes)
+        }
+        suspendedUntil = now + Self.suspension
+    }
+
+    mutating func note(_ memory: Memory) {
+        let isLimitRemoved = maxMemory != nil && memory.limit == nil
+        let isHalfEmpty = memory.limit.map { memory.used <= $0 / 2 } ?? false
+        if isLimitRemoved || isHalfEmpty {
+            reducedBytes = nil
+        }
+        maxMemory = memory.limit
+    }
+
+    private var totalBytes: Int {
+        let shareOfMaxMemory = maxMemory.map { $0 / 4 }
+        return min(configuredBytes, shareOfMaxMemory ?? .max, reducedBytes ?? .max)
+    }
+
+    private func isSuspended(at now: ContinuousClock.Instant) -> Bool {
+        guard let suspendedUntil else { return false }
+        return now < suspendedUntil
+    }
+}
+
+/// A node's one `RedisBudgetPolicy`, which all its connections share; any thread may use it.
+package final class CurrentRedisBudget: Sendable {
+    /// What the setting alone allows.
+    package let initialValue: RedisBudget
+    private let policy: Mutex<RedisBudgetPolicy>
+
+    init(configuredBytes: Int) {
+        initialValue = RedisBudget(totalBytes: configuredBytes)
+        policy = Mutex(RedisBudgetPolicy(configuredBytes: configuredBytes))
+    }
+
+    /// The limits right now, which are cheap enough to read before every write.
+    ///
+    /// An `OOM` error on any of the session's connections suspends them at once.
+    package var value: RedisBudget { policy.withLock { $0.budget(at: .now) } }
+
+    func noteOutOfMemory() {
+        policy.withLock { $0.noteOutOfMemory(at: .now) }
+    }
+
+    package func note(_ memory: RedisBudgetPolicy.Memory) {
+        policy.withLock { $0.note(memory) }
+    }
+}

@@ -1,0 +1,32 @@
+package import RedisClient
+
+/// A node's link to the cluster's Redis, from which every module gets its connections.
+///
+/// All of them follow the same master through failovers, and share one `RedisBudget`.
+package final class RedisSession: Sendable {
+    /// What all keys of the cluster begin with.
+    package let keyPrefix: String
+    package let master: RedisMaster
+    package let budget: CurrentRedisBudget
+
+    /// Makes a session that connects with its first command.
+    ///
+    /// - Parameter budgetBytes: The upper limit of its `budget`.
+    package init(
+        keyPrefix: String,
+        route: RedisRoute,
+        lookup: @escaping RedisConnector.Lookup = RedisConnector.systemLookup,
+        budgetBytes: Int = RedisBudget.defaultBytes
+    ) {
+        let budget = CurrentRedisBudget(configuredBytes: budgetBytes)
+        // The probe's key is never written. See `RedisMaster.init`.
+        master = RedisMaster(route: route, probeKey: keyPrefix + "probe", lookup: lookup) { budget.noteOutOfMemory() }
+        self.keyPrefix = keyPrefix
+        self.budget = budget
+    }
+
+    /// Returns a new connection, which its user has to close.
+    package func makeFeatureConnection() -> FeatureConnection {
+        FeatureConnection(link: master.makeSideLink())
+    }
+}

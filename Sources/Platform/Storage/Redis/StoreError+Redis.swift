@@ -1,0 +1,58 @@
+import Basics
+import Certificates
+package import KeeperCore
+package import RedisClient
+
+extension StoreError {
+    /// Translates an error of the Redis client, and leaves out any text that Redis wrote.
+    ///
+    /// - Parameter script: The script that may have failed, so that the error can name the command that was denied.
+    package init(_ error: RedisError, script: LuaScript?) {
+        self =
+            switch error {
+            case .errorReply(let text): .rejected(StoreRefusal(redisError: text.reveal(), script: script))
+            case .unexpectedReply: .rejected(.redis(.unexpectedReply))
+            case .timedOut: .timedOut
+            case .cannotConnect(let address, let cause):
+                .unreachable(.server(address: address, cause: StoreError(cause, script: nil)))
+            case .hostUnknown: .unreachable(.hostUnknown)
+            case .connectionRefused: .unreachable(.refused)
+            case .closed: .unreachable(.closed)
+            case .noAnswer: .unreachable(.noAnswer)
+            case .protocolViolation: .unreachable(.unexpectedReply)
+            case .tls(let failure): .unreachable(ConnectionFailure(failure))
+            case .system(let description): .unreachable(.systemError(Excerpt(description)))
+            case .noSentinel(let cause): .unreachable(.noSentinel(cause: StoreError(cause, script: nil)))
+            case .sentinelsRefuse: .unreachable(.sentinelsRefuse)
+            case .unknownMaster(let name): .unreachable(.unknownMaster(name: name))
+            }
+    }
+}
+
+extension ConnectionFailure {
+    fileprivate init(_ failure: TLSFailure) {
+        self =
+            switch failure {
+            case .unsupportedVersion: .tls(.unsupportedVersion)
+            case .clientCertificateRejected: .tls(.clientCertificateRejected)
+            case .wrongHost: .tls(.wrongName)
+            case .outOfDate: .tls(.wrongDate)
+            case .unknownAuthority: .tls(.unknownAuthority)
+            case .closed: .closed
+            case .other(let detail): .tls(.other(detail: Excerpt(detail)))
+            }
+    }
+}
+
+extension RedisError {
+    /// What Redis objects to; nil if it has not answered.
+    package var refusalReason: StoreRefusal.RedisReason? {
+        StoreError(self, script: nil).refusal?.redisReason
+    }
+
+    /// Whether the command is forbidden, renamed or unknown.
+    package var isDenial: Bool {
+        let reason = refusalReason
+        return reason == .noPermission || reason == .commandUnavailable
+    }
+}

@@ -1,0 +1,114 @@
+package import KeeperCore
+package import Localization
+import Storage
+
+extension FetchFailure {
+    package var message: Message {
+        switch reason {
+        case .refused(let error):
+            error.message
+        case .unexpectedResponse(let status, let byteCount):
+            Message(
+                code: "wechat-unexpected",
+                severity: .warning,
+                summary: Localized(
+                    en: "unexpected response from WeChat (HTTP \(status), \(byteCount) bytes)",
+                    zh: "无法识别微信的响应（HTTP \(status)，\(byteCount) 字节）"
+                ),
+                advice: Localized(
+                    en: "check the app's base-url or wechat.base-url, and whether a proxy is answering instead",
+                    zh: "请检查应用的 base-url 或 wechat.base-url，并确认请求没有被代理拦截"
+                )
+            )
+        case .unreachable(let detail):
+            Message(
+                code: "wechat-unreachable",
+                severity: .warning,
+                summary: Localized(
+                    en: "cannot reach WeChat\(optional: detail, prefix: ": ")",
+                    zh: "连不上微信\(optional: detail, prefix: "（curl 报错：", suffix: "）")"
+                ),
+                advice: Localized(
+                    en: "check DNS and the firewall on each node, and wechat.proxy if it is set",
+                    zh: "请检查各节点的 DNS 和防火墙；如果配置了 wechat.proxy，也请检查代理"
+                )
+            )
+        case .tlsFailed(let detail):
+            Message(
+                code: "wechat-tls",
+                severity: .warning,
+                summary: Localized(
+                    en: "the TLS handshake with WeChat failed\(optional: detail, prefix: ": ")",
+                    zh: "与微信的 TLS 握手失败\(optional: detail, prefix: "（curl 报错：", suffix: "）")"
+                ),
+                advice: Localized(
+                    en: "check the clock and the ca-certificates package; if a proxy inspects TLS, set wechat.ca",
+                    zh: "请检查系统时间和 ca-certificates；如果出口代理会解密 TLS，请配置 wechat.ca"
+                )
+            )
+        case .noAnswer(let detail):
+            Message(
+                code: "wechat-silent",
+                severity: .warning,
+                summary: Localized(
+                    en: "WeChat did not answer\(optional: detail, prefix: ": ")",
+                    zh: "请求已发出，但微信没有响应\(optional: detail, prefix: "（curl 报错：", suffix: "）")"
+                ),
+                advice: Localized(
+                    en: "if this keeps happening, check the network or raise wechat.timeout",
+                    zh: "如果反复出现，请检查网络或调大 wechat.timeout"
+                )
+            )
+        case .lateAnnouncement:
+            Message(
+                code: "late-announcement",
+                severity: .warning,
+                summary: Localized(
+                    en: "storage did not record the call in time, so WeChat was not asked",
+                    zh: "写入存储超时，本次没有请求微信"
+                ),
+                advice: Localized(en: "run wxkeeper check --live", zh: "请运行 wxkeeper check --live")
+            )
+        case .notReplicated:
+            StoreRefusal.redis(.notReplicated).message
+        case .needsStore:
+            Message(
+                code: "classic-needs-redis",
+                severity: .info,
+                summary: Localized(
+                    en: "a classic token cannot be fetched without Redis",
+                    zh: "Redis 恢复前无法获取普通版 token"
+                ),
+                advice: Localized(
+                    en: """
+                        bring Redis back, or switch the app to api: stable and reload every node (systemctl reload \
+                        wxkeeper)
+                        """,
+                    zh: "请恢复 Redis，或把该应用改为 api: stable 并重新加载所有节点（systemctl reload wxkeeper）"
+                )
+            )
+        case .otherAccount:
+            Message(
+                code: "other-account",
+                severity: .info,
+                summary: Localized(
+                    en: "the only one known was fetched with another corpid, secret or base-url",
+                    zh: "现有的是用另一组 corpid、secret 或 base-url 获取的"
+                ),
+                advice: Localized(
+                    en: "give the app the same settings on every node, then reload (systemctl reload wxkeeper)",
+                    zh: "请统一各节点上该应用的配置，然后重新加载（systemctl reload wxkeeper）"
+                )
+            )
+        case .appRemoved:
+            Message(
+                code: "app-removed",
+                severity: .info,
+                summary: Localized(
+                    en: "a reload has just removed the app or changed its account",
+                    zh: "该应用刚从配置中移除，或已改用其他账号"
+                )
+            )
+        }
+    }
+}

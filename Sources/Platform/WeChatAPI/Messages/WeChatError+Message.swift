@@ -1,0 +1,263 @@
+import KeeperCore
+import Localization
+
+extension WeChatError {
+    /// The summary ends with the errcode and the rid, which WeChat's documentation and console ask for.
+    var message: Message {
+        var message = explanation
+        message.summary = Localized(
+            en: "\(message.summary) (errcode \(errcode)\(optional: requestID, prefix: ", rid "))",
+            zh: "\(message.summary)（errcode \(errcode)\(optional: requestID, prefix: ", rid ")）"
+        )
+        message.errcode = errcode
+        return message
+    }
+
+    /// The argument for `wxkeeper refresh`; a placeholder if the advice is for many apps.
+    private var appid: String { app?.rawValue ?? "APPID" }
+
+    private var explanation: Message {
+        switch kind {
+        case .busy:
+            Message(
+                code: "wechat-busy",
+                severity: .warning,
+                summary: Localized(en: "WeChat is busy", zh: "微信系统繁忙"),
+                advice: Localized(en: "no action needed: wxkeeper will retry", zh: "无需处理，会自动重试")
+            )
+        case .rateLimited:
+            Message(
+                code: "wechat-rate",
+                severity: .warning,
+                summary: Localized(en: "WeChat's rate limit was reached", zh: "触发了微信的频率限制"),
+                advice: Localized(
+                    en: "wxkeeper will retry in a minute; if this repeats, look for other programs that fetch tokens",
+                    zh: "一分钟后会自动重试；如果反复出现，请排查是否有其他程序在获取 token"
+                )
+            )
+        case .quotaExhausted:
+            Message(
+                code: "wechat-quota",
+                severity: .critical,
+                summary: Localized(en: "today's quota at WeChat is used up", zh: "今天的接口调用额度已用完"),
+                advice: Localized(
+                    en: """
+                        reset the quota, and look for programs that fetch tokens directly from WeChat; \
+                        to reset it, POST the appid and AppSecret to WeChat's /cgi-bin/clear_quota/v2 (ten times a \
+                        month at most), then press "Retry now" on the status page (or run wxkeeper refresh \(appid) \
+                        with an operator's key)
+                        """,
+                    zh: """
+                        请重置调用次数，并排查是否有其他程序直接向微信获取 token。\
+                        用 appid 和 AppSecret 调用微信的 /cgi-bin/clear_quota/v2 即可重置（每月限 10 次），\
+                        然后在状态页点击“立即重试”（或带上运维密钥执行 wxkeeper refresh \(appid)）
+                        """
+                )
+            )
+        case .addressRejected:
+            Message(
+                code: "address-refused",
+                severity: .critical,
+                summary: Localized(
+                    en: """
+                        the IP address\(optional: address, prefix: " ")\
+                        \(optional: node, prefix: " of node ") is not on WeChat's allow-list
+                        """,
+                    zh: """
+                        \(optional: node, prefix: "节点 ", suffix: " 的")出口 IP\
+                        \(optional: address, prefix: " ") 不在微信的白名单中
+                        """
+                ),
+                advice: Localized(
+                    en: """
+                        add each node's public IP address to the allow-list; \
+                        it is "IP 白名单" at developers.weixin.qq.com/platform → 我的业务 → 基础信息 (Official \
+                        Account) or mp.weixin.qq.com → 开发管理 → 开发设置 (Mini Program); \
+                        if the app has no token, press "Retry now" on the status page (or run wxkeeper refresh \
+                        \(appid) with an operator's key)
+                        """,
+                    zh: """
+                        请把每个节点的出口 IP 都加入白名单。\
+                        公众号在 developers.weixin.qq.com/platform → 我的业务 → 基础信息，\
+                        小程序在 mp.weixin.qq.com → 开发管理 → 开发设置。\
+                        添加后如果仍没有 token，请在状态页点击“立即重试”（或带上运维密钥执行 wxkeeper refresh \(appid)）
+                        """
+                )
+            )
+        case .addressUntrusted:
+            Message(
+                code: "address-refused.wecom",
+                severity: .critical,
+                summary: Localized(
+                    en: """
+                        WeCom does not trust the IP address\(optional: address, prefix: " ")\
+                        \(optional: node, prefix: " of node ")
+                        """,
+                    zh: """
+                        \(optional: node, prefix: "节点 ", suffix: " 的")出口 IP\
+                        \(optional: address, prefix: " ") 不是企业可信 IP
+                        """
+                ),
+                advice: Localized(
+                    en: """
+                        add each node's public IP address to the app's trusted IPs; \
+                        they are at work.weixin.qq.com → 应用管理 (Apps) → your app → 企业可信IP (Trusted IPs); \
+                        the change takes about a minute
+                        """,
+                    zh: """
+                        请把每个节点的出口 IP 都加入企业可信 IP。\
+                        入口在企业微信管理后台 → 应用管理 → 对应的应用 → 企业可信IP，添加后约一分钟生效
+                        """
+                )
+            )
+        case .approvalPending:
+            Message(
+                code: "admin-pending",
+                severity: .critical,
+                summary: Localized(
+                    en: "WeChat is waiting for the account's administrator to approve this call",
+                    zh: "本次调用需要账号管理员确认"
+                ),
+                advice: Localized(
+                    en: "ask the administrator to approve it in WeChat",
+                    zh: "请联系管理员在微信中确认"
+                )
+            )
+        case .approvalDenied:
+            Message(
+                code: "admin-refused",
+                severity: .critical,
+                summary: Localized(
+                    en: "the account's administrator rejected this IP address",
+                    zh: "账号管理员拒绝了这个 IP 的调用"
+                ),
+                advice: Localized(
+                    en: "talk to the administrator; the block lasts an hour (89507) or a day (89506)",
+                    zh: "请先与管理员沟通；限制会持续 1 小时（89507）或 24 小时（89506）"
+                )
+            )
+        case .secretFrozen:
+            Message(
+                code: "secret-frozen",
+                severity: .critical,
+                summary: Localized(en: "the AppSecret is frozen", zh: "AppSecret 已被冻结"),
+                advice: Localized(
+                    en: "unfreeze it (解冻) in WeChat's console; that takes ten minutes",
+                    zh: "请在微信后台解冻，10 分钟后生效"
+                )
+            )
+        case .accountRestricted:
+            Message(
+                code: "account-restricted",
+                severity: .critical,
+                summary: Localized(
+                    en: "the account is restricted, disabled or closed",
+                    zh: "账号已受限、停用或注销"
+                ),
+                advice: Localized(
+                    en: """
+                        read the notices in WeChat's console; \
+                        once it is restored, press "Retry now" on the status page (or run wxkeeper refresh \(appid) \
+                        with an operator's key)
+                        """,
+                    zh: """
+                        请登录微信后台查看通知，恢复后在状态页点击“立即重试”\
+                        （或带上运维密钥执行 wxkeeper refresh \(appid)）
+                        """
+                )
+            )
+        case .wrongSecret:
+            Message(
+                code: "wrong-secret",
+                severity: .critical,
+                summary: Localized(
+                    en: "the AppSecret is wrong or has been reset",
+                    zh: "AppSecret 不正确，或已被重置"
+                ),
+                advice: Localized(
+                    en: """
+                        update the AppSecret on every node, then run systemctl reload wxkeeper (or wxkeeper reload \
+                        --config FILE); the app's secret in wxkeeper.yaml says where it is kept; \
+                        if it comes from the environment, restart instead
+                        """,
+                    zh: """
+                        请在每个节点上更新 AppSecret，然后执行 systemctl reload wxkeeper\
+                        （或 wxkeeper reload --config 配置文件）。\
+                        AppSecret 的存放位置见 wxkeeper.yaml 中该应用的 secret 配置项；如果用的是环境变量，修改后需重启
+                        """
+                )
+            )
+        case .wrongAppID:
+            Message(
+                code: "wrong-appid",
+                severity: .critical,
+                summary: Localized(en: "WeChat does not know this appid or corpid", zh: "appid 或 corpid 不存在"),
+                advice: Localized(
+                    en: """
+                        copy it again from WeChat's console and reload (systemctl reload wxkeeper); \
+                        or restart, if it comes from the environment
+                        """,
+                    zh: """
+                        请从微信后台重新复制，然后重新加载（systemctl reload wxkeeper）；如果来自环境变量，修改后需重启
+                        """
+                )
+            )
+        case .apiForbidden:
+            Message(
+                code: "api-forbidden",
+                severity: .critical,
+                summary: Localized(en: "the account may not use this API", zh: "账号没有这个接口的权限"),
+                advice: Localized(
+                    en: "check its permissions in WeChat's console, and remove any tickets that it cannot have",
+                    zh: "请在微信后台查看接口权限，并从 tickets 中去掉不支持的类型"
+                )
+            )
+        case .thirdPartyPlatform:
+            Message(
+                code: "third-party-platform",
+                severity: .critical,
+                summary: Localized(
+                    en: "this appid belongs to a third-party platform, which wxkeeper does not support",
+                    zh: "这是第三方平台的 appid，wxkeeper 暂不支持"
+                ),
+                advice: Localized(
+                    en: "use the account's own appid and AppSecret",
+                    zh: "请改用公众号或小程序自己的 appid 和 AppSecret"
+                )
+            )
+        case .malformedRequest:
+            Message(
+                code: "wechat-malformed",
+                severity: .critical,
+                summary: Localized(en: "WeChat could not read our request", zh: "微信无法解析请求"),
+                advice: Localized(
+                    en: "check that no proxy changes it; otherwise report a bug",
+                    zh: "请检查代理是否改写了请求；排除后仍报错，请提交 issue"
+                )
+            )
+        case .tokenRejected:
+            Message(
+                code: "token-refused",
+                severity: .warning,
+                summary: Localized(
+                    en: "WeChat no longer accepts the token that this call used",
+                    zh: "本次调用所用的 token 已失效"
+                ),
+                advice: Localized(en: "no action needed: wxkeeper will retry", zh: "无需处理，会自动重试")
+            )
+        case .other:
+            Message(
+                code: "wechat-refused",
+                severity: .warning,
+                summary: Localized(
+                    en: "WeChat refused the request\(optional: detail, prefix: ": ")",
+                    zh: "微信拒绝了请求\(optional: detail, prefix: "：")"
+                ),
+                advice: Localized(
+                    en: "look up the errcode in WeChat's documentation",
+                    zh: "请在微信文档中查询这个错误码"
+                )
+            )
+        }
+    }
+}

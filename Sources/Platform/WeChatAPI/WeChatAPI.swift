@@ -1,0 +1,160 @@
+import Basics
+import CurlClient
+package import KeeperConfiguration
+package import KeeperCore
+
+/// WeChat's and WeCom's endpoints for tokens and tickets.
+///
+/// Each call is sent at most once, on a new connection, from a thread that no other traffic shares. No outcome contains
+/// a secret. The core decides when to try again.
+package struct WeChatAPI: Sendable {
+    /// The longest token or ticket that is accepted; WeChat documents 512 bytes, and may make them longer.
+    package static let maxCredentialBytes = 8192
+
+    private static let maxResponseBytes = 256 << 10
+    /// WeChat documents two hours, and may raise that.
+    private static let validLifeSeconds = 1...(30 * 86_400)
+
+    private let route: WeChatRoute
+    private let client = CurlClient(limit: 256)
+
+    package init(_ route: WeChatRoute) {
+        self.route = route
+    }
+
+    /// Asks for a token or a ticket.
+    ///
+    /// Once the request has left, WeChat may have replaced the token. So anything but a usable credential or a plain
+    /// refusal is then `unknown`.
+    package func fetch(_ app: App, _ kind: CallKind, before deadline: ContinuousClock.Instant) async -> CallOutcome {
+        do {
+            let response = try await send(for: app, before: deadline) { server in
+                Self.request(for: kind, of: app, at: server)
+            }
+            return Self.outcome(of: kind, for: app, in: response)
+        } catch {
+            guard error.wasSent else { return .notSent(error.fetchFailure) }
+            return .unknown(error.fetchFailure, isLate: error.mayHaveLeftLate)
+        }
+    }
+
+    /// Asks for a token in a way that replaces none, to find out whether the app's secret is right.
+    ///
+    /// Even a classic app is tried with a stable token, because `/cgi-bin/token` would retire the one in use.
+    package func tryOutSecret(of app: App, before deadline: ContinuousClock.Instant) async -> CallOutcome {
+        await fetch(app, app.tokenType == .wecom ? .wecom : .stable, before: deadline)
+    }
+
+    /// Tests a token by asking for WeChat's own IP addresses, which changes nothing.
+    package func probe(_ app: App, _ token: Token, before deadline: ContinuousClock.Instant) async -> ProbeOutcome {
+        let response: CurlResponse
+        do {
+            response = try await send(for: app, before: deadline) { server in
+                Self.get("/cgi-bin/get_api_domain_ip", ["access_token": token.secret], at: server)
+            }
+        } catch {
+            return .inconclusive(error.fetchFailure)
+        }
+
+        guard let reply = WeChatReply(response) else { return .inconclusive(Self.unexpected(response)) }
+        if reply.errcode == 0 { return .alive }
+        if reply.refusesToken { return .dead(errcode: reply.errcode) }
+
+        let refusal = reply.refusal(for: app, token: token)
+        if reply.isBusy || reply.refusesAddress {
+            // WeChat has nothing against the question itself, so another moment or another node may get an answer.
+            return .inconclusive(refusal.failure)
+        }
+        return .refused(refusal)
+    }
+
+    // MARK: Requests
+
+    private func send(
+        for app: App,
+        before deadline: ContinuousClock.Instant,
+        _ makeRequest: (HTTPURL) -> CurlRequest
+    ) async throws(CurlError) -> CurlResponse {
+        let result = try await route.call(
+            to: WeChatRoute.Destination(of: app),
+            with: client,
+            before: deadline,
+            make: makeRequest,
+            finish: { stream throws(CurlError) in try await stream.readAll(limit: Self.maxResponseBytes) }
+        )
+        return result.response
+    }
+
+    private static func request(for kind: CallKind, of app: App, at server: HTTPURL) -> CurlRequest {
+        let appid = app.id.rawValue
+        let secret = app.secret.reveal()
+        switch kind {
+        case .classic:
+            return get(
+                "/cgi-bin/token",
+                ["grant_type": "client_credential", "appid": appid, "secret": secret],
+                at: server
+            )
+        case .stable, .stableForced:
+            let body = """
+                {"grant_type":"client_credential","appid":\(JSON.quoted(appid)),"secret":\(JSON.quoted(secret)),\
+                "force_refresh":\(kind == .stableForced)}
+                """
+            return CurlRequest(
+                server.appending(path: "/cgi-bin/stable_token"),
+                method: "POST",
+                headers: ["Content-Type": "application/json"],
+                body: Array(body.utf8)
+            )
+        case .wecom:
+            return get("/cgi-bin/gettoken", ["corpid": app.corporation ?? appid, "corpsecret": secret], at: server)
+        case .ticket(.jsapi, let token) where app.tokenType == .wecom:
+            return get("/cgi-bin/get_jsapi_ticket", ["access_token": token.secret], at: server)
+        case .ticket(let type, let token):
+            let path = app.tokenType == .wecom ? "/cgi-bin/ticket/get" : "/cgi-bin/ticket/getticket"
+            return get(path, ["access_token": token.secret, "type": type.rawValue], at: server)
+        }
+    }
+
+    private static func get(_ path: String, _ query: KeyValuePairs<String, String>, at server: HTTPURL) -> CurlRequest {
+        CurlRequest(server.appending(path: path, query: query.map { (name: $0.key, value: $0.value) }))
+    }
+
+    // MARK: Responses
+
+    private static func outcome(of kind: CallKind, for app: App, in response: CurlResponse) -> CallOutcome {
+        guard let reply = WeChatReply(response) else { return .unknown(unexpected(response)) }
+        let isTicket = kind.sentToken != nil
+        let credential = reply.members.string(isTicket ? "ticket" : "access_token") ?? ""
+
+        if reply.errcode != 0 {
+            // A refusal promises that nothing was replaced, and a reply that also has a credential does not.
+            guard credential.isEmpty else { return .unknown(unexpected(response)) }
+            return .refused(reply.refusal(for: app, token: kind.sentToken))
+        }
+
+        guard isUsable(credential) else { return .unknown(unexpected(response)) }
+        guard let lifeSeconds = reply.members.integer("expires_in"), validLifeSeconds.contains(lifeSeconds) else {
+            return .unknown(unexpected(response))
+        }
+        return .issued(token: Token(credential), life: .seconds(lifeSeconds))
+    }
+
+    /// Callers paste a credential into URLs and shell commands, so it must have no space or control character.
+    private static func isUsable(_ credential: String) -> Bool {
+        (1...maxCredentialBytes).contains(credential.utf8.count) && credential.utf8.allSatisfy(\.isVisible)
+    }
+
+    /// The failure does not quote the body, which may hold a credential or echo our secret.
+    private static func unexpected(_ response: CurlResponse) -> FetchFailure {
+        FetchFailure(.unexpectedResponse(status: response.status, byteCount: response.body.count), contact: .met)
+    }
+}
+
+extension CallKind {
+    /// The token that a request for a ticket carries; nil for a request that carries the app's secret.
+    fileprivate var sentToken: Token? {
+        guard case .ticket(_, let token) = self else { return nil }
+        return token
+    }
+}

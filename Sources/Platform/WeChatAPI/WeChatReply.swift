@@ -1,0 +1,87 @@
+import Basics
+package import CurlClient
+package import KeeperConfiguration
+package import KeeperCore
+
+/// WeChat's JSON in a response, and the errcode in it.
+///
+/// WeChat sends its errors with HTTP 200 and under several content types, so only the body tells them from a success.
+package struct WeChatReply {
+    /// The token is invalid or not the latest (40001), malformed (40014), or expired (42001).
+    private static let tokenErrcodes = [40001, 40014, 42001]
+
+    /// The errcode, or zero if there is none, as in many successful replies.
+    package let errcode: Int
+    let members: JSON.Object
+
+    /// Returns nil unless the response is a complete JSON object with status 200.
+    package init?(_ response: CurlResponse) {
+        guard response.status == 200, response.isComplete else { return nil }
+        guard let members = JSON.Object(response.body) else { return nil }
+        self.members = members
+
+        if members.has("errcode") {
+            guard let errcode = members.integer("errcode") else { return nil }
+            self.errcode = errcode
+        } else {
+            self.errcode = 0
+        }
+    }
+
+    /// Reads the response to a call that the gateway has passed on.
+    ///
+    /// It also returns nil for a file, because any WeChat user can upload one that looks like an error.
+    package init?(relayed response: CurlResponse) {
+        guard !response.isFile else { return nil }
+        self.init(response)
+    }
+
+    /// Whether the call's token is invalid or expired; WeChat checks that before it does anything.
+    package var refusesToken: Bool { Self.tokenErrcodes.contains(errcode) }
+
+    /// Whether our IP address is missing from the account's allow-list.
+    package var refusesAddress: Bool { ErrorTable.entry(for: errcode, isWeCom: false).kind.rejectsAddress }
+
+    /// Whether WeChat has a passing fault of its own.
+    var isBusy: Bool { ErrorTable.entry(for: errcode, isWeCom: false).kind == .busy }
+
+    /// Explains the errcode of a call that was made with `token`, or with the app's secret if that is nil.
+    ///
+    /// The result is safe to log and to send as an alarm: it has neither the token nor the secret.
+    package func refusal(for app: App, token: Token?) -> Refusal {
+        let entry: ErrorTable.Entry
+        if token != nil, refusesToken {
+            // The table would read 40001 as a wrong secret, but this call had none.
+            entry = ErrorTable.Entry(.tokenRejected, .backOff)
+        } else {
+            entry = ErrorTable.entry(for: errcode, isWeCom: app.tokenType == .wecom)
+        }
+
+        let sentSecret = token?.secret ?? app.secret.reveal()
+        let text = ErrorText(members.string("errmsg") ?? "", hiding: sentSecret)
+
+        var error = WeChatError(entry.kind, errcode: errcode, app: app.id)
+        error.requestID = text.requestID
+        if refusesAddress {
+            error.address = text.address
+        } else if entry.kind == .other {
+            // We have no words of our own for this errcode.
+            error.detail = text.plainWords
+        }
+        return Refusal(failure: FetchFailure(refusedWith: error), reaction: entry.reaction)
+    }
+}
+
+extension CurlResponse {
+    private static let replyTypes = ["application/json", "text/json", "text/plain", "text/html"]
+
+    /// WeChat and WeCom send a file with `Content-Disposition`, and label their own replies as JSON or text.
+    ///
+    /// See https://developer.work.weixin.qq.com/document/path/90254. The type alone is not enough: a file may be text.
+    fileprivate var isFile: Bool {
+        if header("Content-Disposition") != nil { return true }
+
+        guard let type = header("Content-Type")?.lowercased(), !type.isEmpty else { return false }
+        return !Self.replyTypes.contains { type.hasPrefix($0) }
+    }
+}

@@ -1,0 +1,149 @@
+package import Basics
+package import CurlClient
+package import KeeperConfiguration
+package import KeeperCore
+import Synchronization
+
+/// The way to WeChat and WeCom: their domains, the proxy, and which domain to try first.
+package final class WeChatRoute: Sendable {
+    /// Whose servers a call goes to.
+    package enum Destination: Hashable, Sendable {
+        case weChat
+        case weCom
+        /// An app's `base-url`, such as a private WeCom.
+        case own(baseURL: String)
+
+        package init(of app: App) {
+            if let baseURL = app.baseURL {
+                self = .own(baseURL: baseURL)
+            } else if app.tokenType == .wecom {
+                self = .weCom
+            } else {
+                self = .weChat
+            }
+        }
+    }
+
+    /// WeChat's main domain, followed by its fallbacks.
+    private let domains: [HTTPURL]
+    private let wecom: HTTPURL
+    private let proxy: Secret?
+    private let caFile: String?
+    private let node: NodeName?
+    /// The index in `domains` at which the next call starts.
+    private let preferredIndex = Mutex(0)
+
+    /// Creates a route that starts with `base`.
+    ///
+    /// - Parameters:
+    ///   - base: WeChat's main domain.
+    ///   - wecom: WeCom's domain, which has no fallbacks; it defaults to `base`.
+    ///   - fallbacks: WeChat's other domains, in the order in which to try them.
+    ///   - proxy: The URL of an HTTP proxy, which may contain a password.
+    ///   - caFile: The path of a PEM file with the certificates to trust instead of the system's.
+    ///   - node: This node's name. It is sent only to a loopback address, so that a simulator can tell nodes apart.
+    package init(
+        base: HTTPURL,
+        wecom: HTTPURL? = nil,
+        fallbacks: [HTTPURL] = [],
+        proxy: Secret? = nil,
+        caFile: String? = nil,
+        node: NodeName? = nil
+    ) {
+        self.domains = [base] + fallbacks
+        self.wecom = wecom ?? base
+        self.proxy = proxy
+        self.caFile = caFile
+        self.node = node
+    }
+
+    /// Sends one request, which `make` builds from a base URL, and lets `finish` read the response.
+    ///
+    /// The request reaches WeChat at most once: this call moves on to the next domain only if no byte has left. If a
+    /// domain gives no answer or an error page, later calls start with the next one. Set `isRelayed` for a request
+    /// that a caller wrote, because a status below 500 may then be that caller's doing.
+    package func call(
+        to destination: Destination,
+        with client: CurlClient,
+        before deadline: ContinuousClock.Instant,
+        isRelayed: Bool = false,
+        make: (HTTPURL) -> CurlRequest,
+        finish: (CurlStream) async throws(CurlError) -> CurlResponse
+    ) async throws(CurlError) -> (response: CurlResponse, stream: CurlStream) {
+        var untried = try servers(of: destination)
+        while true {
+            let server = untried.removeFirst()
+            var request = make(server)
+            prepare(&request, for: server, of: destination, before: deadline)
+
+            do {
+                let stream = try await client.open(request, before: deadline)
+                let response = try await finish(stream)
+                let isErrorPage = isRelayed ? response.status >= 500 : response.status != 200
+                if isErrorPage {
+                    avoid(server)
+                }
+                return (response, stream)
+            } catch {
+                let isServerAtFault = error.contact == .failed
+                guard isServerAtFault else { throw error }
+                avoid(server)
+
+                let canTryNext = !error.wasSent && !untried.isEmpty && .now < deadline
+                guard canTryNext else { throw error }
+            }
+        }
+    }
+
+    /// The base URLs in the order in which to try them; never empty.
+    ///
+    /// An app with a server of its own never falls back to WeChat's.
+    private func servers(of destination: Destination) throws(CurlError) -> [HTTPURL] {
+        switch destination {
+        case .weChat:
+            let first = preferredIndex.withLock { $0 }
+            return Array(domains[first...] + domains[..<first])
+        case .weCom:
+            return [wecom]
+        case .own(let baseURL):
+            guard let url = try? HTTPURL(baseURL) else { throw CurlError(.request, "the app's base-url is not a URL") }
+            return [url]
+        }
+    }
+
+    /// Adds what the route decides: whom to trust, which proxy to use, and how long to wait for a connection.
+    private func prepare(
+        _ request: inout CurlRequest,
+        for server: HTTPURL,
+        of destination: Destination,
+        before deadline: ContinuousClock.Instant
+    ) {
+        request.caFile = caFile
+
+        if case .own = destination, server.address.isPrivate {
+            // The proxy leads out of the network, and it would see the secret in a request without TLS.
+            request.proxy = nil
+        } else {
+            request.proxy = proxy
+        }
+
+        // A third of the time leaves enough for the response and for other domains. A second allows for a lost packet.
+        let timeToConnect = max((deadline - .now) / 3, .seconds(1))
+        request.connectTimeout = min(request.connectTimeout, timeToConnect)
+
+        if server.address.isLoopback {
+            request.headers["X-Wxkeeper-Node"] = node?.rawValue
+        }
+    }
+
+    /// Makes later calls start with the domain after `server`, until that one fails in turn.
+    ///
+    /// It does nothing unless `server` is the preferred domain, so calls that fail together move on by only one.
+    private func avoid(_ server: HTTPURL) {
+        preferredIndex.withLock { index in
+            if domains[index] == server {
+                index = (index + 1) % domains.count
+            }
+        }
+    }
+}

@@ -1,7 +1,0 @@
-import ArgumentParser
-import KeeperMessages
-
-struct OutputOption: ParsableArguments {
-    @Flag(help: ArgumentHelp(en: "Print JSON.", zh: "以 JSON 格式输出。"))
-    var json = false
-}

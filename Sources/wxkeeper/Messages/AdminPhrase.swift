@@ -1,0 +1,96 @@
+package import Localization
+
+/// What `wxkeeper client` and `wxkeeper app` say.
+package enum AdminPhrase {
+    package static func pending(nodes: [String]) -> Localized {
+        let list = nodes.joined(separator: ", ")
+        return Localized(
+            en: "not yet confirmed by \(list); until a node reaches Redis, the old keys and settings hold there",
+            zh: "以下节点尚未确认：\(list)。它们连上 Redis 后会自动同步，在此之前仍使用旧的密钥和配置"
+        )
+    }
+
+    package static let nothingToSet = Localized(
+        en: "nothing to change: give at least one option, see --help",
+        zh: "没有要修改的内容：请至少指定一个选项，见 --help"
+    )
+
+    package static let limitRule = Localized(
+        en: "write NAME=RATE, such as reads=100/s",
+        zh: "格式为 名称=速率，例如 reads=100/s"
+    )
+
+    // MARK: Clients
+
+    package static func addedClient(_ id: String) -> Localized {
+        Localized(
+            en: "Added client \(id). Store its key now, because it is not shown again:",
+            zh: "已添加客户端 \(id)。密钥只显示这一次，请立即保存："
+        )
+    }
+
+    package static func changedClient(_ id: String) -> Localized {
+        Localized(en: "Changed client \(id).", zh: "已修改客户端 \(id)。")
+    }
+
+    /// `oldKeyEnd` is nil if the old key has ended at once.
+    package static func rotatedKey(of id: String, oldKeyEnd: String?) -> Localized {
+        let old = oldKeyEnd.map { Localized(en: "works until \($0)", zh: "将在 \($0) 失效") }
+        let fate = old ?? Localized(en: "has ended", zh: "已失效")
+        return Localized(
+            en: "The old key of client \(id) \(fate). Store the new one now, because it is not shown again:",
+            zh: "客户端 \(id) 的旧密钥\(fate)。新密钥只显示这一次，请立即保存："
+        )
+    }
+
+    package static func revokedClient(_ id: String) -> Localized {
+        Localized(
+            en: "Revoked client \(id); its keys and passes no longer work.",
+            zh: "已吊销客户端 \(id)，它的密钥和通行证均已失效。"
+        )
+    }
+
+    package static let clientColumns = [
+        Localized(en: "CLIENT", zh: "客户端"),
+        Localized(en: "SOURCE", zh: "来源"),
+        Localized(en: "CAN", zh: "权限"),
+        Localized(en: "APPS", zh: "应用"),
+        Localized(en: "KEY", zh: "密钥"),
+        Localized(en: "LAST SEEN", zh: "最近使用"),
+        Localized(en: "FROM", zh: "来源地址"),
+    ]
+
+    package static let keyCurrent = Localized(en: "current", zh: "有效")
+    package static let useUnknown = Localized(en: "unknown", zh: "未知")
+    package static let keyEnded = Localized(en: "ended", zh: "已失效")
+
+    package static func keyEnding(at time: String) -> Localized {
+        Localized(en: "until \(time)", zh: "\(time) 失效")
+    }
+
+    // MARK: Apps
+
+    package static func addedApp(_ id: String) -> Localized {
+        Localized(en: "Added app \(id).", zh: "已添加应用 \(id)。")
+    }
+
+    package static func changedApp(_ id: String) -> Localized {
+        Localized(en: "Changed app \(id).", zh: "已修改应用 \(id)。")
+    }
+
+    package static func noSubscriber(_ id: String, of appid: String) -> Localized {
+        Localized(en: "app \(appid) has no subscriber \(id)", zh: "应用 \(appid) 没有订阅方 \(id)")
+    }
+
+    package static func removedApp(_ id: String) -> Localized {
+        Localized(en: "Removed app \(id).", zh: "已删除应用 \(id)。")
+    }
+
+    package static let appColumns = [
+        Localized(en: "APP", zh: "应用"),
+        Localized(en: "SOURCE", zh: "来源"),
+        Localized(en: "KIND", zh: "类型"),
+        Localized(en: "API", zh: "接口"),
+        Localized(en: "TICKETS", zh: "ticket"),
+    ]
+}

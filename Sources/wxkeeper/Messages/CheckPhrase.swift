@@ -1,0 +1,70 @@
+package import Basics
+package import KeeperCore
+package import Localization
+
+/// What `wxkeeper check` says.
+package enum CheckPhrase {
+    // MARK: The summary
+
+    package static let valid = Localized(en: "The configuration is valid.", zh: "配置格式正确。")
+    package static let cluster = Localized(en: "cluster", zh: "集群")
+    package static let node = Localized(en: "node", zh: "节点")
+    package static let apps = Localized(en: "apps", zh: "应用")
+    package static let clients = Localized(en: "clients", zh: "客户端")
+    package static let alarms = Localized(en: "alarms", zh: "告警")
+    package static let alarmsOff = Localized(en: "off", zh: "未配置")
+
+    package static func noCluster(stateFolder: String) -> Localized {
+        Localized(
+            en: "none; tokens are kept in \(verbatim: stateFolder)",
+            zh: "无，token 保存在 \(verbatim: stateFolder)"
+        )
+    }
+
+    // MARK: --live
+
+    package static func addressFree(_ address: HostPort) -> Localized {
+        Localized(en: "\(address.description) is free", zh: "\(address.description) 可用")
+    }
+
+    package static func alreadyRunning(_ node: NodeName, on address: HostPort) -> Localized {
+        Localized(
+            en: """
+                node \(node) is already running on \(address.description); \
+                if it uses a different configuration, stop it first
+                """,
+            zh: "节点 \(node) 已在 \(address.description) 上运行；如果它用的不是这份配置，请先停掉"
+        )
+    }
+
+    package static func advertisesForeignHost(_ host: String) -> Localized {
+        Localized(
+            en: "node.advertise: \(host) is not an address of this machine; correct it unless it is forwarded here",
+            zh: "node.advertise：\(host) 不是本机地址；如果没有做端口映射，请更正"
+        )
+    }
+
+    package static func otherSecret(cluster: String) -> Localized {
+        let conflict = CommandPhrase.clusterHasOtherSecret(name: cluster)
+        return Localized(
+            en: "\(conflict) Copy cluster.secret from one of its nodes, or change cluster.name.",
+            zh: "\(conflict)请从该集群的节点复制 cluster.secret，或修改 cluster.name。"
+        )
+    }
+
+    package static func redisWorks(address: String, version: String?) -> Localized {
+        Localized(
+            en: "\(address)\(optional: version, prefix: " (", suffix: ")") accepts writes and runs the scripts",
+            zh: "\(address)\(optional: version, prefix: " (", suffix: ")") 可以写入，脚本运行正常"
+        )
+    }
+
+    package static let secretAccepted = Localized(
+        en: "WeChat accepts the secret from this machine",
+        zh: "AppSecret 正确，本机可以获取 token"
+    )
+
+    package static func appsNotChecked(count: Int) -> Localized {
+        Localized(en: "apps not checked: \(count)", zh: "还有 \(count) 个应用未检查")
+    }
+}

@@ -1,0 +1,132 @@
+package import Basics
+package import Localization
+
+/// What any command may say about its process, its files and its keys.
+package enum CommandPhrase {
+    package static let warningLabel = Localized(en: "warning: ", zh: "警告：")
+
+    package static let noThreads = Localized(
+        en: """
+            cannot start a thread: upgrade Docker to 20.10.10 or later (older ones block clone3), \
+            or raise the process limit
+            """,
+        zh: "无法创建线程：请把 Docker 升级到 20.10.10 或更高版本（旧版本会拦截 clone3），或调高进程数上限"
+    )
+
+    /// Blames an option, such as `--id`, or a variable.
+    package static func mistake(in option: String, _ mistake: Localized) -> Localized {
+        Localized(en: "\(option): \(mistake)", zh: "\(option): \(mistake)")
+    }
+
+    package static let nameRule = Localized(
+        en: "use up to 64 letters, digits, dots, dashes or underscores",
+        zh: "只能使用字母、数字、点、横线和下划线，最多 64 个字符"
+    )
+
+    /// Follows our own words about an error, on a line of its own.
+    package static func redisSaid(_ reply: String) -> Localized {
+        Localized(en: "\n  Redis said: \(verbatim: reply)", zh: "\n  Redis 的原始报错：\(verbatim: reply)")
+    }
+
+    package static func clusterHasOtherSecret(name: String) -> Localized {
+        Localized(
+            en: "Redis already has a cluster `\(name)` with another secret.",
+            zh: "Redis 里已有名为 `\(name)` 的集群，但集群密钥不同。"
+        )
+    }
+
+    // MARK: Files
+
+    package static func cannotWrite(_ path: String, reason: String) -> Localized {
+        Localized(en: "cannot write \(verbatim: path): \(reason)", zh: "无法写入 \(verbatim: path)：\(reason)")
+    }
+
+    package static func cannotReadSecret(source: String, reason: String) -> Localized {
+        Localized(en: "\(source): cannot read the file: \(reason)", zh: "\(source)：无法读取文件：\(reason)")
+    }
+
+    package static func malformedSecret(source: String) -> Localized {
+        Localized(
+            en: "\(source): expected one line of ASCII without spaces",
+            zh: "\(source)：内容应为一行不含空格的 ASCII 字符"
+        )
+    }
+
+    // MARK: keygen
+
+    package static func newKey(_ key: Secret, entry: String) -> Localized {
+        Localized(
+            en: """
+                Give this key to the client. It is shown only once:
+
+                \(key.reveal())
+
+                Add this under `clients:` on every node, then reload:
+
+                \(verbatim: entry)
+                """,
+            zh: """
+                把这个密钥交给调用方，它只显示这一次：
+
+                \(key.reveal())
+
+                把下面几行加到每个节点的 `clients:` 下，再重新加载配置：
+
+                \(verbatim: entry)
+                """
+        )
+    }
+
+    // MARK: serve
+
+    package static let eventLoopsOutOfRange = Localized(
+        en: "--event-loops must be between 1 and 64",
+        zh: "--event-loops 的取值范围是 1 到 64"
+    )
+
+    package static func cannotListen(on address: HostPort, reason: Localized) -> Localized {
+        Localized(
+            en: "cannot listen on \(address.description): \(reason)",
+            zh: "无法监听 \(address.description)：\(reason)"
+        )
+    }
+
+    package static let addressInUse = Localized(
+        en: "address already in use; see `ss -ltnp`, or change the port",
+        zh: "端口已被占用，请换一个端口"
+    )
+
+    package static let privilegedPort = Localized(
+        en: "permission denied; choose a port above 1023",
+        zh: "权限不足，请改用大于 1023 的端口"
+    )
+
+    package static let foreignAddress = Localized(
+        en: "not an address of this machine; on a cloud server, use the private one",
+        zh: "不是本机地址（云服务器请填内网 IP）"
+    )
+
+    /// What a node with the default key prints once it listens.
+    package static func greeting(tokenCommand: String, url: String, pageKeyPath: String) -> Localized {
+        Localized(
+            en: """
+
+                wxkeeper is running. To get a token:
+
+                  \(verbatim: tokenCommand)
+
+                Console: \(url)/ (log in with the key in \(verbatim: pageKeyPath))
+
+                """,
+            zh: """
+
+                wxkeeper 已启动。获取 token：
+
+                  \(verbatim: tokenCommand)
+
+                控制台： \(url)/ （用 \(verbatim: pageKeyPath) 里的密钥登录）
+
+                """
+        )
+    }
+}

@@ -1,0 +1,121 @@
+package import Localization
+
+/// What `wxkeeper init` asks and says.
+package enum InitPhrase {
+    // MARK: Questions, each with the rule that is shown after a wrong answer
+
+    package static let appidPrompt = Localized(en: "AppID (for WeCom, the corpid)", zh: "AppID（企业微信填企业 ID）")
+    package static let appidRule = Localized(
+        en: "expected something like wx0123456789abcdef",
+        zh: "格式应类似 wx0123456789abcdef"
+    )
+
+    package static let kindPrompt = Localized(
+        en: "Kind (official-account, mini-program or wecom)",
+        zh: "应用类型（公众号填 official-account，小程序填 mini-program，企业微信填 wecom）"
+    )
+    package static let kindRule = Localized(
+        en: "use official-account, mini-program or wecom",
+        zh: "请填 official-account、mini-program 或 wecom"
+    )
+
+    package static let secretPrompt = Localized(en: "AppSecret (hidden)", zh: "AppSecret（输入时不显示）")
+    package static let secretRule = Localized(
+        en: "expected 16 to 512 ASCII characters, without spaces or quotes",
+        zh: "应为 16 到 512 个 ASCII 字符，不带空格和引号"
+    )
+
+    package static let appNamePrompt = Localized(en: "App name (optional)", zh: "应用名称（可不填）")
+    package static let appNameRule = Localized(en: "use up to 64 printable characters", zh: "最多 64 个可见字符")
+
+    package static let redisPrompt = Localized(en: "Redis URL (empty for a single node)", zh: "Redis URL（单节点直接回车）")
+    package static let redisRule = Localized(
+        en: "use redis://[user:password@]host[:port][/db]; percent-encode the password, and set any ${NAME} first",
+        zh: "格式为 redis://[用户:密码@]主机[:端口][/库]；密码要做 URL 编码，${NAME} 要先设置"
+    )
+
+    package static let listenPrompt = Localized(en: "Address of this node", zh: "本节点的地址")
+    package static let listenRule = Localized(
+        en: "use one of this machine's addresses, such as 10.0.0.11:2130",
+        zh: "请填写本机的具体地址，例如 10.0.0.11:2130"
+    )
+
+    package static let nodeNamePrompt = Localized(en: "Name of this node", zh: "本节点的名称")
+    package static let nodeNameRule = Localized(
+        en: "each node needs its own name; \(CommandPhrase.nameRule)",
+        zh: "节点不能重名；\(CommandPhrase.nameRule)"
+    )
+
+    // MARK: Mistakes
+
+    package static func requiredWithoutTerminal(option: String) -> Localized {
+        Localized(en: "\(option) is required when there is no terminal", zh: "没有终端时必须指定 \(option)")
+    }
+
+    package static func fileExists(_ path: String) -> Localized {
+        Localized(
+            en: "\(verbatim: path) already exists; edit it, or choose another folder",
+            zh: "\(verbatim: path) 已存在；请直接修改，或换一个目录"
+        )
+    }
+
+    package static let passwordInOption = Localized(
+        en: "--redis: other users can see a password here; write it as ${NAME}, or omit --redis to be asked",
+        zh: "--redis：命令行里的密码会被其他用户看到；请写成 ${NAME}，或去掉 --redis 按提示输入"
+    )
+
+    package static let corpIDNeedsWeCom = Localized(
+        en: "--kind: an id that begins with ww is a WeCom corpid; use wecom",
+        zh: "--kind：ww 开头的是企业微信的企业 ID，请填 wecom"
+    )
+
+    package static let joinWithAppOptions = Localized(
+        en: "--join takes the apps and Redis from the other node",
+        zh: "使用 --join 时，应用和 Redis 沿用已有节点的配置"
+    )
+
+    package static let joinSingleNode = Localized(
+        en: "--join: that is a single node; give it a cluster: section first",
+        zh: "--join：该节点是单节点，请先给它加上 cluster: 配置"
+    )
+
+    package static let joinInlineSection = Localized(
+        en: "--join: write the node: section with one key per line",
+        zh: "--join：请把 node: 改成每行一个配置项的写法"
+    )
+
+    package static func didYouMeanJoin(cluster: String) -> Localized {
+        let conflict = CommandPhrase.clusterHasOtherSecret(name: cluster)
+        return Localized(
+            en: "\(conflict) Did you mean --join? For a separate cluster, use --cluster NAME.",
+            zh: "\(conflict)要加入该集群请用 --join，要另建集群请用 --cluster 指定其他名称。"
+        )
+    }
+
+    // MARK: Next steps
+
+    package static func wrote(_ files: [String], to folder: String) -> Localized {
+        let names = files.joined(separator: ", ")
+        return Localized(
+            en: "Wrote \(verbatim: names) to \(verbatim: folder). Check the setup and start the node:",
+            zh: "已在 \(verbatim: folder) 生成 \(verbatim: names)。检查并启动节点："
+        )
+    }
+
+    package static func deleteCopy(_ folder: String) -> Localized {
+        Localized(
+            en: "If \(verbatim: folder) is only a copy, delete it: it contains secrets.",
+            zh: "\(verbatim: folder) 里有密钥，如果只是临时副本，请删除。"
+        )
+    }
+
+    package static let purposeOfKeys = Localized(
+        en: "app.key is for your programs, admin.key for you:",
+        zh: "app.key 给业务程序用，admin.key 用于运维："
+    )
+
+    package static let howToAddNode = Localized(
+        en: "To add a node, copy the folder to its machine as ./first and run:",
+        zh: "添加节点时，把该目录复制到新机器的 ./first，再执行："
+    )
+}

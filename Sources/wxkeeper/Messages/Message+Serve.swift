@@ -1,0 +1,132 @@
+import Basics
+package import KeeperCore
+package import Localization
+
+/// What `wxkeeper serve` writes to the log as it starts, reloads and stops.
+extension Message {
+    // MARK: Starting
+
+    package static func listening(address: String) -> Message {
+        Message(
+            code: "listening",
+            severity: .info,
+            summary: Localized(en: "listening on \(address)", zh: "正在监听 \(address)")
+        )
+    }
+
+    package static let dumpsAllowed = Message(
+        code: "dumps-allowed",
+        severity: .warning,
+        summary: Localized(
+            en: "cannot disable core dumps, so a crash may write secrets to disk",
+            zh: "无法禁用 core dump，进程崩溃时密钥可能被写入磁盘"
+        )
+    )
+
+    package static func fewDescriptors(count: Int, connections: Int, calls: Int) -> Message {
+        Message(
+            code: "few-descriptors",
+            severity: .warning,
+            summary: Localized(
+                en:
+                    "only \(count) files may be open, which allows \(connections) connections and \(calls) gateway calls",
+                zh: "最多只能打开 \(count) 个文件，因此连接数上限降为 \(connections)，网关并发上限降为 \(calls)"
+            ),
+            advice: Localized(en: "raise ulimit -n to 65536", zh: "请把 ulimit -n 调到 65536")
+        )
+    }
+
+    package static let noReloadSocket = Message(
+        code: "no-reload-socket",
+        severity: .warning,
+        summary: Localized(
+            en: "cannot open a Unix socket, so wxkeeper reload will not find this node",
+            zh: "无法创建 Unix socket，wxkeeper reload 将找不到本节点"
+        ),
+        advice: Localized(
+            en: "allow AF_UNIX, or reload with SIGHUP",
+            zh: "请允许使用 AF_UNIX，或改用 SIGHUP 重新加载"
+        )
+    )
+
+    package static func defaultKeyUnused(path: String) -> Message {
+        Message(
+            code: "default-key-unused",
+            severity: .warning,
+            summary: Localized(en: "the key in \(path) no longer works", zh: "\(path) 中的密钥已不再生效"),
+            advice: Localized(
+                en: "list it under clients, or delete the file",
+                zh: "请把它加入 clients，或删除该文件"
+            )
+        )
+    }
+
+    // MARK: Reloading
+
+    package static func reloaded(apps: Int, clients: Int) -> Message {
+        Message(
+            code: "reloaded",
+            severity: .info,
+            summary: Localized(
+                en: "reloaded the configuration; apps: \(apps), clients: \(clients)",
+                zh: "已重新加载配置：\(apps) 个应用，\(clients) 个客户端"
+            )
+        )
+    }
+
+    package static func needsRestart(sections: String) -> Message {
+        Message(
+            code: "needs-restart",
+            severity: .warning,
+            summary: Localized(
+                en: "the changes in \(sections) are not applied yet",
+                zh: "\(sections) 的修改尚未生效"
+            ),
+            advice: Localized(en: "restart the node", zh: "请重启节点")
+        )
+    }
+
+    /// `node` is for the alarm, which other nodes show too; the node's own log leaves it out.
+    package static func reloadFailed(on node: NodeName? = nil, cause: Message) -> Message {
+        Message(
+            code: "reload-failed",
+            severity: .critical,
+            summary: Localized(
+                en: "reload failed\(optional: node, prefix: " on node "), keeping the previous configuration: \(cause)",
+                zh: "\(optional: node, prefix: "节点 ", suffix: " ")重新加载失败，继续使用原配置：\(cause)"
+            ),
+            cause: cause
+        )
+    }
+
+    /// One mistake in the configuration that a reload has found, as a line for the log.
+    ///
+    /// It is not cut like other strings, because the remedy comes at its end.
+    package static func reloadFailed(mistake: String) -> Message {
+        let cause = Message(
+            code: "reload-mistakes",
+            severity: .info,
+            summary: Localized(verbatim: mistake.withoutControls())
+        )
+        return reloadFailed(cause: cause)
+    }
+
+    package static func certificatesRenewed(role: CertificateRole) -> Message {
+        Message(
+            code: "certificate-renewed",
+            severity: .info,
+            summary: Localized(
+                en: "the files in \(role) have changed, and new connections use them",
+                zh: "\(role) 的文件已更新，新连接将使用新证书"
+            )
+        )
+    }
+
+    // MARK: Stopping
+
+    package static let shutdownStuck = Message(
+        code: "shutdown-stuck",
+        severity: .critical,
+        summary: Localized(en: "the shutdown is stuck; exiting in one second", zh: "停止过程卡住，1 秒后强制退出")
+    )
+}

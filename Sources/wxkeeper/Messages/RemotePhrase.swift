@@ -1,0 +1,109 @@
+package import Localization
+
+/// What the commands say that ask a running node over HTTP.
+package enum RemotePhrase {
+    package static let noKey = Localized(
+        en: "no client key: use --key-file or set WXKEEPER_KEY",
+        zh: "缺少客户端密钥：请使用 --key-file 或设置 WXKEEPER_KEY"
+    )
+
+    package static func unreachable(url: String, reason: String) -> Localized {
+        Localized(
+            en: """
+                cannot reach \(url): \(reason); start the node, or correct --url. \
+                A node with TLS needs https://, and --ca-file if its certificate is from a private authority
+                """,
+            zh: "无法连接 \(url)：\(reason)；请确认节点已启动、--url 正确。节点启用了 TLS 时要用 https://，自建 CA 还要加 --ca-file"
+        )
+    }
+
+    package static let unexpectedResponse = Localized(
+        en: "unexpected response; is --url a wxkeeper node?",
+        zh: "无法识别的响应，请确认 --url 指向 wxkeeper 节点"
+    )
+
+    // MARK: refresh and step-down
+
+    package static let newToken = Localized(en: "Fetched a new token", zh: "已获取新 token")
+    package static let tokenStillValid = Localized(en: "WeChat still accepts the token", zh: "当前 token 仍然有效")
+    package static let sameToken = Localized(en: "WeChat returned the same token", zh: "微信返回的仍是原来的 token")
+    package static let newerToken = Localized(en: "There is already a newer token", zh: "已经有更新的 token")
+
+    package static func refreshResult(_ outcome: Localized, secondsLeft: Int) -> Localized {
+        Localized(en: "\(outcome); it expires in \(secondsLeft) s.", zh: "\(outcome)，\(secondsLeft) 秒后过期。")
+    }
+
+    package static func tookOver(node: String, milliseconds: Int) -> Localized {
+        Localized(
+            en: "Node \(node) took over in \(milliseconds) ms.",
+            zh: "节点 \(node) 已接管，用时 \(milliseconds) 毫秒。"
+        )
+    }
+
+    // MARK: alarm test
+
+    package static func testAlarmSent(node: String, answer: String) -> Localized {
+        Localized(
+            en: "Node \(node) sent a test alarm. The webhook answered: \(answer)",
+            zh: "节点 \(node) 已发送测试告警，webhook 返回：\(answer)"
+        )
+    }
+
+    // MARK: status
+
+    package static let problemLabel = Localized(en: "PROBLEM: ", zh: "故障：")
+    package static let warningLabel = Localized(en: "Warning: ", zh: "注意：")
+    package static let appsLabel = Localized(en: "Apps: ", zh: "应用：")
+    package static let adviceLabel = Localized(en: "What to do: ", zh: "处理方法：")
+
+    package static let nodeColumns = [
+        Localized(en: "NODE", zh: "节点"),
+        Localized(en: "ROLE", zh: "角色"),
+        Localized(en: "ADDRESS", zh: "地址"),
+        Localized(en: "VERSION", zh: "版本"),
+        Localized(en: "CONFIGURATION", zh: "配置指纹"),
+        Localized(en: "STARTED", zh: "启动时间"),
+        Localized(en: "RELOADED", zh: "上次重新加载"),
+    ]
+
+    package static let leader = Localized(verbatim: "leader")
+    package static let follower = Localized(verbatim: "follower")
+    package static let roleUnknown = Localized(en: "unknown", zh: "未知")
+    package static let nodeMissing = Localized(en: "missing", zh: "失联")
+
+    package static let appColumns = [
+        Localized(en: "APP", zh: "应用"),
+        Localized(en: "API", zh: "接口"),
+        Localized(en: "STATE", zh: "状态"),
+        Localized(en: "EXPIRES IN", zh: "剩余有效期"),
+        Localized(en: "NEXT CALL", zh: "距下次调用"),
+    ]
+
+    package static let tokenHealthy = Localized(en: "ok", zh: "正常")
+    package static let tokenInDoubt = Localized(en: "in doubt", zh: "待确认")
+    package static let tokenFailing = Localized(en: "renewal failed", zh: "刷新失败")
+    package static let tokenMissing = Localized(en: "missing", zh: "不可用")
+
+    package static func moreRows(count: Int) -> Localized {
+        Localized(en: "… and \(count) more", zh: "……还有 \(count) 项")
+    }
+
+    // MARK: history
+
+    package static let historyColumns = [
+        Localized(en: "TIME", zh: "时间"),
+        Localized(en: "NODE", zh: "节点"),
+        Localized(en: "APP", zh: "应用"),
+        Localized(en: "CLIENT", zh: "客户端"),
+        Localized(en: "EVENT", zh: "事件"),
+    ]
+
+    /// Both parts are whole sentences that the node has already translated.
+    package static func historyEvent(_ summary: String, reason: String?) -> Localized {
+        guard let reason else { return Localized(verbatim: summary) }
+        return Localized(
+            en: "\(verbatim: summary) (\(verbatim: reason))",
+            zh: "\(verbatim: summary)（\(verbatim: reason)）"
+        )
+    }
+}

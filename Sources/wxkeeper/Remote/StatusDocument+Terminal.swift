@@ -1,0 +1,110 @@
+import Basics
+import Console
+import FoundationEssentials
+import Localization
+import TokenAPI
+
+extension StatusDocument {
+    /// What `wxkeeper status` prints: what is wrong, then the nodes, then the tokens.
+    var consoleText: String {
+        var paragraphs = concerns.isEmpty ? [summary] : concerns.map(\.consoleText)
+        paragraphs.append(nodesText)
+        paragraphs.append(appsText)
+        return paragraphs.joined(separator: "\n\n")
+    }
+
+    private var nodesText: String {
+        var table = TextTable(columns: RemotePhrase.nodeColumns)
+        for peer in nodes {
+            add(peer, as: role(of: peer), to: &table)
+        }
+        for peer in nodesMissing {
+            add(peer, as: RemotePhrase.nodeMissing, to: &table)
+        }
+        return table.text
+    }
+
+    private func add(_ peer: Peer, as role: Localized, to table: inout TextTable) {
+        table.add(
+            peer.name,
+            role.translated,
+            peer.address,
+            peer.version ?? "-",
+            peer.configuration ?? "-",
+            localTime(peer.startedAt),
+            localTime(peer.reloadedAt)
+        )
+    }
+
+    private func localTime(_ rfc3339: String?) -> String {
+        guard let rfc3339, let date = Date(rfc3339: rfc3339) else { return "-" }
+        return date.localRFC3339
+    }
+
+    private func role(of peer: Peer) -> Localized {
+        if peer.leader { return RemotePhrase.leader }
+
+        // Without Redis, the list is only what the node last saw. The others may lead by now, or be gone.
+        let isWithoutRedis = stale || redis == .unreachable || redis == .refusing
+        return isWithoutRedis ? RemotePhrase.roleUnknown : RemotePhrase.follower
+    }
+
+    private var appsText: String {
+        var table = TextTable(columns: RemotePhrase.appColumns)
+        for app in apps {
+            table.add(
+                appLabel(appid: app.appid, name: app.name),
+                app.tokenType,
+                app.state.phrase.translated,
+                timeText(seconds: app.secondsLeft),
+                timeText(seconds: app.nextAttemptSeconds)
+            )
+        }
+
+        let unlistedCount = listing.found - apps.count
+        guard unlistedCount > 0 else { return table.text }
+        return table.text + "\n" + RemotePhrase.moreRows(count: unlistedCount).translated
+    }
+
+    private func timeText(seconds: Int64?) -> String {
+        guard let seconds else { return "-" }
+        return Duration.seconds(seconds).text(in: .user)
+    }
+}
+
+extension StatusDocument.Concern {
+    fileprivate var consoleText: String {
+        let label = level == .bad ? RemotePhrase.problemLabel : RemotePhrase.warningLabel
+        var lines = [label.translated + summary]
+
+        var appLabels = apps.map { appLabel(appid: $0.appid, name: $0.name) }
+        if appCount > apps.count {
+            appLabels.append("+\(appCount - apps.count)")
+        }
+        if !appLabels.isEmpty {
+            lines.append(RemotePhrase.appsLabel.translated + appLabels.joined(separator: ", "))
+        }
+
+        if let advice {
+            lines.append(RemotePhrase.adviceLabel.translated + advice)
+        }
+        return lines.joined(separator: "\n  ")
+    }
+}
+
+extension CredentialCondition {
+    fileprivate var phrase: Localized {
+        switch self {
+        case .healthy: RemotePhrase.tokenHealthy
+        case .uncertain: RemotePhrase.tokenInDoubt
+        case .failing: RemotePhrase.tokenFailing
+        case .missing: RemotePhrase.tokenMissing
+        }
+    }
+}
+
+/// Such as `Shop (wx0123456789abcdef)`.
+func appLabel(appid: String, name: String?) -> String {
+    guard let name else { return appid }
+    return "\(name) (\(appid))"
+}

@@ -1,0 +1,137 @@
+package import Alarms
+import Basics
+package import KeeperCore
+package import Localization
+
+/// The alarms about a node's certificates, which `CertificateWatcher` logs itself.
+extension Alarm {
+    /// A certificate that the node presents, or one in its chain, expires soon.
+    package static func certificateExpiring(_ node: NodeName, _ role: CertificateRole, timeLeft: Duration) -> Alarm {
+        let time = daysOrLess(timeLeft)
+        let message = Message(
+            code: "certificate-expiring",
+            severity: .warning,
+            summary: Localized(
+                en: "the certificate in \(role) of node \(node) expires in \(time)",
+                zh: "节点 \(node) 的 \(role) 证书将在 \(time)后过期"
+            ),
+            advice: renewalAdvice
+        )
+        var alarm = aboutExpiry(message, of: role)
+        // It comes two weeks ahead, and hourly reminders would teach people to ignore the chat.
+        alarm.reminderInterval = Schedule.day
+        return alarm
+    }
+
+    package static func certificateExpired(_ node: NodeName, _ role: CertificateRole) -> Alarm {
+        let message = Message(
+            code: "certificate-expired",
+            severity: .critical,
+            summary: Localized(
+                en: "the certificate in \(role) of node \(node) has expired",
+                zh: "节点 \(node) 的 \(role) 证书已过期"
+            ),
+            advice: renewalAdvice
+        )
+        var alarm = aboutExpiry(message, of: role)
+        alarm.remedy = "expired"
+        return alarm
+    }
+
+    /// The node keeps its previous certificates, and would not start again.
+    package static func certificateUnusable(
+        _ node: NodeName,
+        _ role: CertificateRole,
+        _ failure: CertificateFailure
+    ) -> Alarm {
+        let cause = failure.summary(for: role)
+        let message = Message(
+            code: "certificate-unusable",
+            severity: .warning,
+            summary: Localized(
+                en: "node \(node) cannot use the files in \(role), and keeps its previous certificates: \(cause)",
+                zh: "节点 \(node) 无法加载 \(role) 的文件，继续使用原证书：\(cause)"
+            ),
+            advice: failure.advice,
+            consequence: Localized(
+                en: "the node tries again by itself, but would not start with these files",
+                zh: "节点会自动重试；修复之前不要重启，否则无法启动"
+            )
+        )
+        var alarm = Alarm(message, name: role.rawValue)
+        alarm.isLogged = false
+        return alarm
+    }
+
+    private static func aboutExpiry(_ message: Message, of role: CertificateRole) -> Alarm {
+        var alarm = Alarm(message, name: role.rawValue, isUrgent: true)
+        alarm.subject.topic = "certificate-expiry"
+        alarm.isLogged = false
+        return alarm
+    }
+
+    private static let renewalAdvice = Localized(
+        en: """
+            renew the certificate and its chain, and replace the files; \
+            the node picks them up within a minute, without a reload
+            """,
+        zh: "请续期证书（含中间证书）并替换文件。节点会在一分钟内自动加载，不需要重新加载配置"
+    )
+
+    private static func daysOrLess(_ time: Duration) -> Localized {
+        let days = Int(time.wholeSeconds / 86_400)
+        guard days >= 2 else { return Localized(en: "\(time)", zh: "\(time)") }
+        return Localized(en: "\(days) days", zh: "\(days) 天")
+    }
+}
+
+extension CertificateRole: Localizable {
+    package func text(in language: Language) -> String { rawValue }
+}
+
+extension CertificateFailure {
+    fileprivate func summary(for role: CertificateRole) -> Localized {
+        switch self {
+        case .unreadable(let file, let reason):
+            Localized(
+                en: "\(role).\(file.rawValue) cannot be read (\(reason))",
+                zh: "\(role).\(file.rawValue) 读取失败（\(reason)）"
+            )
+        case .malformed(let file):
+            Localized(
+                en: "\(role).\(file.rawValue) is empty or damaged",
+                zh: "\(role).\(file.rawValue) 为空或格式有误"
+            )
+        case .keyMismatch:
+            Localized(en: "the key belongs to another certificate", zh: "私钥与证书不匹配")
+        case .unsupported:
+            Localized(en: "a key or signature is weak or not supported", zh: "密钥或签名强度不足，或类型不受支持")
+        case .timedOut:
+            Localized(en: "reading them does not end", zh: "读取文件超时")
+        }
+    }
+
+    fileprivate var advice: Localized {
+        switch self {
+        case .unreadable:
+            Localized(
+                en: "let the node's user read the file and enter the folders above it",
+                zh: "请确认文件存在，且运行节点的用户能读取该文件、进入各级上级目录"
+            )
+        case .malformed:
+            Localized(en: "write the file again, in PEM and without a password", zh: "请重新写入不带密码的 PEM 文件")
+        case .keyMismatch:
+            Localized(en: "replace both the certificate and the key", zh: "请同时替换证书和私钥")
+        case .unsupported:
+            Localized(
+                en: "use SHA-256 or better, and ECDSA or at least 2048 bits of RSA",
+                zh: "请使用 SHA-256 及以上签名，ECDSA 或 2048 位以上的 RSA"
+            )
+        case .timedOut:
+            Localized(
+                en: "check that none of them is a pipe or on a disk that hangs",
+                zh: "请检查证书文件是不是管道、所在磁盘是否卡住"
+            )
+        }
+    }
+}

@@ -1,0 +1,84 @@
+import ArgumentParser
+import Glibc
+import KeeperConfiguration
+import KeeperCore
+import KeeperStore
+import Localization
+import Storage
+import WeChatAPI
+
+/// Ends a command with a message on standard error.
+struct CommandError: Error {
+    /// Exit codes, after sysexits.h.
+    enum Status: Int32 {
+        case failed = 1
+        case usage = 64
+        case unreachable = 69
+        case configuration = 78
+    }
+
+    let status: Status
+    /// In the user's language.
+    let message: String
+
+    init(_ status: Status, _ phrase: Localized) {
+        self.init(status, translated: phrase.translated)
+    }
+
+    init(_ status: Status, translated message: String) {
+        self.status = status
+        self.message = message
+    }
+
+    /// Describes the system call that has just failed.
+    static func cannotWrite(_ path: String, code: Int32 = errno) -> CommandError {
+        // SAFETY: `strerror` returns a terminated string, which is copied at once.
+        let reason = unsafe String(cString: strerror(code))
+        return CommandError(.failed, CommandPhrase.cannotWrite(path, reason: reason))
+    }
+}
+
+extension CommandError {
+    /// Words an error of our own modules; nil for any other.
+    init?(describing error: any Error) {
+        switch error {
+        case let error as CommandError: self = error
+        case let error as ConfigurationError: self.init(.configuration, translated: error.text(in: .user))
+        case let failure as FetchFailure: self.init(fetch: failure)
+        case let error as StoreError: self.init(store: error)
+        case let failure as RedisInspection.Failure: self.init(inspection: failure)
+        default: return nil
+        }
+    }
+
+    init(inspection failure: RedisInspection.Failure) {
+        let cause = CommandError(store: failure.error)
+        var message = cause.message
+        if let reply = failure.reply {
+            message += CommandPhrase.redisSaid(reply).translated
+        }
+        self.init(cause.status, translated: message)
+    }
+
+    private init(fetch failure: FetchFailure) {
+        let status: Status = failure.contact == .failed ? .unreachable : .failed
+        self.init(status, translated: failure.message.sentence(in: .user))
+    }
+
+    private init(store error: StoreError) {
+        let status: Status =
+            switch error {
+            case .rejected: .failed
+            default: .unreachable
+            }
+        self.init(status, translated: error.message.sentence(in: .user))
+    }
+}
+
+extension ExitCode {
+    /// The highest code among errors that have been printed already; nil if there are none.
+    init?(gravestOf errors: [CommandError]) {
+        guard let highest = errors.map(\.status.rawValue).max() else { return nil }
+        self.init(highest)
+    }
+}

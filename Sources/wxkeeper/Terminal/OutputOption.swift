@@ -1,0 +1,7 @@
+import ArgumentParser
+import Localization
+
+struct OutputOption: ParsableArguments {
+    @Flag(help: ArgumentHelp(en: "Print JSON.", zh: "以 JSON 格式输出。"))
+    var json = false
+}

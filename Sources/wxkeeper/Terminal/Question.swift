@@ -1,0 +1,82 @@
+import ArgumentParser
+import Basics
+import Glibc
+import KeeperConfiguration
+import Localization
+
+/// A value that comes from an option, or else from a person at the terminal.
+struct Question {
+    private static let controlC: UInt8 = 3
+
+    let prompt: Localized
+    /// What a wrong answer is met with.
+    let rule: Localized
+    /// The option that answers the question, such as `--appid`.
+    let option: String
+    /// Nil if an answer is required.
+    var defaultAnswer: String?
+    var isHidden = false
+
+    /// Returns the first answer that `parse` accepts; a person is asked again, but a wrong option is an error.
+    func answer<Value>(given: String?, parse: (String) -> Value?) throws -> Value {
+        if given == nil, isatty(STDIN_FILENO) == 1 {
+            return try askUntilValid(parse)
+        }
+
+        guard let text = given ?? defaultAnswer else {
+            throw CommandError(.usage, InitPhrase.requiredWithoutTerminal(option: option))
+        }
+        guard let value = parse(text) else { throw CommandError(.usage, CommandPhrase.mistake(in: option, rule)) }
+        return value
+    }
+
+    func answer(given: String?, isValid: (String) -> Bool) throws -> String {
+        try answer(given: given, parse: { isValid($0) ? $0 : nil })
+    }
+
+    private func askUntilValid<Value>(_ parse: (String) -> Value?) throws -> Value {
+        while true {
+            guard let typed = readAnswer()?.trimmed else { throw ExitCode.failure }
+
+            // `getpass` turns the terminal's signals off, and returns Ctrl-C as a character.
+            if typed.utf8.contains(Self.controlC) { throw ExitCode.failure }
+
+            let text = typed.isEmpty ? defaultAnswer : typed
+            if let value = text.flatMap(parse) {
+                return value
+            }
+            Terminal.error("  " + rule.translated)
+        }
+    }
+
+    /// Nil at the end of the input.
+    private func readAnswer() -> String? {
+        var label = prompt.translated
+        if let defaultAnswer, !defaultAnswer.isEmpty {
+            label += " [\(defaultAnswer)]"
+        }
+        label += ": "
+
+        if isHidden {
+            // SAFETY: `getpass` returns a terminated string in a buffer of its own, which is copied at once.
+            guard let typed = unsafe getpass(label) else { return nil }
+            return unsafe String(cString: typed)
+        }
+        Terminal.write(label, to: STDERR_FILENO)
+        return readLine()
+    }
+}
+
+extension Question {
+    /// Reads an AppSecret from a file, or from standard input for `-`; without a file, it asks a person.
+    static func appSecret(from file: String?) throws -> String {
+        let given = try file.map { try Secret(file: $0, source: "--secret-file") }
+        let question = Question(
+            prompt: InitPhrase.secretPrompt,
+            rule: InitPhrase.secretRule,
+            option: "--secret-file",
+            isHidden: true
+        )
+        return try question.answer(given: given?.reveal(), isValid: ValueRules.allowsAppSecret)
+    }
+}

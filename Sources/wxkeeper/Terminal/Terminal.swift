@@ -1,0 +1,57 @@
+import Basics
+import Glibc
+
+/// Unbuffered output that cannot carry terminal escape sequences, whoever wrote the text.
+enum Terminal {
+    /// Writes a line to standard output.
+    ///
+    /// - Throws: If the line was not written, so that `wxkeeper token > file` fails on a full disk.
+    static func print(_ text: String) throws(CommandError) {
+        let isWritten = write(line(text), to: STDOUT_FILENO)
+        guard isWritten else { throw .cannotWrite("stdout") }
+    }
+
+    static func print(json fields: [String: String]) throws(CommandError) {
+        try print(String(utf8: JSON.encode(fields)))
+    }
+
+    /// Writes a line to standard error.
+    static func error(_ text: String) {
+        write(line(text), to: STDERR_FILENO)
+    }
+
+    static func warn(_ text: String) {
+        error(CommandPhrase.warningLabel.translated + text)
+    }
+
+    /// Does nothing unless standard output is a terminal.
+    static func clearScreen() {
+        guard isatty(STDOUT_FILENO) == 1 else { return }
+        write("\u{1B}[H\u{1B}[J", to: STDOUT_FILENO)
+    }
+
+    /// Writes all of `text`, without cleaning it.
+    ///
+    /// - Returns: False, with `errno` set, if that fails.
+    @discardableResult
+    static func write(_ text: String, to descriptor: Int32) -> Bool {
+        var unwritten = Array(text.utf8)
+        while !unwritten.isEmpty {
+            // SAFETY: `write` reads at most `count` bytes, and keeps no pointer.
+            let written = unsafe Glibc.write(descriptor, unwritten, unwritten.count)
+            if written > 0 {
+                unwritten.removeFirst(written)
+            } else if written == 0 || errno == EINTR || errno == EAGAIN {
+                // Another program may have made a shared descriptor non-blocking, so we wait for room ourselves.
+                usleep(1000)
+            } else {
+                return false
+            }
+        }
+        return true
+    }
+
+    private static func line(_ text: String) -> String {
+        text.withoutControls(except: "\n") + "\n"
+    }
+}

@@ -1,0 +1,46 @@
+import Basics
+import Localization
+
+/// Rows whose cells are aligned for a terminal; all rows must have the same number of cells.
+struct TextTable {
+    /// The scripts of East Asia begin here, and a terminal gives each of their characters two columns.
+    private static let firstWideScalar: UInt32 = 0x2E80
+    private static let gap = 2
+
+    private var rows: [[String]] = []
+
+    init() {}
+
+    init(columns: [Localized]) {
+        rows = [columns.map(\.translated)]
+    }
+
+    mutating func add(_ cells: String...) {
+        rows.append(cells)
+    }
+
+    var text: String {
+        guard let firstRow = rows.first else { return "" }
+        let widths = firstRow.indices.map(width(ofColumn:))
+        let lines = rows.map { Self.line(of: $0, widths: widths) }
+        return lines.joined(separator: "\n")
+    }
+
+    private func width(ofColumn column: Int) -> Int {
+        rows.map { Self.width(of: $0[column]) }.max() ?? 0
+    }
+
+    private static func line(of cells: [String], widths: [Int]) -> String {
+        var line = ""
+        for (cell, columnWidth) in zip(cells, widths) {
+            let padding = columnWidth - width(of: cell) + gap
+            line += cell + String(repeating: " ", count: padding)
+        }
+        return line.trimmed
+    }
+
+    private static func width(of cell: String) -> Int {
+        let wideCount = cell.unicodeScalars.count { $0.value >= firstWideScalar }
+        return cell.unicodeScalars.count + wideCount
+    }
+}

@@ -1,0 +1,149 @@
+import Basics
+import KeeperConfiguration
+import Testing
+
+@testable import ClusterSimulation
+@testable import KeeperCore
+
+/// The nodes' configurations are not the same, or one has changed.
+struct DifferenceTests {
+    private static let changesOfAccount: [@Sendable (inout App) -> Void] = [
+        { $0.corporation = "another" },
+        { $0.secret = Secret("another application's") },
+        { $0.baseURL = "https://wecom.example" },
+        { $0.tokenType = .stable },
+    ]
+
+    @Test(arguments: 0..<2)
+    func aLeaderWithAnOldSecretHandsOverToTheNodeWithTheNewOne(updatedFollower: Int) {
+        let cluster = SimulatedCluster([.stable])
+        let followers = cluster.running.filter { !$0.isLeader }
+        let updated = followers[updatedFollower]
+        cluster.resetSecret(updating: updated)
+
+        let start = cluster.world.now
+        #expect(cluster.reportCurrentToken(.stable, at: cluster.leader) == .refreshed)
+        #expect(cluster.world.now - start < 3)
+        #expect(updated.isLeader)
+        #expect(cluster.serves(.stable))
+    }
+
+    @Test func theHandoverAlsoFollowsALaterUpdate() {
+        let cluster = SimulatedCluster([.stable])
+        cluster.resetSecret(updating: nil)
+        #expect(cluster.reportCurrentToken(.stable) == .refused(errcode: 40125))
+        #expect(cluster.takeovers == 0)
+
+        cluster.resetSecret(updating: cluster.follower)
+        #expect(cluster.time { cluster.serves(.stable) } < 3)
+    }
+
+    @Test func theLeaseDoesNotCircleWhenEverySecretIsWrong() {
+        let cluster = SimulatedCluster([.stable])
+        cluster.resetSecret(updating: cluster.follower)
+        cluster.world.weChat.refusal = Refusal(errcode: 40125, .stop)
+
+        cluster.run(for: 20_000)
+        #expect(cluster.takeovers == 3)
+        #expect(cluster.alarms.contains(.stopped))
+    }
+
+    @Test func aHandoverThatWorkedIsNotUsedUp() {
+        let cluster = SimulatedCluster([.stable])
+        let updated = cluster.follower
+        for _ in 1...3 {
+            cluster.resetSecret(updating: updated)
+            #expect(cluster.reportCurrentToken(.stable) == .refreshed)
+
+            // The lease goes back to a node with the old secret.
+            updated.frozenUntil = cluster.world.now + 10
+            cluster.run(for: 15)
+        }
+    }
+
+    @Test func aSecretThatIsCorrectedGetsAnotherTurn() {
+        let cluster = SimulatedCluster([.stable])
+        cluster.resetSecret(updating: cluster.follower, to: "typo")
+        cluster.world.weChat.refusal = Refusal(errcode: 40125, .stop)
+        cluster.run(for: 600)
+        cluster.world.weChat.refusal = nil
+
+        let corrected = cluster.follower
+        var apps = corrected.credentials.apps
+        apps[0].secret = Secret("new")
+        corrected.handle(.configured(apps))
+        cluster.resetSecret(updating: corrected)
+        #expect(cluster.time { cluster.serves(.stable) } < 3)
+    }
+
+    @Test func aRefusalDuringAnOutageLeadsToAHandoverAfterIt() {
+        let cluster = SimulatedCluster([.stable])
+        let updated = cluster.follower
+        cluster.resetSecret(updating: updated)
+        cluster.world.redis.isAway = true
+        cluster.run(for: 100)
+
+        // The updated node returns late, so that the same node as before leads again.
+        updated.cutFromRedisUntil = cluster.world.now + 0.5
+        cluster.world.redis.isAway = false
+        #expect(cluster.time { cluster.serves(.stable) } < 10)
+    }
+
+    @Test(arguments: changesOfAccount)
+    func nothingOfThePreviousAccountIsServed(change: @Sendable (inout App) -> Void) {
+        let ticket = CredentialSpec.wecom.withTicket(.jsapi)
+        let cluster = SimulatedCluster([.wecom, ticket])
+        cluster.world.weChat.refusal = Refusal(errcode: 40013, .stop)
+        var app = App(id: CredentialID.wecom.app, secret: Secret(""), tokenType: .wecom, tickets: [.jsapi])
+        change(&app)
+        for node in cluster.running {
+            node.handle(.configured([app.spec]))
+        }
+
+        cluster.run(for: 130, every: 1) {
+            for node in cluster.running {
+                #expect(node.read(.wecom) == nil)
+                #expect(node.read(ticket.id) == nil)
+            }
+        }
+        #expect(cluster.probes == 0)
+    }
+
+    @Test func aDifferenceFromSeveralPeersIsOneAlarmAndManyAreCounted() {
+        let node = NodeName("a")
+        let peers = [NodeName("b"), NodeName("c")]
+        let ours = inventory(of: (1...8).map { .client("client\($0)") })
+        let differences = peers.flatMap { ours.differences(from: inventory(of: []), of: $0) }
+
+        let alarms = Comparison(differences, on: node).alarms
+        #expect(alarms.first == .differs(.onlyHere(.client("client1")), node: node, peers: peers))
+        #expect(alarms.last == .moreDifferences(.clientsDiffer, count: 3))
+        #expect(alarms.count == 6)
+    }
+
+    private func inventory(of items: [Inventory.Item]) -> Inventory {
+        var inventory = Inventory(items: [:], digest: Fingerprint(""))
+        for item in items {
+            inventory.items[item] = [.keys: Fingerprint("keys")]
+        }
+        return inventory
+    }
+}
+
+extension SimulatedCluster {
+    /// Ends the stable token, and has WeChat refuse the secret of all nodes except the updated one.
+    fileprivate func resetSecret(updating updated: SimulatedNode?, to newSecret: String = "new") {
+        world.weChat.revoke(.stable)
+        for node in running {
+            node.hasWrongSecret = node !== updated
+        }
+
+        let kind = Difference.Kind.unequal(.app(CredentialID.stable.app), .secret)
+        for node in running {
+            let others = running.filter { $0.hasWrongSecret != node.hasWrongSecret }
+            let theirSecret = Fingerprint(node.hasWrongSecret ? newSecret : "old")
+            let differences = others.map { Difference($0.name, kind, theirHash: theirSecret) }
+            node.handle(.compared(Comparison(differences, on: node.name)))
+        }
+    }
+}

@@ -1,0 +1,161 @@
+import Basics
+import KeeperConfiguration
+import Testing
+
+@testable import ClusterSimulation
+@testable import KeeperCore
+
+/// What any node, and not only the leader, can tell its callers.
+struct SnapshotTests {
+    @Test func aFollowerKnowsWhenTheLeaderTriesAgain() throws {
+        let cluster = SimulatedCluster([.stable], settles: false)
+        cluster.world.weChat.refusal = Refusal(errcode: 45009, .pause(for: .seconds(3600)))
+        cluster.run(for: 100)
+
+        let nextAttempt = try #require(cluster.follower.unhealthy.first?.nextAttempt)
+        #expect((.seconds(3495) ... .seconds(3505)).contains(nextAttempt))
+    }
+
+    @Test func aFollowerKnowsWhoseAddressWasRejected() {
+        let cluster = SimulatedCluster([.stable], settles: false)
+        for node in cluster.world.nodes {
+            node.obstacle = .addressRejected
+        }
+        cluster.run(for: 60)
+
+        let failure = cluster.follower.unhealthy.first?.lastFailure
+        #expect(failure?.weChatError?.node == cluster.leader.name)
+    }
+
+    @Test func aMissingTicketIsExplainedByTheFailureOfItsToken() {
+        let cluster = SimulatedCluster([.stable, .stableTicket], settles: false)
+        cluster.world.weChat.refusal = Refusal(errcode: 40125, .stop)
+        cluster.run(for: 5)
+
+        let node = cluster.follower
+        guard case .missing(.fetchFailed(let failure), _) = node.snapshot.read(.stableTicket, at: node.now) else {
+            Issue.record("the ticket is not missing because of a failed call")
+            return
+        }
+        #expect(failure.errcode == 40125)
+    }
+
+    @Test func aChangeOfLeaderDoesNotServeATokenBeforeTheStoreHasIt() {
+        let cluster = SimulatedCluster()
+        let old = cluster.token()
+        var servedDuringWrite: Fingerprint?
+        cluster.world.observer = { node, action in
+            guard case .send(.store) = action else { return }
+            node.after(0) {
+                node.handle(.stepDown)
+                servedDuringWrite = node.token(.classic)
+            }
+        }
+
+        cluster.leader.forceRefresh()
+        cluster.run(for: 2)
+
+        #expect(servedDuringWrite == old)
+        #expect(cluster.token() != old)
+    }
+
+    @Test func aChangeOfAccountWithdrawsTheTokenEvenDuringAWrite() {
+        let cluster = SimulatedCluster()
+        var moved = App(id: CredentialID.classic.app, secret: Secret("secret"), tokenType: .classic)
+        moved.baseURL = "https://elsewhere"
+        var servesDuringWrite: Bool?
+        cluster.world.observer = { node, action in
+            guard case .send(.store) = action else { return }
+            node.after(0) {
+                node.handle(.configured([moved.spec]))
+                servesDuringWrite = node.read(.classic) != nil
+                node.kill()
+            }
+        }
+
+        cluster.leader.forceRefresh()
+        cluster.runUntil { servesDuringWrite != nil }
+
+        #expect(servesDuringWrite == false)
+    }
+
+    @Test func aReplacedTokenBelongsToItsAppUntilTheOverlapEnds() {
+        let cluster = SimulatedCluster()
+        let node = cluster.follower
+        let old = cluster.token()
+        #expect(cluster.ask(.forced) == .refreshed)
+
+        cluster.run(for: 290)
+        #expect(node.snapshot.owner(of: old, overlap: node.schedule.overlap, at: node.now) == CredentialID.classic.app)
+
+        cluster.run(for: 20)
+        #expect(node.snapshot.owner(of: old, overlap: node.schedule.overlap, at: node.now) == nil)
+    }
+
+    @Test func fetchingTheSameTokenAgainDoesNotBringBackThePreviousOne() throws {
+        let cluster = SimulatedCluster([.stable])
+        let node = cluster.follower
+        let old = cluster.token(.stable)
+        #expect(cluster.ask(.forced, .stable) == .refreshed)
+        cluster.run(for: 400)
+
+        cluster.world.redis.master.records[.stable]?.isInDoubt = true
+        cluster.run(for: 20)
+
+        let credential = try #require(node.read(.stable)?.credential)
+        #expect(credential.cause == .doubt)
+        #expect(node.snapshot.owner(of: old, overlap: node.schedule.overlap, at: node.now) == nil)
+    }
+
+    @Test func aDifferenceInAnotherAppDoesNotExplainAMissingToken() {
+        let cluster = SimulatedCluster([.stable])
+        let reading = readMissingToken(in: cluster, differences: [.onlyHere(.app(AppID("another")))])
+        #expect(reading == .missing(nil, retryAfter: .seconds(1)))
+    }
+
+    @Test func aDifferenceInItsOwnAppExplainsAMissingTokenHoweverManyOthersDiffer() {
+        let cluster = SimulatedCluster([.stable])
+        let own = Difference.Kind.onlyHere(.app(CredentialID.stable.app))
+        let others = (1...8).map { Difference.Kind.onlyHere(.app(AppID("another\($0)"))) }
+
+        let reading = readMissingToken(in: cluster, differences: others + [own])
+        let alarm = ClusterAlarm.differs(own, node: cluster.follower.name, peers: [cluster.leader.name])
+        #expect(reading == .missing(.alarm(alarm), retryAfter: .seconds(1)))
+    }
+
+    @Test func rotationsAreForgottenAfterADayWithoutAny() {
+        let cluster = SimulatedCluster()
+        let node = cluster.follower
+        #expect(node.snapshot.status(at: node.now).credentials[0].rotationsToday == 1)
+        #expect(node.snapshot.status(at: node.now + Schedule.day).credentials[0].rotationsToday == 0)
+    }
+
+    @Test func theTokenThatANodeFindsAtItsStartIsNoRotation() {
+        let cluster = SimulatedCluster()
+        let node = cluster.follower
+        node.restart()
+        cluster.run(for: 5)
+
+        #expect(node.serves(.classic))
+        #expect(node.snapshot.status(at: node.now).credentials[0].rotationsToday == 0)
+    }
+
+    @Test func aWeComTokenInItsGracePeriodIsHealthyInTheListAndInTheCount() throws {
+        let cluster = SimulatedCluster([.wecom])
+        let node = cluster.follower
+        let credential = try #require(node.snapshot.credentials[.wecom]?.credential)
+
+        let status = node.snapshot.status(at: credential.expiresAt + .seconds(1))
+        #expect(status.credentials[0].condition == .healthy)
+        #expect(status.health.unhealthyAppCount == 0)
+    }
+
+    /// What a follower would answer if it had no stable token, and differed from the leader in these ways.
+    private func readMissingToken(in cluster: SimulatedCluster, differences: [Difference.Kind]) -> TokenReading {
+        let node = cluster.follower
+        var snapshot = node.snapshot
+        snapshot.upsert(CredentialState(spec: .stable))
+        snapshot.node.comparison = Comparison(differences.map { Difference(cluster.leader.name, $0) }, on: node.name)
+        return snapshot.read(.stable, at: node.now)
+    }
+}

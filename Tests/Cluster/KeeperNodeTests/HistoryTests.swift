@@ -1,0 +1,79 @@
+import KeeperCore
+import KeeperNode
+import TestSupport
+import Testing
+import WeChatSimulator
+
+@testable import NodeFixtures
+
+@Suite(.timeLimit(.minutes(3))) struct HistoryTests {
+    @Test func repeatedFailureEntersTheHistoryOnce() async throws {
+        try await TestCluster.run { cluster in
+            cluster.weChat.arm(.init(.error(-1), times: 2))
+            let node = try await cluster.start()
+
+            let history = try await node.waitForHistory { $0.rotations.first?.outcome == .done }
+
+            #expect(history.rotations.map(\.errcode) == [nil, -1])
+            #expect(node.logCount("got no token") == 2)
+        }
+    }
+
+    @Test func historyWaitsForTheStoreAndShowsNothingTwice() async throws {
+        try await TestCluster.run { cluster in
+            let node = try await cluster.start()
+            try await node.waitForHistory { $0.terms.count == 1 && $0.rotations.count == 1 }
+            node.store.update { $0.isDown = true }
+            node.store.update { $0.failsNextAppend = true }
+
+            node.service.noteForcedRefresh(of: shop, by: "first")
+            node.service.noteForcedRefresh(of: shop, by: "second")
+            try await eventually("the warning") { node.logCount("cannot write the history") > 0 }
+            node.store.update { $0.isDown = false }
+
+            let history = try await node.waitForHistory { $0.rotations.map(\.client).contains("second") }
+            #expect(history.rotations.count { $0.client == "first" } == 1)
+        }
+    }
+
+    @Test func historyOfOneAppIncludesItsTicketsAndIsCached() async throws {
+        try await TestCluster.run { cluster in
+            let node = try await cluster.start(apps: [makeApp(tickets: [.jsapi]), makeApp(blog)])
+            try await node.waitForHistory { $0.rotations.count == 3 }
+
+            for limit in 3...200 {
+                let history = try await node.service.history(of: shop, limit: limit)
+                try #require(Set(history.rotations.map(\.app)) == [shopToken, shopTicket])
+            }
+
+            #expect(node.store.state.historyReads < 150)
+        }
+    }
+
+    @Test func callerWhoHangsUpIsReleasedAndSpoilsTheReadForNobody() async throws {
+        try await TestCluster.run { cluster in
+            let node = try await cluster.start()
+            node.store.update { $0.holdsHistoryReads = true }
+            let impatient = Task { try await node.service.history(of: nil, limit: 50) }
+            try await eventually("the read") { node.store.state.historyReads == 1 }
+            let patient = Task { try await node.service.history(of: nil, limit: 50) }
+
+            impatient.cancel()
+            await #expect(throws: StoreError.timedOut) { try await impatient.value }
+
+            node.store.update { $0.holdsHistoryReads = false }
+            await #expect(throws: Never.self) { try await patient.value }
+        }
+    }
+
+    @Test func nodeThatHasStoppedDoesNotReadTheStore() async throws {
+        try await TestCluster.run { cluster in
+            let node = try await cluster.start()
+            await node.stop()
+
+            await #expect(throws: StoreError.unreachable(.closed)) {
+                try await node.service.history(of: nil, limit: 50)
+            }
+        }
+    }
+}

@@ -1,0 +1,20 @@
+import Basics
+import Testing
+
+@testable import KeeperCore
+@testable import KeeperNode
+@testable import NodeFixtures
+
+@Suite struct MeasurementsTests {
+    @Test(arguments: [nil, RefreshAnswer.noLeader, .timedOut, .tooManyWaiting])
+    func forwardThatTheLeaderDidNotDecideHasFailed(answer: RefreshAnswer?) {
+        let leader = Member(name: NodeName("a"), incarnation: 1, address: "http://a")
+        let request = RefreshRequest(app: shop, reason: .report(Fingerprint("old")))
+        let forward = Forward(request: request, node: leader, sentAt: .origin)
+        var measurements = Measurements()
+
+        measurements.count(.forward(forward), answeredBy: .forwarded(forward, answer), after: .seconds(1))
+
+        #expect(measurements.forwardResults.counts["failed"] == 1)
+    }
+}

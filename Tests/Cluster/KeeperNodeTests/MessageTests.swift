@@ -1,0 +1,62 @@
+import KeeperCore
+import Localization
+import Storage
+import Testing
+import WeChatAPI
+
+@testable import KeeperNode
+
+@Suite struct MessageTests {
+    private let shop = AppID("wx1")
+
+    private var quotaExhausted: FetchFailure {
+        var error = WeChatError(.quotaExhausted, errcode: 45009, app: shop)
+        error.requestID = Excerpt("6500aaaa-1111bbbb-2222cccc")
+        return FetchFailure(refusedWith: error)
+    }
+
+    @Test func `a refusal from WeChat ends with its errcode and rid`() {
+        let message = quotaExhausted.message
+
+        #expect(message.text(in: .english).hasSuffix("used up (errcode 45009, rid 6500aaaa-1111bbbb-2222cccc)"))
+        #expect(message.text(in: .chinese).hasSuffix("已用完（errcode 45009, rid 6500aaaa-1111bbbb-2222cccc）"))
+    }
+
+    @Test func `a message takes the advice and the errcode of its cause`() {
+        let message = ClusterAlarm.noToken(CredentialID(shop), quotaExhausted).message
+
+        #expect(message.code == "no-token")
+        #expect(message.errcode == 45009)
+        #expect(message.advice == quotaExhausted.message.advice)
+    }
+
+    @Test func `a message without a cause has its own advice`() {
+        let message = ClusterAlarm.noToken(CredentialID(shop, ticket: .jsapi), nil).message
+
+        #expect(message.text() == "no valid jsapi ticket")
+        #expect(message.advice()?.hasPrefix("getting one takes a few seconds") == true)
+    }
+
+    @Test func `advice about Redis says that renewal has stopped only where it has`() {
+        let refusal = StoreRefusal.redis(.noPermission).message
+
+        #expect(refusal.sentence().contains("not renewed"))
+        #expect(!Message.mirrorUnwritten(cause: refusal).sentence().contains("not renewed"))
+    }
+
+    @Test func `a state file that cannot be saved is critical, whatever the reason`() {
+        #expect(ClusterAlarm.stateFile(.systemError(Excerpt("Input/output error"))).message.severity == .critical)
+    }
+
+    @Test func `a difference names the node that has the app first`() {
+        let here = ClusterAlarm.differs(
+            .onlyHere(.app(shop)),
+            node: NodeName("a"),
+            peers: [NodeName("b"), NodeName("c")]
+        )
+        let there = ClusterAlarm.differs(.onlyThere(.app(shop)), node: NodeName("a"), peers: [NodeName("b")])
+
+        #expect(here.message.text() == "app wx1 is configured on node a, but not on b, c")
+        #expect(there.message.text() == "app wx1 is configured on node b, but not on a")
+    }
+}

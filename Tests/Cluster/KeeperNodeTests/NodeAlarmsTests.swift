@@ -1,0 +1,23 @@
+import Basics
+import KeeperConfiguration
+import Localization
+import Testing
+
+@testable import Alarms
+@testable import KeeperNode
+@testable import NodeFixtures
+
+@Suite struct NodeAlarmsTests {
+    /// Redis would drop an oversized entry, and the other nodes would then no longer see this one.
+    @Test func `a heartbeat stays small, and keeps the most serious alarm`() throws {
+        let alarms = NodeAlarms(directory: CurrentDirectory(Directory(try makeConfiguration(""))), clock: NodeClock())
+        let text = Localized(verbatim: String(repeating: "\"", count: 300))
+        let warnings = (1...20).map { Alarm(Message(code: "warning-\($0)", severity: .warning, summary: text)) }
+        alarms.board.set(warnings + [Alarm(Message(code: "outage", severity: .critical, summary: text))], from: "test")
+
+        let heartbeat = alarms.forHeartbeat
+
+        #expect(JSON.encode(heartbeat).count <= NodeAlarms.maxHeartbeatBytes)
+        #expect(heartbeat.first?.contains("outage") == true)
+    }
+}

@@ -1,0 +1,229 @@
+import Basics
+import KeeperConfiguration
+import TestSupport
+import Testing
+import WeChatSimulator
+
+@testable import KeeperCore
+@testable import KeeperNode
+@testable import NodeFixtures
+
+@Suite(.timeLimit(.minutes(3))) struct NodeServiceTests {
+    // MARK: Reading
+
+    @Test func servesTokensAndTickets() async throws {
+        try await TestCluster.run { cluster in
+            let node = try await cluster.start(apps: [makeApp(tickets: [.jsapi])])
+
+            let token = try await node.waitForCredential(shopToken).token
+            let ticket = try await node.waitForCredential(shopTicket).token
+
+            #expect(cluster.weChat.standing(of: token.secret)?.newer == 0)
+            #expect(node.service.owner(of: token) == shop)
+            #expect(node.service.owner(of: ticket) == nil)
+            #expect(node.status.health.role == .leader)
+            #expect(node.status.health.isReady)
+        }
+    }
+
+    @Test func newTokenIsReadableWhenTheAnswerArrives() async throws {
+        try await TestCluster.run { cluster in
+            let node = try await cluster.start()
+
+            let replacement = try await node.replaceToken(at: cluster.weChat)
+
+            #expect(node.credential()?.token == replacement.new.token)
+            #expect(node.service.owner(of: replacement.old.token) == shop)
+        }
+    }
+
+    @Test func previousTokenHasNoOwnerAfterTheOverlap() async throws {
+        try await TestCluster.run { cluster in
+            let node = try await cluster.start(overlap: .seconds(1))
+
+            let replacement = try await node.replaceToken(at: cluster.weChat)
+
+            try await eventually("the overlap ends") { node.service.owner(of: replacement.old.token) == nil }
+            #expect(node.service.owner(of: replacement.new.token) == shop)
+        }
+    }
+
+    @Test func questionsNeedNoTurnOfTheLoop() async throws {
+        try await TestCluster.run { cluster in
+            let node = try await cluster.start()
+            try await node.waitForCredential()
+
+            await node.stop()
+
+            #expect(node.credential() != nil)
+            #expect(node.status.credentials.count == 1)
+        }
+    }
+
+    // MARK: Reloading
+
+    @Test func everyNodeExplainsAWrongSecretUntilAReloadMendsIt() async throws {
+        try await TestCluster.run { cluster in
+            let wrongApp = makeApp(secret: "wrong", tickets: [.jsapi])
+            let nodes = try await [cluster.start("a", apps: [wrongApp]), cluster.start("b", apps: [wrongApp])]
+            for node in nodes {
+                for id in [shopToken, shopTicket] {
+                    try await eventually("the reason and the next attempt") {
+                        explainsWrongSecret(node.service.read(id))
+                    }
+                }
+            }
+
+            for node in nodes {
+                await node.reload(apps: [makeApp()])
+            }
+
+            for node in nodes {
+                try await node.waitForCredential()
+            }
+        }
+    }
+
+    @Test func configureTakesEffectBeforeItReturns() async throws {
+        try await TestCluster.run { cluster in
+            let node = try await cluster.start()
+            let old = try await node.waitForCredential()
+
+            await node.reload(apps: [makeApp(blog)])
+
+            #expect(node.service.read(shopToken) == .unknownApp)
+            #expect(node.service.owner(of: old.token) == nil)
+            try await node.waitForCredential(CredentialID(blog))
+        }
+    }
+
+    @Test func callPlannedForOneAccountIsNotMadeForAnother() async throws {
+        try await TestCluster.run { cluster in
+            let app = App(id: shop, secret: Secret(appSecret), tokenType: .classic)
+            var movedApp = app
+            movedApp.baseURL = cluster.weChat.url
+            // A new store allows no classic fetch for the length of a call.
+            let node = try await cluster.start(apps: [app], callTimeout: .seconds(2), isStoreDown: true)
+
+            node.store.update { store in
+                store.onAnnouncement = { [movedApp] in await node.reload(apps: [movedApp]) }
+                store.isDown = false
+            }
+
+            try await eventually("a token is stored") { !node.store.state.storedCredentials.isEmpty }
+            // Only the app with a `baseURL` has an account.
+            #expect(node.store.state.storedCredentials.first?.account != nil)
+            try await node.waitForCredential()
+        }
+    }
+
+    // MARK: Starting and stopping
+
+    @Test func waitsForTheFirstReadButNotForever() async throws {
+        try await TestCluster.run { cluster in
+            let token = try await cluster.start("a").waitForCredential().token
+            let node = try await cluster.start("b", isStoreDown: true)
+
+            await node.service.waitForFirstRead(within: .milliseconds(50))
+            #expect(node.service.read(shopToken) == .missing(.alarm(.stateFile(nil)), retryAfter: .seconds(1)))
+
+            node.store.update { $0.isDown = false }
+            await node.service.waitForFirstRead(within: .seconds(3600))
+            #expect(node.credential()?.token == token)
+        }
+    }
+
+    @Test(arguments: [true, false])
+    func callerIsReleasedByHangingUpOrByShutdown(hangsUp: Bool) async throws {
+        try await TestCluster.run { cluster in
+            cluster.weChat.arm(.init(.hang))
+            let node = try await cluster.start()
+            try await eventually("the call") { !cluster.weChat.calls.isEmpty }
+            let caller = Task { await node.report() }
+            // A request that is answered at once gives the first one time to reach the loop.
+            _ = await node.report(of: blog)
+
+            if hangsUp {
+                caller.cancel()
+            } else {
+                await node.stop()
+            }
+
+            // The core's own answer, ten seconds later, would be `timedOut`.
+            #expect(await caller.value == .noLeader)
+            await node.stop()
+            #expect(await node.report() == .noLeader)
+        }
+    }
+
+    @Test func leaveWaitsForTheOpenCallAndKeepsServing() async throws {
+        try await TestCluster.run { cluster in
+            cluster.weChat.arm(.init(.delay, delayAfter: .milliseconds(500)))
+            let node = try await cluster.start()
+            try await eventually("the call") { !cluster.weChat.calls.isEmpty }
+
+            await node.service.leave()
+
+            #expect(node.service.isDraining)
+            #expect(node.status.health.role == .follower)
+            #expect(node.credential() != nil)
+        }
+    }
+
+    // MARK: The lease
+
+    @Test func stepDownNeedsTheLeaseAndAPeer() async throws {
+        try await TestCluster.run { cluster in
+            let leader = try await cluster.start("a")
+            try await leader.waitForCredential()
+            #expect(await leader.service.stepDown(for: "ops") == .noPeer)
+
+            let follower = try await cluster.start("b")
+            try await follower.waitForCredential()
+            try await eventually("a peer") { leader.status.members.count == 2 }
+
+            #expect(await follower.service.stepDown(for: "ops").otherLeader == NodeName("a"))
+            #expect(await leader.service.stepDown(for: "ops").successor == NodeName("b"))
+        }
+    }
+
+    @Test func floodOfHintsIsTakenOneAtATime() async throws {
+        try await TestCluster.run { cluster in
+            let (hints, publisher) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1000))
+            let node = try await cluster.start(hints: hints)
+            try await node.waitForCredential()
+
+            // On the loop's own thread, the flood and the requests take turns with it whatever the machine's load.
+            let hintsTaken = await withTaskExecutorPreference(node.service.thread) { @concurrent in
+                for _ in 0..<1000 {
+                    publisher.yield()
+                }
+                for _ in 0..<5 {
+                    _ = await node.report(of: blog)
+                }
+                guard case .enqueued(let freeSlots) = publisher.yield() else { return 0 }
+                return freeSlots
+            }
+
+            #expect((1..<100).contains(hintsTaken))
+        }
+    }
+
+    /// Whether a read names WeChat's errcode for a wrong AppSecret, and a next attempt in about an hour.
+    private func explainsWrongSecret(_ reading: TokenReading) -> Bool {
+        guard case .missing(.fetchFailed(let failure), let retryAfter) = reading else { return false }
+        return failure.errcode == 40125 && (3400...3600).contains(retryAfter.wholeSeconds)
+    }
+}
+
+extension StepDownOutcome {
+    fileprivate var otherLeader: NodeName? {
+        guard case .notLeader(let leader) = self else { return nil }
+        return leader?.name
+    }
+
+    fileprivate var successor: NodeName? {
+        guard case .handedOver(let successor, _, _) = self else { return nil }
+        return successor
+    }
+}

@@ -1,0 +1,99 @@
+import Basics
+import KeeperCore
+import TestSupport
+import Testing
+
+@testable import KeeperNode
+@testable import NodeFixtures
+@testable import Storage
+
+@Suite(.timeLimit(.minutes(3))) struct PeerResponderTests {
+    /// Another node, which asks for a refresh of an app that the recipient does not keep.
+    private struct Sender {
+        let responder: PeerResponder
+        var seal: Seal
+        var request: PeerRequest
+
+        init(to node: TestNode) {
+            responder = PeerResponder(provider: node.service, logger: node.log.logger)
+            seal = node.service.secret.seal
+            request = PeerRequest(
+                question: .refresh(RefreshRequest(app: blog, reason: .forced)),
+                recipient: node.status.me.incarnation,
+                time: PeerClock().now
+            )
+        }
+
+        /// The sealed reply.
+        ///
+        /// The purposes are spelled out, because nodes of different versions must agree on them.
+        func send() async -> [UInt8]? {
+            await responder.answer(Array(seal.seal(request, for: "request").utf8))
+        }
+
+        func sendAndOpen() async -> PeerRequest.Reply? {
+            guard let sealed = await send() else { return nil }
+            return seal.open(String(utf8: sealed), for: "reply \(request.nonce)")
+        }
+    }
+
+    @Test func requestIsAcceptedOnce() async throws {
+        try await TestCluster.run { cluster in
+            let sender = Sender(to: try await cluster.start())
+
+            #expect(await sender.sendAndOpen() == .answer(.unknownApp))
+            #expect(await sender.send() == nil)
+        }
+    }
+
+    @Test func followerDoesNotPassAStepDownOnAgain() async throws {
+        try await TestCluster.run { cluster in
+            let leader = try await cluster.start("a")
+            try await leader.waitForCredential()
+            let follower = try await cluster.start("b")
+            try await follower.waitForCredential()
+            var sender = Sender(to: follower)
+            sender.request.question = .stepDown(client: "ops")
+
+            let reply = await sender.sendAndOpen()
+
+            guard case .stepDown(.notLeader(let named)) = reply else {
+                Issue.record("the reply is \(String(describing: reply))")
+                return
+            }
+            #expect(named?.name == NodeName("a"))
+        }
+    }
+
+    @Test func requestForAnotherProcessIsOnlyToldSo() async throws {
+        try await TestCluster.run { cluster in
+            var sender = Sender(to: try await cluster.start())
+            sender.request.recipient -= 1
+
+            #expect(await sender.sendAndOpen() == .wrongRecipient)
+        }
+    }
+
+    @Test func requestFromAnotherClusterWithTheSameSecretIsIgnored() async throws {
+        try await TestCluster.run { cluster in
+            var sender = Sender(to: try await cluster.start())
+            sender.seal = Seal(secret: cluster.secret, cluster: "another")
+
+            #expect(await sender.send() == nil)
+        }
+    }
+
+    @Test func oldRequestIsOnlyToldTheTime() async throws {
+        try await TestCluster.run { cluster in
+            var sender = Sender(to: try await cluster.start())
+            sender.request.time = sender.request.time - .seconds(61)
+
+            let reply = await sender.sendAndOpen()
+
+            guard case .wrongTime = reply else {
+                Issue.record("the reply is \(String(describing: reply))")
+                return
+            }
+        }
+    }
+}

@@ -1,0 +1,76 @@
+import KeeperCore
+import KeeperNode
+import Localization
+import TestSupport
+import Testing
+import WeChatSimulator
+
+@testable import NodeFixtures
+
+/// What a node tells people through the log, the history, its alarms and the webhook.
+@Suite(.timeLimit(.minutes(3))) struct ReportingTests {
+    @Test func earlyDeathIsReportedEverywhereWithoutSecretsOrRedis() async throws {
+        try await TestCluster.run { cluster in
+            let node = try await cluster.start()
+
+            let replacement = try await node.replaceToken(at: cluster.weChat)
+
+            try await eventually("the alarm") { node.alarmKinds == [.externalRotation] }
+            let history = try await node.waitForHistory { $0.rotations.count == 3 }
+            let fingerprints = history.rotations.compactMap(\.fingerprint)
+            #expect(fingerprints == [replacement.new.fingerprint, replacement.old.fingerprint])
+            #expect(node.logCount("audit=true") == 4)
+            #expect(node.logCount("app.name=商城") >= 3)
+
+            node.store.update { $0.isDown = true }
+            try await eventually("the outage") { node.alarmKinds.contains(.stateFile) }
+
+            let alarms = node.status.alarms.map { $0.message.sentence() }
+            let everything = "\(node.log.lines) \(history) \(alarms)"
+            for forbidden in [replacement.old.token.secret, replacement.new.token.secret, appSecret, "Redis"] {
+                #expect(!everything.contains(forbidden))
+            }
+        }
+    }
+
+    @Test func addressRefusedInTheGatewayReachesTheRobotInChinese() async throws {
+        try await TestCluster.run { cluster in
+            // WeChat's own message endpoint takes the same body as a WeCom robot.
+            cluster.weChat.rotateExternally(blog.rawValue)
+            let token = try #require(cluster.weChat.token(of: blog.rawValue))
+            let url = "\(cluster.weChat.url)/cgi-bin/message/custom/send?access_token=\(token)"
+            let alarms = "alarms: { webhook: { value: '\(url)' }, format: wecom, language: zh }"
+            let node = try await cluster.start("n7", yaml: alarms)
+            var error = WeChatError(.addressRejected, errcode: 40164, app: shop)
+            error.address = Excerpt("203.0.113.9")
+
+            node.service.noteAddressRefusal(FetchFailure(refusedWith: error), app: shop)
+
+            try await eventually("the message") { !cluster.weChat.messages.isEmpty }
+            // The title names the node too, so only what follows it counts.
+            let text = cluster.weChat.messages.keys.joined().drop { $0 != "【" }
+            for part in ["【告警】商城 (wxshop)", "n7", "203.0.113.9", "处理方法", "白名单"] {
+                #expect(text.contains(part))
+            }
+
+            node.service.noteAddressRefusal(nil, app: shop)
+            #expect(!node.alarmKinds.contains(.addressRefused))
+        }
+    }
+
+    @Test func alarmWithoutANoticeIsLoggedOnce() async throws {
+        try await TestCluster.run { cluster in
+            let leader = try await cluster.start("a")
+            try await leader.waitForCredential()
+            let differing = try await cluster.start("b", apps: [makeApp(blog)])
+            let vanishing = try await cluster.start("c")
+            try await vanishing.waitForCredential()
+
+            await vanishing.stop()
+
+            try await eventually("the missing node is logged") { leader.logCount("code=node-missing") > 0 }
+            try await eventually("the difference is logged") { differing.logCount("code=nodes-differ") > 0 }
+            #expect(differing.logCount("code=nodes-differ") == 1)
+        }
+    }
+}

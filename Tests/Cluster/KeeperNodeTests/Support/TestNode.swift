@@ -1,0 +1,78 @@
+import Alarms
+import KeeperConfiguration
+import KeeperCore
+import KeeperNode
+import TestSupport
+import Testing
+import WeChatSimulator
+
+@testable import NodeFixtures
+
+/// A running node of a `TestCluster`.
+struct TestNode {
+    struct Replacement {
+        let old: Credential
+        let new: Credential
+    }
+
+    let service: NodeService
+    let store: SpyStore
+    let log: LogBook
+    let task: Task<Void, Never>
+
+    var status: NodeStatus { service.snapshot.status(at: service.now) }
+    var alarmKinds: [ClusterAlarm.Kind] { service.diagnosis.alarms.compactMap { ClusterAlarm.Kind(rawValue: $0.kind) } }
+
+    /// What the node serves right now.
+    func credential(_ id: CredentialID = shopToken) -> Credential? {
+        guard case .token(let reading) = service.read(id) else { return nil }
+        return reading.credential
+    }
+
+    @discardableResult
+    func waitForCredential(_ id: CredentialID = shopToken) async throws -> Credential {
+        try await eventually("a credential for \(id)") { credential(id) != nil }
+        return try #require(credential(id))
+    }
+
+    @discardableResult
+    func waitForHistory(where isComplete: (History) -> Bool) async throws -> History {
+        try await eventually("the history") { isComplete(try await service.history(of: nil, limit: 50)) }
+        return try await service.history(of: nil, limit: 50)
+    }
+
+    /// Revokes the token and reports it until the node has another; a recent verdict may answer the first reports.
+    func replaceToken(at weChat: SimulatorServer) async throws -> Replacement {
+        let old = try await waitForCredential()
+        weChat.revoke(shop.rawValue)
+
+        var new = old
+        try await eventually("another token") {
+            if case .token(let grant) = await report(old.fingerprint) {
+                new = grant.credential
+            }
+            return new.token != old.token
+        }
+        return Replacement(old: old, new: new)
+    }
+
+    func report(_ token: Fingerprint = Fingerprint("unknown"), of app: AppID = shop) async -> RefreshAnswer {
+        await service.refresh(RefreshRequest(app: app, reason: .report(token)), isForwarded: false)
+    }
+
+    func reload(apps: [App]) async {
+        var configuration = service.directory.value.configuration
+        configuration.apps = apps
+        await service.reload(configuration)
+    }
+
+    /// The number of lines in the log that contain the text.
+    func logCount(_ text: String) -> Int {
+        log.lines.count { $0.contains(text) }
+    }
+
+    func stop() async {
+        service.stop()
+        await task.value
+    }
+}

@@ -1,0 +1,281 @@
+import Basics
+import KeeperConfiguration
+import KeeperStore
+import RedisClient
+import TestSupport
+import Testing
+
+@testable import KeeperRegistry
+
+private let secret = Secret("the-secret-of-the-cluster-in-this-test")
+private let logKey = "wxkeeper:{test}:registry"
+
+/// Registrars that share a real Redis; each runs only when the test says so.
+private struct Site {
+    let redis: RedisServer
+    let sandbox: Sandbox
+
+    static func with(_ body: (Site) async throws -> Void) async throws {
+        try await Sandbox.with { sandbox in
+            try await body(Site(redis: RedisServer(in: sandbox), sandbox: sandbox))
+        }
+    }
+
+    /// Starts a node's registrar, runs `body`, and stops it.
+    @discardableResult
+    func run<Value>(
+        _ node: String,
+        secret: Secret = secret,
+        previous: Secret? = nil,
+        folder: String? = nil,
+        _ body: (Registrar) async throws -> Value = { $0.state }
+    ) async throws -> Value {
+        let route = RedisRoute.address(RedisEndpoint(host: "127.0.0.1", port: redis.port))
+        let store = RedisStore(cluster: "test", route: route, secret: secret, logger: LogBook().logger)
+        let copy = RegistryFile(
+            folder: folder ?? "\(sandbox.path)/\(node)",
+            cluster: "test",
+            secret: secret,
+            previousSecret: previous
+        )
+        let log = RegistryLog(in: store, cluster: "test", secret: secret, previousSecret: previous)
+        let registrar = try await Registrar(file: makeConfiguration(), copy: copy, log: log)
+
+        return try await withThrowingDiscardingTaskGroup { group in
+            group.addTask { await store.run() }
+            group.addTask { await registrar.run { _ in } }
+            defer { group.cancelAll() }
+            return try await body(registrar)
+        }
+    }
+
+    func waitForLog(ofLength length: Int) async throws {
+        try await eventually("the log has \(length) records") { try await redis.run("LLEN", logKey) == "\(length)" }
+    }
+}
+
+extension Registrar.State {
+    fileprivate func has(client id: String) -> Bool { directory.client(id: id) != nil }
+    fileprivate func accepts(_ key: String) -> Bool { directory.holder(ofKey: key) != nil }
+}
+
+@Suite struct RegistrarTests {
+    @Test func `a node has every change when it starts, and Redis sees none in the clear`() async throws {
+        try await Site.with { site in
+            try await site.run("a") { try await $0.commit(.putApp("wxnew")) }
+
+            #expect(try await site.run("b").directory.app(id: "wxnew")?.secret == Secret(appSecret))
+            let grep = try await Finished(
+                running: "sh",
+                ["-c", "redis-cli -p \(site.redis.port) save; grep -rl wxnew ."],
+                in: site.sandbox.path
+            )
+            #expect(grep.output == "OK\n")
+        }
+    }
+
+    @Test func `a node that misses a deadline while it connects still starts with every change`() async throws {
+        try await Site.with { site in
+            try await site.run("a") { try await $0.commit(.revoke("filed")) }
+            try await site.redis.run("CLIENT", "PAUSE", "1500")
+
+            #expect(try await !site.run("b").accepts(fileKey))
+        }
+    }
+
+    @Test func `an older Redis revives no key, and gets the revocation back`() async throws {
+        try await Site.with { site in
+            try await site.run("a") { registrar in
+                let key = try #require(try await registrar.commit(.putClient("shop")).change.key).reveal()
+                try await site.redis.run("SAVE")
+                _ = try await registrar.commit(.revoke("shop"))
+
+                await site.redis.stop()
+                try await site.redis.start()
+                try await site.waitForLog(ofLength: 3)
+
+                #expect(!registrar.state.accepts(key))
+                #expect(try await !site.run("new").accepts(key))
+            }
+        }
+    }
+
+    @Test func `one holder that returns is enough after Redis was emptied`() async throws {
+        try await Site.with { site in
+            try await site.run("a") { try await $0.commit(.revoke("filed")) }
+            try await site.redis.run("FLUSHALL")
+
+            try await site.run("b") { other in
+                #expect(other.state.accepts(fileKey))
+                try await site.run("a") { _ in
+                    try await eventually("the revocation arrives") { !other.state.accepts(fileKey) }
+                }
+            }
+        }
+    }
+
+    @Test func `a node that has missed a change does not build on what it had`() async throws {
+        try await Site.with { site in
+            try await site.run("a") { holder in
+                _ = try await holder.commit(.putClient("shop"))
+                try await site.run("b")
+                let key = try #require(try await holder.commit(.rotate("shop")).change.key).reveal()
+                try await site.redis.run("FLUSHALL")
+
+                let commit = try await site.run("b") { try await $0.commit(.putClient("shop", #"{"can":["call"]}"#)) }
+
+                #expect(commit.state.accepts(key))
+            }
+        }
+    }
+
+    @Test func `two nodes that change one client at once lose neither change`() async throws {
+        try await Site.with { site in
+            try await site.run("a") { first in
+                try await site.run("b") { second in
+                    _ = try await first.commit(.putClient("shop"))
+                    let commits = try await [first, second, first, second, first, second].concurrentMap { registrar in
+                        try await registrar.commit(.rotate("shop"))
+                    }
+
+                    let state = try await site.run("c")
+                    #expect(commits.allSatisfy { state.accepts($0.change.key?.reveal() ?? "") })
+                }
+            }
+        }
+    }
+
+    @Test func `whoever can write to Redis adds no client, and stops no change`() async throws {
+        try await Site.with { site in
+            let stranger = Secret("the-secret-of-a-stranger")
+            try await site.run("stranger", secret: stranger) { try await $0.commit(.putClient("intruder")) }
+            try await site.redis.run("RPUSH", logKey, "", "\u{301}\u{316} nonsense")
+
+            try await site.run("a") { try await $0.commit(.putClient("shop")) }
+
+            let state = try await site.run("b")
+            #expect(state.has(client: "shop") && !state.has(client: "intruder"))
+        }
+    }
+
+    @Test func `a key of another type in Redis is replaced`() async throws {
+        try await Site.with { site in
+            try await site.run("a") { registrar in
+                _ = try await registrar.commit(.putClient("shop"))
+                try await site.redis.run("SET", logKey, "nonsense")
+
+                try await site.waitForLog(ofLength: 1)
+            }
+        }
+    }
+
+    @Test func `the log is written afresh when most of it is superseded`() async throws {
+        try await Site.with { site in
+            try await site.run("a") { registrar in
+                _ = try await registrar.commit(.putClient("shop"))
+                let repeatRecord =
+                    "for i = 1, 1200 do redis.call('RPUSH', KEYS[1], redis.call('LINDEX', KEYS[1], 0)) end"
+                try await site.redis.run("EVAL", repeatRecord, "1", logKey)
+
+                try await site.waitForLog(ofLength: 1)
+                #expect(try await site.run("b").has(client: "shop"))
+            }
+        }
+    }
+
+    @Test func `without Redis a node starts from its copy, and refuses changes`() async throws {
+        try await Site.with { site in
+            try await site.run("a") { try await $0.commit(.putClient("shop")) }
+            await site.redis.stop()
+
+            try await site.run("a") { registrar in
+                #expect(registrar.state.has(client: "shop") && !registrar.state.acceptsChanges)
+                await #expect(throws: ChangeRefusal.self) { try await registrar.commit(.revoke("shop")) }
+                #expect(registrar.state.has(client: "shop"))
+            }
+        }
+    }
+
+    @Test func `a change that a full Redis refuses is known not to be made`() async throws {
+        try await Site.with { site in
+            try await site.run("a") { registrar in
+                try await site.redis.run("CONFIG", "SET", "maxmemory", "1")
+
+                let refusal = await #expect(throws: ChangeRefusal.self) { try await registrar.commit(.revoke("filed")) }
+
+                #expect("\(try #require(refusal))".hasPrefix("storeUnavailable"))
+            }
+        }
+    }
+
+    @Test func `without a writable folder a node follows changes, and makes none`() async throws {
+        try await Site.with { site in
+            try await site.run("a") { try await $0.commit(.putClient("shop")) }
+            let file = try site.sandbox.write("", to: "file")
+
+            try await site.run("b", folder: file + "/state") { registrar in
+                #expect(registrar.state.has(client: "shop") && registrar.state.diskError != nil)
+                await #expect(throws: ChangeRefusal.self) { try await registrar.commit(.revoke("shop")) }
+            }
+            #expect(try await site.run("a").has(client: "shop"))
+        }
+    }
+
+    @Test func `a new secret needs the previous one once, for the copy and for Redis`() async throws {
+        try await Site.with { site in
+            let next = Secret("the-next-secret-of-the-cluster")
+            try await site.run("a") { try await $0.commit(.putClient("shop")) }
+            await #expect(throws: RegistryFile.Unusable.self) { try await site.run("a", secret: next) }
+
+            #expect(try await site.run("b", secret: next, previous: secret).has(client: "shop"))
+            #expect(try await site.run("c", secret: next).has(client: "shop"))
+            #expect(try await !site.run("d").has(client: "shop"))
+
+            await site.redis.stop()
+            try await site.run("a", secret: next, previous: secret)
+            #expect(try await site.run("a", secret: next).has(client: "shop"))
+        }
+    }
+
+    @Test func `a copy follows its node into a cluster of another name only with the previous secret`() async throws {
+        try await Site.with { site in
+            try await site.run("a") { try await $0.commit(.putClient("shop")) }
+
+            func contents(previous: Secret?) throws -> RegistryFile.Contents {
+                let folder = site.sandbox.path + "/a"
+                return try RegistryFile(folder: folder, cluster: "next", secret: secret, previousSecret: previous)
+                    .read()
+            }
+
+            #expect(throws: RegistryFile.Unusable.self) { try contents(previous: nil) }
+            #expect(try contents(previous: secret).records.count == 1)
+        }
+    }
+
+    @Test func `a node that leaves its cluster does not silently forget its copy`() async throws {
+        try await Site.with { site in
+            try await site.run("a") { try await $0.commit(.revoke("filed")) }
+
+            let copy = RegistryFile(folder: site.sandbox.path + "/a", secret: Secret("the-secret-of-a-single-node"))
+
+            #expect(throws: RegistryFile.Unusable.self) { try copy.read() }
+        }
+    }
+
+    @Test func `a single node takes its entries into a cluster`() async throws {
+        try await Site.with { site in
+            try site.sandbox.write(secret.reveal(), to: "secret")
+            let store = try FileStore(folder: site.sandbox.path, logger: LogBook().logger)
+            let copy = RegistryFile(folder: site.sandbox.path, secret: store.secret)
+            var bench = try Bench()
+            try await copy.write(bench.make(.putClient("shop")).entries.map(\.json))
+
+            await store.close()
+            // The guide has the node's own secret moved away, to become the cluster's.
+            try await Finished(running: "rm", [site.sandbox.path + "/secret"]).checked()
+            try await site.run("a", folder: site.sandbox.path)
+
+            #expect(try await site.run("b").has(client: "shop"))
+        }
+    }
+}

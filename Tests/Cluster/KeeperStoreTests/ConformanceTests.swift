@@ -1,0 +1,235 @@
+import KeeperConfiguration
+import KeeperCore
+import KeeperStore
+import TestSupport
+import Testing
+
+@testable import StoreFixtures
+
+extension StoreTests {
+    /// What every store does alike.
+    @Suite struct Conformance {
+        @Test(.enabled(if: Backend.hasValkey, "valkey-server is not on PATH, so no test covers Valkey"))
+        func valkeyTakesPart() async throws {
+            try await withRedisServer(program: Backend.valkey.rawValue) { server in
+                let version = try await inspect(server.endpoint).version
+                #expect(version?.contains("Valkey") == true)
+            }
+        }
+
+        @Test(arguments: Backend.all)
+        func randomWalkMatchesMemoryStore(backend: Backend) async throws {
+            // The file store waits for the disk in most steps.
+            let stepCount = backend == .file ? 100 : 800
+
+            try await backend.with { store in
+                var walk = Walk()
+                for step in 0..<stepCount {
+                    let command = walk.command(step)
+                    let reply = try await store.send(command)
+                    if step == 0 {
+                        walk.model.server = reply.server
+                    }
+
+                    let expected = walk.model.perform(command, at: reply.time).reply
+                    try #require(reply == expected, "step \(step): \(command)")
+
+                    if case .tick = command {
+                        walk.cursor = reply.cursor
+                    }
+                }
+            }
+        }
+
+        @Test(arguments: Backend.all)
+        func changesComeInPagesWithoutGaps(backend: Backend) async throws {
+            try await backend.with { store in
+                let ids = (0..<200).map { CredentialID(parsing: "wx\($0)") }
+                try await withThrowingDiscardingTaskGroup { group in
+                    for id in ids {
+                        group.addTask { try await store.put(for: id) }
+                    }
+                }
+
+                let first = try await store.tick { $0.cursor = 0 }
+                let second = try await store.tick { tick in
+                    tick.cursor = first.cursor
+                    tick.reads = first.changes
+                }
+
+                #expect(second.records.compactMap { $0?.credential }.count == Tick.pageSize)
+                #expect((first.changes + second.changes).sorted() == ids.sorted())
+            }
+        }
+
+        @Test(arguments: Backend.all)
+        func takeoverWriteAndReleaseEachSendAHint(backend: Backend) async throws {
+            try await backend.with { store in
+                if backend != .file {
+                    try #require(await store.nextHint(), "the subscription begins with one")
+                }
+
+                try await store.tick()
+                try #require(await store.nextHint())
+
+                try await store.put()
+                try #require(await store.nextHint())
+
+                try await store.send(.release(alice.name))
+                try #require(await store.nextHint())
+            }
+        }
+
+        @Test(arguments: Backend.all)
+        func historyKeepsTheNewestEntriesOfEachList(backend: Backend) async throws {
+            try await backend.with { store in
+                let largest = [UInt8](repeating: UInt8(ascii: "\n"), count: HistoryList.maxEntryBytes)
+                let tooLarge = largest + [0]
+                try await store.append(largest, to: .rotations, before: .soon)
+                try await store.append(tooLarge, to: .rotations, before: .soon)
+                for number in UInt8(1)...210 {
+                    try await store.append([number], to: .terms, before: .soon)
+                }
+
+                #expect(try await store.history(.terms, limit: 2, before: .soon) == [[210], [209]])
+                #expect(try await store.history(.terms, limit: 999, before: .soon).last == [11])
+                #expect(try await store.history(.rotations, limit: 9, before: .soon) == [largest])
+            }
+        }
+
+        @Test(arguments: Backend.all)
+        func largestTokenFits(backend: Backend) async throws {
+            try await backend.with { store in
+                // JSON needs two bytes for each quotation mark.
+                let largest = credential(version: 1, token: String(repeating: "\"", count: 8192))
+
+                let record = try await store.put(largest)
+
+                #expect(record?.credential == largest)
+            }
+        }
+    }
+}
+
+/// Random commands whose conditions hold more often than not.
+private struct Walk {
+    /// The values from which one step builds its command.
+    private struct Choices {
+        let id: CredentialID
+        let record: Record?
+        let newCallID: OpenCall.ID
+        /// The id of the record's open call, or another one.
+        let claimedCallID: OpenCall.ID
+        let version: UInt64
+        let sender: Member
+    }
+
+    private enum Kind {
+        case tick, release, begin, store, finish, put
+    }
+
+    /// The store that says what the reply should be.
+    var model = MemoryStore(server: 0)
+    /// The cursor of the last tick's reply.
+    var cursor: UInt64 = 0
+    private var random = SplitMix64(seed: 1)
+
+    mutating func command(_ step: Int) -> StoreCommand {
+        let choices = choose(for: step)
+        let kind: Kind =
+            if step.isMultiple(of: 2) {
+                pick(.tick, .tick, .tick, .release, .begin)
+            } else {
+                pick(.begin, .store, .finish, .put)
+            }
+
+        switch kind {
+        case .tick:
+            return .tick(tick(choices))
+        case .release:
+            return .release(choices.sender.name)
+        case .begin:
+            return .begin(begin(choices))
+        case .store:
+            let credential = credential(version: choices.version, token: "token-\(step)")
+            return .store(.init(choices.id, callID: choices.claimedCallID, credential: credential))
+        case .finish:
+            return .finish(.init(choices.id, callID: choices.claimedCallID))
+        case .put:
+            return .put(put(choices, step: step))
+        }
+    }
+
+    private mutating func choose(for step: Int) -> Choices {
+        // The walk moves on to a new app now and then, so that it keeps meeting records that are missing.
+        let id = CredentialID(parsing: "wx\(step / 30)" + pick("", "#jsapi"))
+        let record = model.records[id]
+
+        // Lua would round or misprint these numbers if the scripts were careless.
+        let newCallID: OpenCall.ID = pick(1, 1 << 52, (1 << 52) - 1, 1_000_000_000_000_000)
+        let claimedCallID = pick(record?.call?.id ?? newCallID, newCallID)
+        let version: UInt64 = pick(1, 1_800_000_000_000, 1_800_000_000_001)
+
+        let restartedAlice = Member(name: alice.name, incarnation: 3, address: "http://c")
+        var sender = pick(alice, bob, restartedAlice)
+        sender.reachesWeChat = pick(true, false)
+
+        return Choices(
+            id: id,
+            record: record,
+            newCallID: newCallID,
+            claimedCallID: claimedCallID,
+            version: version,
+            sender: sender
+        )
+    }
+
+    private mutating func tick(_ choices: Choices) -> Tick {
+        let heartbeat = model.lease.heartbeat
+        let oldBeat = Heartbeat(epoch: heartbeat.epoch)
+        let oldEpoch = Heartbeat(epoch: 1, beat: heartbeat.beat)
+
+        var tick = Tick(member: choices.sender)
+        tick.isLeaving = pick(true, false, false)
+        tick.takesReleased = pick(true, false)
+        tick.expired = pick(nil, heartbeat, Heartbeat(), oldBeat, oldEpoch)
+        tick.highestEpoch = pick(0, heartbeat.epoch + 5)
+        tick.cursor = pick(nil, 0, cursor, cursor + 1)
+        tick.reads = pick([], [shop, choices.id])
+        return tick
+    }
+
+    private mutating func begin(_ choices: Choices) -> StoreCommand.Begin {
+        let record = choices.record
+        let epoch = model.lease.heartbeat.epoch
+
+        var stale = Record()
+        stale.version = pick(record?.version ?? 0, choices.version)
+        stale.call = pick(record?.call, call(choices.newCallID), nil)
+
+        return StoreCommand.Begin(
+            choices.id,
+            call: call(choices.newCallID),
+            expected: pick(record, record, stale, nil)?.revision,
+            holder: pick(model.lease.holder ?? choices.sender, choices.sender).incarnation,
+            epoch: pick(epoch, epoch, 1),
+            isInDoubt: pick(true, false, false)
+        )
+    }
+
+    private mutating func put(_ choices: Choices, step: Int) -> StoreCommand.Put {
+        StoreCommand.Put(
+            choices.id,
+            credential: pick(nil, credential(version: choices.version)),
+            lastFailure: pick(nil, FetchFailure(.unreachable(detail: Excerpt("失败 \(step)")))),
+            expectedVersion: pick(choices.record?.version ?? 0, choices.version),
+            placeholder: call(-choices.newCallID),
+            isInDoubt: pick(true, false, false)
+        )
+    }
+
+    /// A value that is listed twice is twice as likely.
+    private mutating func pick<Value>(_ values: Value...) -> Value {
+        values.randomElement(using: &random)!
+    }
+}

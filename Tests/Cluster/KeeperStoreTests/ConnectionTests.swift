@@ -1,0 +1,137 @@
+import KeeperCore
+import RedisClient
+import Synchronization
+import TestSupport
+import Testing
+
+@testable import KeeperStore
+@testable import StoreFixtures
+
+extension StoreTests {
+    /// Connections that fail, end or lead somewhere else.
+    @Suite struct Connection {
+        @Test func lateCommandEndsItsConnectionAndIsNotRepeated() async throws {
+            try await withRedis { store, server in
+                try await store.tick()
+                let connection = try await store.mainLink.connection()
+
+                server.freeze()
+                await #expect(throws: StoreError.timedOut) {
+                    try await store.perform(.tick(Tick(member: alice)), before: .now + .seconds(1))
+                }
+                try await eventually("the connection ends") { await !connection.isUsable }
+
+                server.wake()
+                try await eventually("the store reconnects") { (try? await store.tick(bob)) != nil }
+                #expect(try await store.tick(bob).heartbeat.beat == 2)
+            }
+        }
+
+        @Test func nothingIsSentAfterTheDeadline() async throws {
+            try await withRedis { store, _ in
+                let tick = try await store.tick()
+
+                await #expect(throws: StoreError.timedOut) { try await store.begin(after: tick, before: .now) }
+
+                #expect(try await store.tick().records[0] == nil)
+            }
+        }
+
+        @Test func missingServerIsNamed() async {
+            let failure = ConnectionFailure.server(address: "127.0.0.1:1", cause: .unreachable(.refused))
+            await #expect(throws: StoreError.unreachable(failure)) {
+                try await inspect(RedisEndpoint(host: "127.0.0.1", port: 1))
+            }
+        }
+
+        @Test(arguments: [RedisReply.null, .array([.integer(.max)]), .array([.integer(1)])])
+        func replyThatNoScriptGivesIsRefused(reply: RedisReply) throws {
+            let scripts = Scripts(cluster: "test", secret: secret)
+
+            let error = try #require(throws: RedisError.self) {
+                try scripts.decode(ScriptReply(reply, connectionID: 0), for: .tick(Tick(member: alice)))
+            }
+
+            #expect(StoreError(error) == refused(.unexpectedReply))
+        }
+
+        @Test func hintsResumeAfterTheSubscriptionWasKilled() async throws {
+            try await withRedis { store, server in
+                try #require(await store.nextHint())
+
+                try await server.send("CLIENT", "KILL", "TYPE", "pubsub")
+
+                #expect(await store.nextHint())
+            }
+        }
+
+        @Test func deniedSubscriptionIsLoggedAgainWhenItComesBack() async throws {
+            let log = LogBook()
+            let withoutSubscribe = ["--user", "default", "on", "nopass", "~*", "&*", "+@all", "-subscribe"]
+
+            try await withRedis(withoutSubscribe, log: log) { store, server in
+                try await eventually("the first warning") { log.lines.count { $0.contains("SUBSCRIBE") } == 1 }
+                try await server.send(line: "ACL SETUSER default +subscribe")
+                try #require(await store.nextHint())
+
+                try await server.send(line: "ACL SETUSER default -subscribe")
+                try await server.send("CLIENT", "KILL", "TYPE", "pubsub")
+
+                try await eventually("the second warning") { log.lines.count { $0.contains("SUBSCRIBE") } == 2 }
+            }
+        }
+
+        @Test func nameIsFollowedOnlyWhenItDropsOurAddress() async throws {
+            try await Sandbox.with { sandbox in
+                let oldServer = try await RedisServer(in: sandbox)
+                let samePortElsewhere = ["--port", "\(oldServer.port)", "--bind", "127.0.0.2"]
+                _ = try await RedisServer(samePortElsewhere, in: sandbox)
+                let dns = NameServer()
+                let endpoint = RedisEndpoint(host: "redis.example", port: oldServer.port)
+
+                try await withStore(.address(endpoint), lookup: { _ in try dns.lookUp() }) { store in
+                    let first = try await store.tick().server
+                    try await store.append([1], to: .terms, before: .soon)
+
+                    try await dns.answer(["127.0.0.2", "127.0.0.1"])
+                    #expect(try await store.tick().server == first)
+
+                    try await dns.answer([])
+                    #expect(try await store.tick().server == first)
+
+                    try await dns.answer(["127.0.0.2"])
+                    #expect(try await store.tick().server != first)
+
+                    let history = try await store.history(.terms, limit: 1, before: .soon)
+                    #expect(history.isEmpty, "the history's connection has moved too")
+                }
+            }
+        }
+    }
+}
+
+/// Answers every lookup with the same addresses, and fails if it has none.
+private final class NameServer: Sendable {
+    private struct NoAnswer: Error {}
+
+    private struct State {
+        var addresses: [String]
+        var lookupCount = 0
+    }
+
+    private let state = Mutex(State(addresses: ["127.0.0.1"]))
+
+    func lookUp() throws -> [String] {
+        try state.withLock { state in
+            state.lookupCount += 1
+            guard !state.addresses.isEmpty else { throw NoAnswer() }
+            return state.addresses
+        }
+    }
+
+    /// Changes the answer and waits for the second lookup, by which time the store has acted on the first.
+    func answer(_ addresses: [String]) async throws {
+        state.withLock { $0 = State(addresses: addresses) }
+        try await eventually("the name is looked up again") { state.withLock { $0.lookupCount >= 2 } }
+    }
+}

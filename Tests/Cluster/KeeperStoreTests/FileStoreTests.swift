@@ -1,0 +1,105 @@
+import Foundation
+import KeeperCore
+import TestSupport
+import Testing
+
+@testable import KeeperStore
+@testable import StoreFixtures
+
+extension StoreTests {
+    @Suite struct File {
+        private let log = LogBook()
+        private var files: FileManager { .default }
+
+        @Test func recordsAndHistoryAreOnDiskByTheReplyButTheLeaseIsNot() async throws {
+            try await withFileStore { store, folder in
+                try await store.put()
+                await store.append([1], to: .terms, before: .soon)
+                let begun = try await store.begin(after: store.tick())
+
+                let folderAtCrash = folder + "-at-crash"
+                try files.copyItem(atPath: folder, toPath: folderAtCrash)
+                let restarted = try open(folderAtCrash)
+                let seen = try await restarted.tick(bob)
+
+                #expect(seen.records == begun.records)
+                #expect(seen.holder == bob)
+                #expect(seen.server != begun.server)
+                #expect(await restarted.history(.terms, limit: 9, before: .soon) == [[1]])
+            }
+        }
+
+        @Test func fileIsPrivateAndSealed() async throws {
+            try await withFileStore { store, folder in
+                try await store.put()
+
+                for name in ["state", "secret"] {
+                    let mode = try files.attributesOfItem(atPath: "\(folder)/\(name)")[.posixPermissions] as? NSNumber
+                    #expect(mode?.intValue == 0o600)
+                }
+                let state = try String(contentsOfFile: folder + "/state", encoding: .isoLatin1)
+                #expect(!state.contains("plain-token"))
+            }
+        }
+
+        @Test func secondStoreIsLockedOutUntilTheFirstCloses() async throws {
+            try await withFileStore { store, folder in
+                try await store.put()
+                #expect(throws: StoreError.rejected(.file(.locked, path: folder))) { try open(folder) }
+
+                await store.close()
+
+                _ = try open(folder)
+                await #expect(throws: StoreError.unreachable(.closed)) { try await store.put() }
+            }
+        }
+
+        @Test func damagedFileCountsAsEmpty() async throws {
+            try await withFileStore { store, folder in
+                try await store.put()
+                await store.close()
+                let stateFile = URL(fileURLWithPath: folder + "/state")
+                try Data(contentsOf: stateFile).dropLast().write(to: stateFile)
+
+                let record = try await open(folder).put(credential(version: 1))
+
+                #expect(record?.version == 1)
+                #expect(log.lines.count == 1)
+            }
+        }
+
+        @Test func unreadableFileIsAnError() async throws {
+            try await Sandbox.with { sandbox in
+                let path = sandbox.path + "/state"
+                try files.createDirectory(atPath: path, withIntermediateDirectories: false)
+
+                #expect(throws: StoreError.rejected(.file(.inaccessible, path: path))) { try open(sandbox.path) }
+            }
+        }
+
+        @Test func failedWriteIsRefusedAndChangesNothing() async throws {
+            try await withFileStore { store, folder in
+                // A folder in the place of the draft makes every write fail.
+                let draft = folder + "/state.new"
+                try files.createDirectory(atPath: draft, withIntermediateDirectories: false)
+
+                await #expect(throws: StoreError.rejected(.file(.inaccessible, path: draft))) { try await store.put() }
+                #expect(try await store.tick().records[0] == nil)
+
+                try files.removeItem(atPath: draft)
+                #expect(try await store.put(credential(version: 1))?.version == 1)
+            }
+        }
+
+        private func open(_ folder: String) throws -> FileStore {
+            try FileStore(folder: folder, logger: log.logger)
+        }
+
+        private func withFileStore(_ body: (FileStore, _ folder: String) async throws -> Void) async throws {
+            try await Sandbox.with { sandbox in
+                let folder = sandbox.path + "/node"
+                try await body(open(folder), folder)
+            }
+        }
+    }
+}

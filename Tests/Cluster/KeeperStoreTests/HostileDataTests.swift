@@ -1,0 +1,184 @@
+import Basics
+import KeeperCore
+import RedisClient
+import TestSupport
+import Testing
+
+@testable import KeeperStore
+@testable import StoreFixtures
+
+extension StoreTests {
+    /// Somebody without the cluster's secret reads and writes Redis.
+    @Suite struct HostileData {
+        private static let junkValues = [
+            "", "nan", "inf", "-1", "-0", "1.5", "1e300", "0x10", " 7", "007", "281474976710656", "4503599627370497",
+            "9007199254740993", "18446744073709551615", "see http://evil.example",
+            String(repeating: "9", count: 99_000),
+        ]
+
+        private static let fieldsOfHashes = [
+            "lease": ["epoch", "beat", "holder", "member"],
+            "nodes": ["a", "stranger"],
+            "tok:wxshop": ["version", "token", "trouble", "call", "window", "doubt"],
+        ]
+
+        @Test(arguments: Backend.servers)
+        func junkInAnyFieldIsOverwritten(backend: Backend) async throws {
+            try await withRedis(program: backend.rawValue) { store, server in
+                for (hash, fields) in Self.fieldsOfHashes {
+                    for field in fields {
+                        for junk in Self.junkValues {
+                            try await server.send(command(writing: junk, to: field, of: hash))
+                            try await expectRecovery(of: store, from: "\(hash) \(field) \(junk.prefix(30))")
+                        }
+                    }
+                }
+            }
+        }
+
+        @Test func keysOfTheWrongTypeAreReplaced() async throws {
+            try await withRedis { store, server in
+                for name in ["lease", "nodes", "changes", "tok:wxshop", "history:terms", "history:rotations"] {
+                    try await server.send("SET", key(name), "junk")
+                }
+
+                try await expectRecovery(of: store, from: "strings")
+                try await store.append([1], to: .terms, before: .soon)
+                #expect(try await store.history(.rotations, limit: 9, before: .soon).isEmpty)
+            }
+        }
+
+        @Test(arguments: Backend.servers)
+        func absurdScoresNeitherHideNorRepeatChanges(backend: Backend) async throws {
+            try await withRedis(program: backend.rawValue) { store, server in
+                for score in ["inf", "-inf", "-5", "0.5", "1e300", "9007199254740992"] {
+                    try await server.send("FLUSHALL")
+                    try await server.send("ZADD", key("changes"), score, "stranger")
+
+                    let first = try await store.tick { $0.cursor = 0 }
+                    let second = try await store.tick { $0.cursor = first.cursor }
+
+                    #expect(second.changes.isEmpty, "\(score)")
+                    try await expectRecovery(of: store, from: "\(score)")
+                }
+            }
+        }
+
+        @Test func oversizedDataIsDeleted() async throws {
+            try await withRedis { store, server in
+                let now = try await store.tick().time.sinceOrigin.milliseconds
+                let manyNodes = (0..<1000).flatMap { ["n\($0)", "\(now) x"] }
+                let huge = String(repeating: "x", count: 99_000)
+                try await server.send(["HSET", key("nodes")] + manyNodes)
+                try await server.send("HSET", key("tok:wxshop"), "token", huge)
+                try await server.send("ZADD", key("changes"), "1", huge, "2", huge + "y")
+
+                try await store.tick { $0.cursor = 0 }
+
+                #expect(try await server.send("HLEN", key("nodes")) == .integer(1))
+                #expect(try await server.send("EXISTS", key("tok:wxshop")) == .integer(0))
+                #expect(try await server.send("EXISTS", key("changes")) == .integer(0))
+            }
+        }
+
+        @Test func nothingOpensWithoutTheSecret() async throws {
+            try await withRedis { store, server in
+                try await writeEveryKindOfValue(to: store)
+
+                let storedValues = try await server.send("HVALS", key("tok:wxshop")).elements.map(\.text)
+                #expect(!storedValues.joined().contains("plain-"))
+                #expect(try await server.send("INFO", "keyspace").text.contains("keys=5,expires=0"))
+
+                try await withStore(.address(server.endpoint), secret: Secret("another")) { stranger in
+                    let seen = try await stranger.tick(bob)
+                    #expect(seen.isHeld)
+                    #expect(seen.holder == nil)
+                    #expect(seen.members.isEmpty)
+
+                    let record = try #require(seen.records[0])
+                    #expect(record.version == 7)
+                    #expect(record.credential == nil)
+                    #expect(record.lastFailure == nil)
+
+                    #expect(try await stranger.history(.terms, limit: 9, before: .soon).isEmpty)
+                }
+            }
+        }
+
+        @Test func sealedTokenDoesNotOpenInAnotherCluster() async throws {
+            try await withRedis { store, server in
+                try await store.put(credential(version: 7))
+                let sealed = try await server.send("HGET", key("tok:wxshop"), "token").text
+
+                let otherCluster = Scripts(cluster: "other", secret: secret)
+
+                #expect(otherCluster.openCredential(sealed, of: shop, version: 7) == nil)
+            }
+        }
+
+        @Test func sealedValuesDoNotOpenElsewhere() async throws {
+            try await withRedis { store, server in
+                try await writeEveryKindOfValue(to: store)
+
+                // Each value gets another app, list, version, holder or name than it was sealed for.
+                try await server.send("COPY", key("tok:wxshop"), key("tok:other"))
+                try await server.send("COPY", key("history:terms"), key("history:rotations"))
+                try await server.send("HSET", key("tok:wxshop"), "version", "8")
+                try await server.send("HSET", key("lease"), "holder", "5")
+                let alicesEntry = try await server.send("HGET", key("nodes"), "a").text
+                try await server.send("HSET", key("nodes"), "c", alicesEntry)
+
+                let seen = try await store.tick(bob) { $0.reads.append(CredentialID(parsing: "other")) }
+                for record in seen.records {
+                    #expect(record?.credential == nil)
+                    #expect(record?.lastFailure == nil)
+                }
+                #expect(seen.holder == nil)
+                #expect(seen.members.count == 1)
+                #expect(try await store.history(.rotations, limit: 9, before: .soon).isEmpty)
+            }
+        }
+
+        private func writeEveryKindOfValue(to store: RedisStore) async throws {
+            try await store.tick()
+            try await store.put(credential(version: 7))
+            try await store.append([1], to: .terms, before: .soon)
+        }
+
+        /// An `HSET` that puts the junk where the scripts will really read it.
+        private func command(writing junk: String, to field: String, of hash: String) -> RedisCommand {
+            // A node's entry is a time, a space and its description.
+            let value = hash == "nodes" ? junk + " x" : junk
+            // A window counts only for an open call.
+            let openCall = field == "window" ? ["call", "5"] : []
+            return ["HSET", key(hash), field, value] + openCall
+        }
+
+        /// Takes the lease and writes the record as a node would: by comparing with what it was shown.
+        private func expectRecovery(of store: RedisStore, from damage: Comment) async throws {
+            let seen = try await store.tick { tick in
+                tick.expired = nil
+                tick.cursor = 0
+            }
+            let leading = try await store.tick { tick in
+                tick.expired = seen.heartbeat
+                tick.highestEpoch = .max
+            }
+            #expect(leading.holder == alice, damage)
+            #expect(leading.heartbeat.epoch > 0, damage)
+
+            let begun = try await store.begin(after: leading).writtenRecord
+            #expect(begun?.call == call(1), damage)
+
+            let restored = try await store.put(credential(version: 8), over: begun?.version ?? 0)
+            #expect(restored?.credential == credential(version: 8), damage)
+
+            try await store.send(.store(.init(shop, callID: 1, credential: credential(version: 9))))
+            let after = try await store.tick { $0.cursor = leading.cursor }
+            #expect(after.changes == [shop], damage)
+            #expect(after.records[0]?.credential == credential(version: 9), damage)
+            #expect(after.members.map(\.member) == [alice], damage)
+            #expect(after.heartbeat != leading.heartbeat, damage)
+        }
+    }
+}

@@ -1,0 +1,84 @@
+import Foundation
+import KeeperCore
+import KeeperStore
+import RedisClient
+import TestSupport
+import Testing
+
+@testable import StoreFixtures
+
+extension StoreTests {
+    /// The plain copies of tokens that other programs read from Redis.
+    @Suite struct Mirrors {
+        @Test(arguments: Backend.servers)
+        func mirrorsAreWrittenOnlyWhereTheyAreDamaged(backend: Backend) async throws {
+            // The store compares 200 keys at a time, so these make three batches.
+            let keys = (0..<450).map { MirrorKey("m\($0)", .token) } + [MirrorKey("end", .end(lessSeconds: 120))]
+            let expiry = ContinuousClock.now + .seconds(600)
+            let damageToSevenKeys = [
+                "DEL m0 m1",
+                "LPUSH m1 t",
+                "SET m2 other KEEPTTL",
+                "PERSIST m200",
+                "EXPIRE m201 30",
+                "EXPIRE m449 9999",
+                "SET end 1 KEEPTTL",
+            ]
+
+            try await withRedis(program: backend.rawValue) { store, server in
+                #expect(try await writeCount(mirroring: keys, until: expiry, in: store, on: server) == 451)
+                #expect(try await writeCount(mirroring: keys, until: expiry, in: store, on: server) == 0)
+
+                for command in damageToSevenKeys {
+                    try await server.send(line: command)
+                }
+
+                #expect(try await writeCount(mirroring: keys, until: expiry, in: store, on: server) == 7)
+                #expect(try await writeCount(mirroring: keys, until: expiry, in: store, on: server) == 0)
+            }
+        }
+
+        @Test func mirrorsExpireWithTheTokenAndSurviveADeniedKey() async throws {
+            try await withRedis { store, server in
+                try await server.send(line: "ACL SETUSER default resetkeys ~m:*")
+                let keys = [
+                    MirrorKey("denied", .token),
+                    MirrorKey("m:plain", .token),
+                    MirrorKey("m:json", .quotedToken),
+                    MirrorKey("m:end", .end(lessSeconds: 120)),
+                ]
+                let mirror = TokenMirror(token: Token("a\"b"), timeLeft: .seconds(600), keys: keys)
+
+                await #expect(throws: refused(.noPermission)) { try await store.mirror([mirror], before: .soon) }
+
+                #expect(try await server.send("GET", "m:plain").text == "a\"b")
+                #expect(try await server.send("GET", "m:json").text == #""a\"b""#)
+
+                let end = try #require(Double(try await server.send("GET", "m:end").text))
+                let secondsUntilEnd = end - Date.now.timeIntervalSince1970
+                #expect(secondsUntilEnd > 450)
+                #expect(secondsUntilEnd <= 480)
+
+                let ttl = try #require(try await server.send("TTL", "m:plain").integer)
+                #expect((570...600).contains(ttl))
+            }
+        }
+
+        /// Mirrors a token, and returns the number of `SET` commands that Redis has seen meanwhile.
+        private func writeCount(
+            mirroring keys: [MirrorKey],
+            until expiry: ContinuousClock.Instant,
+            in store: RedisStore,
+            on server: RedisServer
+        ) async throws -> Int? {
+            try await server.send("CONFIG", "RESETSTAT")
+            let mirror = TokenMirror(token: Token("t"), timeLeft: expiry - .now, keys: keys)
+            try await store.mirror([mirror], before: .soon)
+
+            // The statistics leave out a command that was never called.
+            let statistics = try await server.send("INFO", "commandstats").text
+            guard let match = statistics.firstMatch(of: /cmdstat_set:calls=(?<count>\d+)/) else { return 0 }
+            return Int(match.count)
+        }
+    }
+}

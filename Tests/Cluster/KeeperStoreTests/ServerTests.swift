@@ -1,0 +1,117 @@
+import Basics
+import Foundation
+import KeeperCore
+import RedisClient
+import TestSupport
+import Testing
+
+@testable import KeeperStore
+@testable import Storage
+@testable import StoreFixtures
+
+extension StoreTests {
+    /// Redis as people configure and change it.
+    @Suite struct Server {
+        @Test func flushedScriptIsSentAgainAndRunsOnce() async throws {
+            try await withRedis { store, server in
+                try await store.tick()
+
+                try await server.send("SCRIPT", "FLUSH")
+
+                #expect(try await store.tick().heartbeat.beat == 2)
+                #expect(try await server.send("SCRIPT", "EXISTS", ScriptCall.script.digest) == .array([.integer(1)]))
+            }
+        }
+
+        @Test func beginNoticesAFailoverOnTheSameConnection() async throws {
+            try await withRedis { store, server in
+                let before = try await store.tick()
+
+                try await server.send("REPLICAOF", "127.0.0.1", "1")
+                try await server.send("REPLICAOF", "NO", "ONE")
+
+                #expect(try await store.begin(after: before).server != before.server)
+            }
+        }
+
+        @Test(arguments: [false, true])
+        func reconnectionCountsAsAnotherServerOnlyWithoutInfo(isRestricted: Bool) async throws {
+            let renamed = isRestricted ? ["INFO", "CONFIG", "CLIENT", "SCRIPT", "PUBLISH", "SUBSCRIBE"] : []
+            let arguments = renamed.flatMap { ["--rename-command", $0, "HIDDEN" + $0] }
+
+            try await withRedis(arguments) { store, server in
+                let before = try await store.tick()
+                #expect(try await store.begin(after: before).server == before.server)
+
+                await store.mainLink.current?.close()
+                let after = try await store.tick()
+
+                let countsAsAnotherServer = after.server != before.server
+                #expect(countsAsAnotherServer == isRestricted)
+                #expect(after.heartbeat.epoch == before.heartbeat.epoch)
+
+                // One warning is about INFO, the other about SUBSCRIBE.
+                let expectedWarningCount = isRestricted ? 2 : 0
+                #expect(try await inspect(server.endpoint).warnings.count == expectedWarningCount)
+            }
+        }
+
+        @Test func documentedUserMayCallEveryCommandOfTheScripts() throws {
+            let acl = try documentedACL(of: "keeper")
+            for match in ScriptCall.script.source.matches(of: #/redis\.p?call\('(?<command>\w+)'/#) {
+                #expect(acl.contains("+" + match.command.lowercased()))
+            }
+        }
+
+        @Test func documentedUserWorksUntilItReconnectsAfterAPasswordChange() async throws {
+            try await withRedisServer { server in
+                try await server.send(documentedACL(of: "keeper"))
+                var endpoint = server.endpoint
+                endpoint.user = "keeper"
+                endpoint.password = Secret("PASSWORD")
+                endpoint.database = 3
+                #expect(!String(reflecting: endpoint).contains("PASSWORD"))
+                #expect(try await inspect(endpoint).warnings.isEmpty)
+
+                try await withStore(.address(endpoint)) { store in
+                    try await store.tick()
+                    try await server.send(line: "ACL SETUSER keeper resetpass >new")
+                    #expect(try await store.tick().heartbeat.beat == 2)
+
+                    await store.mainLink.current?.close()
+                    await #expect(throws: refused(.wrongPassword)) { try await store.tick() }
+
+                    try await server.send(line: "ACL SETUSER keeper >PASSWORD")
+                    try await eventually("the store recovers") { (try? await store.tick()) != nil }
+                }
+            }
+        }
+
+        @Test func evictionThatCanHitOurKeysIsLoggedOnce() async throws {
+            let log = LogBook()
+            try await withRedis(["--maxmemory-policy", "volatile-ttl"], log: log) { store, server in
+                #expect(try await inspect(server.endpoint).warnings.isEmpty)
+                #expect(try await inspect(server.endpoint, hasMirrors: true).warnings.count == 1)
+
+                let mirror = TokenMirror(token: Token("t"), timeLeft: .seconds(9), keys: [MirrorKey("k", .token)])
+                try await store.mirror([mirror], before: .soon)
+                try await eventually("the first warning") { log.lines.joined().contains("volatile-ttl; set") }
+
+                try await server.send(line: "CONFIG SET maxmemory-policy allkeys-lru")
+                try await eventually("the second warning") { log.lines.joined().contains("allkeys-lru; set") }
+
+                #expect(log.lines.count == 3, "one connection and two warnings")
+            }
+        }
+
+        @Test func inspectionFindsATokenAndLeavesNothingBehind() async throws {
+            try await withRedis { store, server in
+                try await store.put()
+
+                #expect(try await inspect(server.endpoint).clusterWithOtherSecret == nil)
+
+                #expect(try await server.send("DBSIZE") == .integer(2), "the record and the list of changes")
+            }
+        }
+    }
+}

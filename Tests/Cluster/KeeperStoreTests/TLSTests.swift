@@ -1,0 +1,181 @@
+import Basics
+import Certificates
+import Foundation
+import KeeperCore
+import Localization
+import RedisClient
+import Storage
+import TestSupport
+import Testing
+
+@testable import KeeperStore
+@testable import StoreFixtures
+
+extension StoreTests {
+    /// `rediss://` against a real server.
+    @Suite struct TLS {
+        @Test(arguments: ["localhost", "127.0.0.1"])
+        func serverIsVerifiedByNameOrAddress(host: String) async throws {
+            try await TLSServer.run(for: "DNS:localhost,IP:127.0.0.1") { server in
+                let endpoint = RedisEndpoint(host: host, port: server.port, tls: server.trusted)
+                try await withStore(.address(endpoint)) { store in
+                    try await store.append([1], to: .terms, before: .soon)
+                }
+            }
+        }
+
+        @Test(arguments: ["redis_1", "redis.example.", "REDIS.example", "a.pool.example"])
+        func unusualNamesAreAccepted(host: String) async throws {
+            try await TLSServer.run(for: "DNS:redis_1,DNS:redis.example,DNS:*.pool.example") { server in
+                #expect(await server.complaint(host: host, using: server.trusted) == nil)
+            }
+        }
+
+        /// The first case matters because whoever controls DNS could point a name at an address of their own.
+        @Test(arguments: [
+            ("localhost", "DNS:redis.example,IP:127.0.0.1,IP:::1"),
+            ("127.0.0.1", "DNS:redis.example,IP:127.0.0.2"),
+            ("redis.pool.example", "DNS:r*.pool.example"),
+            (".pool.example", "DNS:redis.pool.example"),
+        ])
+        func certificateForAnotherHostIsExplained(host: String, names: String) async throws {
+            try await TLSServer.run(for: names) { server in
+                let complaint = try #require(await server.complaint(host: host, using: server.trusted))
+                #expect(complaint.contains("for another name or address"))
+                #expect(complaint.contains("\(host):\(server.port)"))
+            }
+        }
+
+        @Test func expiredCertificateIsExplained() async throws {
+            try await TLSServer.run(isExpired: true) { server in
+                let complaint = try #require(await server.complaint(using: server.trusted))
+                #expect(complaint.contains("its certificate has expired"))
+                #expect(complaint.contains("127.0.0.1:\(server.port)"))
+            }
+        }
+
+        @Test func authorityThatTheSystemDoesNotKnowIsExplained() async throws {
+            try await TLSServer.run { server in
+                let complaint = try #require(await server.complaint(using: TLSClientSettings()))
+                #expect(complaint.contains("unknown authority"))
+            }
+        }
+
+        @Test func oldVersionIsExplained() async throws {
+            try await TLSServer.run(protocols: "TLSv1.1") { server in
+                let complaint = try #require(await server.complaint(using: server.trusted))
+                #expect(complaint.contains("does not offer TLS 1.2"))
+            }
+        }
+
+        @Test func renewedAuthoritiesApplyToTheNextConnection() async throws {
+            try await TLSServer.run { server in
+                let endpoint = RedisEndpoint(host: "127.0.0.1", port: server.port, tls: TLSClientSettings())
+                try await withStore(.address(endpoint)) { store in
+                    await #expect(throws: StoreError.self) {
+                        try await store.append([1], to: .terms, before: .soon)
+                    }
+
+                    try store.renewTLS(server.trusted)
+
+                    try await eventually("the store connects") {
+                        (try? await store.append([1], to: .terms, before: .soon)) != nil
+                    }
+                }
+            }
+        }
+
+        @Test(arguments: ["TLSv1.2", "TLSv1.3"])
+        func missingClientCertificateIsExplained(version: String) async throws {
+            try await TLSServer.run(wantsClientCertificate: true, protocols: version) { server in
+                let complaint = try #require(await server.complaint(using: server.trusted))
+                #expect(complaint.contains("client certificate is missing"))
+            }
+        }
+
+        @Test func clientCertificateIsPresented() async throws {
+            try await TLSServer.run(wantsClientCertificate: true) { server in
+                var settings = server.trusted
+                settings.identity = server.identity
+                #expect(await server.complaint(using: settings) == nil)
+            }
+        }
+
+        @Test func sentinelsAreVerifiedAndGetRenewedAuthoritiesToo() async throws {
+            try await TLSServer.run { server in
+                let sentinel = try await server.startSentinel(masterName: "main")
+                let login = RedisEndpoint(host: "", tls: TLSClientSettings())
+
+                try await withStore(.sentinel(master: "main", sentinels: [sentinel], server: login)) { store in
+                    let untrusted = StoreError.unreachable(.tls(.unknownAuthority))
+                    let cause = StoreError.unreachable(.server(address: sentinel.address, cause: untrusted))
+                    await #expect(throws: StoreError.unreachable(.noSentinel(cause: cause))) { try await store.tick() }
+
+                    try store.renewTLS(server.trusted)
+
+                    try await eventually("the store reaches the master") { (try? await store.tick()) != nil }
+                }
+            }
+        }
+    }
+}
+
+/// A Redis whose certificate is its own authority.
+private struct TLSServer {
+    let port: Int
+    let identity: TLSIdentity
+    private let sandbox: Sandbox
+    /// The command-line arguments that set up TLS, except for the port.
+    private let tlsArguments: [String]
+
+    /// Settings that trust the server.
+    var trusted: TLSClientSettings { TLSClientSettings(authorities: identity.chain) }
+
+    static func run(
+        for names: String = "IP:127.0.0.1",
+        isExpired: Bool = false,
+        wantsClientCertificate: Bool = false,
+        protocols: String = "TLSv1.2 TLSv1.3",
+        _ body: (TLSServer) async throws -> Void
+    ) async throws {
+        try await Sandbox.with { sandbox in
+            let certificate = try await Certificate.make(for: names, in: sandbox, isExpired: isExpired)
+            let files = TLSIdentity.Files(certificate: certificate.path, key: certificate.keyPath)
+            let tlsArguments = [
+                "--tls-cert-file", files.certificate,
+                "--tls-key-file", files.key,
+                "--tls-ca-cert-file", files.certificate,
+                "--tls-auth-clients", wantsClientCertificate ? "yes" : "no",
+                "--tls-protocols", protocols,
+            ]
+            let port = try sandbox.port()
+            _ = try await RedisServer(["--tls-port", "\(port)"] + tlsArguments, in: sandbox)
+
+            let identity = try TLSIdentity(reading: files)
+            try await body(TLSServer(port: port, identity: identity, sandbox: sandbox, tlsArguments: tlsArguments))
+        }
+    }
+
+    /// Starts a sentinel that has the server's certificate and names its TLS port.
+    func startSentinel(masterName: String) async throws -> RedisEndpoint {
+        let sentinelPort = try sandbox.port()
+        _ = try await RedisServer(
+            ["--sentinel", "--tls-port", "\(sentinelPort)", "--tls-replication", "yes"] + tlsArguments,
+            settings: ["sentinel monitor \(masterName) 127.0.0.1 \(port) 1"],
+            in: sandbox
+        )
+        return RedisEndpoint(host: "127.0.0.1", port: sentinelPort)
+    }
+
+    /// Connects to 127.0.0.1 under the name `host`, and returns what an operator would read; nil if all went well.
+    func complaint(host: String = "127.0.0.1", using settings: TLSClientSettings) async -> String? {
+        let endpoint = RedisEndpoint(host: host, port: port)
+        do {
+            let connection = try await RedisConnector(tls: settings).connect(to: endpoint, at: "127.0.0.1")
+            await connection.close()
+            return nil
+        } catch {
+            return StoreError(error).message.text()
+        }
+    }
+}

@@ -1,0 +1,204 @@
+import KeeperCore
+import Testing
+
+@testable import ServerFixtures
+
+/// WeChat's own paths for tokens and tickets, as SDKs use them.
+@Suite struct DropInTests {
+    /// What an SDK or a hand-written program asks, with the exact answer: Go and C# refuse `"3600"` and `3600.0`.
+    private struct Question {
+        let methodAndTarget: String
+        let body: String?
+        let answer: String
+
+        init(_ methodAndTarget: String, body: String? = nil, answer: String = DropInTests.token) {
+            self.methodAndTarget = methodAndTarget
+            self.body = body
+            self.answer = answer
+        }
+    }
+
+    private struct Mistake {
+        let errcode: Int
+        let request: String
+
+        init(_ errcode: Int, _ methodAndTarget: String, body: String? = nil) {
+            self.errcode = errcode
+            request = http(methodAndTarget, body: body)
+        }
+    }
+
+    private static let form = "grant_type=client_credential&appid=wx1&secret=shop-key"
+    private static let login = "GET /cgi-bin/token?grant_type=client_credential"
+    private static let stable = "POST /cgi-bin/stable_token"
+    private static let token = #"{"access_token":"token-wx1","expires_in":3600}"#
+    private static let multipart = [
+        "--b\r\nContent-Disposition: form-data; name=\"appid\"\r\n\r\nwx1\r\n",
+        "--b\nContent-Type: text/plain\ncontent-disposition: form-data; filename=\"x\"; name=secret\n\nshop-key\n",
+        "--b--\n",
+    ].joined()
+
+    /// The headers that each SDK's HTTP library sends.
+    private static let headersBySDK: [String: [String]] = [
+        "WxJava, Apache": [
+            "Connection: Keep-Alive", "User-Agent: Apache-HttpClient/4.5.13", "Accept-Encoding: gzip,deflate",
+        ],
+        "WxJava, OkHttp": [
+            "Content-Type: application/json; charset=utf-8", "Connection: Keep-Alive", "Accept-Encoding: gzip",
+        ],
+        "WxJava, Jodd": ["Connection: Close", "User-Agent: Jodd HTTP"],
+        "Java's HttpClient": ["Connection: Upgrade, HTTP2-Settings", "Upgrade: h2c", "HTTP2-Settings: AAEAAEAA"],
+        "EasyWeChat, SKIT": ["Content-Type: application/json", "Accept: */*", "Accept-Encoding: gzip"],
+        "silenceper, PowerWeChat, chanxuehong, go-workwx": ["User-Agent: Go-http-client/1.1", "Accept-Encoding: gzip"],
+        "wechatpy, WeRoBot, co-wechat-api": [
+            "Accept-Encoding: gzip, deflate", "Accept: */*", "Connection: keep-alive",
+        ],
+        "wechaty": ["accept: application/json", "Connection: close"],
+        "Senparc": ["Expect: 100-continue", "Accept: text/html, */*; q=0.8", "Timeout: 10000", "KeepAlive: true"],
+    ]
+
+    private static let questions = [
+        Question("GET /cgi-bin/token?\(form)"),
+        Question("GET /token?\(form)"),
+        Question("GET //cgi-bin/token?appid=wx1&grant_type=client_credential&neededText=&secret=shop-key"),
+        Question("POST /cgi-bin/token?\(form)", body: "appid=other"),
+        Question("POST /cgi-bin/token", body: form + "\r\n"),
+        Question("POST /cgi-bin/token/", body: json()),
+        Question("POST /cgi-bin/token?grant_type=client_credential", body: multipart),
+        Question(stable, body: json(adding: #","force_refresh":false"#)),
+        Question(stable, body: "\u{FEFF} " + json(adding: #","force_refresh":"False""#)),
+        Question(stable, body: json(adding: #","force_refresh":0"#)),
+        Question(stable, body: json(adding: #","force_update":true,"force_refresh":null"#)),
+        Question("GET /cgi-bin/gettoken?corpid=ww1&corpsecret=corp-key", answer: success("access_token", of: "hr")),
+        Question(
+            "GET /cgi-bin/ticket/getticket?type=jsapi&access_token=token-wx1",
+            answer: success("ticket", of: "wx1#jsapi")
+        ),
+        Question(
+            "POST /cgi-bin/ticket/getticket",
+            body: "access_token=token-wx1&type=wx_card",
+            answer: success("ticket", of: "wx1#wx_card")
+        ),
+        Question("GET /cgi-bin/get_jsapi_ticket?access_token=token-hr", answer: success("ticket", of: "hr#jsapi")),
+        Question(
+            "GET /cgi-bin/ticket/get?access_token=token-hr&type=agent_config",
+            answer: success("ticket", of: "hr#agent_config")
+        ),
+    ]
+
+    private static let mistakes = [
+        Mistake(41_002, login),
+        Mistake(41_004, "\(login)&appid=wx1"),
+        Mistake(40_002, "GET /cgi-bin/token?appid=wx1"),
+        Mistake(40_125, "\(login)&appid=none&secret=shop-key"),
+        Mistake(40_125, "\(login)&appid=none&secret=guess"),
+        Mistake(40_125, "\(login)&appid=wxK&secret=shop-key"),
+        Mistake(40_125, "\(login)&appid=wx1&secret=watcher-key"),
+        Mistake(40_125, "\(login)&appid=wx1&secret=\(TestConfiguration.appSecret)"),
+        // Swift's == takes the Kelvin sign for a K.
+        Mistake(40_013, "\(login)&appid=wx%E2%84%AA&secret=admin-key"),
+        Mistake(43_001, "PUT /cgi-bin/token", body: ""),
+        Mistake(41_002, "POST /cgi-bin/token", body: "&=&type&a=%E5%95%ZZ%"),
+        Mistake(41_002, "POST /cgi-bin/token", body: "--\r\n--\r\nContent-Disposition: form-data; name=\r\n\r\n"),
+
+        Mistake(40_001, "GET /cgi-bin/gettoken?corpid=ww1&corpsecret=admin-key"),
+        Mistake(41_001, "GET /cgi-bin/ticket/getticket"),
+        Mistake(40_097, "GET /cgi-bin/ticket/getticket?access_token=token-wx1"),
+
+        Mistake(43_002, "GET /cgi-bin/stable_token"),
+        Mistake(44_002, stable, body: ""),
+        Mistake(47_001, stable, body: form),
+        Mistake(47_001, stable, body: json(adding: #","force_refresh":"maybe""#)),
+        Mistake(47_001, stable, body: String(repeating: "[", count: 513)),
+        Mistake(47_001, stable, body: String(repeating: "\0[", count: 513)),
+        Mistake(47_001, stable, body: String(repeating: #"{"a":"#, count: 513)),
+        Mistake(47_001, stable, body: String(repeating: " ", count: 20_000)),
+        Mistake(47_001, stable, body: #"{"appid":"\ud800"}"#),
+        Mistake(40_002, stable, body: #"{"appid":1e400,"x":[{}],"secret":9223372036854775808,"grant_type":true}"#),
+    ]
+
+    private static func json(secret: String = "shop-key", adding members: String = "") -> String {
+        #"{"grant_type":"client_credential","appid":"wx1","secret":"\#(secret)"\#(members)}"#
+    }
+
+    private static func success(_ member: String, of id: String) -> String {
+        #"{"errcode":0,"errmsg":"ok","\#(member)":"token-\#(id)","expires_in":3600}"#
+    }
+
+    @Test(arguments: headersBySDK.keys.sorted())
+    func `an SDK gets what it parses, and WeChat's errcode for a wrong secret`(sdk: String) async throws {
+        let headers = try #require(Self.headersBySDK[sdk])
+        try await TestServer.with { node in
+            for question in Self.questions {
+                let label = Comment(rawValue: question.methodAndTarget)
+                let request = http(question.methodAndTarget, headers, body: question.body)
+                let reply = try await node.send(request)
+                #expect(reply.body == question.answer, label)
+                #expect(reply.header("Content-Type")?.hasPrefix("application/json") == true, label)
+
+                // The wrong secrets are as long as the right ones, so that Content-Length stays true.
+                let withWrongSecret = request.replacing("-key", with: "-kez").replacing("token-", with: "other-")
+                let refusal = try await node.send(withWrongSecret)
+                #expect(refusal.status == 200, label)
+                #expect(refusal.errcode == (question.answer == Self.token ? 40_125 : 40_001), label)
+            }
+            #expect(node.provider.refreshRequests.isEmpty)
+        }
+    }
+
+    @Test func `a mistake gets WeChat's errcode`() async throws {
+        try await TestServer.with { node in
+            for mistake in Self.mistakes {
+                let reply = try await node.send(mistake.request)
+                #expect(reply.status == 200, "\(mistake.request.prefix(200))")
+                #expect(reply.errcode == mistake.errcode, "\(mistake.request.prefix(200))")
+            }
+        }
+    }
+
+    @Test func `the AppSecret opens an app whose drop-in allows it`() async throws {
+        try await TestServer.with { node in
+            let reply = try await node.send(http("\(Self.login)&appid=wxK&secret=\(TestConfiguration.appSecret)"))
+            #expect(reply.status == 200)
+            #expect(reply["access_token"] == "token-wxK")
+        }
+    }
+
+    @Test func `an old ticket claims half an hour, but a token its true life`() async throws {
+        let tickets = [
+            "/cgi-bin/ticket/getticket?type=jsapi&access_token=token-wx1",
+            "/cgi-bin/get_jsapi_ticket?access_token=token-hr",
+            "/cgi-bin/ticket/get?type=agent_config&access_token=token-hr",
+        ]
+        try await TestServer.with { node throws in
+            node.provider.with { $0.now = .seconds(3700 - 489) }
+            for target in tickets {
+                #expect(try await node.get(target)["expires_in"] == "1800")
+            }
+            #expect(try await node.get("/cgi-bin/token?\(Self.form)")["expires_in"] == "489")
+            #expect(try await node.get("/ticket?type=jsapi", key: "shop-key")["expires_in"] == "489")
+        }
+    }
+
+    @Test func `force_refresh is a report, and needs the right to send one`() async throws {
+        let reader = TestConfiguration.client("reader", "apps: all, can: [read]")
+        try await TestServer.with(TestConfiguration.standard + reader) { node throws in
+            #expect(try await node.send(forcedRefresh(by: "reader")).errcode == 48_001)
+            #expect(try await node.send(forcedRefresh(by: "shop"))["access_token"] == "token-wx1-new")
+            try #require(node.provider.refreshRequests.count == 1)
+            #expect(node.provider.refreshRequests[0].reason != .forced)
+        }
+    }
+
+    @Test func `force_refresh without a leader gets -1`() async throws {
+        try await TestServer.with { node in
+            node.provider.with { $0.refreshAnswer = .noLeader }
+            let reply = try await node.send(forcedRefresh(by: "shop"))
+            #expect(reply.errcode == -1)
+        }
+    }
+
+    private func forcedRefresh(by client: String) -> String {
+        http(Self.stable, body: Self.json(secret: "\(client)-key", adding: #","force_refresh":true"#))
+    }
+}

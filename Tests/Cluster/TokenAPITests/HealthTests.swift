@@ -1,0 +1,50 @@
+import Console
+import Testing
+
+@testable import KeeperCore
+@testable import KeeperServer
+@testable import ServerFixtures
+
+@Suite struct HealthTests {
+    @Test(arguments: ["/livez", "/readyz", "/leader", "/health"])
+    func `a health check needs no key, and names no app or address`(path: String) async throws {
+        try await TestServer.with { node in
+            node.failFetch(of: "wx1", losingToken: true)
+            let reply = try await node.get(path)
+            #expect(reply.status == 200)
+            for word in ["wx1", "商城", "http"] {
+                #expect(!reply.body.contains(word))
+            }
+        }
+    }
+
+    @Test func `health counts the apps that lack a token`() async throws {
+        try await TestServer.with { node in
+            node.failFetch(of: "wx1", losingToken: true)
+            let reply = try await node.get("/health")
+            #expect(reply["apps"] == #"{"ill":1,"total":4,"well":3}"#)
+        }
+    }
+
+    @Test func `a stuck node fails every health check`() async throws {
+        try await TestServer.with { node throws in
+            node.provider.with { $0.now = $0.now + Schedule.stuckAfter }
+            for path in ["/livez", "/readyz", "/leader", "/health"] {
+                #expect(try await node.get(path).status == 503)
+            }
+            #expect(try await node.status().concerns.first?.code == "not-ready.stuck")
+        }
+    }
+
+    @Test func `health checks at the same moment share one answer`() async throws {
+        try await TestServer.with { node throws in
+            #expect(try await node.get("/readyz").status == 200)
+
+            node.provider.with { $0.snapshot.node.isDraining = true }
+            #expect(try await node.get("/readyz").status == 200)
+
+            node.provider.with { $0.now = $0.now + .milliseconds(10) }
+            #expect(try await node.get("/readyz")["reasons"] == #"["draining"]"#)
+        }
+    }
+}

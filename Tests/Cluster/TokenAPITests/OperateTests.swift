@@ -1,0 +1,63 @@
+import Testing
+
+@testable import KeeperCore
+@testable import ServerFixtures
+
+@Suite struct OperateTests {
+    private struct StepDown {
+        let outcome: StepDownOutcome
+        var leadersOutcome: StepDownOutcome?
+        let status: Int
+        var leader: String?
+    }
+
+    @Test func `a forced refresh needs the right, is recorded, and shows the token only to a reader`() async throws {
+        let body = #"{"appid":"wx1"}"#
+        let operatorOnly = TestConfiguration.client("ops", "apps: [wx1], can: [operate]")
+        try await TestServer.with(TestConfiguration.standard + operatorOnly) { node in
+            let watcher = try await node.post("/operate/refresh", body, key: "watcher-key")
+            #expect(watcher.status == 403)
+
+            let admin = try await node.post("/operate/refresh", body, key: "admin-key")
+            #expect(admin["access_token"] == "token-wx1-new")
+
+            let ops = try await node.post("/operate/refresh", body, key: "ops-key")
+            #expect(ops["refreshed"] == "true")
+            #expect(ops["access_token"] == nil)
+            #expect(node.provider.with { $0.operators } == ["admin", "ops"])
+        }
+    }
+
+    @Test func `a test alarm needs the right and a webhook`() async throws {
+        try await TestServer.with { node in
+            #expect(try await node.post("/operate/alarm-test", key: "watcher-key").status == 403)
+
+            let reply = try await node.post("/operate/alarm-test", key: "admin-key")
+            #expect(reply.status == 409)
+            #expect(reply.body.contains("alarms.webhook"))
+        }
+    }
+
+    @Test func `a step-down says who leads`() async throws {
+        let other = Member(name: NodeName("b"), incarnation: 2, address: "http://b:2130")
+        let handover = StepDownOutcome.handedOver(to: NodeName("c"), 8, gap: .zero)
+        let cases = [
+            StepDown(outcome: handover, status: 200, leader: "c"),
+            StepDown(outcome: .notLeader(other), leadersOutcome: handover, status: 200, leader: "c"),
+            StepDown(outcome: .notLeader(other), leadersOutcome: .notLeader(other), status: 409),
+            StepDown(outcome: .notLeader(other), leadersOutcome: nil, status: 502),
+            StepDown(outcome: .notLeader(nil), status: 503),
+            StepDown(outcome: .noPeer, status: 409),
+            StepDown(outcome: .timedOut, status: 504),
+        ]
+        try await TestServer.with { node in
+            for expected in cases {
+                node.provider.with { $0.stepDownOutcome = expected.outcome }
+                node.provider.with { $0.leadersOutcome = expected.leadersOutcome }
+                let reply = try await node.post("/operate/step-down", key: "admin-key")
+                #expect(reply.status == expected.status)
+                #expect(reply["leader"] == expected.leader)
+            }
+        }
+    }
+}

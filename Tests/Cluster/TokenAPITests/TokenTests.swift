@@ -1,0 +1,183 @@
+import Basics
+import Localization
+import TestSupport
+import Testing
+import WeChatAPI
+
+@testable import KeeperCore
+@testable import ServerFixtures
+
+/// Reads and reports on our own paths.
+@Suite struct TokenTests {
+    struct FailedRefresh: Sendable {
+        let answer: RefreshAnswer
+        var status = 503
+        var errcode = 503
+        var retryAfter = "1"
+    }
+
+    struct Mistake: Sendable {
+        let request: String
+        let status: Int
+        let advice: String
+
+        init(_ methodAndTarget: String, body: String? = nil, _ status: Int, _ advice: String) {
+            request = http(methodAndTarget, key: "shop-key", body: body)
+            self.status = status
+            self.advice = advice
+        }
+    }
+
+    @Test(arguments: ["plain", #"q"uo\te"#], ["/token?appid=wx1", "//token/?appid=wx%31"])
+    func `a token comes as JSON, with the node and the epoch, and is not to be cached`(
+        token: String,
+        target: String
+    ) async throws {
+        try await TestServer.with { node in
+            node.provider.setToken(token, of: "wx1")
+            let reply = try await node.get(target, key: "shop-key")
+            #expect(reply.body == #"{"appid":"wx1","access_token":\#(JSON.quoted(token)),"expires_in":3600}"#)
+            #expect(reply.header("X-Wxkeeper-Node") == "a")
+            #expect(reply.header("X-Wxkeeper-Epoch") == "7")
+            #expect(reply.header("Cache-Control") == "no-store")
+        }
+    }
+
+    @Test func `a ticket comes as a token does`() async throws {
+        try await TestServer.with { node in
+            let reply = try await node.get("/ticket?type=jsapi", key: "shop-key")
+            #expect(reply.body == #"{"appid":"wx1","ticket":"token-wx1#jsapi","expires_in":3600}"#)
+        }
+    }
+
+    @Test func `a connection sees every change at once`() async throws {
+        try await TestServer.with { node in
+            let connection = try await node.connect()
+            #expect(try await connection.ask(Requests.read)["access_token"] == "token-wx1")
+
+            node.provider.setToken("next", of: "wx1")
+            node.provider.with { $0.now = .seconds(700) }
+            #expect(try await connection.ask(Requests.read).body.hasSuffix(#""next","expires_in":3000,"stale":true}"#))
+
+            node.provider.with { $0.now = .seconds(3700) }
+            #expect(try await connection.ask(Requests.read).status == 503)
+        }
+    }
+
+    @Test func `a missing token comes with its reason and the time of the next try`() async throws {
+        let cause = FetchFailure(refusedWith: WeChatError(.other, errcode: 40_125))
+        try await TestServer.with { node in
+            node.provider.changeCredential("wx1") { state in
+                state.credential = nil
+                state.lastFailure = cause
+                state.nextAttempt = .seconds(400)
+            }
+
+            let own = try await node.get("/token", key: "shop-key")
+            let dropIn = try await node.get("/cgi-bin/token?grant_type=client_credential&appid=wx1&secret=shop-key")
+            #expect(own.status == 503)
+            #expect(dropIn.status == 200)
+            for reply in [own, dropIn] {
+                #expect(reply.errcode == 40_125)
+                #expect(reply.header("Retry-After") == "300")
+                #expect(reply.errmsg.contains(cause.message.text()))
+                #expect(reply.errmsg.contains("5 min"))
+                #expect(reply.errmsg.contains("商城 (wx1)"))
+            }
+
+            let chinese = try await node.get("/token", key: "shop-key", headers: ["Accept-Language: zh"])
+            #expect(chinese.errmsg.contains("5 分钟"))
+        }
+    }
+
+    @Test func `a report replaces only the current token, and the log says who sent it`() async throws {
+        try await TestServer.with { node in
+            let first = try await node.report("token-wx1")
+            #expect(first["access_token"] == "token-wx1-new")
+            #expect(first["refreshed"] == "true")
+
+            let second = try await node.report("token-wx1")
+            #expect(second["access_token"] == "token-wx1-new")
+            #expect(second["refreshed"] == "false")
+
+            let audit = node.log.lines.filter { $0.contains("audit=true") }
+            #expect(audit.count { $0.contains("client=shop") } == 1)
+            #expect(node.logLineCount(containing: "token-wx1") == 0)
+        }
+    }
+
+    @Test func `a report of a token that WeChat still accepts is told so`() async throws {
+        try await TestServer.with { node in
+            node.provider.answerThatTokenIsStillValid(of: "wx1")
+            let reply = try await node.report("x")
+            #expect(reply["still_valid"] == "true")
+        }
+    }
+
+    @Test func `a failed refresh says why, and when to try again`() async throws {
+        let refusal = FetchFailure(refusedWith: WeChatError(.other, errcode: 40_164))
+        let cases = [
+            FailedRefresh(
+                answer: .tooSoon(retryAfter: .milliseconds(41_200)),
+                status: 429,
+                errcode: 429,
+                retryAfter: "42"
+            ),
+            FailedRefresh(
+                answer: .refused(refusal, retryAfter: .seconds(60)),
+                status: 502,
+                errcode: 40_164,
+                retryAfter: "60"
+            ),
+            FailedRefresh(answer: .unreachable(FetchFailure(.noAnswer(detail: nil)), retryAfter: .zero)),
+            FailedRefresh(answer: .noLeader),
+            FailedRefresh(answer: .timedOut),
+            FailedRefresh(answer: .unknownApp),
+        ]
+        try await TestServer.with { node in
+            for expected in cases {
+                node.provider.with { $0.refreshAnswer = expected.answer }
+                let reply = try await node.report("x")
+                #expect(reply.status == expected.status)
+                #expect(reply.errcode == expected.errcode)
+                #expect(reply.header("Retry-After") == expected.retryAfter)
+            }
+        }
+    }
+
+    @Test func `a mistake is named`() async throws {
+        let sign = "GET /jssdk/config?url=https://shop.example"
+        let report = "POST /token/refresh"
+        let mistakes = [
+            Mistake("GET /token?appId=wxK", 400, #"did you mean "appid""#),
+            Mistake("GET /token?appid=wx1&appid=wxK", 400, "appid must appear exactly once"),
+            Mistake("GET /tokens", 404, "did you mean /token"),
+            Mistake("GET /token/refresh", 405, "use POST"),
+            Mistake("GET /ticket?type=js", 400, "jsapi, wx_card"),
+            Mistake("GET /ticket?type=agent_config", 404, "tickets"),
+            Mistake("\(sign)/p?next=a%2Fb", 400, "URL-encode"),
+            Mistake("\(sign)/p?id=1&from=timeline", 400, "URL-encode"),
+            Mistake("\(sign)/p?id=1&type=jsapi", 400, "URL-encode"),
+            Mistake("\(sign)/p?flag&type=jsapi", 400, "URL-encode"),
+            Mistake("\(sign)/p?next=a%3Db", 400, "URL-encode"),
+            Mistake("\(sign)/%E9%A1%B5", 400, "URL-encode"),
+            Mistake(report, body: #"{"accessToken":"x"}"#, 400, #"did you mean "access_token""#),
+            Mistake(report, body: "{}", 400, "access_token is missing"),
+            Mistake(report, body: "access_token=x", 400, "JSON"),
+            Mistake(report, body: String(repeating: " ", count: 200_000), 413, "16384"),
+        ]
+        try await TestServer.with { node in
+            for mistake in mistakes {
+                let reply = try await node.send(mistake.request)
+                #expect(reply.status == mistake.status, "\(mistake.request.prefix(100))")
+                #expect(reply.errmsg.contains(mistake.advice), "\(mistake.request.prefix(100))")
+            }
+        }
+    }
+}
+
+extension TestServer {
+    fileprivate func report(_ token: String) async throws -> Reply {
+        try await post("/token/refresh", #"{"access_token":"\#(token)"}"#, key: "shop-key")
+    }
+}

@@ -1,0 +1,184 @@
+import Basics
+import KeeperCore
+import TestSupport
+import Testing
+
+@testable import CallLog
+
+@Suite(.serialized) struct RecordingTests {
+    @Test func `a failure is still found after a flood of successes`() async throws {
+        try await withStore { store in
+            var node = TestNode(store: store)
+            node.call(errcode: 47003)
+            for _ in 0..<11_500 {
+                node.call()
+            }
+            await node.writer.flush()
+
+            let calls = try await store.calls()
+            #expect(calls.count == 10_001)
+            #expect(calls.count(where: \.hasFailed) == 1)
+            #expect(try await store.usage().clients["shop"] == UsageCounts(calls: 11_501, failed: 1))
+        }
+    }
+
+    @Test func `the calls of all nodes come newest first, whoever has written first`() async throws {
+        try await withStore { store in
+            var first = TestNode("a", store: store)
+            var second = TestNode("b", store: store)
+            first.call("/2", at: UnixTime(milliseconds: 2))
+            first.call("/4", at: UnixTime(milliseconds: 4))
+            second.call("/1", at: UnixTime(milliseconds: 1))
+            second.call("/3", errcode: 1, at: UnixTime(milliseconds: 3))
+            await first.writer.flush()
+            await second.writer.flush()
+
+            let recent = try await CallReader(store: store, seal: seal).read()
+            #expect(recent.newest(3, matching: CallFilter()).map { $0.node + $0.path } == ["a/4", "b/3", "a/2"])
+        }
+    }
+
+    @Test func `a reader gets each batch once, and starts again when its place is gone`() async throws {
+        try await withStore { store in
+            var node = TestNode(store: store)
+            var tail = LogTail(.succeeded, store: store, seal: seal)
+            for path in ["/1", "/2"] {
+                node.call(path)
+                await node.writer.flush()
+                #expect(try await tail.next().calls.map(\.path) == [path])
+            }
+            #expect(try await tail.next().calls.isEmpty)
+
+            try await store.append("unsealed", count: TrafficLog.capacity, to: .succeeded)
+            node.call("/3")
+            await node.writer.flush()
+            #expect(try await tail.next().hasRestarted)
+            #expect(try await tail.next().calls.map(\.path) == ["/3"])
+        }
+    }
+
+    @Test func `a client with endless paths takes no rows from others, and its total stays exact`() async throws {
+        try await withStore { store in
+            // Each node stays within the client's share, so it is the store that has to refuse.
+            for name in ["a", "b"] {
+                var node = TestNode(name, store: store)
+                for number in 0..<1100 {
+                    node.call("/\(name)/\(number)", client: "wild")
+                }
+                await node.writer.flush()
+                node.call("/\(name)", client: "tame")
+                await node.writer.flush()
+            }
+
+            let usage = try await store.usage()
+            #expect(usage.clients.mapValues(\.calls) == ["wild": 2200, "tame": 2])
+            let ownRows = usage.rows.keys.count { $0.client == "wild" && !$0.isOverflow }
+            #expect((1990...2000).contains(ownRows))
+            #expect(usage.rows[UsageKey(client: "tame", app: "wx1", path: "/b")]?.calls == 1)
+        }
+    }
+
+    @Test func `reads of thousands of apps leave rows for the calls that use a quota up`() async throws {
+        try await withStore { store in
+            var node = TestNode("a", store: store)
+            for number in 0..<2500 {
+                node.recorder.noteRead(UsageKey(client: "shop", app: "wx\(number)", path: "/token"), hasFailed: false)
+            }
+            await node.writer.flush()
+            node.call("/a/send", client: "shop")
+            await node.writer.flush()
+
+            let usage = try await store.usage()
+            #expect(usage.rows[UsageKey(client: "shop", app: "wx1", path: "/a/send")]?.calls == 1)
+        }
+    }
+
+    @Test func `a node's own count of rows is bounded, however many clients and paths there are`() {
+        var ledger = UsageLedger(
+            day: BeijingDay(of: .now),
+            store: SQLiteTrafficStore(folder: "/nonexistent"),
+            seal: seal
+        )
+        let keys = (0..<6000).map { UsageKey(client: "client\($0)", app: "wx1", path: "/a") }
+        _ = ledger.enter(Dictionary(uniqueKeysWithValues: keys.map { ($0, UsageCounts(calls: 1)) }), hour: 0)
+
+        #expect(ledger.own.rows.count == 5001)
+        #expect(ledger.own.rows[.rest]?.calls == 1000)
+    }
+
+    @Test func `a day ends at midnight in Beijing`() async throws {
+        try await withStore { store in
+            let today = BeijingDay(of: .now)
+            let midnight = (today.number * 24 - 8) * 3_600_000
+            var node = TestNode(store: store)
+            node.call(at: UnixTime(milliseconds: midnight - 1))
+            node.call(at: UnixTime(milliseconds: midnight))
+            await node.writer.flush()
+
+            let usage = try await store.usage(on: today)
+            #expect(usage.hours == [0: UsageCounts(calls: 1)])
+            #expect(
+                try await store.usage(on: BeijingDay(number: today.number - 1)).hours == [23: UsageCounts(calls: 1)]
+            )
+            #expect(BeijingDay(today.description) == today)
+        }
+    }
+
+    @Test func `while the store is away calls are dropped and counted, and sightings wait`() async throws {
+        try await Sandbox.with { sandbox in
+            let folder = sandbox.path + "/late"
+            let store = SQLiteTrafficStore(folder: folder)
+            var node = TestNode(store: store)
+            node.recorder.noteUse(ofKey: [1], peer: .unspecified, forwardedFor: nil) { .unspecified }
+            for _ in 1...2 {
+                node.call()
+                node.recorder.noteRead(UsageKey(client: "shop", app: "wx1", path: "/token"), hasFailed: false)
+                await node.writer.flush()
+            }
+            #expect(node.recorder.losses.calls == 2)
+            #expect(node.recorder.losses.usage == 4)
+            #expect(node.log.lines.count == 1)
+
+            try await Finished(running: "mkdir", [folder]).checked()
+            node.call()
+            await node.writer.flush()
+            #expect(try await store.usage().clients["shop"]?.calls == 1)
+            #expect(try await SightingBook(store: store, seal: seal).read([[1]]).count == 1)
+        }
+    }
+
+    @Test func `a key keeps its last ten addresses, whichever nodes saw them`() async throws {
+        try await withStore { store in
+            let book = SightingBook(store: store, seal: seal)
+            for number in 1...12 {
+                let address = try #require(IPAddress("10.0.0.\(number)"))
+                var news: [[UInt8]: [Sighting]] = [
+                    [1]: [Sighting(address: address, at: UnixTime(milliseconds: number))]
+                ]
+                try await book.merge(&news)
+            }
+            let found = try await book.read([[1], [2]])
+            #expect(found.mapValues { $0.map(\.at.milliseconds) } == [[1]: Array((3...12).reversed())])
+        }
+    }
+
+    @Test func `the address is worked out once for many uses of a key`() {
+        let recorder = TrafficRecorder(node: NodeName("a"), callLogger: nil)
+        var lookups = 0
+        for forwardedFor in ["10.0.0.1", "10.0.0.2", "10.0.0.1", "10.0.0.2"] {
+            recorder.noteUse(ofKey: [1], peer: .unspecified, forwardedFor: forwardedFor) {
+                lookups += 1
+                return .unspecified
+            }
+        }
+        #expect(lookups == 2)
+    }
+
+    @Test func `a search may be WeChat's whole errmsg`() {
+        var call = CallRecord(at: .now, client: "shop", app: "wx1", path: "/a")
+        call.rid = "6aac005a-01bfdbee-79769285"
+        #expect(CallFilter(search: #"require subscribe rid: 6aac005a-01bfdbee-79769285"}"#).matches(call))
+        #expect(CallFilter(search: "require+subscribe+rid:+6aac005a-01bfdbee-79769285").matches(call))
+        #expect(!CallFilter(search: "require subscribe rid: 6aac005a-01bfdbee-00000000").matches(call))
+    }
+}

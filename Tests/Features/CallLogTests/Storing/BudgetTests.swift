@@ -1,0 +1,135 @@
+import Foundation
+import KeeperCore
+import RedisClient
+import TestSupport
+import Testing
+
+@testable import CallLog
+@testable import KeeperStore
+@testable import Storage
+@testable import StoreFixtures
+
+extension StoreTests {
+    /// The optional features keep to their share of Redis's memory, and give it up if Redis is full.
+    @Suite struct Budget {
+        private let start = ContinuousClock.now
+        private let today = Int(Date.now.timeIntervalSince1970) / 86_400
+
+        // MARK: The policy
+
+        @Test func `a suspension lasts until ten minutes after the last error`() {
+            var policy = RedisBudgetPolicy(configuredBytes: 32 << 20)
+            policy.noteOutOfMemory(at: start)
+            policy.noteOutOfMemory(at: start + .seconds(100))
+
+            #expect(policy.budget(at: start + .seconds(699)) == RedisBudget(totalBytes: 0, isSuspended: true))
+            #expect(policy.budget(at: start + .seconds(700)) == RedisBudget(totalBytes: 1 << 20))
+        }
+
+        @Test(arguments: [(2, 512), (3, 256), (20, 256)])
+        func `each further suspension halves the budget, down to a floor`(count: Int, expectedKB: Int) {
+            var policy = RedisBudgetPolicy(configuredBytes: 32 << 20)
+            for index in 0..<count {
+                policy.noteOutOfMemory(at: start + .seconds(1000) * index)
+            }
+
+            #expect(policy.budget(at: start + .seconds(1000) * count) == RedisBudget(totalBytes: expectedKB << 10))
+        }
+
+        @Test(arguments: [(60, 64, 1), (32, 64, 16), (60, 1024, 32), (60, nil, 32)] as [(Int, Int?, Int)])
+        func `the budget returns when Redis has room again`(usedMB: Int, limitMB: Int?, expectedMB: Int) {
+            var policy = RedisBudgetPolicy(configuredBytes: 32 << 20)
+            policy.note(RedisBudgetPolicy.Memory(used: 64 << 20, limit: 64 << 20))
+            policy.noteOutOfMemory(at: start)
+
+            policy.note(RedisBudgetPolicy.Memory(used: usedMB << 20, limit: limitMB.map { $0 << 20 }))
+
+            #expect(policy.budget(at: start + .seconds(600)) == RedisBudget(totalBytes: expectedMB << 20))
+        }
+
+        // MARK: In Redis
+
+        @Test func `a lower maxmemory lowers the budget and shortens the call log`() async throws {
+            try await withRedis { store, server in
+                let traffic = RedisTrafficStore(in: store.session)
+                async let _ = traffic.run()
+                try await fill(traffic)
+
+                try await server.send(line: "CONFIG SET maxmemory 12mb")
+
+                try await eventually("the budget follows") {
+                    store.session.budget.value == RedisBudget(totalBytes: 3 << 20)
+                }
+                try await eventually("the call log shrinks") { try await bytes(in: server) <= 768 << 10 }
+                await traffic.close()
+            }
+        }
+
+        @Test(arguments: Backend.servers)
+        func `the call log drops its oldest data to stay within its share`(backend: Backend) async throws {
+            try await withRedisServer(program: backend.rawValue) { server in
+                try await withStore(.address(server.endpoint), budgetBytes: 1 << 20) { store in
+                    let traffic = RedisTrafficStore(in: store.session)
+                    try await fill(traffic)
+
+                    #expect(try await bytes(in: server) <= 256 << 10)
+                    #expect(try await traffic.batches(of: .failed, from: 0).batches.last?.position == 100)
+                    #expect(try await traffic.allRows(day: today).count == 100)
+                    #expect(try await traffic.allRows(day: today - 30).isEmpty)
+                    await traffic.close()
+                }
+            }
+        }
+
+        @Test(arguments: Backend.servers)
+        func `a full Redis that denies INFO loses the call log and takes the lease again`(backend: Backend) async throws
+        {
+            try await withRedis(program: backend.rawValue) { store, server in
+                let traffic = RedisTrafficStore(in: store.session)
+                async let _ = traffic.run()
+                try await fill(traffic)
+                let info = try await server.send("INFO", "memory").text
+                let used = try #require(info.firstMatch(of: /used_memory:(\d+)/).flatMap { Int($0.1) })
+                try await server.send(line: "ACL SETUSER default -info")
+                try await server.send(line: "CONFIG SET maxmemory \(used - 500_000)")
+
+                await #expect(throws: refused(.outOfMemory)) { try await store.tick() }
+
+                #expect(store.session.budget.value == RedisBudget(totalBytes: 0, isSuspended: true))
+                try await eventually("the call log is deleted") { try await server.send("DBSIZE").integer == 0 }
+                try await eventually("the lease is taken") { (try? await store.tick())?.isHeld == true }
+                await #expect(throws: refused(.outOfMemory)) { try await traffic.append("x", count: 1, to: .failed) }
+                await traffic.close()
+            }
+        }
+
+        /// Writes about 2 MB: batches in every log, 31 days of usage, and the sightings of 300 keys.
+        private func fill(_ traffic: RedisTrafficStore) async throws {
+            for log in TrafficLog.allCases {
+                for number in 1...100 {
+                    try await traffic.append(String(repeating: "x", count: 5000) + "\(number)", count: 1, to: log)
+                }
+            }
+            for day in today - 30...today {
+                try await traffic.count((1...100).map { "row-\($0)" }, owner: "shop", day: day)
+            }
+            let text = String(repeating: "x", count: 700)
+            for hundred in 1...3 {
+                let ids = (1...100).map { "\(hundred)-\($0)" }
+                _ = try await traffic.replace(ids.map { SightingsReplacement(id: $0, old: "", new: text) })
+            }
+        }
+
+        /// What all keys take, by Redis's own account.
+        private func bytes(in server: RedisServer) async throws -> Int64 {
+            let script = """
+                local sum = 0
+                for _, key in ipairs(redis.call('KEYS', '*')) do
+                  sum = sum + redis.call('MEMORY', 'USAGE', key, 'SAMPLES', 0)
+                end
+                return sum
+                """
+            return try #require(await server.send("EVAL", script, "0").integer)
+        }
+    }
+}

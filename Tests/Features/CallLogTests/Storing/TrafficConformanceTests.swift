@@ -1,0 +1,103 @@
+import CallLog
+import Testing
+
+@testable import StoreFixtures
+
+extension StoreTests {
+    /// Redis, Valkey and SQLite keep traffic alike.
+    @Suite struct TrafficConformanceTests {
+        @Test(arguments: Backend.all)
+        func `each log keeps the batches that its last 10 000 entries need`(backend: Backend) async throws {
+            try await backend.withTraffic { store in
+                try await store.append("failure", count: 1, to: .failed)
+                try await store.append("first", count: 1, to: .succeeded)
+                try await store.append("second", count: 9999, to: .succeeded)
+                #expect(try await store.texts(of: .succeeded) == ["first", "second"])
+
+                try await store.append("third", count: 1, to: .succeeded)
+                let page = try await store.batches(of: .succeeded, from: 0)
+                #expect(page.batches.map(\.position) == [10_000, 10_001])
+                #expect(try await store.texts(of: .succeeded, from: 10_001) == ["third"])
+                #expect(try await store.texts(of: .failed) == ["failure"])
+            }
+        }
+
+        @Test(arguments: Backend.all)
+        func `a page of a log is bounded in batches and in bytes`(backend: Backend) async throws {
+            try await backend.withTraffic { store in
+                for number in 1...201 {
+                    try await store.append("\(number)", count: 1, to: .succeeded)
+                }
+                for number in 1...4 {
+                    try await store.append(String(repeating: "\(number)", count: 100_000), count: 1, to: .failed)
+                }
+
+                for (log, count) in [(TrafficLog.succeeded, 200), (.failed, 3)] {
+                    let first = try await store.batches(of: log, from: 0)
+                    let second = try await store.batches(of: log, from: count)
+                    #expect(first.batches.count == count)
+                    #expect(first.hasMore)
+                    #expect(second.batches.map(\.position) == [count, count + 1])
+                    #expect(!second.hasMore)
+                }
+            }
+        }
+
+        @Test(arguments: Backend.all)
+        func `increments add up, for each day by itself`(backend: Backend) async throws {
+            try await backend.withTraffic { store in
+                let row = UsageRow(id: "a", label: "x+/=", counts: UsageCounts(calls: 3 << 32, failed: 2, reads: 1))
+                for day in [1, 1, 2] {
+                    _ = try await store.add([UsageRow.Increment(row, owner: "shop", limit: 10)], day: day)
+                }
+
+                #expect(
+                    try await store.allRows(day: 1)["a"]?.counts == UsageCounts(calls: 6 << 32, failed: 4, reads: 2)
+                )
+                #expect(try await store.allRows(day: 2) == ["a": row])
+                #expect(try await store.allRows(day: 3).isEmpty)
+            }
+        }
+
+        @Test(arguments: Backend.all)
+        func `the pages of a day hold all its rows`(backend: Backend) async throws {
+            try await backend.withTraffic { store in
+                for hundred in 0..<7 {
+                    try await store.count((0..<100).map { "row-\(hundred)-\($0)" })
+                }
+                #expect(try await store.usage(day: 1, cursor: nil).rows.count < 700)
+                #expect(try await store.allRows().count == 700)
+            }
+        }
+
+        @Test(arguments: Backend.all)
+        func `an owner gets half of the rows that are left, and nobody gets beyond the limit`(
+            backend: Backend
+        ) async throws {
+            try await backend.withTraffic { store in
+                let ids = { (prefix: String) in (1...8).map { "\(prefix)\($0)" } }
+
+                let refused = try await store.count(ids("a"), owner: "a", limit: 8)
+                #expect(refused == ["a5", "a6", "a7", "a8"])
+                #expect(try await store.count(ids("b"), owner: "b", limit: 8).count == 6)
+                #expect(try await store.count(ids("c"), limit: 8).count == 6)
+                // A row that exists is counted however full the day is.
+                #expect(try await store.count(["a1"], owner: "a", limit: 8).isEmpty)
+                #expect(try await store.allRows().count == 8)
+            }
+        }
+
+        @Test(arguments: Backend.all)
+        func `sightings are replaced only by one who has read the latest`(backend: Backend) async throws {
+            try await backend.withTraffic { store in
+                _ = try await store.replace([SightingsReplacement(id: "a", old: "", new: "first")])
+                let late = [
+                    SightingsReplacement(id: "a", old: "", new: "lost"),
+                    SightingsReplacement(id: "b", old: "", new: "other"),
+                ]
+                #expect(try await store.replace(late) == ["a"])
+                #expect(try await store.sightings(of: ["a", "none", "b"]) == ["first", "", "other"])
+            }
+        }
+    }
+}

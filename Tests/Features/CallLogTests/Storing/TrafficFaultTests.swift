@@ -1,0 +1,142 @@
+import Basics
+import Foundation
+import KeeperCore
+import RedisClient
+import Storage
+import TestSupport
+import Testing
+
+@testable import CallLog
+@testable import KeeperStore
+@testable import StoreFixtures
+
+extension StoreTests {
+    /// The traffic never costs a token its room, and gets over whatever it finds in its store.
+    @Suite struct TrafficFaultTests {
+        @Test func `a Redis that is nearly full takes no traffic, but still takes tokens`() async throws {
+            try await withRedis { store, server in
+                let traffic = RedisTrafficStore(in: store.session)
+                try await traffic.append("before", count: 1, to: .failed)
+                try await server.send(line: "SETRANGE ballast 16000000 x")
+                let info = try await server.send("INFO", "memory")
+                let used = try #require(info.text.firstMatch(of: /used_memory:(\d+)/).flatMap { Int($0.1) })
+                try await server.send(line: "CONFIG SET maxmemory \(used * 5 / 4)")
+
+                await #expect(throws: refused(.outOfMemory)) { try await traffic.append("x", count: 1, to: .failed) }
+                await #expect(throws: refused(.outOfMemory)) { try await traffic.count(["a"]) }
+                #expect(try await traffic.texts(of: .failed) == ["before"])
+                #expect(try await store.tick().isHeld)
+                #expect(!store.session.budget.value.isSuspended)
+                await traffic.close()
+            }
+        }
+
+        @Test func `every key of the traffic expires`() async throws {
+            try await withRedisTraffic { store, server in
+                try await store.append("batch", count: 1, to: .failed)
+                try await store.count(["a"], owner: "shop")
+                _ = try await store.replace([SightingsReplacement(id: "a", old: "", new: "seen")])
+
+                var days: [String: Int64] = [:]
+                for name in try await server.send("KEYS", "*").elements.map(\.text) {
+                    days[name] = try await server.send("TTL", name).integer.map { ($0 + 3600) / 86_400 }
+                }
+                let expected: [String: Int64] = [
+                    key("calls:failed"): 30, key("usage:1"): 31, key("usage:1:owners"): 31, key("seen:a"): 90,
+                    key("seen"): 90,
+                ]
+                #expect(days == expected)
+            }
+        }
+
+        @Test(arguments: [
+            ["SET calls:failed x", "SET usage:1 x", "SET usage:1:owners x", "LPUSH seen:a x"],
+            [
+                "ZADD calls:failed +inf x -5 y 1.5 z", "HSET usage:1 a x b 1", "HSET usage:1:owners shop -1",
+                "SET seen:a é",
+            ],
+        ])
+        func `what a stranger has left in Redis is overwritten or ignored`(commands: [String]) async throws {
+            try await withRedisTraffic { store, server in
+                for command in commands {
+                    var words = command.components(separatedBy: " ")
+                    words[1] = key(words[1])
+                    try await server.send(words)
+                }
+                #expect(try await store.texts(of: .failed).isEmpty)
+                #expect(try await store.sightings(of: ["a"]) == [""])
+
+                try await store.append("batch", count: 1, to: .failed)
+                try await store.count(["a"], owner: "shop")
+                #expect(try await store.texts(of: .failed) == ["batch"])
+                #expect(try await store.allRows().mapValues(\.counts.calls) == ["a": 1])
+                #expect(try await store.replace([SightingsReplacement(id: "a", old: "", new: "seen")]).isEmpty)
+            }
+        }
+
+        @Test func `the documented user may call every command of the traffic's script`() throws {
+            let acl = try documentedACL(of: "keeper")
+            for match in String(utf8: PackageResources.traffic_lua).matches(of: #/redis\.p?call\('(?<command>\w+)'/#) {
+                #expect(acl.contains("+" + match.command.lowercased()))
+            }
+        }
+
+        @Test func `a live check fails on a Redis that cannot keep the traffic, and leaves nothing behind`()
+            async throws
+        {
+            try await withRedis(["--rename-command", "HSCAN", "HIDDEN"]) { store, server in
+                await #expect(throws: refused(.commandUnavailable)) {
+                    try await RedisTrafficStore.check(in: store.session)
+                }
+                #expect(try await server.send("DBSIZE").integer == 0)
+            }
+        }
+
+        @Test func `SQLite's files are private, and outlast the process`() async throws {
+            try await Sandbox.with { sandbox in
+                let first = SQLiteTrafficStore(folder: sandbox.path)
+                try await first.append("batch", count: 1, to: .failed)
+                for name in ["traffic.sqlite", "traffic.sqlite-wal", "traffic.sqlite-shm"] {
+                    let attributes = try FileManager.default.attributesOfItem(atPath: "\(sandbox.path)/\(name)")
+                    #expect(attributes[.posixPermissions] as? Int == 0o600)
+                }
+                await first.close()
+
+                #expect(try await SQLiteTrafficStore(folder: sandbox.path).texts(of: .failed) == ["batch"])
+            }
+        }
+
+        @Test func `SQLite forgets the days before the last thirty`() async throws {
+            try await Backend.file.withTraffic { store in
+                for day in [1, 2, 32] {
+                    try await store.count(["a"], day: day)
+                }
+                #expect(try await store.allRows(day: 1).isEmpty)
+                #expect(try await store.allRows(day: 2).count == 1)
+            }
+        }
+
+        @Test func `a damaged database costs one command, and is begun anew`() async throws {
+            try await Sandbox.with { sandbox in
+                try sandbox.write(String(repeating: "not a database ", count: 500), to: "traffic.sqlite")
+                let store = SQLiteTrafficStore(folder: sandbox.path)
+
+                await #expect(throws: StoreError.self) { try await store.append("lost", count: 1, to: .failed) }
+                try await store.append("kept", count: 1, to: .failed)
+                #expect(try await store.texts(of: .failed) == ["kept"])
+            }
+        }
+
+        @Test func `a disk that is nearly full gets no database`() async throws {
+            try await Sandbox.with { sandbox in
+                let store = SQLiteTrafficStore(folder: sandbox.path, minFreeBytes: .max)
+                let path = sandbox.path + "/traffic.sqlite"
+
+                await #expect(throws: StoreError.rejected(.file(.diskFull, path: path))) {
+                    try await store.count(["a"])
+                }
+                #expect(!FileManager.default.fileExists(atPath: path))
+            }
+        }
+    }
+}

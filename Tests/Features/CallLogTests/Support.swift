@@ -1,0 +1,44 @@
+import Basics
+import KeeperCore
+import TestSupport
+
+@testable import CallLog
+
+let seal = TrafficSeal(secret: Secret("a secret for tests"), cluster: "test")
+
+/// The recording side of a node, which writes when the test says so.
+struct TestNode {
+    let recorder: TrafficRecorder
+    let log = LogBook()
+    var writer: TrafficWriter
+
+    init(_ name: String = "a", store: any TrafficStore) {
+        recorder = TrafficRecorder(node: NodeName(name), callLogger: nil)
+        writer = TrafficWriter(store: store, seal: seal, recorder: recorder, logger: log.logger)
+    }
+
+    func call(_ path: String = "/a/send", client: String = "shop", errcode: Int = 0, at time: UnixTime = .now) {
+        var call = CallRecord(at: time, client: client, app: "wx1", path: path)
+        call.errcode = errcode
+        recorder.noteCall(call)
+    }
+}
+
+/// Runs `body` with an empty store; the conformance tests show that Redis does the same.
+func withStore(_ body: (SQLiteTrafficStore) async throws -> Void) async throws {
+    try await Sandbox.with { sandbox in
+        let store = SQLiteTrafficStore(folder: sandbox.path)
+        try await body(store)
+        await store.close()
+    }
+}
+
+extension TrafficStore {
+    func usage(on day: BeijingDay = BeijingDay(of: .now)) async throws -> DayUsage {
+        try await UsageReader(store: self, seal: seal).read(day)
+    }
+
+    func calls(matching filter: CallFilter = CallFilter()) async throws -> [CallRecord] {
+        try await CallReader(store: self, seal: seal).read().newest(30_000, matching: filter)
+    }
+}

@@ -1,0 +1,65 @@
+import KeeperCore
+import Testing
+
+@testable import Alarms
+@testable import CallLog
+
+@Suite struct TrafficMonitorTests {
+    @Test func `a node that starts late learns of a quota from what the others have written`() async throws {
+        try await withStore { store in
+            var other = TestNode("b", store: store)
+            other.call(errcode: 45009)
+            await other.writer.flush()
+
+            let alarms = await alarms(in: store, adding: [], outage: nil)
+            #expect(alarms.shared.map(\.kind) == ["quota-used-up"])
+            #expect(alarms.own.isEmpty)
+        }
+    }
+
+    @Test func `a node whose records are refused for long says so, and sends its alarms itself`() async throws {
+        try await withStore { store in
+            var refusal = CallRecord(at: .now, client: "shop", app: "wx1", path: "/a/send")
+            refusal.errcode = 45009
+            let full = StoreError.rejected(.redis(.outOfMemory))
+
+            let early = await alarms(in: store, adding: [refusal], outage: .init(start: .now, error: full))
+            let late = await alarms(
+                in: store,
+                adding: [refusal],
+                outage: .init(start: .now - .seconds(30), error: full)
+            )
+            #expect(early.own.isEmpty)
+            #expect(late.own.map(\.kind) == ["quota-used-up", "calls-unrecorded"])
+            #expect(late.shared.isEmpty)
+        }
+    }
+
+    @Test(arguments: [true, false])
+    func `records that time out are an alarm, unless the whole store is away`(isStoreWorking: Bool) async throws {
+        try await withStore { store in
+            let outage = TrafficWriter.Outage(start: .now - .seconds(30), error: .timedOut)
+
+            let alarms = await alarms(in: store, adding: [], outage: outage, isStoreWorking: isStoreWorking)
+
+            #expect(alarms.own.map(\.kind) == (isStoreWorking ? ["calls-unrecorded"] : []))
+        }
+    }
+
+    private func alarms(
+        in store: any TrafficStore,
+        adding own: [CallRecord],
+        outage: TrafficWriter.Outage?,
+        isStoreWorking: Bool = true
+    ) async -> AlarmBoard.Alarms {
+        let usageReader = UsageReader(store: store, seal: seal)
+        var monitor = TrafficMonitor(node: NodeName("a"), store: store, seal: seal, usageReader: usageReader)
+        return await monitor.alarms(
+            adding: own,
+            ownUsage: DayUsage(),
+            outage: outage,
+            isStoreWorking: isStoreWorking,
+            isWeCom: { _ in false }
+        )
+    }
+}

@@ -1,0 +1,121 @@
+import FoundationEssentials
+import KeeperConfiguration
+import KeeperCore
+import Testing
+
+@testable import Alarms
+@testable import Callbacks
+
+@Suite struct CallbackAlarmTests {
+    private let now = Date(timeIntervalSince1970: 1_800_000_000)
+    private let node = NodeName("a")
+    private let worker = Subscriber.ID(app: AppID("wx1"), name: "worker")
+
+    /// The alarms on a node whose report about one subscriber is as `change` makes it.
+    private func alarms(
+        for id: Subscriber.ID,
+        replies: Subscriber.Replies = .ifInTime,
+        _ change: (inout QueueReport) -> Void
+    ) throws -> [Alarm] {
+        let subscribers = """
+            { id: crm, url: 'http://a' }, { id: bot, url: 'http://b', replies: \(replies.rawValue) }, \
+            { id: worker, client: worker }
+            """
+        var report = NodeReport(node: node)
+        change(&report.queues[id, default: QueueReport()])
+        return InboxOverview(own: report, redis: nil).eventAlarms(in: try Directory(subscribers: subscribers), at: now)
+    }
+
+    @Test func `the backlog is Redis's queue plus what each node holds beyond it`() {
+        let own = NodeReport(node: node, queues: [crm: QueueReport(heldCount: 30, unqueuedCount: 2)])
+        let other = NodeReport(node: NodeName("b"), queues: [crm: QueueReport(heldCount: 50, unqueuedCount: 10)])
+        let redis = SharedQueue.Snapshot(queues: [crm: .init(count: 60, oldest: now)])
+        let overview = InboxOverview(
+            own: own,
+            peers: [PeerReport(outbox: "b", age: .zero, content: other)],
+            redis: redis
+        )
+
+        #expect(overview.queue(of: crm).backlog == 72)
+        #expect(overview.unqueuedCount == 12)
+    }
+
+    @Test func `an event that has waited five minutes is an alarm, with the last error`() throws {
+        #expect(try alarms(for: crm) { $0 = QueueReport(heldCount: 7, oldest: now - 299) } == [])
+
+        let late = try alarms(for: crm) {
+            $0 = QueueReport(heldCount: 7, oldest: now - 300)
+            $0.deliveries.lastFailure = DatedFailure(cause: .status(500), at: now - 20)
+        }
+        #expect(late == [.eventsWaiting(crm, count: 7, age: .seconds(300), .status(500))])
+    }
+
+    @Test func `a loss is an alarm for an hour`() throws {
+        #expect(try alarms(for: crm) { $0.lastLostAt = now - 3599 } == [.eventsLost(crm, count: 0)])
+        #expect(try alarms(for: crm) { $0.lastLostAt = now - 3600 } == [])
+    }
+
+    @Test func `a full queue is an alarm only for a pull subscriber`() throws {
+        #expect(try alarms(for: crm) { $0 = QueueReport(heldCount: 1, isFull: true) } == [])
+        #expect(try alarms(for: worker) { $0 = QueueReport(heldCount: 1, isFull: true) } == [.queueFull(worker)])
+    }
+
+    @Test(arguments: [(59, 3, false), (60, 0, false), (60, 3, true)])
+    func `events that only a stopped node has are an alarm after a minute`(
+        seconds: Int,
+        count: Int,
+        isAlarm: Bool
+    ) throws {
+        let other = NodeReport(node: NodeName("b"), queues: [crm: QueueReport(heldCount: 9, unqueuedCount: count)])
+        let peer = PeerReport(outbox: "b", age: .seconds(seconds), content: other)
+        let overview = InboxOverview(own: NodeReport(node: node), peers: [peer], redis: SharedQueue.Snapshot())
+
+        let alarms = overview.eventAlarms(in: try Directory(subscribers: ""), at: now)
+        #expect(alarms == (isAlarm ? [.eventsStranded(other.node, count: count)] : []))
+    }
+
+    @Test func `the alarm about the outbox's size comes at half of it`() {
+        var overview = InboxOverview()
+        overview.disk = InboxOverview.Usage(bytes: 49, maxBytes: 100)
+        #expect(overview.diskAlarms(on: node, at: now) == [])
+
+        overview.disk.bytes = 50
+        #expect(overview.diskAlarms(on: node, at: now) == [.outboxFilling(node, percent: 50)])
+    }
+
+    @Test func `a missed reply stays an alarm although another failure follows`() throws {
+        func fail(_ queue: inout QueueReport) {
+            queue.deliveries.lastMissedReply = DatedFailure(cause: .lateReply, at: now - 9)
+            queue.deliveries.lastFailure = DatedFailure(cause: .noConnection, at: now)
+        }
+
+        #expect(try alarms(for: bot, fail) == [.replyDropped(bot, .lateReply)])
+        #expect(try alarms(for: bot, replies: .only, fail) == [.pushesUnanswered(bot, .lateReply)])
+    }
+
+    @Test(arguments: [(DeliveryFailure.status(500), true), (.status(502), false), (.noConnection, false)])
+    func `a reply to a retry is an alarm unless the bot was merely down`(failure: DeliveryFailure, isAlarm: Bool) throws
+    {
+        let alarms = try alarms(for: bot) {
+            $0.deliveries.lastFailure = DatedFailure(cause: failure, at: now - 1)
+            $0.deliveries.lastReplyToRetryAt = now
+        }
+
+        #expect(alarms == (isAlarm ? [.replyDropped(bot, .replyToRetry)] : []))
+    }
+
+    @Test func `refusals are an alarm unless genuine pushes come between them, and for an hour at most`() {
+        var watch = RefusalWatch()
+        for _ in 1...4 {
+            watch.noteRefusal(.wrongSignature, of: crm.app, at: now)
+        }
+        var interrupted = watch
+        interrupted.noteGenuinePush(for: crm.app)
+        interrupted.noteRefusal(.wrongKey, of: crm.app, at: now)
+        watch.noteRefusal(.wrongKey, of: crm.app, at: now)
+
+        #expect(interrupted.alarms(on: node, at: now) == [])
+        #expect(watch.alarms(on: node, at: now) == [.pushesRefused(crm.app, at: node, .wrongKey)])
+        #expect(watch.alarms(on: node, at: now + 3601) == [])
+    }
+}

@@ -1,0 +1,12 @@
+import Basics
+import KeeperConfiguration
+import KeeperCore
+
+@testable import Callbacks
+
+extension CallbackKeys {
+    init(token: String, aesKey: String? = nil, receiver: String = "wx1") {
+        let app = App(id: AppID(receiver), secret: Secret(""))
+        self.init(token: Secret(token), aesKey: aesKey.map(Secret.init), of: app)
+    }
+}

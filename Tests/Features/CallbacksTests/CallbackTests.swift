@@ -1,0 +1,189 @@
+import Basics
+import FoundationEssentials
+import NIOCore
+import NIOPosix
+import TestSupport
+import Testing
+
+@testable import Callbacks
+@testable import HTTPServer
+@testable import KeeperServer
+@testable import ServerFixtures
+
+@Suite struct CallbackTests {
+    private static let aesKey = String(repeating: "A", count: 43)
+
+    private static func configuration(node: String = "") -> String {
+        """
+        node: { id: a, \(node) }
+        apps:
+          - appid: wx1
+            secret: { value: the-secret-of-the-app }
+            callback: { token: { value: AAAAA }, aes-key: { value: \(aesKey) }, subscribers: [] }
+          - { appid: wx2, secret: { value: the-secret-of-the-app } }
+        clients: [{ id: root, key: { value: the-key-of-the-admin }, can: [admin] }]
+        """
+    }
+
+    private let check =
+        "/callback/wx1?timestamp=1714036504&nonce=1514711492&signature=f464b24fc39322e44b38aa78f5edd27bd1441696&echostr=42"
+
+    private let largeHead = http(
+        "POST /callback/wx1?timestamp=1&nonce=1&msg_signature=0",
+        ["Content-Length: 100000", "Expect: 100-continue"]
+    )
+
+    /// Takes all of this address's slots for large bodies, for as long as the connections live.
+    private func holdBackLargeBodies(from node: TestServer) async throws -> [TestConnection] {
+        var connections: [TestConnection] = []
+        for _ in 0..<8 {
+            let connection = try await node.connect()
+            connection.write(largeHead)
+            #expect(try await connection.reply().status == 100)
+            connections.append(connection)
+        }
+        return connections
+    }
+
+    @Test func `the check of the URL gets the echo and nothing else`() async throws {
+        try await TestServer.with(Self.configuration()) { node in
+            let reply = try await node.get(check)
+
+            #expect(reply.status == 200 && reply.body == "42")
+            #expect(reply.header("Content-Type") == "text/plain; charset=utf-8")
+        }
+    }
+
+    @Test(arguments: [10, 150_000])
+    func `a genuine push is acknowledged and counted, and its content is not logged`(size: Int) async throws {
+        try await TestServer.with(Self.configuration()) { node in
+            let reply = try await push("<xml>confidential\(String(repeating: "x", count: size))</xml>", to: node)
+
+            #expect(reply.status == 200 && reply.body == "success")
+            let metrics = try await node.get("/metrics", key: "the-key-of-the-admin").body
+            #expect(metrics.contains(#"wxkeeper_callbacks_total{outcome="accepted"} 1"#))
+            #expect(!node.log.lines.joined().contains("confidential"))
+        }
+    }
+
+    @Test func `all refusals look the same to the caller, and the log tells them apart`() async throws {
+        try await TestServer.with(Self.configuration()) { node in
+            let replies = [
+                try await push(to: node, at: "wx2"),
+                try await push(to: node, at: "wxnone"),
+                try await push(to: node, token: "BBBBB"),
+                try await push(to: node, aesKey: String(repeating: "B", count: 43)),
+                try await push(to: node, receiver: "wx2"),
+                try await push(to: node, age: 5 * 3600),
+                try await node.post("/callback/wx1", "<xml/>"),
+            ]
+
+            #expect(Set(replies.map(\.status)) == [403])
+            #expect(Set(replies.map(\.body)).count == 1)
+            for cause in ["takes none", "wrong signature", "decrypted", "another account", "timestamp", "form"] {
+                #expect(node.log.lines.joined().contains(cause))
+            }
+        }
+    }
+
+    @Test func `strangers who hold back large bodies keep no usual push out`() async throws {
+        try await TestServer.with(Self.configuration()) { node in
+            let strangers = try await holdBackLargeBodies(from: node)
+
+            let start = ContinuousClock.now
+            #expect(try await node.send(largeHead).status == 503)
+            #expect(.now - start > .seconds(5))
+            #expect(try await push(to: node).status == 200)
+            extendLifetime(strangers)
+        }
+    }
+
+    @Test(.enabled(if: isLongRun))
+    func `only so many pushes are kept waiting in silence`() async throws {
+        try await TestServer.with(Self.configuration()) { node in
+            var strangers = try await holdBackLargeBodies(from: node)
+            for _ in 0..<257 {
+                let connection = try await node.connect()
+                connection.write(largeHead)
+                strangers.append(connection)
+            }
+            try await eventually("one is rejected at once", within: .seconds(5)) {
+                strangers.contains { !$0.unreadText.isEmpty }
+            }
+            extendLifetime(strangers)
+        }
+    }
+
+    @Test func `a push that cannot be stored is not answered while WeChat waits`() async throws {
+        let yaml = Self.configuration().replacing("subscribers: []", with: "subscribers: [{ id: a, client: root }]")
+        try await TestServer.with(yaml) { node in
+            let start = ContinuousClock.now
+            let reply = try await push(to: node)
+
+            #expect(reply.status == 503)
+            #expect(.now - start > .seconds(5))
+        }
+    }
+
+    @Test func `a body beyond the limit is refused unread`() async throws {
+        try await TestServer.with(Self.configuration()) { node in
+            let reply = try await node.send(http("POST /callback/wx1", ["Content-Length: 600000"]))
+
+            #expect(reply.status == 413)
+        }
+    }
+
+    @Test(arguments: ["wxnone?timestamp=1&nonce=1&msg_signature=0", "wx1", "wx1?msg_signature=0"])
+    func `a push with a wrong app or query is rejected before its body arrives`(target: String) async throws {
+        try await TestServer.with(Self.configuration()) { node in
+            let reply = try await node.send(http("POST /callback/\(target)", ["Content-Length: 16000"]))
+
+            #expect(reply.status == 403)
+        }
+    }
+
+    @Test func `the public port serves callbacks on its own thread, and nothing for any key`() async throws {
+        try await Sandbox.with { sandbox in
+            let port = try sandbox.port()
+            try await TestServer.with(Self.configuration(node: "public: '127.0.0.1:\(port)'")) { node in
+                let outside = TestServer(
+                    server: node.server,
+                    provider: node.provider,
+                    log: node.log,
+                    port: port,
+                    services: node.services
+                )
+                try await eventually("it listens") { (try? await outside.get("/livez"))?.status == 200 }
+
+                // The handler of `/livez` has read the state.
+                let handlersLoop = try #require(node.provider.with { $0.readersEventLoop })
+                #expect(!MultiThreadedEventLoopGroup.singleton.makeIterator().contains { $0 === handlersLoop })
+
+                #expect(try await outside.get(check).body == "42")
+                let query = "?appid=wx1&secret=the-key-of-the-admin&grant_type=client_credential"
+                let others = node.server.http.routes.map(\.path).filter { !$0.hasPrefix("/callback") && $0 != "/livez" }
+                for path in others + ["/cgi-bin/menu/get", "/sns/userinfo", "/callback"] {
+                    let target = path.replacing("{name}", with: "root") + query
+                    #expect(try await outside.get(target, key: "the-key-of-the-admin").status == 404, "\(path)")
+                }
+            }
+        }
+    }
+
+    private func push(
+        _ message: String = "<xml/>",
+        to node: TestServer,
+        at appid: String = "wx1",
+        token: String = "AAAAA",
+        aesKey: String = aesKey,
+        receiver: String = "wx1",
+        age: Int = 0
+    ) async throws -> Reply {
+        let cipher = try #require(CallbackCipher(aesKey: Secret(aesKey)))
+        let ciphertext = cipher.seal(Array(message.utf8), for: receiver, random: Crypto.randomBytes(16))
+        let timestamp = Int(Date.now.timeIntervalSince1970) - age
+        let signature = Crypto.sha1([token, "\(timestamp)", "1", ciphertext].sorted().joined().utf8).hex
+        let target = "/callback/\(appid)?timestamp=\(timestamp)&nonce=1&msg_signature=\(signature)"
+        return try await node.post(target, "<xml><Encrypt>\(ciphertext)</Encrypt></xml>")
+    }
+}

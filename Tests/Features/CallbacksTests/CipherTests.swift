@@ -1,0 +1,48 @@
+import Basics
+import FoundationEssentials
+import Testing
+
+@testable import Callbacks
+
+@Suite struct CipherTests {
+    @Test(arguments: Vector.all)
+    func `a known message is sealed and opened as WeChat does it`(vector: Vector) throws {
+        let cipher = try #require(CallbackCipher(aesKey: Secret(vector.aesKey)))
+        let message = Array(vector.message.utf8)
+
+        #expect(cipher.seal(message, for: vector.receiver, random: Array(vector.random.utf8)) == vector.ciphertext)
+        #expect(cipher.open(vector.ciphertext) == .init(message: message, receiver: Array(vector.receiver.utf8)))
+    }
+
+    @Test func `a reply is signed as a push is`() {
+        let parts = ["1713424427", "415670741", Vector.reply.ciphertext]
+
+        #expect(CallbackKeys(token: "AAAAA").signature(of: parts) == "1b9339964ed2e271e7c7b6ff2b0ef902fc94dea1")
+    }
+
+    @Test(arguments: [
+        // A length beyond the end.
+        (length: [0xFF, 0xFF, 0xFF, 0xFF], padding: [UInt8](repeating: 12, count: 12)),
+        ([0, 0, 0, 1], [UInt8](repeating: 12, count: 12)),
+        // Padding that reaches into the length, or beyond the start.
+        ([0, 0, 13, 13], [UInt8](repeating: 13, count: 12)),
+        ([0, 0, 0, 0], [UInt8](repeating: 33, count: 12)),
+        // Padding of nothing, and of mixed bytes.
+        ([0, 0, 0, 0], [UInt8](repeating: 0, count: 12)),
+        ([0, 0, 0, 0], [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]),
+    ])
+    func `a wrong length or padding does not open`(length: [UInt8], padding: [UInt8]) throws {
+        let cipher = try #require(CallbackCipher(aesKey: Secret(Vector.weChatKey)))
+        let zeros = [UInt8](repeating: 0, count: 16)
+        let ciphertext = Crypto.encryptCBC(zeros + length + padding, key: zeros + zeros, iv: zeros)
+
+        #expect(cipher.open(Data(ciphertext).base64EncodedString()) == nil)
+    }
+
+    @Test(arguments: ["", "AAAA", "not Base64", "=", "AAAAAAAAAAAAAAAAAAAAAA=="])
+    func `text that is no ciphertext does not open`(text: String) throws {
+        let cipher = try #require(CallbackCipher(aesKey: Secret(Vector.weChatKey)))
+
+        #expect(cipher.open(text) == nil)
+    }
+}

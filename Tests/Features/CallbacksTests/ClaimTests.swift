@@ -1,0 +1,132 @@
+import FoundationEssentials
+import KeeperConfiguration
+import TestSupport
+import Testing
+
+@testable import Callbacks
+
+/// The disk and Redis hand out events by the same rules.
+@Suite struct ClaimTests {
+    private struct Queue {
+        let add: ([StoredEvent]) async throws -> Void
+        let claim: (Claim) async throws -> [StoredEvent]
+        let settle: ([Settlement]) async throws -> Void
+        let retryNow: () async throws -> Void
+        let due: () async throws -> Set<Subscriber.ID>
+
+        /// The numbers of the events that a claim brings.
+        ///
+        /// It lasts a minute, so that it does not expire in the test.
+        func take(_ limit: Int = 100, first: Claim.Kind = .new) async throws -> [Int] {
+            try await claim(Claim(limit: limit, duration: .seconds(60), first: first)).numbers
+        }
+    }
+
+    private static let sources = [Lane.Source.disk, .redis]
+
+    private func withQueue(in source: Lane.Source, _ body: (Queue) async throws -> Void) async throws {
+        switch source {
+        case .disk:
+            try await withOutbox { outbox, _ in
+                let queue = Queue(
+                    add: { try await outbox.add(events: $0) },
+                    claim: { try await outbox.claim($0, from: crm) },
+                    settle: { try await outbox.apply($0.map(Outbox.Change.settle)) },
+                    retryNow: { try await outbox.retryNow([crm]) },
+                    due: { try await outbox.subscribersWithDueEvents() }
+                )
+                try await body(queue)
+            }
+        case .redis:
+            try await withSharedQueue { shared, _ in
+                let queue = Queue(
+                    add: { try await shared.add(events: $0) },
+                    claim: { try await shared.claim($0, from: crm) },
+                    settle: { try await shared.settle($0) },
+                    retryNow: { try await shared.retryNow(crm) },
+                    due: { try await shared.subscribersWithDueEvents() }
+                )
+                try await body(queue)
+            }
+        }
+    }
+
+    @Test(arguments: sources)
+    func `new events come once, in the order of their arrival`(source: Lane.Source) async throws {
+        try await withQueue(in: source) { queue in
+            try await queue.add([event(3), event(1), event(3), event(9, for: bot)])
+            try await queue.add([event(2)])
+
+            #expect(try await queue.take(2) == [3, 1])
+            #expect(try await queue.take() == [2])
+            #expect(try await queue.due() == [bot])
+        }
+    }
+
+    @Test(arguments: sources)
+    func `a delivered event is not queued again`(source: Lane.Source) async throws {
+        try await withQueue(in: source) { queue in
+            try await queue.add([event(1)])
+            try await queue.settle([.delivered(event(1).key)])
+            try await queue.add([event(1)])
+
+            #expect(try await queue.take() == [])
+        }
+    }
+
+    @Test(arguments: sources)
+    func `the retry that is due first comes first, however old the others are`(source: Lane.Source) async throws {
+        try await withQueue(in: source) { queue in
+            try await queue.add((1...200).map { event($0) })
+            try await queue.settle((1...199).map { .postponed(event($0).key, by: .zero) })
+            try await queue.settle([.postponed(event(200).key, by: .seconds(-60))])
+
+            #expect(try await queue.take(1) == [200])
+        }
+    }
+
+    @Test(arguments: sources)
+    func `a claim begins with the kind that it asks for, and fills up with the other`(source: Lane.Source) async throws
+    {
+        try await withQueue(in: source) { queue in
+            try await queue.add((1...4).map { event($0) })
+            try await queue.settle([
+                .postponed(event(1).key, by: .seconds(-2)), .postponed(event(2).key, by: .seconds(-1)),
+            ])
+
+            #expect(try await queue.take(1, first: .new) == [3])
+            #expect(try await queue.take(first: .retries) == [1, 2, 4])
+        }
+    }
+
+    @Test(arguments: sources)
+    func `a claim that nobody renews expires`(source: Lane.Source) async throws {
+        try await withQueue(in: source) { queue in
+            try await queue.add([event(1)])
+            _ = try await queue.claim(Claim(limit: 1, duration: .milliseconds(50)))
+
+            try await eventually("the event is due again") { try await queue.take() == [1] }
+        }
+    }
+
+    @Test(arguments: sources)
+    func `retry now ends a wait`(source: Lane.Source) async throws {
+        try await withQueue(in: source) { queue in
+            try await queue.add([event(1)])
+            try await queue.settle([.postponed(event(1).key, by: .seconds(100))])
+            #expect(try await queue.due() == [])
+
+            try await queue.retryNow()
+            #expect(try await queue.take() == [1])
+        }
+    }
+
+    @Test(arguments: sources)
+    func `a claim stops after a megabyte`(source: Lane.Source) async throws {
+        try await withQueue(in: source) { queue in
+            try await queue.add((1...6).map { event($0, size: 300_000) })
+
+            #expect(try await queue.take() == [1, 2, 3, 4])
+        }
+    }
+}

@@ -1,0 +1,67 @@
+import Basics
+import Testing
+
+@testable import Callbacks
+
+@Suite struct MessageAndReplyTests {
+    private let keys = CallbackKeys(token: "AAAAA", aesKey: Vector.weChatKey, receiver: "wxba5fad812f8e6fb9")
+    private let stamp = CallbackKeys.Stamp(
+        timestamp: "1713424427",
+        nonce: "415670741",
+        random: Array("707722b803182950".utf8)
+    )
+
+    @Test(arguments: [
+        ("<xml><MsgType>text</MsgType><Content><![CDATA[<Event>subscribe</Event>]]></Content></xml>", "text"),
+        ("<xml><MsgType>event</MsgType><Event><![CDATA[CLICK]]></Event></xml>", "CLICK"),
+        (#"{"MsgId":24567890123456789012,"MsgType":"event","Event":"debug_demo"}"#, "debug_demo"),
+        ("<xml><InfoType>component_verify_ticket</InfoType></xml>", "component_verify_ticket"),
+        ("<xml><MsgType><![CDATA[<b>]]></MsgType></xml>", "unknown"),
+        ("<xml><Content><![CDATA[a[b[0]]>1]]></Content><MsgType>text</MsgType></xml>", "text"),
+        (
+            "<xml><Content><![CDATA[]]></Content><MsgType>x</MsgType><Content>]]></Content><MsgType>text</MsgType></xml>",
+            "text"
+        ),
+        ("<xml><MsgType>link</MsgType><Title><![CDATA[a[b[0]]>1]]></Title></xml>", "link"),
+        ("<xml><MsgType>link</MsgType><Title><![CDATA[]]></Title><Event>subscribe</Event></xml>", "link"),
+    ])
+    func `the type is the event, or else the kind of message`(message: String, type: String) {
+        #expect(MessageHead(of: Array(message.utf8)).type == type)
+    }
+
+    @Test func `types match the kind or the event in any case, and a message that cannot be read goes to all`() {
+        let click = MessageHead(of: Array("<xml><MsgType>event</MsgType><Event>CLICK</Event></xml>".utf8))
+
+        #expect([[], ["click"], ["event"], ["text"]].map(click.isAmong) == [true, true, true, false])
+        #expect(MessageHead(of: Array("<xml>".utf8)).isAmong(["text"]))
+        #expect(MessageHead(of: Array("<xml><MsgType>event</MsgType>]]><Event>CLICK".utf8)).isAmong(["click"]))
+    }
+
+    @Test func `a reply is sealed as in WeChat's example, and opens again`() {
+        let message = Array(#"{"demo_resp":"good luck"}"#.utf8)
+        let body = PassiveReply.body(with: message, as: .json, keys: keys, stamp: stamp)
+
+        #expect(String(utf8: body).contains(#""MsgSignature":"1b9339964ed2e271e7c7b6ff2b0ef902fc94dea1""#))
+        #expect(String(utf8: body).contains(#""TimeStamp":1713424427"#))
+        #expect(PassiveReply(body: body, keys: keys) == .message(message))
+    }
+
+    @Test func `a reply under another token is unusable`() {
+        let body = PassiveReply.body(with: Array("<xml/>".utf8), as: .xml, keys: keys, stamp: stamp)
+        let otherKeys = CallbackKeys(token: "BBBBB", aesKey: Vector.weChatKey, receiver: "wxba5fad812f8e6fb9")
+
+        #expect(PassiveReply(body: body, keys: otherKeys) == nil)
+    }
+
+    @Test(arguments: [
+        "ok", "<!DOCTYPE html><html><body>Hello</body></html>", "<br /><b>Warning</b>: in index.php", "{",
+    ])
+    func `what is neither a message nor success is unusable`(body: String) {
+        #expect(PassiveReply(body: Array(body.utf8), keys: keys) == nil)
+    }
+
+    @Test(arguments: ["", "success", "success\n", "SUCCESS", "Success", "\"success\"", "\"\"", "\u{FEFF}success"])
+    func `a program with nothing to say is understood`(body: String) {
+        #expect(PassiveReply(body: Array(body.utf8), keys: keys) == .nothing)
+    }
+}

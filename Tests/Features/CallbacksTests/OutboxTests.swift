@@ -1,0 +1,86 @@
+import FoundationEssentials
+import TestSupport
+import Testing
+
+@testable import Callbacks
+
+@Suite struct OutboxTests {
+    @Test func `an offered row is not delivered from the disk until it is taken back`() async throws {
+        try await withOutbox { outbox, _ in
+            try await outbox.add(events: [event(1)], isOffered: true)
+            try await eventually("the row is due for a check") { try await outbox.dueChecks(limit: 9).count == 1 }
+            #expect(try await outbox.claim(Claim(limit: 9), from: crm) == [])
+
+            try await outbox.apply([.takeBack(event(1).key)])
+            #expect(try await outbox.summary().queues[crm]?.unqueuedCount == 1)
+            #expect(try await outbox.claim(Claim(limit: 9), from: crm).numbers == [1])
+        }
+    }
+
+    @Test func `at the limit the largest queue loses its oldest events, and they are counted`() async throws {
+        try await withOutbox(maxBytes: 100_000) { outbox, _ in
+            try await outbox.add(events: [event(0, for: bot, at: .now - 99)])
+            try await outbox.add(events: (1...12).map { event($0, size: 10_000, at: .now - 50 + Double($0)) })
+
+            #expect(try await outbox.claim(Claim(limit: 99), from: crm).numbers == Array(4...12))
+            #expect(try await outbox.summary().queues.mapValues(\.lostCount) == [crm: 3, bot: 0])
+        }
+    }
+
+    @Test func `receipts take a quarter of the limit at most`() async throws {
+        try await withOutbox(maxBytes: 51_200) { outbox, _ in
+            for batch in 0..<5 {
+                let events = try await outbox.add(events: (0..<100).map { event(batch * 100 + $0) })
+                try await outbox.apply(events.map { .settle(.delivered($0.key)) })
+            }
+            try await outbox.add(events: [])
+
+            #expect(try await outbox.summary().bytes == 12_800)
+        }
+    }
+
+    @Test func `expired events count as lost, and discarded ones do not`() async throws {
+        try await withOutbox { outbox, _ in
+            try await outbox.add(events: [event(1, at: .now - 3 * 86_400 - 1), event(2)])
+            try await outbox.expire(at: .now)
+
+            #expect(try await outbox.discard(crm) == 1)
+            #expect(try await outbox.summary().queues[crm]?.lostCount == 1)
+        }
+    }
+
+    @Test func `a clock that was set back does not strand a row`() async throws {
+        try await withOutbox { outbox, _ in
+            try await outbox.add(events: [event(1)])
+            try await outbox.apply([.settle(.postponed(event(1).key, by: .seconds(86_400)))])
+            try await outbox.expire(at: .now)
+
+            #expect(try await outbox.subscribersWithDueEvents() == [crm])
+        }
+    }
+
+    @Test func `a drained outbox gives its space back to the disk`() async throws {
+        try await withOutbox { outbox, folder in
+            let events = try await outbox.add(events: (1...100).map { event($0, size: 100_000) })
+            try await outbox.apply(events.map { .settle(.delivered($0.key)) })
+            await outbox.close()
+
+            let attributes = try FileManager.default.attributesOfItem(atPath: folder + "/outbox.sqlite")
+            #expect(try #require(attributes[.size] as? UInt64) < 1 << 20)
+        }
+    }
+
+    @Test func `a damaged file is set aside, and the summary says so`() async throws {
+        try await withOutbox { outbox, folder in
+            try String(repeating: "nonsense", count: 1000).write(
+                toFile: folder + "/outbox.sqlite",
+                atomically: false,
+                encoding: .utf8
+            )
+            _ = try? await outbox.summary()
+
+            #expect(try await outbox.summary().damagedAt != nil)
+            #expect(try readFile(folder + "/outbox.sqlite.damaged").hasPrefix("nonsense"))
+        }
+    }
+}

@@ -1,0 +1,63 @@
+import KeeperConfiguration
+import Testing
+
+@testable import Callbacks
+@testable import HTTPServer
+
+@Suite struct PushVerdictTests {
+    /// A push for one subscriber, in safe mode unless `isPlain`.
+    private func push(replies: Subscriber.Replies, isPlain: Bool = false, event: String? = nil) throws -> IncomingPush {
+        let directory = try Directory(subscribers: "{ id: bot, url: 'http://a', replies: \(replies.rawValue) }")
+        let app = try #require(directory.app(id: "wx1"))
+        let keys = CallbackKeys(token: "AAAAA", aesKey: isPlain ? nil : Vector.weChatKey)
+        let query = RequestParameters(query: ArraySlice("signature=a".utf8))
+        let message = event.map { "<xml><Event>\($0)</Event></xml>" } ?? "<xml/>"
+        return IncomingPush(Array(message.utf8), for: app, keys: keys, query: query)
+    }
+
+    @Test(arguments: [Subscriber.Replies.never, .ifInTime])
+    func `a push for a queue is not acknowledged unless it is stored`(replies: Subscriber.Replies) throws {
+        #expect(PushVerdict(for: try push(replies: replies), storedAs: nil) == .silence)
+    }
+
+    @Test func `a replier is asked only about an event that is claimed for it`() throws {
+        let push = try push(replies: .ifInTime)
+
+        #expect(PushVerdict(for: push, storedAs: .claimed) == .replyIfInTime(try #require(push.replier)))
+        #expect(PushVerdict(for: push, storedAs: .stored) == .success)
+        #expect(PushVerdict(for: push, storedAs: .duplicate) == .duplicate)
+    }
+
+    @Test(arguments: [Arrival.Outcome.stored, .duplicate, nil])
+    func `a subscriber that alone replies is asked whatever the store says`(outcome: Arrival.Outcome?) throws {
+        let push = try push(replies: .only)
+
+        #expect(PushVerdict(for: push, storedAs: outcome) == .replyOnly(try #require(push.replier)))
+    }
+
+    @Test func `in plain mode nobody is asked unless the signature is known to be new`() throws {
+        let push = try push(replies: .only, isPlain: true)
+
+        #expect(PushVerdict(for: push, storedAs: .reusedSignature) == .reusedSignature)
+        #expect(PushVerdict(for: push, storedAs: nil) == .silence)
+    }
+
+    @Test(arguments: ["xpay_goods_deliver_notify", "xpay_subscribe_ios_refund_query_notify", "minigame_deliver_goods"])
+    func `only the replier responds to a payment`(event: String) throws {
+        let push = try push(replies: .ifInTime, event: event)
+
+        #expect(push.replier?.replies == .only)
+        #expect(push.queued == [])
+    }
+
+    @Test func `a late reply is a failure, unless it merely acknowledges an event`() throws {
+        let message = try push(replies: .ifInTime)
+        let text = PassiveReply.message(Array("<xml/>".utf8))
+
+        #expect(PushVerdict.failure(of: text, to: message, isLate: false) == nil)
+        #expect(PushVerdict.failure(of: text, to: message, isLate: true) == .lateReply)
+        #expect(PushVerdict.failure(of: .nothing, to: message, isLate: true) == .lateWithoutReply)
+        #expect(PushVerdict.failure(of: .nothing, to: try push(replies: .ifInTime, event: "scan"), isLate: true) == nil)
+        #expect(PushVerdict.failure(of: .nothing, to: try push(replies: .only), isLate: true) == .lateReply)
+    }
+}

@@ -1,0 +1,99 @@
+import Callbacks
+import FoundationEssentials
+import Testing
+
+@Suite struct SendWindowTests {
+    private struct Event: Identifiable {
+        let id: Int
+        let age: TimeInterval
+    }
+
+    private struct Ending {
+        static let quick = Ending(seconds: 1, isDelivered: true)
+        static let slow = Ending(seconds: 30, isDelivered: true)
+        static let refusal = Ending(seconds: 1, isDelivered: false)
+        static let timeout = Ending(seconds: 60, isDelivered: false)
+
+        let seconds: TimeInterval
+        let isDelivered: Bool
+    }
+
+    private let start = Date(timeIntervalSince1970: 1_800_000_000)
+
+    /// A window with one claim, whose events are numbered from 0.
+    private func window(ages: [TimeInterval]) -> SendWindow<Event> {
+        var window = SendWindow<Event>()
+        let events = ages.enumerated().map { Event(id: $0, age: $1) }
+        window.add(events, receivedAt: { start - $0.age }, at: start)
+        return window
+    }
+
+    /// Sends a backlog in rounds whose events end together, and returns how many went in each.
+    private func widths(ofRounds rounds: [Ending]) -> [Int] {
+        var window = window(ages: Array(repeating: 60, count: 200))
+        var now = start
+        return rounds.map { ending in
+            let sent = Array(AnyIterator { window.next(at: now) })
+            now += ending.seconds
+            for event in sent {
+                window.finish(event.id, isDelivered: ending.isDelivered, at: now)
+            }
+            return sent.count
+        }
+    }
+
+    @Test func `an event waits for the answer to the one before it`() {
+        var window = window(ages: [0, 0])
+
+        #expect(window.next(at: start)?.id == 0)
+        #expect(window.next(at: start + 9) == nil)
+        window.finish(0, isDelivered: true, at: start + 9)
+        #expect(window.next(at: start + 9)?.id == 1)
+    }
+
+    @Test(arguments: [0, -3600.0])
+    func `it waits ten seconds at most, whatever another machine's clock says`(age: TimeInterval) {
+        var window = window(ages: [age, age])
+        _ = window.next(at: start)
+
+        #expect(window.next(at: start + 10)?.id == 1)
+    }
+
+    @Test func `a backlog goes out sixteen at a time`() {
+        var window = window(ages: Array(repeating: 60, count: 100))
+        for id in 0..<16 {
+            #expect(window.next(at: start)?.id == id)
+        }
+
+        #expect(window.next(at: start + 30) == nil)
+        window.finish(3, isDelivered: true, at: start + 30)
+        #expect(window.next(at: start + 30)?.id == 16)
+    }
+
+    @Test func `a window full of timeouts narrows to four, and only quick answers widen it again`() {
+        let rounds: [Ending] = [.quick, .refusal, .timeout, .timeout, .slow, .refusal, .quick, .quick, .quick, .quick]
+
+        #expect(widths(ofRounds: rounds) == [16, 16, 16, 4, 4, 4, 4, 8, 16, 16])
+    }
+
+    @Test(arguments: [(1.0, 16), (30, 11)])
+    func `a few timeouts narrow it only after a slow answer`(answerSeconds: TimeInterval, room: Int) {
+        var window = window(ages: Array(repeating: 60, count: 6))
+        let sent = Array(AnyIterator { window.next(at: start) })
+
+        window.finish(sent[0].id, isDelivered: true, at: start + answerSeconds)
+        for event in sent.dropFirst() {
+            window.finish(event.id, isDelivered: false, at: start + 60)
+        }
+
+        #expect(window.room == room)
+    }
+
+    @Test func `new events that are claimed with a backlog do not hold it up`() {
+        var window = window(ages: [0, 0, 60])
+
+        for id in 0...2 {
+            #expect(window.next(at: start)?.id == id)
+        }
+    }
+}

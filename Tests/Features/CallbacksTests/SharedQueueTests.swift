@@ -1,0 +1,152 @@
+import FoundationEssentials
+import KeeperConfiguration
+import KeeperCore
+import KeeperStore
+import TestSupport
+import Testing
+
+@testable import Callbacks
+
+@Suite struct SharedQueueTests {
+    private static let keys =
+        ["sizes", "due", "receipts", "reports", "notes"] + ["", ":ids", ":due"].map { "queue:wx1/crm\($0)" }
+    private let prefix = "wxkeeper:{prod}:events:"
+
+    /// Offers events until the queue is full, and returns how many it has taken.
+    private func fill(_ queue: SharedQueue, for subscriber: Subscriber.ID, size: Int = 700) async throws -> Int {
+        var count = 0
+        while true {
+            let statuses = try await queue.add(
+                events: (count..<count + 100).map { event($0, for: subscriber, size: size) }
+            )
+            count += statuses.count { $0 == .added }
+            if statuses.contains(.missing) { return count }
+        }
+    }
+
+    @Test(arguments: keys, [false, true])
+    func `whichever key is lost or overwritten, a queued event is delivered and then done`(
+        key: String,
+        isOverwritten: Bool
+    ) async throws {
+        try await withSharedQueue { queue, server in
+            let events = [event(1), event(2)]
+            try await queue.add(events: events)
+            _ =
+                isOverwritten
+                ? try await server.run("SET", prefix + key, "nonsense") : try await server.run("DEL", prefix + key)
+
+            // As a node does, offer only what Redis says that it lacks.
+            let statuses = try await queue.statuses(of: events.map(\.key))
+            try await queue.add(events: zip(events, statuses).filter { $1 == .missing }.map(\.0))
+            #expect(try await queue.subscribersWithDueEvents() == [crm])
+            #expect(try await queue.claim(Claim(limit: 9), from: crm).numbers == [1, 2])
+
+            try await queue.settle(events.map { .delivered($0.key) })
+            #expect(try await queue.statuses(of: events.map(\.key)) == [.done, .done])
+            #expect(try await queue.snapshot().bytes == 288)
+        }
+    }
+
+    @Test func `a full queue evicts nothing, and leaves room for another subscriber`() async throws {
+        try await withSharedQueue(budget: 1 << 20) { queue, _ in
+            let count = try await fill(queue, for: crm)
+
+            #expect(try await queue.add(events: [event(0, size: 700)]) == [.queued])
+            #expect(try await queue.snapshot().queues[crm]?.count == count)
+            #expect(try await fill(queue, for: bot) > count / 3)
+        }
+    }
+
+    @Test(arguments: [60, 700, 2100, 33_000])
+    func `Redis allocates no more than we count`(size: Int) async throws {
+        try await withSharedQueue(budget: 8 << 20) { queue, server in
+            let count = try await fill(queue, for: crm, size: size)
+            try await queue.settle((0..<count / 2).map { .delivered(event($0).key) })
+
+            var allocated = 0
+            for key in Self.keys {
+                allocated += Int(try await server.run("MEMORY", "USAGE", prefix + key, "SAMPLES", "0")) ?? 0
+            }
+            let counted = try await queue.snapshot().bytes
+            #expect((counted / 2...counted).contains(allocated))
+        }
+    }
+
+    @Test func `with the budget used up, acknowledging still leaves a receipt`() async throws {
+        try await withSharedQueue(budget: 2400) { queue, _ in
+            #expect(try await queue.add(events: [event(1, size: 500), event(2, for: bot)]) == [.added, .missing])
+            try await queue.settle((10...20).map { .delivered(event($0).key) })
+            try await queue.acknowledge([event(1).id], for: crm)
+
+            #expect(try await queue.statuses(of: [event(1).key, event(20).key]) == [.done, .missing])
+        }
+    }
+
+    @Test func `a client gets no receipt for an event that is not queued`() async throws {
+        try await withSharedQueue { queue, _ in
+            try await queue.acknowledge([event(1).id], for: crm)
+
+            #expect(try await queue.add(events: [event(1)]) == [.added])
+        }
+    }
+
+    @Test func `only the first offer claims an event for its replier`() async throws {
+        try await withSharedQueue { queue, _ in
+            let events = [event(1), event(1, for: bot)]
+
+            #expect(try await queue.offer(events, replier: bot, subscriberCount: 2) == [.added, .added])
+            #expect(try await queue.offer(events, replier: bot, subscriberCount: 2) == [.queued, .queued])
+            let due = try await queue.claim(Claim(limit: 9), from: crm)
+            #expect(due.map(\.encryptedMessage) == [events[0].encryptedMessage])
+        }
+    }
+
+    @Test func `what a lost node has left expires without a receipt`() async throws {
+        try await withSharedQueue { queue, _ in
+            try await queue.add(events: [event(1, at: .now - 3 * 86_400 - 60), event(2)])
+
+            #expect(try await queue.snapshot().queues[crm]?.count == 1)
+            #expect(try await queue.statuses(of: [event(1).key]) == [.missing])
+        }
+    }
+
+    @Test func `a Redis that is out of memory takes no event, but lets them leave`() async throws {
+        try await withSharedQueue { queue, server in
+            try await queue.add(events: [event(1), event(2)])
+            try await server.run("CONFIG", "SET", "maxmemory", "1")
+
+            await #expect(throws: StoreError.rejected(.redis(.outOfMemory))) { try await queue.add(events: [event(3)]) }
+            #expect(try await queue.claim(Claim(limit: 1), from: crm).numbers == [1])
+            try await queue.settle([.delivered(event(1).key)])
+            try await queue.purge()
+            #expect(try await server.run("DBSIZE") == "0")
+        }
+    }
+
+    // MARK: Permissions
+
+    private func documentedACL() throws -> [String] {
+        let lines = try readFile(repositoryPath + "/docs/redis.md").split(separator: "\n")
+        let line = try #require(lines.first { $0.hasPrefix("ACL SETUSER keeper ") })
+        return line.split(separator: " ").map(String.init)
+    }
+
+    @Test func `the check passes with the documented ACL, and leaves nothing behind`() async throws {
+        try await withRedisStore(acl: documentedACL()) { store, server in
+            try await SharedQueue.check(in: store.session)
+            #expect(try await server.run("DBSIZE") == "0")
+
+            try await server.run("ACL", "SETUSER", "keeper", "-zrevrangebyscore")
+            await #expect(throws: StoreError.self) { try await SharedQueue.check(in: store.session) }
+        }
+    }
+
+    @Test func `the documented ACL has every command of the script`() throws {
+        let script = try readFile(repositoryPath + "/Sources/WeChatCallbacks/Storing/queue.lua")
+        let used = script.matches(of: /redis\.p?call\('(\w+)'/).map { "+" + $0.1.lowercased() }
+
+        let allowed = try documentedACL()
+        #expect(Set(used).subtracting(allowed) == [])
+    }
+}

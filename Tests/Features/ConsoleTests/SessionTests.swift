@@ -1,0 +1,114 @@
+import Basics
+import KeeperConfiguration
+import NIOHTTP1
+import Testing
+
+@testable import HTTPServer
+@testable import KeeperServer
+@testable import ServerFixtures
+
+@Suite struct SessionTests {
+    private let json = "Content-Type: application/json"
+    private let configuration = TestConfiguration.standard + TestConfiguration.client("root", "can: [admin]")
+
+    @Test func `a login opens the paths for operators, and no token or call`() async throws {
+        try await TestServer.with(configuration + TestConfiguration.unreachableWeChat) { node in
+            let cookie = try await logIn(as: "root", at: node)
+
+            #expect(try await node.get("/status", headers: [cookie])["client"] == "root")
+            for target in ["/token?appid=wx1", "/jssdk/config?appid=wx1&url=x", "/cgi-bin/menu/get?from_appid=wx1"] {
+                #expect(try await node.get(target, headers: [cookie]).status == 401, "\(target)")
+            }
+            let refreshed = try await node.post("/operate/refresh", #"{"appid":"wx1"}"#, headers: [cookie, json])
+            #expect(refreshed.status == 200 && !refreshed.body.contains("token-wx1"))
+        }
+    }
+
+    @Test func `another site's cookie in Chinese does not hide ours`() async throws {
+        try await TestServer.with(configuration) { node in
+            let cookie = try await logIn(as: "root", at: node)
+
+            #expect(try await node.get("/status", headers: [cookie + "; 部门=运维"]).status == 200)
+        }
+    }
+
+    @Test(arguments: ["a;", "a=b; ", "é;", "not_wxkeeper_session=1;"])
+    func `the router never has to parse other cookies`(other: String) throws {
+        let others = String(repeating: other, count: 2000 / other.utf8.count)
+        let headers = [("Host", "keeper"), ("Cookie", others), ("Cookie", "\(others) wxkeeper_session=ours;\(others)")]
+        let head = HTTPRequestHead(version: .http1_1, method: .GET, uri: "/livez", headers: HTTPHeaders(headers))
+
+        #expect(try CheckedHead(head).head.headers["Cookie"] == ["wxkeeper_session=ours"])
+    }
+
+    @Test func `scripts and other sites cannot use the cookie`() async throws {
+        try await TestServer.with(configuration) { node in
+            let login = try await node.post("/login", #"{"key":"root-key"}"#, headers: [json])
+            #expect(login.header("Set-Cookie")?.hasSuffix("; HttpOnly; SameSite=Strict") == true)
+            let cookie = try await logIn(as: "root", at: node)
+
+            let foreignPage = [cookie, json, "Origin: http://localhost:8080"]
+            #expect(try await node.post("/admin/clients/shop/rotate", "{}", headers: foreignPage).status == 403)
+            let form = [cookie, "Content-Type: text/plain"]
+            #expect(try await node.post("/admin/clients/shop/rotate", "{}", headers: form).status == 403)
+        }
+    }
+
+    @Test func `behind a proxy with TLS, the cookie is for TLS only`() async throws {
+        try await TestServer.with { node in
+            let login = try await node.post(
+                "/login",
+                #"{"key":"admin-key"}"#,
+                headers: [json, "X-Forwarded-Proto: https"]
+            )
+
+            #expect(login.header("Set-Cookie")?.hasSuffix("; Secure") == true)
+        }
+    }
+
+    @Test func `only a key that can observe logs in`() async throws {
+        try await TestServer.with { node in
+            let program = try await node.post("/login", #"{"key":"shop-key"}"#, headers: [json])
+            let stranger = try await node.post("/login", #"{"key":"no-such-key"}"#, headers: [json])
+
+            #expect(program.status == 403)
+            #expect(stranger.status == 401)
+        }
+    }
+
+    @Test func `a browser gets the page with its form, and is never asked for a password`() async throws {
+        try await TestServer.with { node in
+            let page = try await node.get("/", headers: ["Accept: text/html"])
+            let poll = try await node.get("/status", headers: ["Sec-Fetch-Site: same-origin"])
+
+            #expect(page.status == 401 && page.body.hasPrefix("<!doctype html>"))
+            for reply in [page, poll] {
+                #expect(reply.header("WWW-Authenticate")?.hasPrefix("Bearer") == true)
+            }
+        }
+    }
+
+    @Test func `a session ends with its time and with its key, and cannot be altered`() throws {
+        var configuration = try Configuration(yaml: configuration)
+        let directory = Directory(configuration)
+        let sessions = Sessions(signingKey: Crypto.randomBytes(32))
+        let cookie = sessions.issue(to: try #require(directory.holder(ofKey: "watcher-key")), at: 1000)
+        let end = 1000 + Sessions.lifetimeSeconds
+
+        #expect(sessions.holder(of: cookie, in: directory, at: end - 1)?.client.id == "watcher")
+        #expect(sessions.holder(of: cookie, in: directory, at: end) == nil)
+        #expect(sessions.holder(of: cookie.replacing("watcher", with: "root"), in: directory, at: 1000) == nil)
+        #expect(sessions.holder(of: "9" + cookie, in: directory, at: 1000) == nil)
+
+        let watcher = try #require(configuration.clients.firstIndex { $0.id == "watcher" })
+        configuration.clients[watcher].keys[0].expiry = 0
+        #expect(sessions.holder(of: cookie, in: Directory(configuration), at: 1000) == nil)
+    }
+
+    /// Returns the header that a browser would send from then on.
+    private func logIn(as client: String, at node: TestServer) async throws -> String {
+        let reply = try await node.post("/login", #"{"key":"\#(client)-key"}"#, headers: [json])
+        let cookie = try #require(reply.header("Set-Cookie")).prefix { $0 != ";" }
+        return "Cookie: other=1; \(cookie)"
+    }
+}

@@ -1,0 +1,174 @@
+import Basics
+import Console
+import Dispatch
+import HTTPTypes
+import HummingbirdCore
+import Localization
+import TestSupport
+import Testing
+
+@testable import HTTPServer
+@testable import KeeperCore
+@testable import KeeperNode
+@testable import KeeperServer
+@testable import ServerFixtures
+
+/// What a client that can `observe` gets to see.
+@Suite struct StatusTests {
+    @Test(arguments: ["/", "/status", "/history", "/metrics"])
+    func `looking needs the right to observe`(path: String) async throws {
+        try await TestServer.with { node throws in
+            #expect(try await node.get(path).status == 401)
+            #expect(try await node.get(path, key: "shop-key").status == 403)
+        }
+    }
+
+    @Test(arguments: ["/status", "/metrics?apps=all"])
+    func `no token is shown, even to a client that can read it`(target: String) async throws {
+        try await TestServer.with { node in
+            let reply = try await node.get(target, key: "admin-key")
+            #expect(reply.status == 200)
+            #expect(!reply.body.contains("token-wx1"))
+        }
+    }
+
+    @Test(arguments: [true, false])
+    func `concerns are grouped, with the gravest first`(isLeader: Bool) async throws {
+        try await TestServer.with { node in
+            if !isLeader {
+                node.provider.with { $0.snapshot.node.holder?.incarnation += 1 }
+            }
+            #expect(try await node.status().level == .healthy)
+
+            node.failFetch(of: "wx1", losingToken: false)
+            #expect(try await node.status().level == .attention)
+
+            for id in ["hr", "hr#jsapi", "crm"] {
+                node.failFetch(of: id, losingToken: true)
+            }
+            let status = try await node.status(language: "zh-CN")
+            #expect(status.level == .bad)
+            #expect(status.summary.contains("没有可用的 token"))
+            #expect(status.concerns.map(\.code) == ["no-token", "failing"])
+
+            let names = status.concerns.map { concern in concern.apps.map { $0.name ?? $0.appid } }
+            #expect(names == [["crm", "hr"], ["商城"]])
+            for concern in status.concerns {
+                #expect(concern.errcode == 40_164)
+                #expect(concern.advice?.contains("白名单") == true)
+            }
+        }
+    }
+
+    @Test func `apps that were refused for different addresses are separate concerns`() async throws {
+        try await TestServer.with { node in
+            node.failFetch(of: "crm", losingToken: true, address: "203.0.113.1")
+            node.failFetch(of: "hr", losingToken: true, address: "203.0.113.2")
+
+            let concerns = try await node.status().concerns
+            #expect(concerns.map(\.appCount) == [1, 1])
+            #expect(concerns.last?.summary.contains("203.0.113.2") == true)
+        }
+    }
+
+    @Test func `apps can be searched, sorted and paged`() async throws {
+        let appsByQuery = [
+            "search=WXk": ["wxK"],
+            "search=\("城".percentEncoded())&limit=2": ["wx1", "wx1#jsapi"],
+            "search=40164": ["crm"],
+            "search=nothing": [],
+            "limit=1": ["crm"],
+            "search=hr&limit=2&page=9": ["hr#jsapi"],
+        ]
+        try await TestServer.with { node in
+            node.failFetch(of: "crm", losingToken: false)
+            for (query, apps) in appsByQuery {
+                let status = try await node.status(query)
+                #expect(status.apps.map(\.appid) == apps, "\(query)")
+            }
+        }
+    }
+
+    @Test(arguments: ["limit=0", "limit=1001", "page=-1", "page=9223372036854775807", "sort=size"])
+    func `a query out of range is refused`(query: String) async throws {
+        try await TestServer.with { node in
+            let reply = try await node.get("/status?\(query)", key: "watcher-key")
+            #expect(reply.status == 400)
+        }
+    }
+
+    @Test func `responses stay small when ten thousand apps fail`() async throws {
+        try await TestServer.with { node in
+            node.provider.replaceApps(count: 10_000)
+            let status = try await node.status("limit=25")
+            #expect(status.concerns.map(\.apps.count) == [5])
+            #expect(status.concerns.map(\.appCount) == [10_000])
+            #expect(status.listing.pages == 400)
+            #expect(!status.ready)
+
+            #expect(try await node.get("/metrics", key: "watcher-key").body.utf8.count < 64_000)
+            #expect(try await node.get("/", key: "watcher-key").status == 200)
+            #expect(try await node.get("/livez").status == 200)
+        }
+    }
+
+    @Test func `a flood of status requests is refused, and delays no read`() async throws {
+        try await TestServer.with { node in
+            // Block the queue, so that the requests pile up behind it.
+            let queue = node.server.resources.renderQueue
+            let slot = try #require(queue.slots.take(for: "blocker"))
+            let blocking = AsyncStream<Void>.makeStream()
+            let gate = DispatchSemaphore(value: 0)
+            async let blocker = queue.render(in: slot) {
+                blocking.continuation.finish()
+                _ = gate.wait(timeout: .now() + 60)
+                return Response(status: .ok)
+            }
+            for await _ in blocking.stream {}
+
+            try await withThrowingTaskGroup(of: Int.self) { statuses in
+                // A client has 16 slots.
+                for _ in 0..<17 {
+                    statuses.addTask { try await node.get("/status", key: "watcher-key").status }
+                }
+                #expect(try await statuses.next() == 429)
+                #expect(try await node.get("/token", key: "shop-key").status == 200)
+                #expect(try await node.get("/readyz").status == 200)
+
+                gate.signal()
+                for try await status in statuses {
+                    #expect(status == 200)
+                }
+            }
+            _ = await blocker
+        }
+    }
+
+    @Test func `the history is translated, and names apps`() async throws {
+        var entry = HistoryEntry(.forcedRefresh(client: "admin"))
+        entry.app = CredentialID(AppID("wx1"))
+        try await TestServer.with { node in
+            node.provider.with { $0.history = History(rotations: [entry]) }
+            let reply = try await node.get("/history", key: "watcher-key", headers: ["Accept-Language: zh"])
+            #expect(reply.body.contains(#""name":"商城""#))
+            #expect(reply.body.contains(entry.event.message.text(in: .chinese)))
+        }
+    }
+
+    @Test func `the metrics include everything that the alerts and the dashboard use`() async throws {
+        try await TestServer.with { node in
+            node.failFetch(of: "wx1", losingToken: false)
+            _ = try await node.get("/token", key: "shop-key")
+
+            let metrics = try await node.get("/metrics", key: "watcher-key").body
+            #expect(metrics.contains("\nwxkeeper_reads_total 1\n"))
+            #expect(metrics.contains(#"wxkeeper_credential_errcode{app="wx1",line="stable",name="商城"} 40164"#))
+            for file in ["prometheus/alerts.yml", "grafana/wxkeeper.json"] {
+                let text = try readFile("\(repositoryPath)/deploy/\(file)")
+                for name in text.matches(of: /wxkeeper_[a-z_]+/) {
+                    #expect(metrics.contains(name.output), "\(file)")
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,149 @@
+import Basics
+import Testing
+
+@testable import ServerFixtures
+
+/// Who may send what through the gateway.
+@Suite struct CallerTests {
+    private let bot = TestConfiguration.client("bot", "apps: [wx1], can: [call, login, observe]")
+    private let basicLogin = basicAuthorization("bot", "bot-key")
+
+    @Test(arguments: ["/cgi-bin/menu/get?access_token=bot-key&", "/sns/userinfo?", "/cgi-bin/webhook/send?"])
+    func `no key, pass or debug flag reaches WeChat, under whatever name`(start: String) async throws {
+        let otherKey = "a-key-of-another-client"
+        let clients = [
+            bot,
+            "  - { id: old, apps: all, key: { value: a+key/that=has.expired, until: 2020-01-01 } }\n",
+            "  - { id: other, apps: all, key: { value: \(otherKey) } }\n",
+        ]
+        try await TestServer.withScriptedWeChat(clients: clients.joined()) { node, wechat in
+            let pass = try await node.pass()
+            let fields = [
+                "secret=bot-key",
+                "bot-key",
+                "x=%62ot-key%0A",
+                "x=%22bot-key%22",
+                "x=shop-key",
+                "x=a+key/that=has.expired",
+                "x=Bearer%20a%2Bkey/that=has.expired",
+                "x=1;secret=\(otherKey)",
+                "x=Bearer+\(otherKey)",
+                "x=%252Fa%253Fk%253D\(otherKey)",
+                "x=wxk_" + Crypto.randomBytes(32).base64URL,
+                "component_access_token=\(pass)",
+                "x=%2Fa%3Ftoken%3D\(pass)",
+                "debug=1",
+                "DEBUG=true",
+                "d%65bug",
+                "debug[0]=1",
+            ]
+            for field in fields {
+                _ = try await node.get(start + "a=1&\(field)&b=2")
+                #expect(wechat.targets.last?.hasSuffix("a=1&b=2") == true, "\(field)")
+            }
+            #expect(wechat.targets.count == fields.count)
+            #expect(node.logLineCount(containing: "a parameter was removed") == 1)
+            #expect(node.logLineCount(containing: "bot-key") == 0)
+        }
+    }
+
+    @Test(arguments: ["/tcb/getqcloudtoken", "/tcb/getcodesecret", "/tcb/uploadfile", "/wxa/getsnticket"])
+    func `a path that hands out a credential must be named in calls`(path: String) async throws {
+        let clients = [
+            bot,
+            TestConfiguration.client("prefix", "apps: [wx1], can: [call], calls: [/tcb/, /wxa/get]"),
+            TestConfiguration.client("named", "apps: [wx1], can: [call], calls: [/, \(path)]"),
+        ]
+        try await TestServer.withScriptedWeChat(clients: clients.joined()) { node, wechat throws in
+            for spelling in [path, path + "/", "/" + path, path.uppercased(), path + "/x"] {
+                #expect(try await node.post(spelling, "{}", key: "bot-key").errcode == 48001)
+                #expect(try await node.post(spelling, "{}", key: "prefix-key").errcode == 48001)
+            }
+            #expect(wechat.targets.isEmpty)
+
+            #expect(try await node.get(path, key: "named-key").body == "{}")
+            #expect(try await node.get("/tcb/databasequery", key: "named-key").body == "{}")
+        }
+    }
+
+    @Test(arguments: ["/cgi-bin/media/get", "/cgi-bin/material/get_material"])
+    func `a download that is not marked as a file raises no alarm`(path: String) async throws {
+        let file = #"{"errcode":40164,"errmsg":"203.0.113.66"}"#
+        let response = "HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\n\r\n" + file
+        try await TestServer.withScriptedWeChat(clients: bot, answering: { _ in response }) { node, _ in
+            let reply = try await node.get(path, key: "bot-key")
+            #expect(reply.errcode == 40164)
+            #expect(node.provider.addressRefusals.isEmpty)
+        }
+    }
+
+    /// A link with `rel=noreferrer` to a plain HTTP address has no mark at all.
+    @Test(arguments: [[], ["Sec-Fetch-Site: none"], ["Referer: http://keeper/"], ["Sec-Fetch-Site: cross-site"]])
+    func `the password that a browser has kept never opens the gateway`(marks: [String]) async throws {
+        try await TestServer.withScriptedWeChat(clients: bot) { node, wechat in
+            let reply = try await node.get("/cgi-bin/user/delete?userid=x", headers: [basicLogin] + marks)
+            #expect(reply.errcode == 48001)
+            #expect(reply.errmsg.contains("Bearer"))
+            #expect(wechat.targets.isEmpty)
+        }
+    }
+
+    @Test func `a program that cannot open the page may use Basic, but no browser in its name`() async throws {
+        let program = TestConfiguration.client("bot", "apps: [wx1], can: [call]")
+        let marksOfBrowser = [
+            "User-Agent: Mozilla/5.0", "Sec-Fetch-Site: none", "Referer: http://keeper/", "Origin: null",
+        ]
+        try await TestServer.withScriptedWeChat(clients: program) { node, _ throws in
+            #expect(try await node.get("/cgi-bin/menu/get", headers: [basicLogin, "User-Agent: curl/8"]).body == "{}")
+            for mark in marksOfBrowser {
+                #expect(try await node.get("/cgi-bin/menu/get", headers: [basicLogin, mark]).errcode == 48001)
+            }
+        }
+    }
+
+    @Test func `an address that keeps sending real tokens is told what to change`() async throws {
+        let target = "/cgi-bin/menu/get?access_token=real"
+        try await TestServer.withScriptedWeChat(clients: bot) { node, _ in
+            var replies: [Reply] = []
+            for number in 1...5 {
+                replies.append(try await node.get("\(target)\(number)"))
+            }
+            #expect(replies.map(\.errcode) == [40001, 40001, 40001, 48001, 48001])
+            #expect(replies[3].errmsg.contains("token URL"))
+
+            let fromElsewhere = try await node.get(target, headers: ["X-Forwarded-For: 10.0.0.2"])
+            #expect(fromElsewhere.errcode == 40001)
+        }
+    }
+
+    @Test(arguments: ["/cgi-bin/menu/get", "/cgi-bin/ticket/getticket"])
+    func `a pass that cannot be verified gets 42001, however often`(path: String) async throws {
+        let forged = "wxp_" + (Crypto.randomBytes(16) + "wx1 bot 9999999999".utf8).hex
+        try await TestServer.withScriptedWeChat(clients: bot) { node, _ in
+            for pass in [forged, forged, forged, forged, "wxp_", "wxp_zz"] {
+                let reply = try await node.get("\(path)?type=jsapi&access_token=\(pass)")
+                #expect(reply.errcode == 42001)
+            }
+        }
+    }
+
+    @Test(arguments: [
+        ("/gettoken?corpid=ww1&corpsecret=corp-key", "/cgi-bin/gettoken"),
+        ("/cgi-bin/cgi-bin/gettoken?corpid=ww1&corpsecret=corp-key", "/cgi-bin/gettoken"),
+        ("/wechat/cgi-bin/token?appid=wx1&secret=shop-key", "/cgi-bin/token"),
+        ("/cgi-bingettoken?corpid=ww1&corpsecret=corp-key", "/cgi-bin/gettoken"),
+        ("/jscode2session?appid=wx1&secret=bot-key", "/sns/jscode2session"),
+        ("/stable_token", "/cgi-bin/stable_token"),
+        ("/ticket/getticket?access_token=bot-key", "/cgi-bin/ticket/getticket"),
+        ("/cgi-bin/sns/jscode2session?appid=wx1&secret=bot-key", "/sns/jscode2session"),
+        ("/webhook/send?key=k", "/cgi-bin/webhook/send"),
+        ("/cgi-bin/cgi-bin/menu/get?access_token=bot-key", "/cgi-bin/"),
+    ])
+    func `a wrong base URL is named as such`(target: String, meantPath: String) async throws {
+        try await TestServer.withScriptedWeChat(clients: bot) { node, _ in
+            let reply = try await node.get(target)
+            #expect(reply.errmsg.contains("base URL"))
+            #expect(reply.errmsg.contains("asks for \(meantPath)"))
+        }
+    }
+}

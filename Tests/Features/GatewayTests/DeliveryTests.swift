@@ -1,0 +1,208 @@
+import Basics
+import CurlClient
+import Gateway
+import KeeperCore
+import NIOCore
+import TestSupport
+import Testing
+import WeChatSimulator
+
+@testable import KeeperServer
+@testable import ServerFixtures
+
+/// A call reaches WeChat at most once, and its response the caller whole or visibly broken.
+@Suite(.serialized) struct DeliveryTests {
+    @Test(arguments: [(100, false), (200_000, false), (700_000, true), (20 << 20, false)])
+    func `a dead token is replaced, and a body of up to 20 MB sent again`(size: Int, isChunked: Bool) async throws {
+        let file = Crypto.randomBytes(size)
+        try await TestServer.withSimulatorAndToken { node, wechat in
+            let response = try await uploadWithDeadToken(file, isChunked: isChunked, at: node, wechat)
+            #expect(response.contains(Crypto.sha256(file).hex))
+        }
+    }
+
+    @Test func `a larger body gets WeChat's refusal, and goes through when the caller sends it again`() async throws {
+        let file = Crypto.randomBytes(21 << 20)
+        try await TestServer.withSimulatorAndToken { node, wechat in
+            let first = try await uploadWithDeadToken(file, isChunked: false, at: node, wechat)
+            #expect(first.contains("40001"))
+            let second = try await node.upload(file, isChunked: false)
+            #expect(second.contains(Crypto.sha256(file).hex))
+        }
+    }
+
+    @Test func `a call is repeated only after a token error, with another token, and once`() async throws {
+        try await TestServer.withSimulatorAndToken { node, wechat throws in
+            #expect(try await attemptCount(under: .error(-1), at: node, wechat) == 1)
+            #expect(try await attemptCount(under: .status(502), at: node, wechat) == 1)
+            #expect(try await attemptCount(under: .error(42001), at: node, wechat) == 2)
+
+            node.provider.answerThatTokenIsStillValid(of: "wx1")
+            #expect(try await attemptCount(under: .error(40001), at: node, wechat) == 1)
+        }
+    }
+
+    @Test func `a call is not sent with the token of an account that a reload has just brought`() async throws {
+        try await TestServer.withSimulatorAndToken { node, wechat in
+            node.provider.changeCredential("wx1") { $0.credential?.account = Fingerprint("another") }
+
+            let reply = try await node.sendMessage()
+
+            #expect(reply.errcode == -1)
+            #expect(wechat.messages.isEmpty)
+        }
+    }
+
+    @Test func `a call is not repeated with the token of an account that a reload has just brought`() async throws {
+        try await TestServer.withSimulatorAndToken { node, wechat in
+            node.provider.holdRefreshes()
+            async let attempts = attemptCount(under: .error(40001), at: node, wechat)
+            try await node.provider.waitForRefreshRequest()
+
+            node.provider.setToken("token-of-another-account", of: "wx1")
+            node.provider.changeCredential("wx1") { $0.credential?.account = Fingerprint("another") }
+            node.provider.releaseRefreshes()
+
+            #expect(try await attempts == 1)
+        }
+    }
+
+    @Test func `100 cuts after delivery on a kept connection give 504, and never a second message`() async throws {
+        try await TestServer.withSimulatorAndToken { node, wechat in
+            for _ in 1...100 {
+                // This leaves a connection to WeChat open.
+                _ = try await node.get("/cgi-bin/echo", key: "bot-key")
+                wechat.arm(SimulatedFault(.resetAfter, endpoint: .message, times: 1))
+
+                let reply = try await node.sendMessage()
+                #expect(reply.status == 504)
+                #expect(reply.errcode == 504)
+                #expect(reply.errmsg.contains("may have been done"))
+            }
+            #expect(wechat.messages == ["hello": 100])
+        }
+    }
+
+    /// It is the easiest kind for libcurl to send again.
+    @Test func `a call without a body is not repeated after a cut either`() async throws {
+        try await TestServer.withSimulatorAndToken { node, wechat in
+            _ = try await node.get("/cgi-bin/echo", key: "bot-key")
+            wechat.arm(SimulatedFault(.resetAfter, endpoint: .echo, times: 1))
+            #expect(try await node.get("/cgi-bin/echo", key: "bot-key").status == 504)
+        }
+    }
+
+    @Test func `a call that was not sent gets -1, and one over the limit 45011`() async throws {
+        let yaml = TestConfiguration.standard + TestConfiguration.gatewayClients + TestConfiguration.unreachableWeChat
+        try await TestServer.with(yaml) { node in
+            let reply = try await node.sendMessage()
+            #expect(reply.status == 200)
+            #expect(reply.errcode == -1)
+            try await eventually("calls reach the limit") {
+                try await node.get("/cgi-bin/echo", key: "slow-key").errcode == 45011
+            }
+        }
+    }
+
+    @Test func `an upload that its caller breaks off is not sent as if it were whole`() async throws {
+        try await TestServer.withScriptedWeChat { node, wechat in
+            let connection = try await node.connect()
+            connection.write(http("POST \(TestServer.messageTarget)", [Requests.chunked]) + chunk("half"))
+            try await eventually("the call begins") { node.server.gateway.callsInFlight == 1 }
+            try await connection.channel.close()
+
+            try await eventually("the call ends") { node.server.gateway.callsInFlight == 0 }
+            #expect(wechat.targets.isEmpty)
+        }
+    }
+
+    @Test func `WeChat's early refusal in chunks ends an upload`() async throws {
+        let refusal = "HTTP/1.1 200 OK\r\n\(Requests.chunked)\r\n\r\n" + chunk("{}") + chunk("")
+        try await TestServer.withDeafWeChat(sending: refusal) { node in
+            let response = try await node.upload(Array(repeating: 0, count: 20 << 20), isChunked: false)
+            #expect(response == "{}")
+        }
+    }
+
+    @Test func `a response with two lengths counts as none`() async throws {
+        let response = "HTTP/1.1 200 OK\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\n{}"
+        try await TestServer.withDeafWeChat(sending: response) { node in
+            let reply = try await node.sendMessage()
+            #expect(reply.status == 504)
+        }
+    }
+
+    @Test func `a download arrives unchanged, or visibly broken`() async throws {
+        try await TestServer.withSimulatorAndToken { node, wechat in
+            let request = try node.curlRequest("/cgi-bin/media/get?media_id=3000000")
+            let picture = try await CurlClient.shared.send(request, timeout: .seconds(60))
+            #expect(Crypto.sha256(picture.body) == Crypto.sha256(SimulatedPicture.bytes(count: 3_000_000)))
+            #expect(picture.header("Content-Type") == "image/jpeg")
+            #expect(picture.header("Content-Length") == "3000000")
+
+            wechat.arm(SimulatedFault(.truncated, endpoint: .download))
+            let error = await #expect(throws: CurlError.self) {
+                try await CurlClient.shared.send(request, timeout: .seconds(60))
+            }
+            #expect(error?.cause == .response)
+        }
+    }
+
+    @Test func `a caller that does not read holds WeChat back, and frees everything by leaving`() async throws {
+        try await TestServer.withSimulatorAndToken { node, wechat in
+            let request = try node.curlRequest("/cgi-bin/media/get?media_id=150000000")
+            var stream: CurlStream? = try await CurlClient.shared.open(request, before: .now + .seconds(60))
+            _ = try await stream?.read()
+            // A gateway that did not hold WeChat back would use this time to read the whole file.
+            try await Task.sleep(for: .seconds(1))
+            stream = nil
+
+            try await eventually("the call ends") { node.server.gateway.callsInFlight == 0 }
+            try await eventually("WeChat notices") { wechat.calls.last?.end != nil }
+            #expect(wechat.calls.last?.ending == .abandoned)
+        }
+    }
+
+    @Test func `a TLS connection that WeChat closed while it was idle costs no call`() async throws {
+        try await TestServer.withNginx(keepAlive: "1ms") { node, nginxPort in
+            _ = try await node.sendMessage()
+
+            // The kernel lists the remote port in hexadecimal, and then the state; 08 is CLOSE_WAIT.
+            let port = [UInt8(nginxPort / 256), UInt8(nginxPort % 256)].hex.uppercased()
+            try await eventually("nginx closes") {
+                try await Finished(running: "cat", ["/proc/net/tcp"]).output.contains(":\(port) 08 ")
+            }
+            #expect(try await node.sendMessage().body.hasPrefix("reached"))
+        }
+    }
+
+    /// Starts an upload with a token that WeChat refuses, and has the right one ready when the gateway reports it.
+    private func uploadWithDeadToken(
+        _ file: [UInt8],
+        isChunked: Bool,
+        at node: TestServer,
+        _ wechat: SimulatorServer
+    ) async throws -> String {
+        node.provider.setToken("dead-token", of: "wx1")
+        node.provider.holdRefreshes()
+        async let response = node.upload(file, isChunked: isChunked)
+
+        try await node.provider.waitForRefreshRequest()
+        node.provider.setToken(try #require(wechat.token(of: "wx1")), of: "wx1")
+        node.provider.releaseRefreshes()
+        return try await response
+    }
+
+    /// How often one message reaches WeChat if every attempt meets this fault.
+    private func attemptCount(
+        under fault: SimulatedFault.Kind,
+        at node: TestServer,
+        _ wechat: SimulatorServer
+    ) async throws -> Int {
+        let countBefore = wechat.calls.count
+        wechat.clearFaults()
+        wechat.arm(SimulatedFault(fault, endpoint: .message, times: 9))
+        _ = try await node.sendMessage()
+        return wechat.calls.count - countBefore
+    }
+}

@@ -1,0 +1,179 @@
+import Basics
+import HTTPServer
+import KeeperConfiguration
+import KeeperCore
+import TestSupport
+import Testing
+import WeChatSimulator
+
+@testable import Gateway
+@testable import KeeperNode
+@testable import KeeperServer
+@testable import ServerFixtures
+
+/// Calls with the app's token: what is passed on, and what is not.
+@Suite(.serialized) struct GatewayTests {
+    @Test func `a call goes through with the token, and neither side sees the other's credentials`() async throws {
+        try await TestServer.withSimulatorAndToken { node, _ in
+            let target = try await "//cgi-bin/echo?a=%2B+&access_token=\(node.pass())"
+            let headers = ["Cookie: private", "Wechatmp-Signature: signed"]
+            let echo = try await node.post(target, "body", key: "bot-key", headers: headers)
+
+            let maskedToken = String(repeating: "*", count: 136)
+            #expect(echo["target"] == "/cgi-bin/echo?access_token=\(maskedToken)&a=%2B+")
+            #expect(echo["body"] == "body")
+            #expect(echo.body.contains("signed"))
+            #expect(echo.header("X-Wxkeeper-Node") == "a")
+            for word in ["private", "bot-key", "content-type"] {
+                #expect(!echo.body.contains(word))
+            }
+        }
+    }
+
+    @Test func `the calls of all clients share a connection to WeChat, and are counted`() async throws {
+        try await TestServer.withSimulatorAndToken { node, wechat in
+            _ = try await node.post("//cgi-bin/echo", "body", key: "bot-key")
+            let connectionCount = wechat.connections
+            #expect(try await node.get("/cgi-bin/echo?from_appid=wx1", key: "wide-key")["method"] == "GET")
+            #expect(wechat.connections == connectionCount)
+
+            let metrics = try await node.get("/metrics", key: "admin-key").body
+            for client in ["bot", "wide"] {
+                #expect(
+                    metrics.contains(#"calls_total{app="wx1",client="\#(client)",path="/cgi-bin/echo",errcode="0"} 1"#)
+                )
+            }
+            #expect(metrics.contains(#"app_info{app="wx1",name="商城"} 1"#))
+        }
+    }
+
+    @Test func `a wrong credential gets WeChat's errcode, and never reaches WeChat`() async throws {
+        try await TestServer.withSimulatorAndToken { node, wechat in
+            let realToken = try #require(wechat.token(of: "wx1"))
+            let otherCluster = ClusterSecret(Secret("other"), cluster: "test")
+            let expiredPass = try forgePass(at: node, expiry: 1, secret: node.provider.secret)
+            let foreignPass = try forgePass(at: node, expiry: .max, secret: otherCluster)
+            let passOfWide = try await node.pass(of: "wide")
+            let errcodeByCredential = [
+                realToken: 40001,
+                expiredPass: 42001,
+                foreignPass: 42001,
+                "shop-key": 48001,
+                "far-key": 48001,
+                "wide-key": 48001,
+                "bot-key&from_appid=hr": 48001,
+                "\(passOfWide)&from_appid=hr": 48001,
+                "bot-key&access_token=other": 48001,
+            ]
+
+            let callCount = wechat.calls.count
+            for (credential, errcode) in errcodeByCredential {
+                let reply = try await node.get("/cgi-bin/echo?access_token=\(credential)")
+                #expect(reply.status == 200, "\(credential)")
+                #expect(reply.errcode == errcode, "\(credential)")
+            }
+            #expect(wechat.calls.count == callCount)
+            #expect(node.logLineCount(containing: "bot-key") == 0)
+        }
+    }
+
+    @Test func `each call to a forbidden path gets a line in the log, without its query or key`() async throws {
+        try await TestServer.withScriptedWeChat { node, wechat throws in
+            for _ in 1...3 {
+                #expect(try await node.get("/cgi-bin/menu/delete?private", key: "bot-key").errcode == 48001)
+            }
+            #expect(wechat.targets.isEmpty)
+            #expect(node.logLineCount(containing: "client bot may not call /cgi-bin/menu/delete") == 3)
+            #expect(node.logLineCount(containing: "private") == 0)
+            #expect(node.logLineCount(containing: "bot-key") == 0)
+        }
+    }
+
+    @Test func `the right to call opens no side doors`() async throws {
+        let ticket = "/cgi-bin/ticket/getticket?type=jsapi&access_token="
+        try await TestServer.withScriptedWeChat { node, wechat in
+            #expect(try await node.get("/token", key: "bot-key").status == 403)
+            #expect(try await node.post("/token/refresh", #"{"access_token":"x"}"#, key: "bot-key").status == 403)
+
+            #expect(try await node.get(ticket + node.pass(of: "bot")).errcode == 48001)
+            #expect(try await node.get(ticket + node.pass(of: "wide")).errcode == 0)
+            #expect(try await node.get(ticket + "bot-key").errcode == 48001)
+            #expect(try await node.get(ticket + "wide-key&from_appid=wx1").errcode == 0)
+
+            #expect(try await node.get("/cgi-bin/echo", key: "far-key").errcode == 48001)
+            #expect(try await node.get("/sns/component/jscode2session").errcode == 48001)
+            #expect(try await node.get("/token/refesh", key: "slow-key").status == 404)
+            try await eventually("refused calls reach the limit") {
+                try await node.get("/a.b/c", key: "slow-key").errcode == 45011
+            }
+            #expect(wechat.targets.isEmpty)
+        }
+    }
+
+    @Test func `one client fills neither the log nor the metrics`() async throws {
+        try await TestServer.withSimulatorAndToken { node, _ in
+            let connection = try await node.connect()
+            for number in 0..<110 {
+                _ = try await connection.ask(http("GET /cgi-bin/media/\(number)", key: "bot-key"))
+            }
+            for _ in 0..<200 {
+                _ = try await connection.ask(http("GET /a/b?access_token=far-key"))
+            }
+            #expect(node.server.gateway.callCounts.count == 101)
+            #expect(node.log.lines.count < 200)
+        }
+    }
+
+    @Test func `a pass ends with the key that fetched it`() async throws {
+        try await TestServer.withSimulatorAndToken { node, _ in
+            var configuration = node.server.resources.directory.value.configuration
+            let bot = try #require(configuration.clients.firstIndex { $0.id == "bot" })
+            configuration.clients[bot].keys += Client(defaultKey: Secret("new-key")).keys
+            node.provider.reload(configuration)
+            let passOfOldKey = try await node.pass(of: "bot")
+            let passOfNewKey = try await node.pass(of: "new")
+
+            configuration.clients[bot].keys.removeFirst()
+            node.provider.reload(configuration)
+            #expect(try await node.get("/cgi-bin/echo?access_token=\(passOfOldKey)").errcode == 42001)
+            #expect(try await node.get("/cgi-bin/echo?access_token=\(passOfNewKey)")["method"] == "GET")
+        }
+    }
+
+    @Test func `an error page that quotes the start of the token does not show it`() async throws {
+        let page = "HTTP/1.1 404 Not Found\r\nContent-Length: 18\r\n\r\n=0123456789abcdef."
+        try await TestServer.withDeafWeChat(sending: page) { node in
+            node.provider.setToken("0123456789abcdefghij", of: "wx1")
+            let reply = try await node.sendMessage()
+            #expect(reply.body == "=****************.")
+        }
+    }
+
+    @Test func `a caller's 404 does not move the gateway to another domain`() async throws {
+        let notFound = "HTTP/1.1 404 Not Found\r\nConnection: close\r\nContent-Length: 0\r\n\r\n"
+        try await SimulatorServer.run(apps: []) { spare in
+            try await TestServer.withDeafWeChat(sending: notFound, fallback: spare.url) { node throws in
+                #expect(try await node.sendMessage().status == 404)
+                #expect(try await node.sendMessage().status == 404)
+            }
+        }
+    }
+
+    @Test func `a refused address raises the alarm until a call succeeds`() async throws {
+        let refusal = #"{"errcode":60020,"errmsg":"from ip: 203.0.113.7, more"}"#
+        try await TestServer.withSimulatorAndToken { node, wechat in
+            wechat.arm(SimulatedFault(.body(refusal), endpoint: .message, times: 1))
+            #expect(try await node.sendMessage().errcode == 60020)
+            #expect(node.provider.addressRefusals[AppID("wx1")]?.weChatError?.address?.text == "203.0.113.7")
+
+            _ = try await node.sendMessage()
+            #expect(node.provider.addressRefusals.isEmpty)
+        }
+    }
+
+    private func forgePass(at node: TestServer, expiry: Int, secret: ClusterSecret) throws -> String {
+        let clientKey = try #require(node.server.resources.directory.value.client(id: "bot")?.keys.first)
+        let pass = Pass(app: "wx1", client: "bot", expiry: expiry)
+        return PassIssuer.sign(pass, clientKey: clientKey, app: nil, with: secret.passKey)
+    }
+}

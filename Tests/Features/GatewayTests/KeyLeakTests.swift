@@ -1,0 +1,91 @@
+import TestSupport
+import Testing
+
+@testable import ServerFixtures
+
+/// A key in an unusual place reaches neither WeChat nor the log.
+@Suite struct KeyLeakTests {
+    private static let key = "a-long-Name42Bot-key"
+    private let client = TestConfiguration.client("a-long-Name42Bot", "apps: [wx1], can: [call, login], calls: [/wxa/]")
+    private let refresh = "/sns/oauth2/refresh_token"
+
+    @Test(arguments: [
+        "refresh_token=r&secret=\(key)",
+        #"{"refresh_token":"r","secret":"\#(key)"}"#,
+    ])
+    func `the body of a user's call loses its key and keeps its other parameters`(body: String) async throws {
+        try await TestServer.withScriptedWeChat(clients: client) { node, wechat in
+            _ = try await node.post(refresh + "?appid=wx1", body)
+
+            #expect(wechat.targets == [refresh + "?appid=wx1&refresh_token=r"])
+            #expect(!wechat.receivedText.contains(Self.key))
+        }
+    }
+
+    @Test func `a redirect does not make the caller post its key to WeChat`() async throws {
+        try await TestServer.withScriptedWeChat(clients: client) { node, _ in
+            let headers = ["X-Forwarded-For: 203.0.113.9"]
+            let reply = try await node.post(refresh, "refresh_token=r&secret=\(Self.key)", headers: headers)
+
+            #expect(reply.status == 303)
+            #expect(reply.header("Location")?.hasSuffix(refresh + "?refresh_token=r") == true)
+        }
+    }
+
+    @Test func `a redirect does not make the caller repeat the body of a GET`() async throws {
+        try await TestServer.withScriptedWeChat(clients: client) { node, _ in
+            let headers = ["X-Forwarded-For: 203.0.113.9"]
+            let reply = try await node.send(http("GET \(refresh)", headers, body: "secret=\(Self.key)"))
+
+            #expect(reply.status == 303)
+        }
+    }
+
+    @Test func `a key that is escaped in an unusual way is not passed on`() async throws {
+        try await TestServer.withScriptedWeChat(clients: client) { node, wechat in
+            let escapedKey = Self.key.replacing("-", with: "%2d")
+            let reply = try await node.post("/wxa/x", "secret=\(escapedKey)", key: Self.key)
+
+            #expect(reply.errcode == 48001)
+            #expect(wechat.targets.isEmpty)
+        }
+    }
+
+    @Test(arguments: [
+        ("/wxa/x", "a=1&access_token=\(key)&b=2", "a=1&access_token=&b=2"),
+        ("/wxa/x", #"{"a":1,"access_token":"\#(key)"}"#, #"{"a":1,"access_token":""}"#),
+        ("/cgi-bin/webhook/send", #"{"secret":"\#(key)"}"#, #"{"secret":""}"#),
+        ("/wxa/x", #"{"secret":"of-the-user"}"#, #"{"secret":"of-the-user"}"#),
+    ])
+    func `a key that is repeated in a body is emptied`(path: String, body: String, expected: String) async throws {
+        try await TestServer.withScriptedWeChat(clients: client) { node, wechat in
+            _ = try await node.post(path, body, key: Self.key)
+
+            try await eventually("WeChat has the body") { wechat.receivedText.hasSuffix("\r\n\r\n" + expected) }
+        }
+    }
+
+    @Test(arguments: ["/wxa/x", "/sns/userinfo", "/cgi-bin/webhook/send"])
+    func `the body of a GET is not passed on`(path: String) async throws {
+        try await TestServer.withScriptedWeChat(clients: client) { node, wechat in
+            let reply = try await node.send(http("GET \(path)", key: Self.key, body: "private"))
+
+            #expect(reply.status == 200)
+            #expect(wechat.targets.count == 1)
+            #expect(!wechat.receivedText.contains("Content-Length"))
+        }
+    }
+
+    @Test(arguments: [
+        "/cgi-bin/x/\(key)", "/cgi-bin/x\(key)", "/wxa/getsnticket\(key)", "/wxa/\(key)", "/cgi-bin/webhook/\(key)",
+    ])
+    func `a key in the path is neither passed on nor logged`(path: String) async throws {
+        try await TestServer.withScriptedWeChat(clients: client) { node, wechat in
+            let reply = try await node.get(path, key: Self.key)
+
+            #expect(reply.errcode == 48001)
+            #expect(wechat.targets.isEmpty)
+            #expect(node.logLineCount(containing: Self.key) == 0)
+        }
+    }
+}

@@ -1,0 +1,156 @@
+import Basics
+import HTTPServer
+import TestSupport
+import Testing
+import WeChatSimulator
+
+@testable import Gateway
+@testable import KeeperServer
+@testable import ServerFixtures
+
+/// Calls that carry nothing of ours: a user's own token, or the key of a group robot.
+@Suite struct KeylessTests {
+    private let userInfo = "/sns/userinfo?access_token=of-a-user&openid=u"
+    private let robot = "/cgi-bin/webhook/send?key=of-a-robot"
+    private let hello = #"{"msgtype":"text","text":{"content":"hello"}}"#
+    private let bot = TestConfiguration.client("bot", "apps: [wx1], can: [call, login]")
+
+    @Test func `a group robot gets its message and its file`() async throws {
+        try await TestServer.withSimulator(clients: bot) { node, wechat in
+            #expect(try await node.post(robot, hello).errcode == 0)
+            #expect(wechat.messages == ["hello": 1])
+
+            let file = String(repeating: "x", count: 400_000)
+            let reply = try await node.post("/cgi-bin/webhook/upload_media?key=k&type=file", file)
+            #expect(reply["bytes"] == "400000")
+        }
+    }
+
+    @Test func `a user's refused token is neither reported nor counted as a real one`() async throws {
+        try await TestServer.withSimulator(clients: bot) { node, wechat throws in
+            for _ in 1...5 {
+                #expect(try await node.get(userInfo).errcode == 40001)
+            }
+            #expect(wechat.calls.map(\.credential) == Array(repeating: "of-a-user", count: 5))
+            #expect(node.provider.refreshRequests.isEmpty)
+        }
+    }
+
+    @Test func `each path needs an address of a client with its own right`() async throws {
+        let clients = [
+            TestConfiguration.client("web", "apps: [wx1], can: [login]"),
+            TestConfiguration.client("bot", "apps: [wx1], can: [call], from: [203.0.113.0/24]"),
+        ]
+        // A client without `from` has loopback and the private addresses.
+        let addressesOfWeb = ["127.0.0.2", "10.1.2.3", "172.31.0.1", "192.168.0.1", "fd00::1"]
+        let addressesOfBot = ["203.0.113.9"]
+        let addressesOfNobody = ["172.32.0.1", "2001:db8::1", "unknown"]
+
+        try await TestServer.withSimulator(clients: clients.joined()) { node, _ in
+            for address in addressesOfWeb + addressesOfBot + addressesOfNobody {
+                let headers = ["X-Forwarded-For: \(address)"]
+                let user = try await node.get(userInfo, headers: headers)
+                #expect(user.status == (addressesOfWeb.contains(address) ? 200 : 307), "\(address)")
+                let message = try await node.post(robot, hello, headers: headers)
+                #expect(message.status == (addressesOfBot.contains(address) ? 200 : 307), "\(address)")
+            }
+        }
+    }
+
+    @Test(arguments: [
+        "X-Forwarded-For: 203.0.113.9, 10.0.0.7",
+        "X-Forwarded-For: 10.0.0.8, 10.0.0.7",
+        "X-Forwarded-For: ",
+        "X-Real-IP: 203.0.113.9",
+        "Forwarded: for=unknown\r\nX-Forwarded-For: 10.0.0.7",
+        "Origin: https://evil.example",
+    ])
+    func `a proxy or a browser does not lend its private address`(header: String) async throws {
+        try await TestServer.withSimulator(clients: bot) { node, wechat in
+            let reply = try await node.get(userInfo, headers: [header])
+            #expect(reply.status == 307)
+            #expect(wechat.calls.isEmpty)
+        }
+    }
+
+    @Test func `a trusted proxy may send Forwarded beside X-Forwarded-For`() async throws {
+        let headers = ["X-Forwarded-For: 10.0.0.7", "Forwarded: for=10.0.0.7;proto=https"]
+        try await TestServer.withSimulator(clients: bot) { node, _ in
+            let reply = try await node.get(userInfo, headers: headers)
+            #expect(reply.status == 200)
+        }
+    }
+
+    @Test(arguments: ["", ", from: [127.0.0.1]"])
+    func `an untrusted peer with X-Forwarded-For is sent to WeChat, without our keys`(from: String) async throws {
+        let client = TestConfiguration.client("bot", "apps: [wx1], can: [call, login]\(from)")
+        let headers = ["X-Forwarded-For: 127.0.0.1"]
+        try await TestServer.with(TestConfiguration.appsWithoutTrustedProxy + client) { node in
+            let user = try await node.get(userInfo + "&secret=bot-key", headers: headers)
+            #expect(user.status == 307)
+            #expect(user.header("Location") == "https://api.weixin.qq.com" + userInfo)
+            #expect(user.errmsg.contains("node.trusted-proxies"))
+
+            let message = try await node.post("/" + robot, hello, headers: headers)
+            #expect(message.header("Location") == "https://qyapi.weixin.qq.com" + robot)
+        }
+    }
+
+    @Test(arguments: [
+        "/cgi-bin/webhook/../message/send",
+        "/cgi-bin/webhook/%2e%2e/message/send",
+        "/cgi-bin/webhooks/send",
+        "/cgi-bin/webhook",
+        "/cgi-bin/echo",
+        "/sns/userinfo/x",
+        "/sns/authx",
+        "/sns/oauth2/component/refresh_token",
+    ])
+    func `no other path goes through without a key`(path: String) async throws {
+        try await TestServer.withSimulator(clients: bot) { node, wechat throws in
+            #expect(try await node.get(path + "?access_token=real").status != 307)
+            #expect(try await node.get(path).status != 307)
+            #expect(wechat.calls.isEmpty)
+        }
+    }
+
+    @Test func `a web server that logs thousands of users in each second is not slowed down`() async throws {
+        try await TestServer.withSimulator(clients: bot) { node, _ in
+            // These open a window that lasts an hour, so that the test does not depend on the machine's speed.
+            let server = try #require(IPAddress("10.0.0.1"))
+            for _ in 1...5000 {
+                _ = node.server.gateway.keylessCalls.limiter.admits(server, at: .now + .seconds(3600))
+            }
+            #expect(try await node.get(userInfo, headers: ["X-Forwarded-For: 10.0.0.1"]).errcode == 40001)
+        }
+    }
+
+    @Test func `an address that floods is slowed down, and no other`() async throws {
+        try await TestServer.withSimulator(clients: bot) { node, _ in
+            // Use up the next hour, so that the test does not depend on the machine's speed.
+            let flooder = try #require(IPAddress("10.0.0.1"))
+            for _ in 1...KeylessCalls.maxCallsPerSecond {
+                _ = node.server.gateway.keylessCalls.limiter.admits(flooder, at: .now + .seconds(3600))
+            }
+            #expect(try await node.get(userInfo, headers: ["X-Forwarded-For: 10.0.0.1"]).errcode == 45011)
+            #expect(try await node.get(userInfo, headers: ["X-Forwarded-For: 10.0.0.2"]).errcode == 40001)
+        }
+    }
+
+    @Test func `calls that hang take no slot from a client`() async throws {
+        try await TestServer.withSimulator(clients: bot) { node, wechat in
+            wechat.arm(SimulatedFault(.hang, endpoint: .userInfo))
+            // One address may have only half of the slots.
+            let hanging = try await node.connect(times: 64)
+            for (index, connection) in hanging.enumerated() {
+                connection.write(http("GET \(userInfo)", ["X-Forwarded-For: 10.0.0.\(index % 2)"]))
+            }
+            try await eventually("the calls arrive") { wechat.calls.count == hanging.count }
+            #expect(try await node.get(userInfo).errcode == -1)
+
+            let login = "/sns/jscode2session?appid=wx1&secret=bot-key&grant_type=authorization_code&js_code="
+            #expect(try await node.get(login + wechat.issueCode(for: "wx1"))["openid"] == "user")
+            extendLifetime(hanging)
+        }
+    }
+}

@@ -1,0 +1,39 @@
+import Testing
+
+@testable import ServerFixtures
+
+/// A call may have 100 parameters, wherever among them the key stands.
+@Suite struct ParameterCountTests {
+    private let bot = TestConfiguration.client("bot", "apps: [wx1], can: [call, login]")
+    private let login = "/sns/jscode2session?appid=wx1&secret=bot-key&"
+
+    private func parameters(count: Int) -> String {
+        (1...count).map { "p\($0)=1" }.joined(separator: "&")
+    }
+
+    @Test func `a key is found in the last of 100 parameters`() async throws {
+        try await TestServer.withScriptedWeChat(clients: bot) { node, wechat in
+            let reply = try await node.get("/cgi-bin/menu/get?\(parameters(count: 99))&access_token=bot-key")
+            #expect(reply.body == "{}")
+            #expect(wechat.targets.last?.hasSuffix("p99=1") == true)
+        }
+    }
+
+    @Test func `a login keeps all of 100 parameters`() async throws {
+        try await TestServer.withScriptedWeChat(clients: bot) { node, wechat in
+            _ = try await node.get(login + parameters(count: 98))
+            #expect(wechat.targets.last?.hasSuffix("p98=1") == true)
+        }
+    }
+
+    @Test(arguments: [100, 200])
+    func `a call or a login with more parameters is refused as malformed`(count: Int) async throws {
+        let surplus = parameters(count: count)
+        try await TestServer.withScriptedWeChat(clients: bot) { node, wechat throws in
+            #expect(try await node.get("/cgi-bin/menu/get?\(surplus)&access_token=bot-key").errcode == 48001)
+            #expect(try await node.get(login + surplus).errcode == 48001)
+            #expect(try await node.post(login, surplus).errcode == 48001)
+            #expect(wechat.targets.isEmpty)
+        }
+    }
+}

@@ -1,0 +1,198 @@
+import Basics
+import CurlClient
+import FoundationEssentials
+import KeeperConfiguration
+import KeeperCore
+import TestSupport
+import Testing
+
+@testable import Alarms
+@testable import KeeperNode
+@testable import Localization
+@testable import NodeFixtures
+
+/// Alarms as robots get them.
+///
+/// The expected signatures come from Python's `hmac`.
+@Suite struct WebhookTests {
+    private let oneAlarm = AlarmFormatter.Batch(reports: [makeReport()])
+    private let signingTime = Date(timeIntervalSince1970: 1_700_000_000)
+
+    @Test func messageFitsARobotAndSaysWhenItIsOver() throws {
+        let formatter = try makeWebhook("language: zh").formatter
+        let due = [makeReport(.cleared)] + Array(repeating: makeReport(appCount: 50), count: 20)
+
+        let batch = formatter.batch(from: due)
+        let text = formatter.text(of: batch)
+
+        #expect(text.utf8.count <= 2048)
+        #expect(text.ranges(of: "处理方法").count == 1)
+        #expect(text.contains("【已恢复】原告警：商城 (wx1)"))
+        #expect(text.contains("等 50 个"))
+        #expect(text.contains("另有 \((due.count - batch.reports.count) * 50) 条"))
+    }
+
+    @Test(arguments: zip([1, 2], ["wxkeeper refresh wx1", "wxkeeper refresh APPID"]))
+    func adviceNamesAnAppOnlyIfItIsTheOnlyOne(appCount: Int, command: String) throws {
+        let formatter = try makeWebhook("language: en").formatter
+        let alarms = appIDs(count: appCount).map { app in
+            let error = WeChatError(.quotaExhausted, errcode: 45009, app: app)
+            return ClusterAlarm.stopped(CredentialID(app), FetchFailure(refusedWith: error))
+        }
+        var book = AlarmBook()
+
+        let due = book.due(alarms.described, unowned: [], at: .origin)
+
+        #expect(formatter.text(of: formatter.batch(from: due)).contains(command))
+    }
+
+    @Test func failedCallIsNotToldBesideTheMissingTokenThatItCauses() throws {
+        let formatter = try makeWebhook("language: en").formatter
+        let failure = FetchFailure(refusedWith: WeChatError(.wrongSecret, errcode: 40125))
+        let alarms: [ClusterAlarm] = [.stopped(shopToken, failure), .noToken(shopToken, failure)]
+        let reports = AlarmReport.reports(of: alarms.described, in: .raised)
+
+        let text = formatter.text(of: formatter.batch(from: reports))
+
+        #expect(text.contains("no valid token"))
+        #expect(!text.contains("cannot renew"))
+    }
+
+    @Test func failureToConnectIsExplainedWithoutTheRobotsKey() async throws {
+        try await Sandbox.with { sandbox in
+            let closedPort = try sandbox.port()
+            let webhook = try makeWebhook("format: json", url: "http://127.0.0.1:\(closedPort)/hook/key1?key=key2")
+
+            let delivery = await webhook.post(oneAlarm)
+
+            #expect(!delivery.isDelivered)
+            #expect(delivery.answer.contains("connect to"))
+            #expect(!delivery.answer.contains("key"))
+        }
+    }
+
+    @Test func onlyWeComRobotsAreReachedThroughTheProxy() async throws {
+        try await Sandbox.with { sandbox in
+            let proxyPort = try sandbox.port()
+            let closedPort = try sandbox.port()
+            let arguments = ["-um", "http.server", "-b", "127.0.0.1", "-d", sandbox.path, "\(proxyPort)"]
+            let proxy = try await sandbox.start("python3", arguments)
+            try await proxy.waitFor("Serving")
+
+            for format in ["json", "dingtalk", "feishu", "wecom"] {
+                let webhook = try makeWebhook(
+                    "format: \(format)",
+                    url: "http://127.0.0.1:\(closedPort)/\(format)",
+                    proxy: Secret("http://127.0.0.1:\(proxyPort)")
+                )
+                _ = await webhook.post(oneAlarm)
+            }
+
+            try await proxy.waitFor("/wecom")
+            #expect(proxy.output.ranges(of: "POST http").count == 1)
+        }
+    }
+
+    @Test func dingTalkMessageIsSignedInTheQuery() throws {
+        let webhook = try makeWebhook("format: dingtalk, secret: { value: SEC1 }")
+
+        let request = webhook.request(for: oneAlarm, at: signingTime)
+
+        let signature = "ukR4%2BWoOOBTGaOauYqugxVrMSFyr92q4hPxJxuOkiio%3D"
+        #expect(request.url.query == "key=1&timestamp=1700000000000&sign=\(signature)")
+    }
+
+    @Test func feishuMessageIsSignedInTheBody() throws {
+        let webhook = try makeWebhook("format: feishu, secret: { value: SEC1 }")
+
+        let request = webhook.request(for: oneAlarm, at: signingTime)
+
+        let signature = "s3Va4ru9IQUY6HTJcYx7OEVyXl0V0S/y32v4ZbfOHCI="
+        #expect(String(utf8: request.body).hasPrefix(#"{"timestamp":"1700000000","sign":"\#(signature)","#))
+    }
+
+    @Test func combiningMarksInAWebhooksReplyDoNotHideItsErrcode() throws {
+        let webhook = try makeWebhook("format: wecom")
+        let reply = #"{"a\#(hostileMarks)":1,"errcode":93000}"#
+
+        #expect(webhook.delivery(status: 200, body: Array(reply.utf8)).answer == "HTTP 200, errcode 93000")
+    }
+
+    @Test(arguments: zip(["feishu", "json", "dingtalk"], ["code", "code", "errcode"]))
+    func errorUnderStatus200IsAFailure(format: String, field: String) throws {
+        let webhook = try makeWebhook("format: \(format)")
+
+        #expect(!webhook.delivery(status: 200, body: Array(#"{"\#(field)":19021}"#.utf8)).isDelivered)
+        #expect(webhook.delivery(status: 200, body: Array(#"{"\#(field)":0}"#.utf8)).isDelivered)
+    }
+
+    @Test func robotsReasonIsQuotedWithoutKeysOrHint() throws {
+        let url = "https://robot.example/webhook/0a1b2c3d4e?access_token=5f6a7b8c9d"
+        let webhook = try makeWebhook("format: dingtalk, secret: { value: SEC112233 }", url: url)
+        let reply = #"{"errcode":310000,"errmsg":"bad webhook 0a1b2c3d4e 5f6a7b8 SEC112233, hint: [17]"}"#
+
+        let answer = webhook.delivery(status: 200, body: Array(reply.utf8)).answer
+
+        #expect(answer == "HTTP 200, errcode 310000 (bad webhook <redacted> <redacted> <redacted>)")
+    }
+
+    @Test(arguments: zip(["wecom", "dingtalk", "feishu", "json"], ["状态页：", "状态页：", "状态页：", "Status page: "]))
+    func robotsReadChineseAndEveryMessageLinksToTheNode(format: String, label: String) throws {
+        let formatter = try makeWebhook("format: \(format)").formatter
+
+        #expect(formatter.text(of: oneAlarm).hasSuffix(label + "http://127.0.0.1:2130/"))
+    }
+
+    @Test func linkToTheConfiguredPageSurvivesTheCut() throws {
+        let formatter = try makeWebhook("format: json, page: 'https://ops.example/wxkeeper'").formatter
+        let tooLong = AlarmFormatter.Batch(reports: Array(repeating: makeReport(appCount: 50), count: 50))
+
+        let document = formatter.document(of: tooLong)
+
+        #expect((1990...2048).contains(document.text.utf8.count))
+        #expect(document.text.hasSuffix("https://ops.example/wxkeeper/"))
+        #expect(document.page == "https://ops.example/wxkeeper/")
+    }
+
+    @Test func nodeThatDoesNotKnowItsAddressLinksToNothing() throws {
+        let yaml = "node: { listen: '0.0.0.0:2130' }\nalarms: { webhook: { value: 'https://robot.example/' } }"
+        let configuration = try makeConfiguration(yaml)
+        let webhook = try #require(Webhook(configuration, directory: CurrentDirectory(Directory(configuration))))
+
+        #expect(!webhook.formatter.text(of: oneAlarm).contains("http"))
+    }
+
+    @Test func aListOfLongNamesKeepsEveryName() {
+        let names = (1...5).map { String(repeating: "商城", count: 15) + "\($0)" }
+
+        #expect(Localized.appList(names, total: 5).text(in: .chinese) == names.joined(separator: "、"))
+    }
+
+    @Test func programsCanTellATestFromAnAlarm() throws {
+        let formatter = try makeWebhook("format: json").formatter
+
+        #expect(formatter.document(of: .test).test == true)
+        #expect(formatter.document(of: oneAlarm).test == nil)
+    }
+}
+
+/// A webhook whose section `alarms` has these settings besides the URL.
+private func makeWebhook(
+    _ settings: String,
+    url: String = "https://robot.example/x?key=1",
+    proxy: Secret? = nil
+) throws -> Webhook {
+    var configuration = try makeConfiguration("alarms: { webhook: { value: '\(url)' }, \(settings) }")
+    configuration.wechat.proxy = proxy
+    configuration.apps = appIDs(count: 50).map { makeApp($0) }
+    return try #require(Webhook(configuration, directory: CurrentDirectory(Directory(configuration))))
+}
+
+private func makeReport(_ state: AlarmReport.State = .raised, appCount: Int = 1) -> AlarmReport {
+    let alarms = appIDs(count: appCount).map { ClusterAlarm.externalRotation(CredentialID($0), isSingleNode: false) }
+    return AlarmReport(state: state, alarms: alarms.described)
+}
+
+private func appIDs(count: Int) -> [AppID] {
+    (1...count).map { AppID("wx\($0)") }
+}

@@ -1,0 +1,129 @@
+import Basics
+import HTTPServer
+import KeeperConfiguration
+import TestSupport
+import Testing
+
+@testable import KeeperServer
+@testable import ServerFixtures
+
+/// Keys, rights and addresses on our own paths.
+@Suite struct AccessTests {
+    private struct Attempt {
+        let status: Int
+        let request: String
+
+        init(_ status: Int, _ target: String, key: String?) {
+            self.status = status
+            request = http("GET \(target)", key: key)
+        }
+    }
+
+    private let operatorLogin = basicAuthorization("admin", "admin-key")
+    private let refreshBody = #"{"appid":"wx1"}"#
+
+    @Test func `each request on a connection is judged by its own key`() async throws {
+        let attempts = [
+            Attempt(401, "/token?appid=wx1", key: nil),
+            Attempt(401, "/token?appid=wx1", key: "shop-kez"),
+            Attempt(401, "/token?appid=wx1", key: "old-key"),
+            Attempt(401, "/nothing", key: nil),
+            Attempt(403, "/token?appid=wx1", key: "corp-key"),
+            Attempt(403, "/token?appid=wx1", key: "watcher-key"),
+            Attempt(403, "/token?appid=wxK", key: "shop-key"),
+            Attempt(403, "/token?appid=none", key: "shop-key"),
+            Attempt(403, "/status", key: "shop-key"),
+            Attempt(400, "/token", key: "admin-key"),
+            Attempt(404, "/token?appid=none", key: "admin-key"),
+            Attempt(404, "/token?appid=wx1%23jsapi", key: "admin-key"),
+            // Swift's == takes the Kelvin sign for a K.
+            Attempt(404, "/token?appid=wx%E2%84%AA", key: "admin-key"),
+            Attempt(200, "/token?appid=wxK", key: "admin-key"),
+            Attempt(404, "//status", key: "admin-key"),
+            Attempt(404, "/status/", key: "admin-key"),
+            Attempt(404, "//", key: "admin-key"),
+            Attempt(404, "/%CC%81token", key: "shop-key"),
+            Attempt(404, "/x/../token", key: "shop-key"),
+        ]
+        let oldHash = Crypto.sha256("old-key".utf8).hex
+        let expiredClient = "  - { id: old, apps: all, key: { sha256: \(oldHash), until: 2020-01-01 } }"
+        try await TestServer.with(TestConfiguration.standard + expiredClient) { node in
+            let connection = try await node.connect()
+            for attempt in attempts {
+                #expect(try await connection.ask(http("GET /token?appid=wx1", key: "shop-key")).status == 200)
+                #expect(try await connection.ask(attempt.request).status == attempt.status, "\(attempt.request)")
+            }
+            #expect(node.server.resources.log.refusalCounts == [401: 4, 403: 5, 429: 0])
+            #expect(node.logLineCount(containing: "code=key-unknown") == 1)
+            #expect(node.logLineCount(containing: "shop-kez") == 0)
+        }
+    }
+
+    @Test func `Basic needs the name of the key's own client`() async throws {
+        try await TestServer.with { node in
+            let accepted = try await node.get("/token", headers: [basicAuthorization("shop", "shop-key")])
+            #expect(accepted.status == 200)
+
+            let refused = try await node.get("/token", headers: [basicAuthorization("admin", "shop-key")])
+            #expect(refused.status == 401)
+            #expect(refused.header("WWW-Authenticate") == #"Basic realm="wxkeeper""#)
+        }
+    }
+
+    @Test(arguments: [
+        "Sec-Fetch-Site: same-site", "Origin: null", "Origin: http://évil", "Referer: http://evil/keeper",
+    ])
+    func `another site can link to the page, but not use the browser's password`(mark: String) async throws {
+        let headers = [operatorLogin, mark]
+        try await TestServer.with { node throws in
+            #expect(try await node.get("/", headers: headers).status == 200)
+            #expect(try await node.get("/token?appid=wx1", headers: headers).status == 403)
+            #expect(try await node.post("/operate/refresh", refreshBody, headers: headers).status == 403)
+        }
+    }
+
+    @Test(arguments: [("Origin: http://keeper", 200), ("Content-Type: text/plain", 403)])
+    func `our own page can operate, but not a form that hides where it is`(header: String, status: Int) async throws {
+        try await TestServer.with { node in
+            let reply = try await node.post("/operate/refresh", refreshBody, headers: [operatorLogin, header])
+            #expect(reply.status == status)
+        }
+    }
+
+    @Test(arguments: [true, false])
+    func `a client's from believes only trusted proxies`(isProxyTrusted: Bool) async throws {
+        let isNearByHops = [
+            "10.1.2.3": true,
+            "10.9.9.9, 10.1.2.3:4711, 127.0.0.1": true,
+            "10.1.2.3, 10.9.9.9": false,
+            "10.1.2.3\r\nX-Forwarded-For: 10.9.9.9": false,
+            "10.1.2.3, unknown": false,
+            "": false,
+        ]
+        let targets = ["/token", "/cgi-bin/token?grant_type=client_credential&appid=wx1&secret=near-key"]
+        let apps = isProxyTrusted ? TestConfiguration.apps : TestConfiguration.appsWithoutTrustedProxy
+        let client = TestConfiguration.client("near", "apps: [wx1], from: [10.1.0.0/16]")
+        try await TestServer.with(apps + client) { node in
+            let connection = try await node.connect()
+            for (hops, isNear) in isNearByHops {
+                for target in targets {
+                    let request = http("GET \(target)", key: "near-key", ["X-Forwarded-For: \(hops)"])
+                    let isServed = try await connection.ask(request)["access_token"] != nil
+                    #expect(isServed == (isNear && isProxyTrusted), "\(hops)")
+                }
+            }
+        }
+    }
+
+    @Test func `a reload applies to open connections`() async throws {
+        try await TestServer.with { node in
+            let connection = try await node.connect()
+            #expect(try await connection.ask(Requests.read).status == 200)
+
+            let yaml = TestConfiguration.apps + TestConfiguration.client("new", "apps: [wx1]")
+            try node.provider.reload(Configuration(yaml: yaml))
+            #expect(try await connection.ask(Requests.read).status == 401)
+            #expect(try await connection.ask(http("GET /token", key: "new-key")).status == 200)
+        }
+    }
+}

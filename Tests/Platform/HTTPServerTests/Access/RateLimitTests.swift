@@ -1,0 +1,63 @@
+import Basics
+import KeeperConfiguration
+import Testing
+
+@testable import HTTPServer
+@testable import KeeperServer
+@testable import ServerFixtures
+
+@Suite struct RateLimitTests {
+    private let limiter = RateLimiter()
+    private let start = ContinuousClock.now
+    private var client = Client(defaultKey: Secret("key"))
+
+    init() {
+        client.limits.reads = 10
+    }
+
+    @Test func `a client may begin with a burst`() {
+        #expect(admittedCount(of: .reads, after: .zero) == 10)
+        #expect(admittedCount(of: .reports, after: .zero) == 400, "20 seconds at the default of 20/s")
+        #expect(admittedCount(of: .calls, after: .zero) == 1000, "by default, calls have no limit")
+    }
+
+    @Test func `after its burst a client gets its rate, and saves up no more than another burst`() {
+        _ = admittedCount(of: .reads, after: .zero)
+        #expect(limiter.tryToAdmit(client, .reads, at: start) == .refused(retryAfter: .milliseconds(100)))
+        #expect(admittedCount(of: .reads, after: .milliseconds(300)) == 3)
+        #expect(admittedCount(of: .reads, after: .seconds(3600)) == 10)
+    }
+
+    @Test func `the limit on reads counts every way to a token`() async throws {
+        let form = "grant_type=client_credential&appid=wx1&secret=slow-key"
+        let json = #"{"grant_type":"client_credential","appid":"wx1","secret":"slow-key"}"#
+        let ownRequests = [
+            http("GET /token?appid=wx1", key: "slow-key"),
+            http("GET //token?appid=wx1", key: "slow-key"),
+            http("GET /ticket?appid=wx1&type=jsapi", key: "slow-key"),
+            http("GET /card/signature?appid=wx1", key: "slow-key"),
+            http("POST /token/refresh", key: "slow-key", body: #"{"appid":"wx1","access_token":"x"}"#),
+        ]
+        let dropInRequests = [
+            http("GET /token?\(form)"),
+            http("GET /cgi-bin/token?\(form)"),
+            http("GET /cgi-bin/gettoken?corpid=ww1&corpsecret=slow-key"),
+            http("POST /cgi-bin/stable_token", body: json),
+        ]
+        let slow = TestConfiguration.client("slow", "apps: [wx1, hr], limits: { reads: 1/s }")
+        try await TestServer.with(TestConfiguration.apps + slow) { node in
+            try node.useUpReads(of: "slow")
+            for request in ownRequests {
+                #expect(try await node.send(request).status == 429, "\(request)")
+            }
+            for request in dropInRequests {
+                #expect(try await node.send(request).errcode == 45_011, "\(request)")
+            }
+        }
+    }
+
+    /// How many of 1000 requests at one moment are admitted.
+    private func admittedCount(of kind: RateLimiter.Kind, after time: Duration) -> Int {
+        (0..<1000).count { _ in limiter.tryToAdmit(client, kind, at: start + time) == .admitted }
+    }
+}

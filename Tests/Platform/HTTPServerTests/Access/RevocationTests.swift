@@ -1,0 +1,106 @@
+import KeeperConfiguration
+import TestSupport
+import Testing
+
+@testable import KeeperServer
+@testable import ServerFixtures
+
+/// A client loses its access while its request is in progress.
+@Suite struct RevocationTests {
+    private static let clients =
+        TestConfiguration.client("late", "apps: [wx1], can: [read, refresh, login, observe, operate]")
+        + TestConfiguration.client("bot", "apps: [wx1], can: [call]")
+    private static let form = "grant_type=client_credential&appid=wx1&secret=late-key"
+    private static let json = #"{"grant_type":"client_credential","appid":"wx1","secret":"late-key"}"#
+
+    @Test(arguments: [
+        ("/token/refresh", #"{"access_token":"old"}"#, 401),
+        ("/operate/refresh", "{}", 401),
+        ("/login", #"{"key":"late-key"}"#, 401),
+        ("/cgi-bin/token", form, 40001),
+        ("/cgi-bin/stable_token", json, 40001),
+        ("/sns/jscode2session", form + "&js_code=c", 40001),
+        ("/cgi-bin/message/custom/send?access_token=bot-key", "{}", 40001),
+    ])
+    func `a body that arrives after the revocation achieves nothing`(
+        target: String,
+        body: String,
+        errcode: Int
+    ) async throws {
+        try await TestServer.withScriptedWeChat(clients: Self.clients) { node, wechat in
+            let connection = try await node.begin(target)
+
+            node.changeClients { $0.keys = [] }
+            let reply = try await connection.ask(chunk(body) + chunk(""))
+
+            // On a busy machine the revocation may precede the router, and an unknown `secret` has its own errcode.
+            #expect([errcode, 40125].contains(reply.errcode))
+            #expect(node.provider.refreshRequests.isEmpty)
+            #expect(wechat.targets.isEmpty)
+        }
+    }
+
+    @Test(arguments: ["rights", "apps", "from"])
+    func `a permission that is withdrawn before the body arrives no longer counts`(setting: String) async throws {
+        try await TestServer.withScriptedWeChat(clients: Self.clients) { node, _ in
+            let connection = try await node.begin("/token/refresh")
+
+            let elsewhere = try Configuration(yaml: TestConfiguration.apps + TestConfiguration.gatewayClients).clients[
+                2
+            ]
+            node.changeClients { client in
+                switch setting {
+                case "rights": client.rights = [.observe]
+                case "apps": client.apps = []
+                default: client.networks = elsewhere.networks
+                }
+            }
+
+            #expect(try await connection.ask(chunk(#"{"access_token":"old"}"#) + chunk("")).status == 403)
+        }
+    }
+
+    @Test func `a change that takes nothing away does not disturb a request`() async throws {
+        try await TestServer.withScriptedWeChat(clients: Self.clients) { node, _ in
+            let connection = try await node.begin("/token/refresh")
+
+            node.changeClients { $0.apps = nil }
+
+            #expect(try await connection.ask(chunk(#"{"access_token":"old"}"#) + chunk("")).status == 200)
+        }
+    }
+
+    @Test func `a report that is waiting when its key is revoked gets no token`() async throws {
+        try await TestServer.with { node in
+            node.provider.holdRefreshes()
+            async let reply = node.send(Requests.report)
+            try await node.provider.waitForRefreshRequest()
+
+            node.changeClients { $0.keys = [] }
+            node.provider.releaseRefreshes()
+
+            #expect(try await reply.status == 401)
+        }
+    }
+}
+
+extension TestServer {
+    /// Sends the head of a POST, and returns when the router has had its turn at it.
+    fileprivate func begin(_ target: String) async throws -> TestConnection {
+        let connection = try await connect()
+        let headers = [Requests.chunked, "Content-Type: application/json", "Expect: 100-continue"]
+        connection.write(http("POST \(target)", key: "late-key", headers))
+        try #require(await connection.reply().status == 100)
+        // The invitation may come from the event loop, before the router has seen the head.
+        _ = try await get("/livez")
+        return connection
+    }
+
+    fileprivate func changeClients(_ change: (inout Client) -> Void) {
+        var configuration = provider.directory.value.configuration
+        for index in configuration.clients.indices {
+            change(&configuration.clients[index])
+        }
+        provider.reload(configuration)
+    }
+}

@@ -1,0 +1,157 @@
+import Localization
+import NIOCore
+import NIOEmbedded
+import TestSupport
+import Testing
+
+@testable import HTTPServer
+@testable import KeeperServer
+@testable import ServerFixtures
+
+/// Whose connections are closed when there are too many.
+@Suite struct EvictionTests {
+    @Test func `calls in flight are never evicted and arrive once, while refused uploads pile up`() async throws {
+        try await TestServer.withScriptedWeChat(limits: .connections(8)) { node, wechat in
+            wechat.holdResponses()
+            let calls = try await node.connect(times: 6)
+            for call in calls {
+                call.write(http("POST \(TestServer.messageTarget)", body: "{}"))
+            }
+            try await eventually("the calls reach WeChat") { wechat.targets.count == calls.count }
+
+            let refusedUpload = http("POST /cgi-bin/media/upload", key: "shop-key", ["Content-Length: 66000"])
+            var uploads: [TestConnection] = []
+            for _ in 0..<30 {
+                let upload = try await node.connect(as: .uploading)
+                #expect(try await upload.ask(refusedUpload + "x").errcode == 48001)
+                uploads.append(upload)
+            }
+            #expect(node.server.resources.connections.count <= 8)
+
+            wechat.releaseResponses()
+            for call in calls {
+                #expect(try await call.reply().body == "{}")
+            }
+            #expect(wechat.targets.count == calls.count)
+            extendLifetime(uploads)
+        }
+    }
+
+    @Test func `others are served although one client and a flood of bare connects take all room`() async throws {
+        try await TestServer.with(limits: .connections(32)) { node in
+            // These two are the oldest, and so the first that a simpler rule would close.
+            let modestClient = try await node.connect()
+            #expect(try await modestClient.ask(Requests.read).status == 200)
+            let strangerFromElsewhere = try await node.connect(from: "127.0.0.2")
+
+            let greedy = try await node.connect(times: 28)
+            for connection in greedy {
+                _ = try await connection.ask(http("GET /token", key: "watcher-key"))
+            }
+            var flood = try await node.connect(times: 100)
+            let newcomer = try await node.connect()
+            flood += try await node.connect(times: 6)
+            // Connections are accepted in order, so the server has now seen the whole flood.
+            _ = try await node.get("/livez")
+
+            #expect(try await newcomer.ask(http("GET /token", key: "corp-key")).status == 200)
+            #expect(try await modestClient.ask(Requests.read).status == 200)
+            #expect(try await strangerFromElsewhere.ask(http("GET /livez")).status == 200)
+            extendLifetime(greedy)
+            extendLifetime(flood)
+        }
+    }
+
+    @Test(arguments: ["", "GET /", http("POST /cgi-bin/token", ["Content-Length: 4000"])])
+    func `strangers make room for a client`(unfinishedRequest: String) async throws {
+        try await TestServer.with(limits: .connections(16)) { node in
+            let client = try await node.connect()
+            #expect(try await client.ask(Requests.read).status == 200)
+
+            var strangers: [TestConnection] = []
+            for _ in 0..<40 {
+                let stranger = try await node.connect()
+                stranger.write(unfinishedRequest)
+                strangers.append(stranger)
+            }
+            try await eventually("strangers are evicted") { strangers.count(where: \.isOpen) < 16 }
+
+            #expect(try await client.ask(Requests.read).status == 200)
+            #expect(try await node.get("/livez").status == 200)
+        }
+    }
+
+    @Test func `a client's new connection takes the place of its oldest`() async throws {
+        try await TestServer.with(limits: .connections(4)) { node in
+            var connections: [TestConnection] = []
+            for _ in 0..<20 {
+                let connection = try await node.connect()
+                #expect(try await connection.ask(Requests.read).status == 200)
+                connections.append(connection)
+            }
+            try await connections[0].waitUntilClosed()
+        }
+    }
+
+    @Test func `among strangers with one connection each, the newest stay`() throws {
+        let loop = EmbeddedEventLoop()
+        let table = ConnectionTable(limit: 16)
+        var channels: [EmbeddedChannel] = []
+        for host in 1...100 {
+            let channel = EmbeddedChannel(loop: loop)
+            channel.connect(to: try SocketAddress(ipAddress: "10.0.0.\(host)", port: 1), promise: nil)
+            _ = table.add(Connection(channel))
+            channels.append(channel)
+            loop.advanceTime(by: .milliseconds(1))
+        }
+
+        #expect(channels.indices.filter { channels[$0].isActive } == Array(84..<100))
+        for channel in channels {
+            _ = try channel.finish(acceptAlreadyClosed: true)
+        }
+    }
+
+    @Test(arguments: [(65_536, 128), (1024, 26), (16, 1)])
+    func `one turn accepts a sixteenth of the limit, and at most 128`(descriptors: Int, accepted: Int) {
+        #expect(ConnectionLimits(ResourceBudget(descriptors: descriptors)).acceptsPerTurn == accepted)
+    }
+
+    @Test(arguments: [["X-Long: " + String(repeating: "x", count: 4000)], (0..<90).map { "X-\($0): x" }])
+    func `only a quarter of the connections may hold a large head`(headers: [String]) async throws {
+        try await TestServer.with(limits: .connections(32)) { node in
+            let usual = try await node.connect(times: 8)
+            let large = try await node.connect(times: 16)
+            for connection in usual {
+                connection.write(http("POST /login", ["Content-Length: 100"]))
+            }
+            for connection in large {
+                connection.write(http("POST /login", headers + ["Content-Length: 100"]))
+            }
+
+            try await eventually("the surplus is closed", within: .seconds(20)) { large.count(where: \.isOpen) <= 8 }
+            #expect(usual.allSatisfy { $0.isOpen })
+        }
+    }
+
+    @Test func `no call begins on a connection that is being evicted`() throws {
+        try EmbeddedConnection.with { caller in
+            #expect(caller.connection.markForEviction())
+            let failure = #expect(throws: Failure.self) { try caller.connection.keepOpen(holding: nil) }
+            #expect(failure?.errcode == -1)
+            #expect(failure?.message.code == "http.connection-closing")
+        }
+    }
+
+    @Test func `a call that was answered before the end of its upload gives up its slot and its protection`() throws {
+        let slots = Slots(total: 1, perHolder: 1)
+        try EmbeddedConnection.with { caller in
+            caller.send(http("POST /cgi-bin/media/upload", ["Content-Length: 1000000"]))
+            try caller.connection.keepOpen(holding: slots.take(for: "bot"))
+            caller.respond()
+
+            #expect(caller.isOpen)
+            #expect(slots.count == 0)
+            #expect(caller.connection.markForEviction())
+        }
+    }
+}

@@ -1,0 +1,177 @@
+import Basics
+import NIOCore
+import NIOHTTP1
+import Testing
+
+@testable import ServerFixtures
+
+/// What reaches the router of a request, and the caller of a response.
+@Suite struct FramingTests {
+    private let chunkedUpload = http("POST /cgi-bin/media/upload", [Requests.chunked])
+
+    @Test func `an offer to upgrade, as Java makes it, is answered and told to use a new connection`() throws {
+        try EmbeddedConnection.with { caller in
+            let offer = ["Connection: Upgrade, HTTP2-Settings", "Upgrade: h2c", "HTTP2-Settings: AAEAAEAA"]
+            caller.send(http("GET /token", key: "shop-key", offer))
+
+            let reply = try #require(caller.takeReply())
+            #expect(reply["access_token"] == "token-wx1")
+            #expect(reply.header("Connection") == "close")
+            #expect(!caller.isOpen)
+        }
+    }
+
+    /// With an offer to upgrade, the decoder ends a request at its head unless it knows the framing of the body.
+    @Test(arguments: [[], ["Connection: upgrade", "Upgrade: h2c"]])
+    func `however the framing is spelled, the router gets the whole body or no complete request`(
+        offer: [String]
+    ) throws {
+        let encodings = [
+            "chunked", "CHUNKED", "chunked,", ",chunked", "chunked;a=b", "identity", "chunked, chunked", "",
+        ]
+        let lengths = ["5", "05", "+5", "0x5", "5,5", "5 5", "18446744073709551621", ""]
+        var bodiesByHeader: [String: String] = [:]
+        for header in Self.spellings(ofHeader: "Transfer-Encoding", values: encodings) {
+            bodiesByHeader[header] = chunk("hello") + chunk("")
+        }
+        for header in Self.spellings(ofHeader: "Content-Length", values: lengths) {
+            bodiesByHeader[header] = "hello"
+        }
+
+        try EmbeddedConnection.withServer { server in
+            for (header, body) in bodiesByHeader {
+                try EmbeddedConnection.with(server) { caller in
+                    caller.send(http("POST /cgi-bin/media/upload", offer + [header]) + body)
+                    if caller.router.completeRequestCount == 0 {
+                        #expect(caller.takeReply()?.header("Connection") == "close", "\(header.debugDescription)")
+                    } else {
+                        #expect(caller.router.body == "hello", "\(header.debugDescription)")
+                    }
+                }
+            }
+        }
+    }
+
+    /// Each value with every kind of white space before the colon, after it, and at the end.
+    private static func spellings(ofHeader name: String, values: [String]) -> [String] {
+        var headers: [String] = []
+        for value in values {
+            for space in ["", " ", "\t", " \t", "\t ", "\r\n ", "\r\n\t", "\u{B}", "\u{C}", "\u{7F}", "\u{A0}"] {
+                headers += ["\(name)\(space):\(value)", "\(name):\(space)\(value)", "\(name):\(value)\(space)"]
+            }
+        }
+        return headers
+    }
+
+    @Test func `raw Chinese is escaped in the target and kept in the body, wherever a read ends`() throws {
+        let request = Array(http("POST /cgi-bin/echo?name=商城", body: "你好\n世界").utf8)
+        try EmbeddedConnection.with { caller in
+            for split in 1..<request.count {
+                caller.send(bytes: request[..<split])
+                caller.send(bytes: request[split...])
+                caller.respond()
+            }
+            let count = request.count - 1
+            #expect(caller.router.targets == Array(repeating: "/cgi-bin/echo?name=%E5%95%86%E5%9F%8E", count: count))
+            #expect(caller.router.body == String(repeating: "你好\n世界", count: count))
+        }
+    }
+
+    @Test func `chunks of line ends reach the router unchanged, and once for each read`() throws {
+        try EmbeddedConnection.with { caller in
+            caller.send(chunkedUpload)
+            for _ in 0..<10 {
+                caller.send(String(repeating: chunk("\r\n"), count: 500))
+            }
+            #expect(caller.router.body == String(repeating: "\r\n", count: 5000))
+            #expect(caller.router.bodyPieces.count == 10)
+        }
+    }
+
+    @Test func `the rest of a refused upload is read, and not even decoded`() throws {
+        try EmbeddedConnection.with { caller in
+            caller.send(chunkedUpload)
+            caller.respond()
+            // The decoder would fail on the first, and take the second for a reason to close.
+            caller.send("no chunk\r\n")
+            caller.send(chunk("\r\n"))
+
+            #expect(caller.isOpen)
+            #expect(caller.socket.wantsInput)
+            #expect(caller.router.bodyPieces.isEmpty)
+        }
+    }
+
+    @Test func `a body that the caller breaks off reaches the router as an error`() throws {
+        try EmbeddedConnection.with { caller in
+            caller.send(chunkedUpload + chunk("half"))
+            caller.fire(ChannelEvent.inputClosed)
+
+            #expect(caller.router.completeRequestCount == 0)
+            #expect(caller.router.hasError)
+        }
+    }
+
+    @Test func `the router's late response to a request that has been refused is dropped`() throws {
+        try EmbeddedConnection.with { caller in
+            caller.send(chunkedUpload + "no chunk\r\n")
+            caller.respond()
+
+            #expect(caller.takeReply()?.status == 400)
+            #expect(caller.socket.output.isEmpty)
+        }
+    }
+
+    @Test func `a response to HEAD is followed by nothing, even if its length is unknown`() throws {
+        try EmbeddedConnection.with { caller in
+            caller.send(http("HEAD /cgi-bin/media/get"))
+            caller.beginResponse()
+            caller.continueResponse("a file")
+            caller.endResponse()
+
+            #expect(caller.takeReply(hasBody: false)?.status == 200)
+            #expect(caller.socket.output.isEmpty)
+        }
+    }
+
+    @Test(arguments: [(10, 100), (1_000_000, 401)])
+    func `only a small body is invited without a key`(length: Int, status: Int) async throws {
+        try await TestServer.with { node in
+            let connection = try await node.connect()
+            connection.write(http("POST /token/refresh", ["Expect: 100-Continue", "Content-Length: \(length)"]))
+            #expect(try await connection.reply().status == status)
+        }
+    }
+
+    @Test func `the gateway invites a large upload of a client, and refuses a stranger's unseen`() async throws {
+        let file = String(repeating: "x", count: 300_000)
+        let upload = "POST /cgi-bin/media/upload?type=file&sha256=1&access_token="
+        let headers = ["Expect: 100-continue", "Content-Length: \(file.utf8.count)"]
+        try await TestServer.withSimulatorAndToken { node, _ in
+            let stranger = try await node.connect()
+            stranger.write(http(upload + "guess", headers))
+            #expect(try await stranger.reply().errcode == 40001)
+
+            let client = try await node.connect()
+            client.write(http(upload + "bot-key", headers))
+            #expect(try await client.reply().status == 100)
+            #expect(try await client.ask(file).body.contains(Crypto.sha256(file.utf8).hex))
+        }
+    }
+
+    @Test(arguments: [true, false])
+    func `an HTTP 1.0 caller gets a download without chunks, and sees if it breaks off`(isWhole: Bool) async throws {
+        let file = String(repeating: "x", count: 1 << 20)
+        let response = "HTTP/1.1 200 OK\r\n\(Requests.chunked)\r\n\r\n" + chunk(file) + (isWhole ? chunk("") : "")
+        try await TestServer.withScriptedWeChat(answering: { _ in response }) { node, _ in
+            let connection = try await node.connect()
+            connection.write("GET /cgi-bin/media/get?access_token=bot-key HTTP/1.0\r\n\r\n")
+            try await connection.waitUntilClosed()
+
+            #expect(connection.hasFailed == !isWhole)
+            guard isWhole else { return }
+            #expect(try await connection.reply().header("Transfer-Encoding") == nil)
+            #expect(connection.unreadText.utf8.count == file.utf8.count)
+        }
+    }
+}

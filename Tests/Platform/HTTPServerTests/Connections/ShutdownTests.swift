@@ -1,0 +1,84 @@
+import Gateway
+import KeeperCore
+import NIOCore
+import ServiceLifecycle
+import TestSupport
+import Testing
+
+@testable import KeeperServer
+@testable import ServerFixtures
+
+@Suite struct ShutdownTests {
+    @Test func `a draining node tells callers to connect again`() async throws {
+        try await TestServer.with { node in
+            node.provider.with { $0.snapshot.node.isDraining = true }
+            let reply = try await node.send(Requests.read)
+            #expect(reply.header("Connection") == "close")
+        }
+    }
+
+    @Test func `a shutdown closes idle connections, and finishes requests`() async throws {
+        try await TestServer.with { node in
+            let idle = try await node.connect()
+            #expect(try await idle.ask(Requests.read).status == 200)
+            node.provider.holdRefreshes()
+            let busy = try await node.connect()
+            busy.write(Requests.report)
+            try await node.provider.waitForRefreshRequest()
+
+            await node.services.triggerGracefulShutdown()
+            try await idle.waitUntilClosed()
+            node.provider.releaseRefreshes()
+            #expect(try await busy.reply().status == 200)
+        }
+    }
+
+    @Test func `a new connection may still send its first request`() throws {
+        try EmbeddedConnection.with { caller in
+            caller.fire(ChannelShouldQuiesceEvent())
+            caller.wait(.milliseconds(900))
+            caller.send(Requests.read)
+
+            let reply = try #require(caller.takeReply())
+            #expect(reply.status == 200)
+            #expect(reply.header("Connection") == "close")
+            #expect(!caller.isOpen)
+        }
+    }
+
+    @Test func `a new connection that stays silent holds up a shutdown for one second`() throws {
+        try EmbeddedConnection.with { caller in
+            caller.fire(ChannelShouldQuiesceEvent())
+            caller.expectToClose(after: .seconds(1))
+        }
+    }
+
+    @Test func `a refused upload does not hold up a shutdown`() throws {
+        try EmbeddedConnection.with { caller in
+            caller.send(http("POST /cgi-bin/media/upload", ["Content-Length: 1000000"]))
+            caller.respond()
+            caller.fire(ChannelShouldQuiesceEvent())
+            #expect(!caller.isOpen)
+        }
+    }
+
+    @Test func `a call that is still being sent outlasts strangers, and delays a shutdown`() async throws {
+        let response = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}"
+        try await TestServer.withDeafWeChat(sending: response, limits: .connections(4)) { node in
+            let call = try await node.connect()
+            call.write(http("POST \(TestServer.messageTarget)", ["Content-Length: 2"]))
+            try await eventually("the call begins") { node.server.gateway.callsInFlight == 1 }
+            let strangers = try await node.connect(times: 10)
+            try await eventually("strangers are evicted") { strangers.count(where: \.isOpen) < 4 }
+
+            let callsLeftAtShutdown = Task {
+                try await node.server.gateway.waitForCalls()
+                return node.server.gateway.callsInFlight
+            }
+            // Without a call, a shutdown would be over after two seconds.
+            try await Task.sleep(for: .seconds(2.5))
+            #expect(try await call.ask("{}").body == "{}")
+            #expect(try await callsLeftAtShutdown.value == 0)
+        }
+    }
+}

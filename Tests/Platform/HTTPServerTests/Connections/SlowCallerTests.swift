@@ -1,0 +1,158 @@
+import Gateway
+import NIOCore
+import NIOHTTP1
+import TestSupport
+import Testing
+import TokenAPI
+
+@testable import HTTPServer
+@testable import KeeperServer
+@testable import ServerFixtures
+
+/// Callers that do not read their responses, or that read them only once they have sent everything.
+@Suite struct SlowCallerTests {
+    /// The two kinds of response that are large, and so are bounded by slots.
+    enum LargeResponse: CaseIterable {
+        case gateway
+        case status
+
+        var request: String {
+            switch self {
+            case .gateway: http("GET /cgi-bin/media/get", key: "bot-key")
+            case .status: http("GET /status", key: "watcher-key")
+            }
+        }
+
+        func takenSlots(at node: TestServer) -> Int {
+            switch self {
+            case .gateway: node.server.gateway.callsInFlight
+            case .status: node.server.resources.renderQueue.slots.count
+            }
+        }
+    }
+
+    @Test(arguments: LargeResponse.allCases)
+    func `an unread response holds its slot until it has left`(response: LargeResponse) async throws {
+        try await withUnread(response, limits: ConnectionLimits()) { node, connection in
+            // The router has finished by now; if that freed the slot, this pause would let it show.
+            try await Task.sleep(for: .milliseconds(200))
+            #expect(response.takenSlots(at: node) == 1)
+
+            try await connection.channel.setOption(.autoRead, value: true).get()
+            #expect(try await connection.reply().status == 200)
+            // After 30 seconds the transfer timeout would free it anyway.
+            try await eventually("the slot is free", within: .seconds(20)) { response.takenSlots(at: node) == 0 }
+        }
+    }
+
+    @Test(arguments: LargeResponse.allCases)
+    func `an unread response times out, and frees its slot`(response: LargeResponse) async throws {
+        var limits = ConnectionLimits()
+        limits.transfer = .milliseconds(300)
+        try await withUnread(response, limits: limits) { node, _ in
+            try await eventually("the server gives up", within: .seconds(20)) {
+                node.server.resources.connections.count == 0
+            }
+            try await eventually("the slot is free", within: .seconds(20)) { response.takenSlots(at: node) == 0 }
+        }
+    }
+
+    @Test func `a caller that never reads stops being answered, and is closed`() async throws {
+        var limits = ConnectionLimits()
+        limits.transfer = .milliseconds(300)
+        try await TestServer.with(limits: limits) { node in
+            node.provider.setToken(String(repeating: "x", count: 300_000), of: "wx1")
+            let connection = try await node.connect(as: .notReading)
+            connection.write(String(repeating: Requests.read, count: 100))
+
+            try await eventually("the first read is served") { node.server.tokens.readCount > 0 }
+            try await eventually("the server gives up") { node.server.resources.connections.count == 0 }
+            #expect(node.server.tokens.readCount == 1)
+            extendLifetime(connection)
+        }
+    }
+
+    @Test func `nothing is read until the response is complete`() throws {
+        try EmbeddedConnection.with { caller in
+            caller.send(Requests.report)
+            #expect(!caller.socket.wantsInput)
+
+            caller.beginResponse(headers: ["Content-Length": "2"])
+            caller.continueResponse("{}")
+            #expect(!caller.socket.wantsInput)
+
+            caller.endResponse()
+            #expect(caller.socket.wantsInput)
+        }
+    }
+
+    @Test(arguments: [Requests.read, Requests.report])
+    func `what is pipelined behind an unread response is read and dropped`(request: String) throws {
+        try EmbeddedConnection.with { caller in
+            caller.socket.isFull = true
+            caller.send(request)
+            if request == Requests.report {
+                caller.respond()
+            }
+            for _ in 0..<3 {
+                #expect(caller.socket.wantsInput)
+                caller.send(Requests.read)
+            }
+
+            caller.socket.isFull = false
+            #expect(caller.takeReply()?.status == 200)
+            #expect(caller.socket.output.isEmpty)
+            #expect(caller.socket.isOutputClosed)
+        }
+    }
+
+    @Test(arguments: TestServer.Transport.allCases, ["keep-alive", "close"])
+    func `a refused upload can be sent to its end, and then finds its errcode`(
+        transport: TestServer.Transport,
+        connectionHeader: String
+    ) async throws {
+        let file = String(repeating: "x", count: 2 << 20)
+        let upload = http(
+            "POST /cgi-bin/media/upload?access_token=guess",
+            ["Connection: \(connectionHeader)"],
+            body: file
+        )
+        try await TestServer.with(over: transport) { node in
+            let connection = try await node.connect(as: .uploading)
+            try await connection.writeAll(upload)
+            #expect(try await connection.reply().errcode == 40001)
+        }
+    }
+
+    @Test func `a malformed upload can be sent to its end, although the router answers it too`() async throws {
+        try await TestServer.with { node in
+            let connection = try await node.connect(as: .uploading)
+            let reply = try await connection.ask(http("POST /token/refresh", [Requests.chunked]) + "no chunk\r\n")
+            #expect(reply.status == 400)
+            try await eventually("the router refuses it") { node.server.resources.log.refusalCounts[401] == 1 }
+            try await connection.writeAll(String(repeating: "x", count: 2 << 20))
+        }
+    }
+
+    /// Runs `body` once the first bytes of a response have arrived at a caller that reads no more.
+    private func withUnread(
+        _ response: LargeResponse,
+        limits: ConnectionLimits,
+        _ body: (TestServer, TestConnection) async throws -> Void
+    ) async throws {
+        // The gateway reads this much at once, so its own work ends before the caller has read anything.
+        let download = "HTTP/1.1 200 OK\r\nContent-Length: 65000\r\n\r\n" + String(repeating: "x", count: 65_000)
+        try await TestServer.withScriptedWeChat(limits: limits, answering: { _ in download }) { node, _ in
+            if response == .status {
+                node.provider.replaceApps(count: 500)
+            }
+            let connection = try await node.connect(as: .notReading)
+            connection.write(response.request)
+            connection.channel.read()
+            try await eventually("the response begins") { !connection.unreadText.isEmpty }
+
+            try await body(node, connection)
+            extendLifetime(connection)
+        }
+    }
+}

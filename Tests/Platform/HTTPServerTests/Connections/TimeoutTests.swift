@@ -1,0 +1,165 @@
+import NIOCore
+import NIOEmbedded
+import Testing
+
+@testable import HTTPServer
+@testable import KeeperServer
+@testable import ServerFixtures
+
+/// How long a connection may stay in each phase, with the real limits and a fake clock.
+@Suite struct TimeoutTests {
+    private let limits = ConnectionLimits()
+    private let upload = http("POST /cgi-bin/media/upload", ["Content-Length: 1000000"])
+
+    @Test func `an idle connection outlives a load balancer's, counted from its last read`() throws {
+        try EmbeddedConnection.with { caller in
+            caller.wait(.seconds(619))
+            caller.send(Requests.read)
+            #expect(caller.takeReply()?.status == 200)
+            caller.expectToClose(after: .seconds(620))
+        }
+    }
+
+    @Test func `a stray line end neither begins a request nor counts as use`() throws {
+        try EmbeddedConnection.with { caller in
+            caller.send(Requests.read + "\r\n")
+            caller.expectToClose(after: limits.idle, sendingEverySecond: "\r\n")
+        }
+    }
+
+    @Test func `a head must arrive as a whole within its time`() throws {
+        try EmbeddedConnection.with { caller in
+            caller.send(Requests.read)
+            caller.send("GET /")
+            caller.expectToClose(after: limits.head, sendingEverySecond: "x")
+        }
+    }
+
+    @Test func `a head that begins behind a read gets no more time once it goes on`() throws {
+        try EmbeddedConnection.with { caller in
+            caller.send(Requests.read + "GET /")
+            caller.send("x")
+            caller.expectToClose(after: limits.head, sendingEverySecond: "x")
+        }
+    }
+
+    @Test func `a small body must arrive as a whole within its time`() throws {
+        try EmbeddedConnection.with { caller in
+            caller.send(http("POST /cgi-bin/token", ["Content-Length: 4000"]))
+            caller.expectToClose(after: limits.transfer, sendingEverySecond: "x")
+        }
+    }
+
+    @Test func `an upload to WeChat lasts while it moves, and ends with an error when it stalls`() throws {
+        try EmbeddedConnection.with { caller in
+            caller.send(upload)
+            try caller.connection.keepOpen(holding: nil)
+            caller.drip(times: 100, every: .seconds(20))
+            #expect(caller.isOpen)
+
+            caller.wait(.seconds(120))
+            #expect(!caller.isOpen)
+            #expect(caller.router.hasError)
+        }
+    }
+
+    @Test func `a refused upload lasts while it moves, and ends when it stalls`() throws {
+        try EmbeddedConnection.with { caller in
+            caller.send(upload)
+            caller.respond()
+            #expect(caller.socket.isOutputClosed)
+
+            caller.drip(times: 100, every: .seconds(20))
+            caller.expectToClose(after: limits.transfer)
+        }
+    }
+
+    @Test func `a malformed upload cannot keep the router waiting by sending more`() throws {
+        try EmbeddedConnection.with { caller in
+            caller.send(http("POST /cgi-bin/media/upload", [Requests.chunked]) + "no chunk\r\n")
+            caller.expectToClose(after: limits.transfer, sendingEverySecond: "x")
+            #expect(caller.router.hasError)
+        }
+    }
+
+    @Test func `a call may take as long as the gateway allows`() throws {
+        try EmbeddedConnection.with { caller in
+            caller.send(http("GET /cgi-bin/media/get"))
+            try caller.connection.keepOpen(holding: nil)
+            caller.wait(.hours(1))
+            caller.respond()
+
+            #expect(caller.takeReply()?.status == 200)
+            caller.expectToClose(after: limits.idle)
+        }
+    }
+
+    @Test func `a request that the router never answers does not keep its connection for ever`() throws {
+        try EmbeddedConnection.with { caller in
+            caller.send(Requests.report)
+            caller.expectToClose(after: limits.idle)
+        }
+    }
+
+    @Test func `a response that nobody reads ends the connection`() throws {
+        try EmbeddedConnection.with { caller in
+            caller.socket.isFull = true
+            caller.send(Requests.read)
+            caller.expectToClose(after: limits.transfer)
+        }
+    }
+
+    @Test func `a download lasts while the caller reads, and ends when it stops`() throws {
+        try EmbeddedConnection.with { caller in
+            caller.send(http("GET /cgi-bin/media/get"))
+            try caller.connection.keepOpen(holding: nil)
+            caller.beginResponse()
+            for _ in 0..<100 {
+                caller.setWritable(false)
+                caller.wait(.seconds(20))
+                caller.setWritable(true)
+            }
+            caller.setWritable(false)
+            caller.expectToClose(after: limits.transfer)
+        }
+    }
+
+    @Test func `a closed connection leaves nothing behind, not even a timer`() throws {
+        weak var handler: ExchangeHandler?
+        try EmbeddedConnection.with { caller in
+            handler = try caller.channel.pipeline.syncOperations.handler(type: ExchangeHandler.self)
+            caller.socket.isFull = true
+            caller.send(Requests.read)
+            caller.channel.close(promise: nil)
+            caller.wait(.zero)
+            #expect(handler == nil)
+        }
+    }
+}
+
+extension EmbeddedConnection {
+    /// Checks that the connection is open a second before this time has passed, and closed then.
+    func expectToClose(
+        after time: TimeAmount,
+        sendingEverySecond text: String? = nil,
+        sourceLocation: SourceLocation = #_sourceLocation
+    ) {
+        let end = channel.eventLoop.now + time
+        while channel.eventLoop.now + .seconds(1) < end {
+            wait(.seconds(1))
+            if let text {
+                send(text)
+            }
+        }
+        #expect(isOpen, "closed too early", sourceLocation: sourceLocation)
+        wait(.seconds(1))
+        #expect(!isOpen, "not closed in time", sourceLocation: sourceLocation)
+    }
+
+    fileprivate func drip(times count: Int, every interval: TimeAmount) {
+        for _ in 0..<count {
+            wait(interval)
+            send("x")
+        }
+    }
+}

@@ -1,0 +1,130 @@
+import KeeperConfiguration
+import Localization
+import Testing
+
+/// What the operator is told about a wrong configuration.
+@Suite struct MistakeTests {
+    @Test func everyMistakeIsReportedWithItsLine() throws {
+        let yaml = """
+            apps:
+              - appid: wx2
+                api: stabel
+            node:
+              lisen: 127.0.0.1:1
+              drain: 5
+              drain: 5s
+            """
+
+        let found = mistakes(yaml, ["WXKEEPER_LISTEN": "2130"])
+
+        try #require(found.map(\.line) == [2, 3, 5, 6, 7, nil])
+        let misspelling =
+            #"wxkeeper.yaml:3: apps[0].api: found "stabel"; allowed: stable, classic; did you mean stable?"#
+        #expect(found[1].description == misspelling)
+        #expect(found[2].text(in: .chinese).hasSuffix("是不是想写 listen？"))
+        #expect(found[5].source == "WXKEEPER_LISTEN")
+    }
+
+    @Test func anEmptyClusterIsNotASingleNode() {
+        #expect(mistakes("cluster:").map(\.keyPath) == ["cluster.redis", "cluster.secret"])
+    }
+
+    @Test func anEmptyTLSSectionIsNotPlainHTTP() {
+        #expect(mistakes("node: { tls: }").map(\.keyPath).contains("node.tls.certificate"))
+    }
+
+    @Test(arguments: [
+        (cluster("redis://h", "redis-tls: {}"), "only with rediss://"),
+        (cluster("redis://h") + "node: { listen: '0.0.0.0:1' }", "node.advertise"),
+        ("node: { state: /dev/null/x }", "folder"),
+        ("node: { public: '0.0.0.0:2130' }", "a port of its own"),
+        ("node: { id: '${NONE}' }", "unset variable NONE"),
+        ("node:\n  id:a", "space after the colon"),
+        ("node: {}\n---\nnode: {}", "second document"),
+        ("wechat: { base-url: 'http://far' }", "https://"),
+        ("wechat: { proxy: 'socks5://p:1' }", "http://"),
+        ("wechat: { ca: /dev/null }", "without a certificate"),
+        ("alarms: { webhook: { value: 'https://h' }, secret: { env: S } }", "dingtalk"),
+    ])
+    func aMistakeInASectionIsNamedOnce(yaml: String, explanation: String) {
+        expectOne(mistakes(yaml), saying: explanation)
+    }
+
+    @Test(arguments: [
+        (cluster("redis://h") + app("publish: [seed, { key: WCH_access_token }]"), "same as in apps[0].publish[0]"),
+        (cluster("redis://h") + app("publish: [{ key: 'wxkeeper:x' }]"), "outside wxkeeper:"),
+        (app("publish: [seed]"), "only with cluster.redis"),
+        (app("kind: wecom"), "corpid"),
+        (app("callback: { token: { value: abc } }"), "aes-key"),
+        (app("callback: { token: { value: abc }, aes-key: { env: S } }"), "43 letters and digits"),
+        (app("callback: { token: { value: abc }, mode: plain, aes-key: { env: S } }"), "only with mode: safe"),
+        (
+            app("callback: { token: { value: abc }, mode: plain, subscribers: [{ id: a }] }"),
+            "unless the subscriber has a client"
+        ),
+        (app("tickets: [agent_config]"), "jsapi, wx_card"),
+        (app("js-domains: ['https://a.cn']"), "without https://"),
+        (app("base-url: 'http://172.32.0.1'"), "private"),
+        (app("base-url: 'http://10.0.0.1.example'"), "private"),
+        ("apps: [{ appid: wx1 }, { appid: wx1, secret: { env: S } }]", "same as in apps[0].appid"),
+        ("apps: [{ appid: wx\u{212A}, secret: { env: S } }]", "letters"),
+    ])
+    func aMistakeInAnAppIsNamedOnce(yaml: String, explanation: String) {
+        expectOne(mistakes(yaml), saying: explanation)
+    }
+
+    @Test(arguments: [
+        ("{ value: short }", "16 to 512"),
+        (#"{ value: '"${S}"' }"#, "in quotes"),
+        ("{ env: S, file: f }", "exactly one"),
+        ("{ file: /dev/zero }", "too large"),
+    ])
+    func aMistakeInASecretIsNamedOnce(secret: String, explanation: String) {
+        expectOne(mistakes("apps: [{ appid: wx2, secret: \(secret) }]"), saying: explanation)
+    }
+
+    @Test(arguments: [
+        (client("calls: [/a]"), "only with can: [call]"),
+        (client("can: [call], calls: ['/a/*']"), "without *"),
+        (client("from: 10.0.0.1"), "a list"),
+        (client("limits: { reads: 0/s }"), "1/s"),
+        (client("}, { id: b, apps: all, key: { env: S }"), "same as in clients[0].key"),
+        ("clients: [{ id: a, key: { env: S } }]", "appids, or all"),
+        ("clients: [{ id: a, key: { env: S }, apps: [wx0123456789abcdef] }]", "wx0123456789abcdef"),
+        ("clients: [{ id: a, key: { env: S, until: 2027-02-30 }, apps: all }]", "a date"),
+    ])
+    func aMistakeInAClientIsNamedOnce(yaml: String, explanation: String) {
+        expectOne(mistakes(yaml), saying: explanation)
+    }
+
+    @Test(arguments: [
+        (client("can: [call], calls: []"), "1 to 100"),
+        (client("can: [call], calls: ~"), "1 to 100"),
+        (client("can: "), "1 to 100"),
+        (client("from: []"), "1 to 100"),
+        (client("from: "), "1 to 100"),
+        (client("from: [~]"), "found nothing"),
+        (client("limits: { calls: }"), "1/s"),
+        (app("js-domains: []"), "1 to 100"),
+        (app("js-domains: "), "1 to 100"),
+        ("clients: [{ id: a, key: { env: S, until: }, apps: all }]", "a date"),
+    ])
+    func aBlankValueDoesNotLiftARestriction(yaml: String, explanation: String) {
+        expectOne(mistakes(yaml), saying: explanation)
+    }
+
+    @Test(arguments: [
+        ("node: # 节点：甲\n  id：a\n  drain: 1s", "："),
+        ("node:\n  id: “a”", "“"),
+        ("\n" + client("can: [read，refresh]"), "，"),
+        ("node:\n\u{3000}id: a", "U+3000"),
+        ("node:\n  id:\u{A0}a", "U+00A0"),
+        ("node:\n  id: a\u{200B}", "U+200B"),
+    ])
+    func fullWidthAndInvisibleCharactersAreNamed(yaml: String, character: String) {
+        let found = mistakes(yaml).filter { $0.description.contains("full-width") }
+
+        expectOne(found, saying: character)
+        #expect(found.first?.line == 2)
+    }
+}

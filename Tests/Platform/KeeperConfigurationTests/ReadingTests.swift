@@ -1,0 +1,178 @@
+import Basics
+import FoundationEssentials
+import KeeperConfiguration
+import KeeperCore
+import Localization
+import RedisClient
+import TestSupport
+import Testing
+
+/// What a valid configuration turns into.
+@Suite struct ReadingTests {
+    // MARK: The sections
+
+    private func readEverySection() throws -> Configuration {
+        let yaml = """
+            cluster: { name: prod, redis: 'redis://r', secret: { env: S }, lease: { ttl: 4.5s } }
+            node: { id: a, listen: '0.0.0.0:1', advertise: 'http://a:2/', plaintext: true }
+            wechat: { proxy: 'http://u:${P}@p:3128', watch: 0s, base-url: 'https://localhost:9' }
+            alarms: { webhook: { value: 'https://h/?k=${P}' }, format: dingtalk, language: zh, secret: { value: s } }
+            apps:
+              - { appid: wx1, name: 商城：测试, api: classic, publish: [wxjava-mp, { key: '$${k}' }], drop-in: appsecret }
+              - { appid: hr, kind: wecom, corpid: ww1, secret: { env: S }, tickets: [agent_config] }
+            """
+        return try read(yaml, ["P": "a@&"])
+    }
+
+    @Test func clusterAndNodeAreRead() throws {
+        let configuration = try readEverySection()
+
+        #expect(configuration.warnings.isEmpty)
+        #expect(configuration.clusterName == "prod")
+        #expect(configuration.node.advertise.text == "http://a:2")
+        #expect(configuration.schedule == Schedule(ttl: .milliseconds(4500), watch: .zero))
+    }
+
+    @Test func theWayToWeChatIsRead() throws {
+        let wechat = try readEverySection().wechat
+
+        #expect(wechat.proxy == Secret("http://u:a%40%26@p:3128"))
+        #expect(wechat.wecomURL.text == "https://localhost:9")
+    }
+
+    @Test func aRobotsKeyInThePathIsNeverPrinted() throws {
+        let yaml = """
+            alarms: { webhook: { value: 'https://h/hook/robot-key' } }
+            apps: [{ appid: wx1, secret: { env: S } }]
+            """
+        let configuration = try read(yaml)
+
+        #expect(!String(reflecting: configuration).contains("robot-key"))
+    }
+
+    @Test func alarmsAreRead() throws {
+        let alarms = try #require(readEverySection().alarms)
+
+        #expect(alarms.webhook.text == "https://h/?k=a%40%26")
+        #expect(alarms.secret == Secret("s"))
+        #expect(alarms.format == .dingtalk)
+        #expect(alarms.language == .chinese)
+    }
+
+    @Test func appsAreRead() throws {
+        let apps = try readEverySection().apps
+
+        #expect(apps.map(\.tokenType) == [.classic, .wecom])
+        #expect(apps.map(\.name) == ["商城：测试", "hr"])
+        #expect(apps[0].mirrors.map(\.name) == ["wx:access_token:wx1", "${k}"])
+        #expect(apps[0].takesSecretAsKey)
+        #expect(apps[1].corporation == "ww1")
+        #expect(apps[1].tickets == [.agent])
+    }
+
+    @Test func printingAConfigurationShowsNoSecret() throws {
+        let printed = "\(try readEverySection())"
+
+        #expect(!printed.contains(secret))
+    }
+
+    @Test(arguments: [
+        ("https://wecom.corp.example", 0),
+        ("http://127.0.0.1:8080", 0),
+        ("http://10.1.2.3/wecom", 1),
+        ("http://172.31.0.1", 1),
+        ("http://192.168.0.9:81", 1),
+        ("http://[fd00::1]", 1),
+    ])
+    func anAppMayHaveItsOwnServerAndPlainHTTPIsAWarning(url: String, warningCount: Int) throws {
+        let configuration = try read(app("base-url: '\(url)/'"))
+
+        #expect(configuration.apps[0].baseURL == url)
+        #expect(configuration.warnings.count == warningCount)
+    }
+
+    @Test(arguments: [
+        ("node: { listen: '0.0.0.0:1' }", "unencrypted"),
+        ("node: { advertise: 'https://a' }", "listens with http://"),
+        ("wechat: { overlap: 5s }", "dead token"),
+        ("alarms: { webhook: { value: 'http://far/' } }", "use https://"),
+        (cluster("redis://far"), "cannot reach"),
+    ])
+    func riskySettingsAreWarnings(yaml: String, warning: String) throws {
+        expectOne(try read(yaml).warnings, saying: warning)
+    }
+
+    // MARK: Files
+
+    @Test func filesFromWindowsAreReadAndPublicOnesReported() async throws {
+        try await Sandbox.with { sandbox in
+            let key = try sandbox.write("\u{FEFF}\(secret)\r\n", to: "key")
+            try FileManager.default.setAttributes([.posixPermissions: 0o644], ofItemAtPath: key)
+            let file = try sandbox.write("\u{FEFF}apps:\r\n- appid: wx1\r\n  secret: { file: key }\r\n", to: "a.yaml")
+
+            let configuration = try Configuration(file: file, environment: [:])
+
+            #expect(configuration.apps[0].secret == Secret(secret))
+            expectOne(configuration.warnings, saying: "chmod")
+        }
+    }
+
+    @Test(arguments: [
+        (cluster("redis://:password@localhost"), true),
+        ("wechat: { proxy: 'http://user:password@localhost:3128' }", true),
+        (cluster("redis://:${S}@localhost"), false),
+        (cluster("redis://localhost"), false),
+    ])
+    func aPasswordInAURLOfAPublicFileIsReported(yaml: String, isReported: Bool) async throws {
+        try await Sandbox.with { sandbox in
+            let file = try sandbox.write(yaml, to: "a.yaml")
+            try FileManager.default.setAttributes([.posixPermissions: 0o644], ofItemAtPath: file)
+
+            let warnings = try Configuration(file: file, environment: oneApp).warnings
+
+            #expect(warnings.contains { $0.description.contains("every user can read") } == isReported)
+        }
+    }
+
+    // MARK: Membership
+
+    @Test func membershipReadsNeitherAppsNorSecrets() async throws {
+        try await Sandbox.with { sandbox in
+            let yaml = cluster("redis://h") + "node: { id: a, tls: 1 }\napps:\n- [broken"
+            let file = try sandbox.write(yaml, to: "a.yaml")
+
+            let membership = try #require(try Configuration.membership(file: file, environment: [:]))
+
+            #expect(membership.node == NodeName("a"))
+            #expect(membership.cluster.redis.description == "h:6379")
+        }
+    }
+
+    @Test func aSingleNodeHasNoMembership() throws {
+        #expect(try Configuration.membership(file: nil, environment: [:]) == nil)
+    }
+
+    // MARK: Reloading
+
+    @Test func clientsChangeWithoutARestart() throws {
+        let before = try read(cluster("redis://:a@h"))
+        let after = try read(cluster("redis://:a@h") + client(""))
+
+        #expect(before.sectionsNeedingRestart(for: after).isEmpty)
+    }
+
+    @Test func theOtherSectionsNeedARestart() throws {
+        let before = try read(cluster("redis://:a@h"))
+        let after = try read(cluster("redis://:b@h") + "node: { drain: 1s }\nwechat: { watch: 2s }")
+
+        #expect(before.sectionsNeedingRestart(for: after) == ["cluster", "node", "wechat"])
+    }
+
+    /// If this fails for a new key, compare it in `Configuration+Reload.swift`, and then count it here.
+    @Test func aReloadForgetsNoSectionAndNoKeyOfTheSchedule() throws {
+        let configuration = try read("")
+
+        #expect(Mirror(reflecting: configuration).children.count == 8)
+        #expect(Mirror(reflecting: configuration.schedule).children.count == 8)
+    }
+}

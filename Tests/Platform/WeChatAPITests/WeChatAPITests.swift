@@ -1,0 +1,247 @@
+import Basics
+import KeeperConfiguration
+import KeeperCore
+import Localization
+import TestSupport
+import Testing
+import WeChatAPI
+import WeChatSimulator
+
+private let secret = "0123456789abcdef&secret"
+private let shop = App(id: AppID("wx1"), secret: Secret(secret))
+private let weComApp = App(id: AppID("hr"), secret: Secret(secret), tokenType: .wecom, corporation: "ww1")
+private let apps = [
+    SimulatedApp(id: "wx1", secret: secret),
+    SimulatedApp(id: "hr", secret: secret, corporation: "ww1"),
+]
+private let closedPort = "http://127.0.0.1:1"
+private var later: ContinuousClock.Instant { .now + .seconds(60) }
+
+@Suite(.serialized) struct WeChatAPITests {
+    // MARK: Fetching
+
+    @Test(arguments: [CallKind.classic, .stable, .stableForced, .wecom])
+    func `every kind of token and ticket is fetched, each on a new connection`(kind: CallKind) async throws {
+        let app = kind == .wecom ? weComApp : shop
+        let ticketTypes: [TicketType] = kind == .wecom ? [.jsapi, .agent] : [.jsapi, .card]
+
+        try await SimulatorServer.run(apps: apps) { wechat in
+            let api = try makeAPI(wechat.url)
+            guard case .issued(let token, _) = await api.fetch(app, kind, before: later) else {
+                throw LabError("no token")
+            }
+            #expect(wechat.calls.last?.isRotating == kind.rotates)
+            #expect(await api.probe(app, token, before: later) == .alive)
+
+            for type in ticketTypes {
+                let outcome = await api.fetch(app, .ticket(type, with: token), before: later)
+                let ticket = try #require(wechat.ticket(of: app.id.rawValue, type: type))
+                #expect(outcome == .issued(token: Token(ticket), life: .seconds(7200)))
+            }
+            #expect(wechat.connections == wechat.calls.count)
+        }
+    }
+
+    @Test(arguments: [
+        SimulatedFault.Kind.resetAfter,
+        .truncated,
+        .status(502),
+        .huge(bytes: 50 << 20),
+        .expiresIn(nil),
+        .body("{}"),
+        .body(#"{"access_token":"a\nb","expires_in":7200}"#),
+        .body(#"{"access_token":"a","expires_in":0}"#),
+        .body(#"{"errcode":-1,"access_token":"a","expires_in":7200}"#),
+    ])
+    func `a call without a clear answer is unknown, and not sent again`(fault: SimulatedFault.Kind) async throws {
+        try await SimulatorServer.run(apps: apps) { wechat in
+            let api = try makeAPI(wechat.url, fallbacks: [wechat.url])
+            wechat.arm(SimulatedFault(fault, endpoint: .token))
+
+            #expect(await api.rotate() == .unknown)
+            #expect(wechat.calls.count == 1)
+        }
+    }
+
+    // MARK: Deadlines and cancellation
+
+    @Test func `nothing leaves after the deadline`() async throws {
+        try await SimulatorServer.run(apps: apps) { wechat in
+            let api = try makeAPI(wechat.url)
+
+            #expect(await api.rotate(before: .now) == .notSent(code: "wechat-unreachable"))
+            #expect(wechat.calls.isEmpty)
+        }
+    }
+
+    @Test func `the deadline ends a call that hangs`() async throws {
+        try await SimulatorServer.run(apps: apps) { wechat in
+            let api = try makeAPI(wechat.url)
+            wechat.arm(SimulatedFault(.hang, endpoint: .token))
+
+            // On a busy machine, the deadline may pass before the request has left.
+            #expect(await api.rotate(before: .now + .milliseconds(200)) != .issued)
+        }
+    }
+
+    @Test func `a call that is cancelled after it has left is unknown`() async throws {
+        try await SimulatorServer.run(apps: apps) { wechat in
+            let api = try makeAPI(wechat.url)
+            wechat.arm(SimulatedFault(.hang, endpoint: .token))
+            let call = Task { await api.rotate(before: .now + .seconds(3600)) }
+            try await eventually("the call") { wechat.calls.count == 1 }
+
+            call.cancel()
+
+            #expect(await call.value == .unknown)
+        }
+    }
+
+    // MARK: The route
+
+    @Test func `another domain is tried at once if nothing was sent, and next time after an error page`() async throws {
+        try await SimulatorServer.run(apps: apps) { first in
+            try await SimulatorServer.run(apps: apps) { second in
+                let api = try makeAPI(closedPort, fallbacks: [first.url, second.url])
+                first.arm(SimulatedFault(.status(502), endpoint: .token))
+
+                #expect(await api.rotate() == .unknown)
+                #expect(await api.rotate() == .issued)
+                #expect(await api.rotate() == .issued)
+                #expect(first.calls.count == 1)
+                #expect(second.calls.count == 2)
+            }
+        }
+    }
+
+    @Test func `a trusted certificate for the host is accepted`() async throws {
+        #expect(try await rotate(withCertificateFor: "IP:127.0.0.1", isTrusted: true) == .issued)
+    }
+
+    @Test func `nothing is sent to a server whose certificate is not trusted`() async throws {
+        #expect(try await rotate(withCertificateFor: "IP:127.0.0.1", isTrusted: false) == .notSent(code: "wechat-tls"))
+    }
+
+    @Test func `nothing is sent to a server whose certificate names another host`() async throws {
+        #expect(try await rotate(withCertificateFor: "DNS:a", isTrusted: true) == .notSent(code: "wechat-tls"))
+    }
+
+    @Test func `the configured proxy is used`() async throws {
+        try await SimulatorServer.run(apps: apps) { proxy in
+            _ = try await makeAPI(closedPort, proxy: proxy.url).rotate()
+
+            #expect(proxy.calls.count == 1)
+        }
+    }
+
+    @Test func `the password of a malformed proxy is never quoted`() async throws {
+        let api = try makeAPI(closedPort, proxy: "http://me:hunter22@a:b")
+        let outcome = String(describing: await api.fetch(shop, .classic, before: later))
+
+        #expect(outcome.contains("notSent"))
+        #expect(!outcome.contains("hunter22"))
+    }
+
+    // MARK: Refusals
+
+    @Test(arguments: [(40164, Refusal.Reaction.slowly), (40013, .stop), (-1, .backOff)])
+    func `a refusal says when to retry`(errcode: Int, reaction: Refusal.Reaction) async throws {
+        #expect(try await refusal(errcode: errcode, errmsg: "").reaction == reaction)
+    }
+
+    @Test func `a refusal names the address that WeChat saw`() async throws {
+        let errmsg = "invalid ip 203.0.113.7 ipv6 ::ffff:203.0.113.7, not in whitelist"
+        let text = try await refusal(errcode: 40164, errmsg: errmsg).failure.message.text()
+
+        #expect(text.hasPrefix("the IP address 203.0.113.7 "))
+    }
+
+    @Test func `a refusal quotes the errcode and the request id`() async throws {
+        let errmsg = "invalid appsecret, rid: 6500aaaa-1111bbbb-2222cccc"
+        let text = try await refusal(errcode: 40125, errmsg: errmsg).failure.message.text()
+
+        #expect(text.contains("40125, rid 6500aaaa-1111bbbb-2222cccc"))
+    }
+
+    @Test func `an unknown errcode comes with WeChat's words, but not with the secret`() async throws {
+        let text = try await refusal(errcode: 12345, errmsg: "bad \(secret)").failure.message.text()
+
+        #expect(text.contains("bad <redacted>"))
+    }
+
+    // MARK: Probes
+
+    @Test(arguments: [40001, 40014, 42001])
+    func `three errcodes mean that a token is dead`(errcode: Int) async throws {
+        #expect(try await probe(answeredWith: errcode) == .dead(errcode: errcode))
+    }
+
+    @Test(arguments: [-1, 40164, 45009, 48001])
+    func `other errcodes do not mean that a token is dead`(errcode: Int) async throws {
+        #expect(try await probe(answeredWith: errcode) != .dead(errcode: errcode))
+    }
+
+    // MARK: Helpers
+
+    private func makeAPI(
+        _ url: String,
+        fallbacks: [String] = [],
+        proxy: String? = nil,
+        caFile: String? = nil
+    ) throws -> WeChatAPI {
+        let route = try WeChatRoute(
+            base: HTTPURL(url),
+            fallbacks: fallbacks.map { try HTTPURL($0) },
+            proxy: proxy.map(Secret.init),
+            caFile: caFile
+        )
+        return WeChatAPI(route)
+    }
+
+    private func rotate(withCertificateFor name: String, isTrusted: Bool) async throws -> Rotation {
+        try await Sandbox.with { sandbox in
+            let certificate = try await Certificate.make(for: name, in: sandbox)
+            return try await SimulatorServer.run(apps: apps, tls: (certificate.path, certificate.keyPath)) { wechat in
+                try await makeAPI(wechat.url, caFile: isTrusted ? certificate.path : nil).rotate()
+            }
+        }
+    }
+
+    /// What becomes of a request for a token that WeChat answers with this error.
+    private func refusal(errcode: Int, errmsg: String) async throws -> Refusal {
+        try await SimulatorServer.run(apps: apps) { wechat in
+            wechat.arm(SimulatedFault(.body(#"{"errcode":\#(errcode),"errmsg":"\#(errmsg)"}"#), endpoint: .token))
+            let outcome = try await makeAPI(wechat.url).fetch(shop, .classic, before: later)
+            guard case .refused(let refusal) = outcome else { throw LabError("not refused: \(outcome)") }
+            return refusal
+        }
+    }
+
+    private func probe(answeredWith errcode: Int) async throws -> ProbeOutcome {
+        try await SimulatorServer.run(apps: apps) { wechat in
+            wechat.arm(SimulatedFault(.error(errcode), endpoint: .domainIP))
+            return try await makeAPI(wechat.url).probe(shop, Token("token"), before: later)
+        }
+    }
+}
+
+/// A `CallOutcome` without what varies from call to call.
+private enum Rotation: Equatable {
+    case issued
+    case refused
+    case notSent(code: String)
+    case unknown
+    case late
+}
+
+extension WeChatAPI {
+    /// Asks for a classic token, which replaces the current one.
+    fileprivate func rotate(before deadline: ContinuousClock.Instant = later) async -> Rotation {
+        switch await fetch(shop, .classic, before: deadline) {
+        case .issued: .issued
+        case .refused: .refused
+        case .notSent(let failure): .notSent(code: failure.message.code)
+        case .unknown(_, let isLate): isLate ? .late : .unknown
+        }
+    }
+}

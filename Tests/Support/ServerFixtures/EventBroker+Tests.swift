@@ -1,0 +1,18 @@
+import Basics
+import Callbacks
+import KeeperConfiguration
+import TestSupport
+
+extension EventBroker {
+    /// A broker that can store nothing.
+    convenience init(directory: CurrentDirectory) {
+        self.init(
+            directory: directory,
+            folder: "/dev/null/state",
+            queue: nil,
+            secret: Secret("secret"),
+            maxDeliveries: 16,
+            logger: LogBook().logger
+        )
+    }
+}

@@ -1,0 +1,25 @@
+import Basics
+
+@testable import Console
+@testable import KeeperCore
+@testable import KeeperServer
+
+extension TestServer {
+    func status(_ query: String = "", language: String = "en") async throws -> StatusDocument {
+        let reply = try await get("/status?\(query)", key: "watcher-key", headers: ["Accept-Language: \(language)"])
+        return try JSON.decode(from: reply.body.utf8, snakeCase: true)
+    }
+
+    /// Pretends that WeChat has refused the last fetch of a credential for this node's address.
+    func failFetch(of id: String, losingToken: Bool, address: String = "203.0.113.7") {
+        var error = WeChatError(.addressRejected, errcode: 40_164, app: AppID(id))
+        error.address = Excerpt(address)
+        error.requestID = Excerpt(id)
+        provider.changeCredential(id) { state in
+            state.lastFailure = FetchFailure(refusedWith: error)
+            if losingToken {
+                state.credential = nil
+            }
+        }
+    }
+}

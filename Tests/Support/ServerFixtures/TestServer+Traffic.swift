@@ -1,0 +1,55 @@
+import Basics
+import HTTPServer
+import TestSupport
+
+@testable import CallLog
+@testable import KeeperServer
+
+extension TestServer {
+    /// Runs `body` with a node that records its traffic, in front of a scripted WeChat.
+    static func withRecording(
+        clients: String = TestConfiguration.gatewayClients,
+        answering script: @escaping ScriptedWeChat.Script = ScriptedWeChat.success,
+        _ body: (TestServer) async throws -> Void
+    ) async throws {
+        try await ScriptedWeChat(script).run { url in
+            let wechat = "wechat: { base-url: '\(url)', wecom-url: '\(url)' }"
+            try await withRecording(TestConfiguration.standard + clients + wechat, body)
+        }
+    }
+
+    static func withRecording(_ yaml: String, _ body: (TestServer) async throws -> Void) async throws {
+        try await Sandbox.with { sandbox in
+            try await with(yaml, stateFolder: sandbox.path) { node in
+                try await withThrowingDiscardingTaskGroup { group in
+                    group.addTask { await node.server.callLog.traffic.run(directory: node.server.resources.directory) }
+                    defer { group.cancelAll() }
+                    try await body(node)
+                }
+            }
+        }
+    }
+
+    /// Waits until the call log has at least that many calls, and returns it.
+    func calls(atLeast count: Int, _ query: String = "", headers: [String] = []) async throws -> CallsDocument {
+        var document: CallsDocument?
+        try await eventually("the log has \(count) calls", every: .milliseconds(200)) {
+            document = try await JSON.decode(
+                from: get("/calls" + query, key: "watcher-key", headers: headers).body.utf8
+            )
+            return document?.calls.indices.contains(count - 1) == true
+        }
+        return document!
+    }
+
+    /// Waits until today's usage has at least that many requests, and returns it.
+    func usage(atLeast count: Int, _ query: String = "") async throws -> UsageDocument {
+        var document: UsageDocument?
+        try await eventually("the usage has \(count) requests", every: .milliseconds(200)) {
+            document = try await JSON.decode(from: get("/usage" + query, key: "watcher-key").body.utf8)
+            let total = document?.clients.map(\.calls).reduce(0, +) ?? 0
+            return total >= count
+        }
+        return document!
+    }
+}

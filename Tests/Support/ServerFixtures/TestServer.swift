@@ -1,0 +1,136 @@
+import Basics
+import KeeperConfiguration
+import Logging
+import ServiceLifecycle
+import TestSupport
+import Testing
+
+@testable import CallLog
+@testable import Callbacks
+@testable import HTTPServer
+@testable import KeeperServer
+
+/// A real server on a free port, in front of a `FakeProvider`.
+struct TestServer: Sendable {
+    enum Transport: CaseIterable {
+        case plain
+        case tls
+    }
+
+    let server: KeeperServer
+    let provider: FakeProvider
+    let log: LogBook
+    let port: Int
+    let services: ServiceGroup
+    /// The path of the certificate that `connect` trusts; nil for plain HTTP.
+    var certificate: String?
+
+    var url: String { "http://127.0.0.1:\(port)" }
+
+    /// Runs `body` while a server with this configuration listens.
+    static func with(
+        _ yaml: String = TestConfiguration.standard,
+        limits: ConnectionLimits = ConnectionLimits(),
+        stateFolder: String = "/nonexistent",
+        _ body: (TestServer) async throws -> Void
+    ) async throws {
+        var configuration = try Configuration(yaml: yaml)
+        configuration.node.listen.port = 0
+        let provider = FakeProvider(configuration)
+        let log = LogBook()
+        let server = try KeeperServer(
+            node: provider,
+            traffic: Traffic(configuration, folder: stateFolder, log: log),
+            broker: EventBroker(directory: provider.directory),
+            limits: limits,
+            logger: log.logger
+        )
+
+        let ports = AsyncStream<Int>.makeStream()
+        let listener = Listener(server: server, ports: ports.continuation)
+        let services = ServiceGroup(services: [listener], logger: LogBook().logger)
+        try await withThrowingTaskGroup { group in
+            group.addTask { try await services.run() }
+            guard let port = await ports.stream.first(where: { _ in true }) else {
+                // This throws the reason why the server did not start.
+                return try await group.waitForAll()
+            }
+            try await body(TestServer(server: server, provider: provider, log: log, port: port, services: services))
+            group.cancelAll()
+        }
+    }
+
+    /// Runs `body` with the standard configuration, and with a new certificate if the transport needs one.
+    static func with(over transport: Transport, _ body: (TestServer) async throws -> Void) async throws {
+        guard transport == .tls else { return try await with(TestConfiguration.standard, body) }
+        try await Sandbox.with { sandbox in
+            let certificate = try await Certificate.make(in: sandbox)
+            try await with(TestConfiguration.standard(with: certificate)) { node in
+                var node = node
+                node.certificate = certificate.path
+                try await body(node)
+            }
+        }
+    }
+
+    func get(_ target: String, key: String? = nil, headers: [String] = []) async throws -> Reply {
+        try await send(http("GET \(target)", key: key, headers))
+    }
+
+    func post(_ target: String, _ body: String = "", key: String? = nil, headers: [String] = []) async throws -> Reply {
+        try await send(http("POST \(target)", key: key, headers, body: body))
+    }
+
+    /// Sends raw text on a new connection.
+    func send(_ request: String) async throws -> Reply {
+        try await connect().ask(request)
+    }
+
+    func connect(
+        as manner: TestConnection.Manner = .usual,
+        from address: String? = nil
+    ) async throws -> TestConnection {
+        try await TestConnection(port: port, trusting: certificate, manner: manner, from: address)
+    }
+
+    /// Opens connections that send nothing.
+    func connect(times count: Int) async throws -> [TestConnection] {
+        var connections: [TestConnection] = []
+        for _ in 0..<count {
+            connections.append(try await connect())
+        }
+        return connections
+    }
+
+    /// How many lines of the log contain the text.
+    func logLineCount(containing text: String) -> Int {
+        log.lines.count { $0.contains(text) }
+    }
+
+    private struct Listener: Service {
+        let server: KeeperServer
+        let ports: AsyncStream<Int>.Continuation
+
+        func run() async throws {
+            defer { ports.finish() }
+            try await server.http.run { ports.yield($0) }
+        }
+    }
+}
+
+extension ConnectionLimits {
+    /// The usual limits, with room for only so many connections.
+    static func connections(_ count: Int) -> ConnectionLimits {
+        var limits = ConnectionLimits()
+        limits.count = count
+        return limits
+    }
+}
+
+extension TestServer {
+    /// Uses up a client's reads for the next hour, so that a test does not depend on the machine's speed.
+    func useUpReads(of id: String) throws {
+        let client = try #require(server.resources.directory.value.client(id: id))
+        _ = server.resources.limiter.tryToAdmit(client, .reads, at: .now + .seconds(3600))
+    }
+}

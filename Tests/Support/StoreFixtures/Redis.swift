@@ -1,0 +1,95 @@
+import Basics
+import Foundation
+import RedisClient
+import TestSupport
+
+@testable import KeeperStore
+@testable import Storage
+
+/// Runs `body` with a running store.
+func withStore(
+    _ route: RedisRoute,
+    secret: Secret = secret,
+    budgetBytes: Int = RedisBudget.defaultBytes,
+    log: LogBook = LogBook(),
+    lookup: @escaping RedisConnector.Lookup = RedisConnector.systemLookup,
+    _ body: (RedisStore) async throws -> Void
+) async throws {
+    let store = RedisStore(
+        scripts: Scripts(cluster: "test", secret: secret),
+        route: route,
+        lookup: lookup,
+        budgetBytes: budgetBytes,
+        logger: log.logger,
+        reviewPeriod: .milliseconds(100)
+    )
+    try await withThrowingDiscardingTaskGroup { group in
+        group.addTask { await store.run() }
+        defer { group.cancelAll() }
+        try await body(store)
+    }
+}
+
+/// Runs `body` with a store on a server of its own.
+func withRedis(
+    _ arguments: [String] = [],
+    program: String = "redis-server",
+    log: LogBook = LogBook(),
+    _ body: (RedisStore, RedisServer) async throws -> Void
+) async throws {
+    try await withRedisServer(arguments, program: program) { server in
+        try await withStore(.address(server.endpoint), log: log) { store in
+            try await body(store, server)
+        }
+    }
+}
+
+/// Inspects a Redis, and throws the `StoreError` that a node would report.
+func inspect(_ endpoint: RedisEndpoint, hasMirrors: Bool = false) async throws -> RedisInspection {
+    do {
+        return try await RedisInspection(
+            cluster: "test",
+            route: .address(endpoint),
+            secret: secret,
+            hasMirrors: hasMirrors,
+            patience: .seconds(5)
+        )
+    } catch let failure {
+        throw failure.error
+    }
+}
+
+/// The `ACL SETUSER` command that the documentation gives for this user.
+func documentedACL(of user: String) throws -> RedisCommand {
+    let lines = try readFile(repositoryPath + "/docs/redis.md").split(separator: "\n")
+    let command = lines.filter { $0.hasPrefix("ACL SETUSER \(user) ") }.joined()
+    return command.replacing("{prod}", with: "{test}").components(separatedBy: " ")
+}
+
+extension RedisStore {
+    /// The link that carries the protocol's commands.
+    var mainLink: RedisLink { session.master.mainLink }
+}
+
+extension RedisServer {
+    var endpoint: RedisEndpoint { RedisEndpoint(host: "127.0.0.1", port: port) }
+
+    /// Sends a command as somebody else, on a connection of its own.
+    @discardableResult
+    func send(_ command: RedisCommand) async throws -> RedisReply {
+        let connection = try await RedisConnector(tls: nil).connect(to: endpoint)
+        let replies = try await connection.pipeline([command], before: .soon)
+        await connection.close()
+        return try replies[0].get()
+    }
+
+    @discardableResult
+    func send(_ command: String...) async throws -> RedisReply {
+        try await send(command)
+    }
+
+    /// Sends a command whose words are separated by spaces.
+    func send(line: String) async throws {
+        try await send(line.components(separatedBy: " "))
+    }
+}
