@@ -1,11 +1,13 @@
 import Basics
 
-/// Everything that one node decides, behind one gate: `handle(_:at:)` takes an event and returns actions.
+/// The state machine of one node: `handle(_:at:)` takes an event and returns the actions to perform.
 ///
-/// It ticks, follows the store's changes, and passes each event to the part that it concerns: `Lease` decides who
-/// leads, `CredentialPool` whose turn it is, and each `CredentialKeeper` what to do for one token or ticket. There is
-/// no I/O and no clock here, so the server and the simulation run the same code. Whichever of them sends the events
-/// and carries out the actions is called the *shell*.
+/// The node sends ticks, follows the store's changes, and routes each event to one of its parts. `Lease` decides which
+/// node leads, `CredentialPool` decides which credential goes next, and each `CredentialKeeper` decides what to do for
+/// one token or ticket. To learn why two nodes never overwrite each other's tokens, read `CallGuard`.
+///
+/// There is no I/O and no clock here, so the server and the simulation run the same code. The code that sends the
+/// events and performs the actions is called the *shell*.
 package struct Node: Sendable {
     /// The node's part of the snapshot, after the last event.
     package private(set) var state: NodeState
@@ -14,32 +16,34 @@ package struct Node: Sendable {
     private var lease = Lease()
     private var handover = SecretHandover()
     private var credentials = CredentialPool()
-    /// The situation that the credentials' current plans were made for.
+    /// The situation that the credentials' current plans are based on.
     ///
-    /// `context.situation` can be ahead of it: a reply from a new store must stop the call that it confirms, before
-    /// `updateSituation` has made anything plan again.
+    /// `context.situation` can be newer. If the reply to `begin` comes from a different store, the call must be stopped
+    /// immediately, before `updateSituation` has replanned anything.
     private var plannedFor: Situation
     private var lastReload = Instant.origin
 
-    /// See `StoreReply.server`; nil until the store has answered.
+    /// The last `StoreReply.server`, or nil before the store's first reply.
     private var server: UInt64?
     private var storeHealth = StoreHealth()
     private var reads = ReadQueue()
 
-    /// Ticks and releases go out one at a time; this is nil unless one is under way.
+    /// When the pending tick or release was sent, or nil if there is none.
+    ///
+    /// Only one is in flight at a time.
     private var tickSentAt: Instant?
     private var nextTick = Instant.origin
     private var nextLeaderRetry = Instant.origin
     /// Whether a node that is shutting down has tried to release the lease and to leave the list of nodes.
     private var hasSaidGoodbye = false
 
-    /// A node that starts with its first event.
+    /// Creates a node, which starts running when it gets its first event.
     /// - Parameters:
-    ///   - me: its name, incarnation and address.
-    ///   - apps: the apps to keep, each once.
-    ///   - schedule: its times and limits.
-    ///   - seed: random, and different for every start; call ids are drawn from it.
-    ///   - fingerprint: the same function on every node of a cluster.
+    ///   - me: the node's name, incarnation and address.
+    ///   - apps: the apps to manage, without duplicates.
+    ///   - schedule: the node's timings and limits.
+    ///   - seed: the seed for call ids, which must be random and different for every start.
+    ///   - fingerprint: hashes a token, and must be the same function on every node of the cluster.
     package init(
         me: Member,
         apps: [App],
@@ -60,25 +64,29 @@ package struct Node: Sendable {
         configure(apps)
     }
 
-    /// A whole snapshot, which `state` and `Snapshot.apply` then keep up to date.
+    /// A complete snapshot, which the shell then keeps up to date with `state` and `Snapshot.apply`.
     package var snapshot: Snapshot {
         Snapshot(node: state, credentials: credentials.states(of: credentials.ids, context))
     }
 
-    /// When to send `woke` if nothing else happens; `.never` while only replies are awaited.
+    /// When to send `woke` if no other event arrives, or `.never` if the node is only waiting for replies.
     package var nextWakeUp: Instant {
         let tick = tickSentAt == nil ? nextTick : .never
         let leaderDeadline = context.situation.canAskLeader ? context.leaderAnswerDeadline : .never
         return min(credentials.nextWakeUp, tick, leaderDeadline)
     }
 
-    /// Whether, after `leave`, the node has tried once to release the lease and has closed its calls; may never hold.
+    /// Whether, after `leave`, the node has tried once to release the lease and has closed its calls.
+    ///
+    /// This may never become true, so the shell needs a timeout.
     package var hasLeft: Bool { hasSaidGoodbye && credentials.isIdle }
 
-    /// What the store's clock reads at `now`; nil before its first answer.
+    /// The store's time at `now`, or nil before the store's first reply.
     package func storeTime(at now: Instant) -> Instant? { context.storeTime(at: now) }
 
-    /// Takes in an event at `now`, which must never go backwards, and returns what to do.
+    /// Handles an event and returns the actions to perform.
+    ///
+    /// `now` must never go backwards.
     package mutating func handle(_ event: Event, at now: Instant) -> [Action] {
         context.now = now
         updateSituation()
@@ -126,10 +134,10 @@ package struct Node: Sendable {
         }
     }
 
-    /// Brings the situation up to date with the time, the lease and the store, and acts on what has changed.
+    /// Updates the situation from the time, the lease and the store, and reacts to any change.
     private mutating func updateSituation() {
         let old = plannedFor
-        // The wait for the last leader's answer starts afresh with each leader, and when the store leaves or returns.
+        // Restart the wait for the last leader's response when the leader or the store's availability changes.
         if lease.holder?.incarnation != old.holder || storeHealth.isWithoutStore != old.isWithoutStore {
             context.unansweredSince = nil
         }
@@ -175,7 +183,7 @@ package struct Node: Sendable {
 
         let ids = credentials.ids(of: changed)
         if changed != nil {
-            // A new secret usually means that the old one was reset, and that may have ended the token.
+            // A new secret usually means that the old one was reset, which may have invalidated the token.
             credentials.check(ids, context)
         }
         credentials.settle(ids, &context)
@@ -194,7 +202,9 @@ package struct Node: Sendable {
         state.me.appsDigest = Self.digest(of: specs)
     }
 
-    /// A checksum with the steps of FNV-1a (RFC 9923), starting from zero: it catches mistakes, and proves nothing.
+    /// A checksum that uses the steps of FNV-1a (RFC 9923), starting from zero.
+    ///
+    /// It detects accidental differences, and is not cryptographic.
     private static func digest(of specs: [CredentialSpec]) -> UInt64 {
         var digest: UInt64 = 0
         for spec in specs {
@@ -205,14 +215,14 @@ package struct Node: Sendable {
         return digest
     }
 
-    // MARK: WeChat's answers
+    // MARK: WeChat's responses
 
-    /// Adds to a refusal what WeChat cannot know.
+    /// Adds what only this node knows to an error from WeChat.
     private func interpret(_ outcome: CallOutcome, of id: CredentialID) -> CallOutcome {
         guard case .refused(var refusal) = outcome else { return outcome }
         refusal.failure = refusal.failure.naming(state.me.name)
 
-        // A reload during the call may have brought the right secret.
+        // A reload during the call may have fixed the secret.
         if refusal.reaction == .stop, let start = credentials[id]?.activity.callStart, start < lastReload {
             refusal.reaction = .backOff
         }
@@ -226,7 +236,7 @@ package struct Node: Sendable {
 
     private mutating func called(_ id: CredentialID, _ outcome: CallOutcome) {
         noteContact(outcome.contact, for: id)
-        // The lease moves before the callers hear of the refusal, so that their requests follow it instead.
+        // Resign before responding to the callers, so that their requests go to the new leader instead of failing.
         if case .refused(let refusal) = outcome, refusal.reaction == .stop, !id.isTicket {
             handOverIfSecretsDiffer(for: id.app)
         }
@@ -243,9 +253,9 @@ package struct Node: Sendable {
 
     // MARK: Resigning
 
-    /// Resigns if WeChat does not serve this node, and may serve another.
+    /// Resigns if this node cannot call WeChat and another node might be able to.
     private mutating func noteContact(_ contact: Contact, for id: CredentialID) {
-        // Allow-lists are per app. Once every node has had its try, the lease stops moving.
+        // Allow-lists are per app. Stop moving the lease once every node has tried.
         if contact == .addressRejected, credentials[id]?.isAddressRejectionKnown == true { return }
 
         let isUnfit = lease.noteContact(contact, at: context.now)
@@ -254,7 +264,9 @@ package struct Node: Sendable {
         }
     }
 
-    /// A refusal may be older than the other node's new secret, or date from an outage of the store.
+    /// Hands over for secrets that WeChat rejected earlier.
+    ///
+    /// The rejection may have happened before the other node got its new secret, or during a store outage.
     private mutating func handOverIfAnySecretIsRefused() {
         let refused = handover.otherSecrets.keys.filter { credentials[CredentialID($0)]?.retry.isStopped == true }
         for app in refused.sorted() {
@@ -282,7 +294,8 @@ package struct Node: Sendable {
         guard let policy = credentials[forward.request.credentialID]?.policy else { return }
         credentials.forwarded(forward, answer, &context)
 
-        // Any node answers a lookup, and some a report of a classic token. That shows nothing about who fetches.
+        // Any node can respond to a lookup, and a follower to some reports of a classic token. Such a response does not
+        // show that the node is fetching.
         let showsWhoFetches = forward.request.reason != .lookup && !policy.fetchRotates
         let isFromLeader = forward.node.incarnation == context.lastLeader?.incarnation
         if showsWhoFetches, isFromLeader, answer?.isFinal == true {
@@ -291,7 +304,7 @@ package struct Node: Sendable {
         }
     }
 
-    /// Keeps asking a silent leader for one credential, so that this node stops fetching when it answers again.
+    /// Keeps asking an unresponsive leader for one credential, so that this node stops fetching when it recovers.
     private mutating func retrySilentLeader() {
         guard let leader = context.otherLastLeader, !context.situation.canAskLeader else { return }
         guard context.now >= nextLeaderRetry else { return }
@@ -350,8 +363,8 @@ package struct Node: Sendable {
         updateSituation()
     }
 
-    /// Notices a restart or a failover of the store.
-    /// - Returns: whether this is the first reply from its server.
+    /// Detects a restart or a failover of the store.
+    /// - Returns: whether this is the first reply from that server.
     private mutating func observeServer(in result: Result<StoreReply, StoreError>) -> Bool {
         guard case .success(let reply) = result, reply.server != server else { return false }
         if server != nil {
@@ -368,7 +381,7 @@ package struct Node: Sendable {
             storeHealth.writeWasRefused(refusal, &context)
         }
 
-        // The keeper has ignored the ticks that crossed its write.
+        // Read the record again, because the keeper has ignored the ticks that raced with its write.
         markUnread(id)
         let reply = try? result.get()
         credentials.update(id, &context) { keeper, context in keeper.replied(to: command, reply, &context) }
@@ -377,7 +390,7 @@ package struct Node: Sendable {
     private mutating func tickEnded(_ tick: Tick, _ result: Result<StoreReply, StoreError>, isFromNewServer: Bool) {
         switch result {
         case .success(let reply):
-            // A reply that waited while this process was frozen is old news.
+            // Discard a reply that went stale while this process was paused.
             if let sentAt = tickSentAt, context.now - sentAt <= context.schedule.maxTickAge {
                 tickSucceeded(tick, reply, sentAt: sentAt, isFromNewServer: isFromNewServer)
             } else {
@@ -398,10 +411,11 @@ package struct Node: Sendable {
         }
     }
 
-    /// Takes in all that a tick has read.
+    /// Handles the store's reply to a tick.
     ///
-    /// The order matters. What a keeper does with its record depends on who leads, so the lease comes before the
-    /// records. A loss of data makes every record unread, so it comes before the question whether any is left to read.
+    /// The order matters. How a keeper treats its record depends on which node leads, so the lease is updated
+    /// before the records. Data loss marks every record as unread, so it is detected before checking whether
+    /// anything is left to read.
     private mutating func tickSucceeded(_ tick: Tick, _ reply: StoreReply, sentAt: Instant, isFromNewServer: Bool) {
         storeHealth.tickSucceeded(&context)
 
@@ -414,8 +428,8 @@ package struct Node: Sendable {
         context.knowsStoreOffset = true
         observeRecords(tick.reads, in: reply, sentAt: sentAt)
 
-        // `observeServer` has dealt with a new server. `FLUSHALL` leaves the server the same, but it cuts the list of
-        // changes short, and the leader has to take its own lease again.
+        // `observeServer` has already handled a new server. After `FLUSHALL` the server is the same, but the list of
+        // changes ends before our cursor, and the leader has to take its own lease again.
         let showsDataLoss = reads.isAhead(of: reply) || (wasLeader && hasBegunTerm)
         if showsDataLoss, !isFromNewServer {
             recoverFromDataLoss()
@@ -429,8 +443,8 @@ package struct Node: Sendable {
         handOverIfAnySecretIsRefused()
     }
 
-    /// Queues the records that have changed.
-    /// - Returns: whether nothing is left to read, neither a record nor more of the list of changes.
+    /// Queues the changed records for reading.
+    /// - Returns: whether all records and the whole list of changes have been read.
     private mutating func observeChanges(in reply: StoreReply) -> Bool {
         reads.advanceCursor(past: reply)
         for id in reply.changes {
@@ -439,12 +453,12 @@ package struct Node: Sendable {
         return reads.isEmpty && reply.changes.count < Tick.pageSize
     }
 
-    /// Ticks before the regular time if there is a reason to.
+    /// Moves the next tick earlier if there is a reason not to wait.
     private mutating func bringNextTickForward(isUpToDate: Bool, lastSentAt: Instant) {
         if !isUpToDate || lease.needsRelease {
             nextTick = context.now
         }
-        // Ticking at the very moment when the lease can be taken shortens a takeover.
+        // Tick exactly when the lease can be taken, to shorten the takeover.
         if lastSentAt < lease.takeableAt {
             nextTick = min(nextTick, lease.takeableAt)
         }
@@ -457,7 +471,7 @@ package struct Node: Sendable {
             context.situation.maxCallWindow = max(context.situation.maxCallWindow, seen.member.callWindow)
         }
 
-        // Our previous tick wrote the entry with our name, so another process in it must have written it since.
+        // Our previous tick wrote the entry with our name, so any other process shown there has ticked since.
         let hasTickedBefore = reads.cursor != nil
         if hasTickedBefore, !state.isDraining, let other = reply.members.last(where: hasOurName) {
             let until = context.now + Schedule.duplicateNameMemory
@@ -468,7 +482,7 @@ package struct Node: Sendable {
         }
     }
 
-    /// Whether the entry is that of another live process with this node's name.
+    /// Whether the entry belongs to another live process with this node's name.
     private func hasOurName(_ seen: SeenMember) -> Bool {
         seen.member.name == state.me.name && seen.member.incarnation != state.me.incarnation && !seen.isMissing
     }

@@ -1,4 +1,4 @@
-/// What `Node` lends its parts while they handle one event: the time, the state of the cluster, a list of actions.
+/// What `Node` passes to its parts while they handle one event: the time, the cluster's state and a list of actions.
 struct NodeContext {
     let schedule: Schedule
     let incarnation: Incarnation
@@ -7,24 +7,26 @@ struct NodeContext {
     var situation: Situation
 
     var now = Instant.origin
-    /// How far the store's clock is ahead of ours, or slightly less.
+    /// How far the store's clock is ahead of ours.
+    ///
+    /// The estimate can be slightly too low.
     var storeOffset = Duration.zero
-    /// False until the store has answered a tick.
+    /// False until the store has replied to a tick.
     var knowsStoreOffset = false
     /// The time it takes to check every app once.
     var checkRound = Duration.zero
-    /// The node that led last, whether or not its lease has ended.
+    /// The node that led last, whether or not its lease has expired.
     var lastLeader: Member?
     var leaseEnd = Instant.origin
     /// See `NodeState.peers`.
     var peers: [Member] = []
-    /// When we sent the first request that the last leader has not answered since.
+    /// When we sent the first request since the last leader's most recent response.
     var unansweredSince: Instant?
-    /// The callers who have asked and have no answer yet, for all credentials together.
+    /// The number of callers waiting for a response, across all credentials.
     ///
-    /// `CredentialPool.ask` counts each one in, even one that is turned away, and `answer` counts it out.
+    /// `CredentialPool.ask` increments it for every caller, even one that is rejected, and `answer` decrements it.
     var waiterCount = 0
-    /// What the shell is to do after this event.
+    /// The actions for the shell to perform after this event.
     var actions: [Action] = []
 
     var hasLeader: Bool { lastLeader != nil && now < leaseEnd }
@@ -32,7 +34,7 @@ struct NodeContext {
     /// The node that led last, unless that is this one.
     var otherLastLeader: Member? { lastLeader?.incarnation == incarnation ? nil : lastLeader }
 
-    /// When this node stops waiting for the last leader's answer, and fetches for itself.
+    /// When this node stops waiting for the last leader's response and starts fetching by itself.
     var leaderAnswerDeadline: Instant {
         guard let unansweredSince else { return .never }
         return unansweredSince + Schedule.answerWait
@@ -43,7 +45,7 @@ struct NodeContext {
     /// When a token that was checked just now is due for its next routine check.
     var nextWatch: Instant { schedule.watch == .zero ? .never : now + max(schedule.watch, checkRound) }
 
-    /// The same for the more frequent checks of an isolated node.
+    /// Like `nextWatch`, but for the more frequent checks of an isolated node.
     var nextCloseWatch: Instant { now + max(schedule.closeWatch, checkRound) }
 
     func storeTime(at moment: Instant) -> Instant? { knowsStoreOffset ? moment + storeOffset : nil }
@@ -61,7 +63,7 @@ struct NodeContext {
         return forward
     }
 
-    /// Starts the wait after which this node fetches for itself, unless it has begun already.
+    /// Starts the timeout after which this node fetches by itself, unless it is already running.
     mutating func awaitLeader() {
         unansweredSince = unansweredSince ?? now
     }

@@ -1,9 +1,10 @@
 import Basics
 
-/// Every time and limit that the core uses: four are configured, the rest follow or are fixed.
+/// All timings and limits of the core.
 ///
-/// Figures in comments are for the defaults and tokens that live two hours. Most shrink with `overlap` or the token's
-/// life, so that a demo with two-minute tokens behaves like production.
+/// Four are configurable, and the rest are derived from them or fixed. The figures in these comments assume the
+/// defaults and tokens that live for two hours. Most of them scale down with `overlap` or the token's lifetime, so that
+/// a demo with two-minute tokens behaves like production.
 package struct Schedule: Equatable, Sendable {
     /// The range of `lease.ttl`.
     package static let allowedTTL = Duration.seconds(2)...Duration.seconds(300)
@@ -12,24 +13,28 @@ package struct Schedule: Equatable, Sendable {
 
     /// How long the lease must show the same heartbeat before another node takes it (`lease.ttl`).
     package let ttl: Duration
-    /// The time limit of a call to WeChat (`wechat.timeout`).
+    /// The timeout of a call to WeChat (`wechat.timeout`).
     package let callTimeout: Duration
     /// How long WeChat keeps the previous token alive (`wechat.overlap`).
     package let overlap: Duration
-    /// How often the leader checks each token (`wechat.watch`); zero turns the routine check off.
+    /// How often the leader checks each token (`wechat.watch`).
+    ///
+    /// Zero disables the routine check.
     package let watch: Duration
 
-    /// The time limit of a store command: 0.5 s, and up to 1 s with a long lease.
+    /// The timeout of a store command: 0.5 s, or up to 1 s with a long lease.
     package let commandTimeout: Duration
     /// W: a call is over this long after it was announced, on any node's clock (5.8 s).
     package let callWindow: Duration
-    /// A node that has been out of touch with the store for this long checks its classic tokens itself (210 s).
+    /// A node that has not reached the store for this long checks its classic tokens itself (210 s).
     package let isolatedAfter: Duration
 
-    /// The simulation takes one rule out to show that worlds break without it.
+    /// A rule that the simulation disables, to show that the protocol fails without it.
     package var omittedRule: Rule?
 
-    /// Derives all figures; `ttl` and `callTimeout` must be within their allowed ranges.
+    /// Derives all other values.
+    ///
+    /// `ttl` and `callTimeout` must be within their allowed ranges.
     package init(
         ttl: Duration = .seconds(3),
         callTimeout: Duration = .seconds(3),
@@ -43,27 +48,29 @@ package struct Schedule: Equatable, Sendable {
         commandTimeout = min(max(ttl / 12, .milliseconds(500)), .seconds(1))
         isolatedAfter = min(overlap.scaled(by: 0.7), .seconds(210))
 
-        // Clocks may run 1 % apart, and a request needs a moment to leave after the last look at the clock.
+        // Allow for 1 % of clock drift, and for the delay between the last deadline check and sending the request.
         let maxCallDuration = commandTimeout + callTimeout + Self.lateness
         callWindow = .milliseconds(maxCallDuration.scaled(by: 1.01).milliseconds + 250)
     }
 
-    /// The period of the daily limits, and how long a vanished node stays listed.
+    /// The period of the daily limits, and how long a missing node stays listed.
     package static let day = Duration.seconds(86_400)
 
     // MARK: The lease
 
-    /// The same for every `ttl`, so that a node with a long lease does not look dead to one with a short lease.
+    /// The time between ticks.
+    ///
+    /// It does not depend on `ttl`, so that a node with a long lease does not look dead to one with a short lease.
     static let tickPeriod = Duration.milliseconds(350)
     /// `Member.tickedAt` advances in these steps.
     static let stampPeriod = Duration.seconds(5)
     /// A heartbeat is a replay if its holder's `tickedAt` is older than this.
     static let maxStampAge = stampPeriod * 3
-    /// A leader that resigned takes the lease back if nobody else has after this long.
+    /// A leader that resigned takes the lease back after this long if no other node has taken it.
     static let abstention = Duration.seconds(3)
     /// A leader resigns after this many calls in a row that did not reach WeChat.
     static let failuresBeforeResigning = 3
-    /// How long it then lets others lead.
+    /// How long it then leaves the lease to other nodes.
     static let unfitPeriod = Duration.seconds(120)
 
     /// A node that has not ticked for this long counts as missing.
@@ -71,53 +78,63 @@ package struct Schedule: Equatable, Sendable {
 
     // MARK: The store
 
-    /// The reply to a tick is ignored if it is handled later than this, because the process must have been frozen.
+    /// A tick's reply is ignored if it is handled later than this, because the process must have been paused.
     var maxTickAge: Duration { commandTimeout * 2 }
 
-    /// Answers say `stale` when the store has not confirmed them for this long.
+    /// Responses are marked `stale` when the store has not confirmed the node's state for this long.
     package static let staleAfter = Duration.seconds(5)
-    /// The store counts as away when ticks have been failing for this long, which one lost tick never does.
+    /// The store counts as unavailable when ticks have failed for this long.
+    ///
+    /// A single lost tick is never enough.
     static let outageAfter = Duration.milliseconds(500)
-    /// This many records are read again in each `sweepPeriod`; see `ReadQueue`.
+    /// The number of records that are reread in each `sweepPeriod`.
+    ///
+    /// See `ReadQueue`.
     static let sweepSize = 64
     static let sweepPeriod = Duration.seconds(1)
-    /// The pause before a write or a forward is repeated.
+    /// The delay before retrying a write or a forwarded request.
     static let retryPause = Duration.milliseconds(250)
-    /// Followers leave the leader this much time to restore a record before they do.
+    /// Followers give the leader this long to restore a record before they restore it themselves.
     static let restoreDelay = Duration.seconds(1)
-    /// A jump of the store's clock counts from this size on.
+    /// A change in the store's clock that is larger than this counts as a jump.
     static let clockTolerance = Duration.seconds(5)
 
     // MARK: Callers and other nodes
 
-    /// A caller who asks for a refresh gets an answer within this time.
+    /// A caller that requests a refresh gets a response within this time.
     package static let maxRefreshWait = Duration.seconds(10)
-    /// Without the store, a node fetches for itself once the last leader has not answered for this long.
+    /// During a store outage, a node fetches by itself once the last leader has not responded for this long.
     package static let answerWait = Duration.seconds(3)
-    /// The pause between requests to the last leader is at most the credential's remaining life divided by this.
+    /// The pause between requests to the last leader is at most the credential's remaining lifetime divided by this.
     static let requestsInTimeLeft = 4
-    /// A node that stands in and cannot reach WeChat asks a peer this often; a WeCom token may be about to end.
+    /// How often a node that stands in and cannot reach WeChat asks a peer.
+    ///
+    /// The pause is short because a WeCom token may be about to expire.
     static let lookupPause = Duration.seconds(1)
-    /// The callers who may wait at once, for all apps together.
+    /// The maximum number of waiting callers, across all apps.
     static let maxWaiters = 10_000
-    /// The different requests about one app that may wait at once, each of which a follower forwards.
+    /// The maximum number of distinct waiting requests per app.
+    ///
+    /// A follower forwards each of them.
     static let maxQuestions = 64
-    /// The length of `Credential.earlier`.
+    /// The maximum length of `Credential.earlier`.
     static let earlierTokens = 4
 
     // MARK: Calls to WeChat
 
-    /// The credentials that a node may work on at once.
+    /// The maximum number of credentials that a node works on at once.
     package static let maxConcurrentSteps = 64
-    /// We assume that WeChat does not carry out a request later than this after we gave up on it.
+    /// We assume that WeChat never processes a request more than this long after it timed out on our side.
     package static let lateness = Duration.seconds(2)
-    /// No valid configuration has a longer call window, whatever a record claims.
+    /// The longest call window of any valid configuration, and so the upper bound for a window read from a record.
     static let callWindowLimit = Schedule(ttl: allowedTTL.upperBound, callTimeout: allowedCallTimeout.upperBound)
         .callWindow
     /// After this many failures in a row, calls that may have rotated are `repairSpacing` apart.
     static let quickRetries = 2
 
-    /// The pause after the given number of failed calls in a row; `jitter` is in `0..<1`.
+    /// The delay after the given number of consecutive failed calls.
+    ///
+    /// `jitter` is in `0..<1`.
     package func pause(after reaction: Refusal.Reaction, failures: Int, jitter: Double) -> Duration {
         switch reaction {
         case .backOff: backoff(failures: failures, jitter: jitter)
@@ -129,7 +146,9 @@ package struct Schedule: Equatable, Sendable {
         }
     }
 
-    /// Doubles from 1 s up to 32 s or a tenth of the overlap (30 s), whichever is less; the jitter takes off up to half.
+    /// Doubles from 1 s up to 32 s or a tenth of the overlap (30 s), whichever is less.
+    ///
+    /// The jitter subtracts up to half.
     private func backoff(failures: Int, jitter: Double) -> Duration {
         let doubled = Duration.seconds(1 << min(failures - 1, 5))
         let limit = max(overlap / 10, .seconds(1))
@@ -140,20 +159,22 @@ package struct Schedule: Equatable, Sendable {
 
     /// WeChat's `expires_in` for a classic token.
     static let classicLife = Duration.seconds(7200)
-    /// WeChat counts in whole seconds, so a smaller change in a token's expiry is no news.
+    /// WeChat counts in whole seconds, so a change in a token's expiry that is smaller than this is ignored.
     static let expiryTolerance = Duration.milliseconds(1500)
-    /// WeCom has no new token until the old one ends, so the old one is served this much longer.
+    /// WeCom issues no new token until the old one expires, so the old one is served this much longer.
     static let weComGrace = Duration.seconds(2)
     /// The minimum time between two fetches that return the same credential.
     static let minPollPause = Duration.milliseconds(250)
-    /// One such fetch comes this long before the credential expires.
+    /// The last of those fetches is made this long before the credential expires.
     static let finalPollMargin = Duration.milliseconds(500)
 
-    /// When to renew a credential; `jitter` in `0..<1` spreads apps that started together.
+    /// When to renew a credential.
+    ///
+    /// `jitter` is in `0..<1` and spreads out apps that started together.
     func dueTime(of credential: Credential, jitter: Double) -> Instant {
         switch credential.tokenType.policy.renewal {
         case .atHalfLife:
-            // That is after 45 to 55 % of its life.
+            // Renew after 45 to 55 % of the lifetime.
             return credential.expiresAt - credential.life.scaled(by: 0.55 - 0.1 * jitter)
         case .inLastMinutes:
             // WeChat renews these only in their last five minutes, so we ask five seconds into that window.
@@ -174,20 +195,26 @@ package struct Schedule: Equatable, Sendable {
         return max(pause, Self.minPollPause)
     }
 
-    /// How long to rely on a credential whose age is unknown (10 minutes).
+    /// How long to trust a credential whose age is unknown (10 minutes).
     func trust(in credential: Credential) -> Duration { min(pollPause(for: credential) * 2, credential.life) }
 
     // MARK: Checking and repairing
 
-    /// WeChat's verdict on a reported token answers everyone for this long.
+    /// How long WeChat's verdict on a reported token is reused for further reports.
     static let verdictLife = Duration.seconds(2)
     /// After this many probes in a row without a verdict, a token that has no other check counts as unwatched.
     static let failedProbesBeforeAlarm = 2
-    /// Routine checks of different apps are this far apart on average, so `watch` stretches beyond 3000 apps.
+    /// The average time between routine checks of different apps.
+    ///
+    /// With more than 3000 apps, a round therefore takes longer than `watch`.
     static let checkSpacing = Duration.milliseconds(20)
-    /// The daily limit on an app's unplanned rotations; WeChat allows a new account 2000 calls.
+    /// The daily limit on an app's unplanned rotations.
+    ///
+    /// WeChat allows a new account 2000 calls.
     static let maxDailyRepairsOfDead = 1000
-    /// Doubt can be forged, so it must not use up what dead tokens need.
+    /// The lower daily limit for tokens in doubt.
+    ///
+    /// The doubt mark can be forged, so it must not use up the quota that is needed to replace dead tokens.
     static let maxDailyRepairsInDoubt = 200
 
     /// The minimum time between two unplanned rotations of an app, and between two forced ones (60 s).
@@ -196,7 +223,7 @@ package struct Schedule: Equatable, Sendable {
     /// The minimum time between checks after takeovers, and the period of an isolated node's checks (10 s).
     var closeWatch: Duration { max(overlap.scaled(by: 1.0 / 30), .seconds(1)) }
 
-    /// How long a token certainly lives after a call that may have replaced it (270 s).
+    /// How long a token is guaranteed to work after a call that may have replaced it (270 s).
     var usableOverlap: Duration { overlap.scaled(by: 0.9) }
 
     // MARK: Alarms
@@ -209,6 +236,6 @@ package struct Schedule: Equatable, Sendable {
     static let earlyDeathMemory = Duration.seconds(600)
     /// The same for another process with this node's name.
     static let duplicateNameMemory = Duration.seconds(5)
-    /// The same for a write that the store refused.
+    /// How long a write that the store rejected keeps counting as a store error.
     static let writeRefusalMemory = Duration.seconds(5)
 }

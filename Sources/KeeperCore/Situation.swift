@@ -1,44 +1,47 @@
-/// The facts about the cluster that every credential's plan depends on; when one changes, all of them plan again.
+/// The cluster state that every credential's plan depends on.
 ///
-/// A node that loses the store goes through these stages, each of which adds to those before it:
+/// When it changes, all credentials are replanned. A node that loses the store goes through the following stages. Each
+/// stage adds to the previous ones.
 ///
 /// | after | name | what changes |
 /// |---|---|---|
 /// | one failed tick | not `isStoreReachable` | It plans no writes and announces no calls. |
-/// | 0.5 s | `isWithoutStore` | Calls that replace nothing go on without the store; see `Duty`. |
-/// | 5 s | stale; see `NodeState.staleAt` | Its answers say `stale`. |
+/// | 0.5 s | `isWithoutStore` | Calls that replace nothing continue without the store. See `Duty`. |
+/// | 5 s | stale (`NodeState.staleAt`) | Its responses are marked `stale`. |
 /// | 210 s | `isIsolated` | It checks its classic tokens itself, and asks its peers for newer ones. |
 ///
-/// `CredentialState.isWithheld` and `isOutOfStep` are not further stages, but what an isolated node concludes about one
-/// token: that it must not be served, and that callers should go to other nodes.
+/// `CredentialState.isWithheld` and `isOutOfStep` are not further stages. They are an isolated node's conclusions about
+/// one token: that it must not be served, and that callers should go to other nodes.
 struct Situation: Equatable {
     // The lease.
 
-    /// This node's term; nil unless it leads.
+    /// This node's term, or nil if it is not the leader.
     var term: Epoch?
     var termStart = Instant.origin
     /// The node that led last.
     ///
-    /// Waiting callers are forwarded to each new one.
+    /// When this changes, waiting requests are forwarded to the new leader.
     var holder: Incarnation?
-    /// Whether another node led last, and has not left us without an answer for `Schedule.answerWait`.
+    /// Whether another node led last and has not left a request unanswered for `Schedule.answerWait`.
     var canAskLeader = false
-    /// Whether the leader serves something that it has not yet fetched again, so that a record may be outdated.
+    /// Whether the leader still serves a provisional credential, so that a record may be outdated.
     var leaderHasProvisional = false
 
     // The store.
 
-    /// When this node first heard from the current store.
+    /// When this node got its first reply from the current store.
     ///
-    /// Until it has, rule 4 of `CallGuard` allows no call.
+    /// Before that, rule 4 of `CallGuard` allows no rotating call.
     var storeChangedAt = Instant.never
-    /// The longest W of any node we have seen; they differ during a rolling change of the settings.
+    /// The longest W of any node that we have seen.
+    ///
+    /// Nodes can differ during a rolling change of the settings.
     var maxCallWindow: Duration
     /// Whether the last tick succeeded.
     var isStoreReachable = false
     /// Whether ticks have been failing for `Schedule.outageAfter`.
     var isWithoutStore = false
-    /// Whether the node has been out of touch for so long that a replaced token may be about to die.
+    /// Whether the store has been unreachable for so long that a token replaced in the meantime may be about to die.
     var isIsolated = false
 
     var isLeader: Bool { term != nil }

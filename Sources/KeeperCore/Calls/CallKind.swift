@@ -2,7 +2,7 @@
 package enum CallKind: Hashable, Sendable {
     case classic
     case stable
-    /// `stable_token` with `force_refresh`; only when an operator forces a refresh.
+    /// `stable_token` with `force_refresh`, used only when an operator forces a refresh.
     case stableForced
     case wecom
     /// A ticket, fetched with its app's token.

@@ -1,12 +1,16 @@
-/// What came of a request for a credential.
+/// The outcome of a request for a credential.
 package enum CallOutcome: Hashable, Sendable {
     /// WeChat returned this token and its `expires_in`.
     case issued(token: Token, life: Duration)
-    /// WeChat answered with an errcode; nothing was rotated.
+    /// WeChat responded with an errcode.
+    ///
+    /// Nothing was rotated.
     case refused(Refusal)
-    /// The request never left; nothing was rotated.
+    /// The request was never sent, so nothing was rotated.
     case notSent(FetchFailure)
-    /// The request may have been carried out; `isLate` if it may even have left after its deadline.
+    /// WeChat may have processed the request.
+    ///
+    /// `isLate` is true if the request may even have been sent after its deadline.
     case unknown(FetchFailure, isLate: Bool = false)
 
     var contact: Contact {

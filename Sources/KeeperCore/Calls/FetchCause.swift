@@ -1,24 +1,28 @@
-/// Why a node asks WeChat for a credential; the raw values appear in records and metrics.
+/// Why a node fetches a credential from WeChat.
+///
+/// The raw values appear in records and metrics.
 ///
 /// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package enum FetchCause: String, Codable, Sendable, CaseIterable {
-    /// There is none, or it has expired.
+    /// The node has no credential, or it has expired.
     case missing
-    /// It is time to renew it.
+    /// The credential is due for renewal.
     case due
-    /// A call whose outcome is unknown may have replaced it.
+    /// A call with an unknown outcome may have replaced the token.
     case doubt
-    /// It ended early, although no node of this cluster replaced it.
+    /// The token died early, although no node of this cluster replaced it.
     case diedEarly = "dead"
-    /// It counts as dead, by WeChat's, the leader's or a caller's word, and nothing points to another program.
+    /// WeChat, the leader or a caller reported the token dead, and nothing suggests that another program replaced it.
     case invalid = "reported"
     /// An operator forced a refresh.
     case forced = "ordered"
     /// The routine check of a stable token, which also shows whether another program sent `force_refresh`.
     case watch
-    /// After an outage of the store, only WeChat can say which of the nodes' credentials is the newest.
+    /// After a store outage, only WeChat can tell which node has the newest credential.
     case reconcile
 
-    /// Whether the fetch replaces a token that is dead or in doubt; `RotationLimiter` rations those.
+    /// Whether the fetch replaces a token that is dead or in doubt.
+    ///
+    /// `RotationLimiter` limits these fetches.
     var isRepair: Bool { self == .doubt || self == .diedEarly || self == .invalid }
 }

@@ -1,44 +1,50 @@
-/// Why a credential could not be fetched or checked; it never contains a secret.
+/// Why a credential could not be fetched or checked.
 ///
-/// The leader writes it into the credential's record, so that every node can tell its callers the reason.
+/// It never contains a secret. The leader writes it to the credential's record, so that every node can give its
+/// callers the reason.
 ///
 /// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package struct FetchFailure: Error, Hashable, Codable, Sendable {
-    /// It is `indirect` because each credential has room for several failures, and nearly always has none.
+    /// The kind of failure.
+    ///
+    /// The enum is `indirect` to save memory: each credential has room for several failures and almost never has one.
     package indirect enum Reason: Hashable, Codable, Sendable {
-        /// WeChat answered with an errcode.
+        /// WeChat responded with an errcode.
         case refused(WeChatError)
-        /// What came back is not WeChat's JSON, or holds no usable credential.
+        /// The response is not WeChat's JSON, or contains no usable credential.
         case unexpectedResponse(status: Int, byteCount: Int)
 
-        // The call failed on its way. The detail is curl's description.
+        // Transport errors. The detail is curl's error message.
 
         /// The request was not sent.
         case unreachable(detail: Excerpt?)
         case tlsFailed(detail: Excerpt?)
-        /// The request was sent, so WeChat may have carried it out.
+        /// The request was sent, so WeChat may have processed it.
         case noAnswer(detail: Excerpt?)
 
         // No call was made.
 
-        /// The store did not record the call in time; see rule 1 of `CallGuard`.
+        /// The store did not record the call in time.
+        ///
+        /// See rule 1 of `CallGuard`.
         case lateAnnouncement
-        /// No replica of the store confirmed the record of the call.
+        /// No replica of the store acknowledged the announcement of the call.
         case notReplicated
-        /// A classic token cannot be fetched while the store is away.
+        /// A classic token cannot be fetched while the store is unavailable.
         case needsStore
-        /// The only credential known was fetched by a node on which the app names another account.
+        /// The only known credential was fetched by a node that has a different account configured for this app.
         case otherAccount
-        /// A reload has removed the app, or pointed it at another account, since the call was planned.
+        /// After the call was planned, a reload removed the app or pointed it at another account.
         case appRemoved
     }
 
     package var reason: Reason
     package var contact: Contact
-    /// Whether the leader has found the current token dead, so that no other node should vouch for it.
+    /// Whether the leader has found the current token dead, so that other nodes must stop trusting it.
     package var isTokenDead = false
-    /// When the leader tries again, on the store's clock so that other nodes can tell too; nil for an ordinary
-    /// back-off.
+    /// When the leader will retry, or nil for an ordinary back-off.
+    ///
+    /// The time is on the store's clock, so that other nodes can interpret it.
     package var retryAt: Instant?
 
     package init(_ reason: Reason, contact: Contact = .untried) {
@@ -46,12 +52,12 @@ package struct FetchFailure: Error, Hashable, Codable, Sendable {
         self.contact = contact
     }
 
-    /// The failure of a call that WeChat answered with `error`.
+    /// Creates the failure of a call that WeChat rejected with `error`.
     package init(refusedWith error: WeChatError) {
         self.init(.refused(error), contact: error.kind.rejectsAddress ? .addressRejected : .met)
     }
 
-    /// WeChat's answer; nil unless it refused the call.
+    /// WeChat's error, or nil if the call failed for another reason.
     package var weChatError: WeChatError? {
         guard case .refused(let error) = reason else { return nil }
         return error
@@ -59,7 +65,9 @@ package struct FetchFailure: Error, Hashable, Codable, Sendable {
 
     package var errcode: Int? { weChatError?.errcode }
 
-    /// The same failure, saying whose address it was if WeChat rejected one, because other nodes show it too.
+    /// Returns the failure with the name of `node` added, if WeChat rejected its IP address.
+    ///
+    /// Other nodes show the failure too, so it must say whose address it was.
     package func naming(_ node: NodeName) -> FetchFailure {
         guard var error = weChatError, error.kind.rejectsAddress else { return self }
         error.node = node
@@ -68,7 +76,7 @@ package struct FetchFailure: Error, Hashable, Codable, Sendable {
         return named
     }
 
-    /// The reason without what varies from call to call, so that apps with the same problem can be grouped by it.
+    /// The reason without the details that vary between calls, used to group apps that have the same problem.
     package var signature: Reason {
         switch reason {
         case .refused(let error): .refused(WeChatError(error.kind, errcode: error.errcode))

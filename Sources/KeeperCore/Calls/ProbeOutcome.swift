@@ -1,14 +1,14 @@
-/// What came of a probe, which is a harmless call that shows whether a token still works.
+/// The outcome of a probe, which is a harmless call that shows whether a token still works.
 package enum ProbeOutcome: Hashable, Sendable {
     case alive
     /// The errcode is 40001, 40014 or 42001.
     case dead(errcode: Int)
-    /// WeChat refused the question itself, for example because its quota is used up.
+    /// WeChat rejected the probe itself, for example because its quota is used up.
     case refused(Refusal)
-    /// WeChat could not be asked.
+    /// WeChat could not be reached or gave no usable response.
     case inconclusive(FetchFailure)
 
-    /// Why there is no verdict; nil if there is one.
+    /// Why the probe has no verdict, or nil if it has one.
     var failure: FetchFailure? {
         switch self {
         case .alive, .dead: nil

@@ -1,10 +1,12 @@
 /// An errcode from WeChat and what it means for the next attempt.
 package struct Refusal: Hashable, Sendable {
-    /// When to try again; `ErrorTable` maps each errcode to one of these, and `Schedule.pause` has the figures.
+    /// When to retry.
+    ///
+    /// `ErrorTable` maps each errcode to a reaction, and `Schedule.pause` defines the delays.
     package enum Reaction: Hashable, Sendable {
         case backOff
         case nextMinute
-        /// Somebody has to act, and may do so at any time.
+        /// The error lasts until a person fixes it, which can happen at any time.
         case slowly
         case pause(for: Duration)
         /// The configuration is wrong.

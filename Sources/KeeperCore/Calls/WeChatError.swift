@@ -2,7 +2,7 @@
 ///
 /// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package struct WeChatError: Hashable, Codable, Sendable {
-    /// What an errcode means; `ErrorTable` assigns these.
+    /// The meaning of an errcode, as assigned by `ErrorTable`.
     package enum Kind: String, Codable, Sendable {
         case busy
         case rateLimited
@@ -24,25 +24,27 @@ package struct WeChatError: Hashable, Codable, Sendable {
         case thirdPartyPlatform
         case malformedRequest
 
-        /// The token that the call carried is invalid or has expired.
+        /// The token sent with the call is invalid or has expired.
         case tokenRejected
         case other
 
-        /// Whether a node with another IP address might be served.
+        /// Whether WeChat might accept the call from a node with another IP address.
         package var rejectsAddress: Bool { self == .addressRejected || self == .addressUntrusted }
     }
 
     package var kind: Kind
     package var errcode: Int
-    /// The app that the call was for; nil if the error stands for those of many apps.
+    /// The app that the call was for, or nil if the error summarizes those of several apps.
     package var app: AppID?
-    /// WeChat's `rid`, by which its console can explain a request for a week.
+    /// WeChat's `rid`, which can be looked up in WeChat's console for a week.
     package var requestID: Excerpt?
-    /// The IP address that WeChat saw, if it rejected that.
+    /// The IP address that WeChat saw, if it rejected the address.
     package var address: Excerpt?
-    /// The node whose address was rejected; other nodes show the error too.
+    /// The node whose address was rejected.
+    ///
+    /// Other nodes show the error too, so it has to name the node.
     package var node: NodeName?
-    /// WeChat's own words, if the kind is `other`.
+    /// WeChat's own message, if the kind is `other`.
     package var detail: Excerpt?
 
     package init(_ kind: Kind, errcode: Int, app: AppID? = nil) {

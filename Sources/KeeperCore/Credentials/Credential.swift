@@ -1,44 +1,46 @@
 /// A token or ticket with its lifetime.
 ///
-/// The store seals this value as a whole. There and between nodes, its times are on the store's clock.
+/// The store encrypts the whole value. In the store and between nodes, its times are on the store's clock.
 ///
 /// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package struct Credential: Hashable, Codable, Sendable {
-    /// The store's time in milliseconds before the call, and always higher than the previous version.
+    /// The version, by which nodes tell the newer of two credentials, or nil if it was fetched without the store.
     ///
-    /// It is nil if the credential was fetched without the store.
+    /// It is the store's time in milliseconds just before the call, and is always higher than the previous version.
     package var version: UInt64?
     /// The term in which it was fetched.
     package var epoch: Epoch
     package var token: Token
     package var fingerprint: Fingerprint
-    /// The tokens before it, newest first; a report of one of them is answered from memory.
+    /// The previous tokens, newest first.
+    ///
+    /// A report of one of these is answered from memory.
     package var earlier: [Fingerprint]
     /// WeChat's `expires_in`.
     package var life: Duration
-    /// The moment before the call.
+    /// The time just before the call.
     package var fetchedAt: Instant
-    /// The end of its life, counted from before the call so that it is never overestimated.
+    /// The expiry time, counted from before the call so that it is never too late.
     package var expiresAt: Instant
     package var tokenType: TokenType
     /// See `CredentialSpec.account`.
     package var account: Fingerprint?
     package var cause: FetchCause
 
-    /// Whether it was fetched without the store; see `Duty`.
+    /// Whether the credential was fetched without the store, as described in `Duty`.
     package var isProvisional: Bool { version == nil }
 
-    /// Whether it is what the configuration asks for.
+    /// Whether the credential has the configured token type and account.
     func matches(_ spec: CredentialSpec) -> Bool { tokenType == spec.tokenType && account == spec.account }
 
-    /// Whether it has a version, and `other` has a lower one or none.
+    /// Whether this credential has a version, and `other` has a lower one or none.
     func outranks(_ other: Credential?) -> Bool {
         guard let version else { return false }
         guard let otherVersion = other?.version else { return true }
         return version > otherVersion
     }
 
-    /// The same credential on a clock that is `offset` ahead.
+    /// Converts the credential's times to a clock that is `offset` ahead.
     func shifted(by offset: Duration) -> Credential {
         var copy = self
         copy.fetchedAt = fetchedAt + offset
@@ -46,9 +48,10 @@ package struct Credential: Hashable, Codable, Sendable {
         return copy
     }
 
-    /// The same credential on our clock, given that the sender's clock read `senderTime` shortly after our `sentAt`.
+    /// Converts the credential's times to our clock, given that the sender's clock read `senderTime` shortly after ours
+    /// read `sentAt`.
     func localized(senderTime: Instant, sentAt: Instant) -> Credential {
-        // A clock that was set back must not add to the token's life.
+        // If the sender's clock was set back, that must not extend the token's lifetime.
         shifted(by: sentAt - max(senderTime, fetchedAt))
     }
 

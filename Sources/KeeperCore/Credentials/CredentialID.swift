@@ -1,9 +1,9 @@
-/// Names an app's access token or one of its tickets.
+/// Identifies an app's access token or one of its tickets.
 ///
-/// Its text form, in Redis, JSON and metrics, is `APPID` for the token and `APPID#TYPE` for a ticket.
+/// Its text form, used in Redis, JSON and metrics, is `APPID` for the token and `APPID#TYPE` for a ticket.
 package struct CredentialID: Hashable, Sendable {
     package let app: AppID
-    /// Nil for the access token.
+    /// The type of ticket, or nil for the access token.
     package let ticket: TicketType?
 
     package init(_ app: AppID, ticket: TicketType? = nil) {
@@ -13,10 +13,10 @@ package struct CredentialID: Hashable, Sendable {
 
     package var isTicket: Bool { ticket != nil }
 
-    /// For a ticket, the access token that fetches it.
+    /// For a ticket, the access token that is needed to fetch it.
     package var parent: CredentialID? { isTicket ? CredentialID(app) : nil }
 
-    /// `token`, or a ticket's type followed by `ticket`; Chinese uses the same words.
+    /// The noun for messages in both languages: `token`, or the ticket's type followed by `ticket`.
     package var noun: String {
         guard let ticket else { return "token" }
         return "\(ticket.rawValue) ticket"
@@ -34,10 +34,10 @@ extension CredentialID: Comparable {
 }
 
 extension CredentialID: CustomStringConvertible, Codable {
-    /// Reads the text form.
+    /// Parses the text form.
     ///
-    /// Text that does not end in a known ticket type counts as an appid. So whatever a stranger writes to Redis
-    /// becomes an id that no node keeps, instead of an error.
+    /// Text that does not end in a known ticket type is treated as an appid. Parsing therefore never fails: garbage in
+    /// Redis just becomes an id that no node manages.
     package init(parsing text: String) {
         for ticket in TicketType.allCases {
             let suffix = "#\(ticket.rawValue)".utf8

@@ -1,6 +1,6 @@
-/// All credentials of a node: gives each its turn, answers its callers and publishes its state.
+/// Holds all credentials of a node: schedules their steps, responds to their callers and publishes their state.
 ///
-/// At most `Schedule.maxConcurrentSteps` credentials are busy at once, and those that callers wait for go first.
+/// At most `Schedule.maxConcurrentSteps` credentials are busy at once. Those with waiting callers go first.
 struct CredentialPool {
     /// The configured credentials, sorted.
     private(set) var ids: [CredentialID] = []
@@ -9,17 +9,17 @@ struct CredentialPool {
     private var busyCount = 0
     /// When each credential's next step is due.
     private var steps = TimerQueue()
-    /// When each credential's callers next need attention.
+    /// When each credential's waiting callers next need attention, for a timeout or a retry.
     private var waiterTimers = TimerQueue()
 
-    /// Also finds a credential that was removed while it was busy.
+    /// Looks up a keeper, including one that was removed while it was busy.
     subscript(id: CredentialID) -> CredentialKeeper? { entries[id]?.keeper }
 
     func contains(_ id: CredentialID) -> Bool { entries.keys.contains(id) }
 
     var nextWakeUp: Instant { min(hasRoomForStep ? steps.earliest : .never, waiterTimers.earliest) }
 
-    /// Whether no step is under way, and no call of ours has yet to be closed in the store.
+    /// Whether no step is in progress and all our calls have been closed in the store.
     var isIdle: Bool {
         busyCount == 0 && !entries.values.contains { $0.isConfigured && $0.keeper.replication.pendingClose != nil }
     }
@@ -30,7 +30,7 @@ struct CredentialPool {
         ids.compactMap { entries[$0]?.keeper.state(context) }
     }
 
-    /// The configured credentials of these apps, or of all for nil.
+    /// The configured credentials of these apps, or of all apps if `apps` is nil.
     func ids(of apps: Set<AppID>?) -> [CredentialID] {
         guard let apps else { return ids }
         return ids.filter { apps.contains($0.app) }
@@ -46,11 +46,14 @@ struct CredentialPool {
 
     // MARK: Adding and removing
 
-    /// Keeps exactly these credentials from now on; those that were there before keep their state.
+    /// Replaces the set of credentials.
+    ///
+    /// Credentials that were already in the pool keep their state.
+    ///
     /// - Parameters:
-    ///   - specs: sorted by id.
-    ///   - changed: the apps whose specs may differ from before; nil for all.
-    ///   - isStarting: whether the node is not ready until it has tried to get their tokens.
+    ///   - specs: the credentials, sorted by id.
+    ///   - changed: the apps whose specs may have changed, or nil for all.
+    ///   - isStarting: whether the node's readiness has to wait for a first attempt to get these tokens.
     ///   - context: receives the actions.
     /// - Returns: the credentials that were removed.
     mutating func configure(
@@ -90,7 +93,7 @@ struct CredentialPool {
         entry.waiters.answerAll(.unknownApp, &context)
         context.actions.append(.unpublish(id))
 
-        // A call that is under way must still store its result, because other nodes may go on serving the app.
+        // A call in progress must still store its result, because other nodes may continue to serve the app.
         if entry.keeper.activity.isBusy {
             entry.isConfigured = false
             entries[id] = entry
@@ -99,7 +102,7 @@ struct CredentialPool {
 
     // MARK: Events
 
-    /// Attends to the callers and starts the steps whose time has come.
+    /// Handles the callers' timers that have fired, and starts the steps that are due.
     mutating func runTimers(_ context: inout NodeContext) {
         while let id = waiterTimers.pop(at: context.now) {
             settle(id, &context)
@@ -109,7 +112,7 @@ struct CredentialPool {
         }
     }
 
-    /// Lets a keeper take in an event, and then draws the consequences.
+    /// Applies `change` to a keeper, then publishes its state, responds to its callers and resets its timers.
     mutating func update(
         _ id: CredentialID,
         _ context: inout NodeContext,
@@ -122,7 +125,7 @@ struct CredentialPool {
         settle(id, &context)
     }
 
-    /// Takes in a record that a tick has read.
+    /// Handles a record that a tick has read.
     mutating func read(_ reading: RecordReading, of id: CredentialID, _ context: inout NodeContext) {
         let hasChanged = entries[id]?.keeper.read(reading, context) == true
         if hasChanged {
@@ -143,18 +146,20 @@ struct CredentialPool {
         settle(id, &context)
     }
 
-    /// Takes in another node's answer; nil if there was none.
+    /// Handles another node's response to a forwarded request.
+    ///
+    /// `answer` is nil if there was no response.
     mutating func forwarded(_ forward: Forward, _ answer: RefreshAnswer?, _ context: inout NodeContext) {
         let id = forward.request.credentialID
         update(id, &context) { keeper, context in keeper.forwarded(forward, answer, context) }
 
-        // If the leader cannot do it and this node can, the callers wait for our own attempt.
+        // If the leader cannot fetch and this node can, the callers wait for our own attempt.
         let takesOver = answer?.showsInability == true && self[id]?.duty(context) == .standIn
         entries[id]?.waiters.forwarded(forward, takesOver ? nil : answer, &context)
         settle(id, &context)
     }
 
-    /// Asks for a check of these tokens, spread out so that WeChat does not get them all at once.
+    /// Schedules a check of these tokens, spread out so that WeChat does not get all the calls at once.
     mutating func check(_ ids: [CredentialID], _ context: NodeContext) {
         for (position, id) in ids.enumerated() {
             entries[id]?.keeper.check(at: context.now + Schedule.checkSpacing * position, context.schedule)
@@ -163,7 +168,7 @@ struct CredentialPool {
 
     // MARK: Settling
 
-    /// Publishes these credentials and has them plan again, because something has changed that concerns them all.
+    /// Publishes and replans these credentials after a change that affects them all.
     mutating func settle(_ ids: [CredentialID], _ context: inout NodeContext) {
         let publishable = states(of: ids, context).filter { !wouldServeUnstoredResult($0) }
         context.actions.append(.publishAll(publishable))
@@ -172,14 +177,15 @@ struct CredentialPool {
         }
     }
 
-    /// Whether the state has to wait for the store's reply, which publishes it.
+    /// Whether publishing this state must wait until the store has replied to our write.
     ///
-    /// A state without a credential never waits: after a change of account, the previous token must go at once.
+    /// A state without a credential never waits, because after a change of account the previous token must be
+    /// withdrawn immediately.
     private func wouldServeUnstoredResult(_ state: CredentialState) -> Bool {
         state.credential != nil && self[state.id]?.activity.isStoringResult == true
     }
 
-    /// Publishes a credential's state, answers its callers and sets its timers.
+    /// Publishes a credential's state, responds to its callers and sets its timers.
     private mutating func settle(_ id: CredentialID, publishes: Bool = true, _ context: inout NodeContext) {
         guard let index = entries.index(forKey: id), entries.values[index].isConfigured else { return }
         if publishes {
@@ -198,7 +204,7 @@ struct CredentialPool {
         let id = entry.keeper.id
         let nextStep = entry.keeper.plan(context).time
 
-        // What callers are waiting for goes ahead of routine work, as soon as it is due.
+        // Once it is due, a step that callers are waiting for goes ahead of routine work.
         if entry.waiters.isEmpty {
             steps.set(id, to: nextStep)
             waiterTimers.remove(id)
@@ -225,9 +231,9 @@ extension CredentialPool {
     private struct Entry {
         var keeper: CredentialKeeper
         var waiters = Waiters()
-        /// False if it was removed while busy.
+        /// False if the credential was removed while it was busy.
         ///
-        /// It then only finishes what it began, and goes with the next reload.
+        /// The keeper then only finishes its current step, and the next reload deletes the entry.
         var isConfigured = true
 
         func publish(_ context: inout NodeContext) {

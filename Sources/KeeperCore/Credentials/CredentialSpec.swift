@@ -1,10 +1,11 @@
-/// A credential as the configuration asks for it.
+/// The configuration of one credential.
 package struct CredentialSpec: Hashable, Sendable {
     package var id: CredentialID
     package var tokenType: TokenType
-    /// A fingerprint of the app's own server and, for WeCom, its corpid and secret; nil if the appid says it all.
+    /// A fingerprint of the app's custom server and, for WeCom, its corpid and secret.
     ///
-    /// A reload can point the same app at another account, whose callers must not get the previous account's token.
+    /// It is nil if the appid alone identifies the account. A reload can point an app at another account, and its
+    /// callers must not get the previous account's token.
     var account: Fingerprint?
 
     package init(id: CredentialID, tokenType: TokenType, account: Fingerprint? = nil) {

@@ -1,39 +1,43 @@
 /// Everything that the core does differently for classic tokens, stable tokens, WeCom tokens and tickets.
 struct TokenPolicy {
-    /// When to ask WeChat for the next credential; `Schedule.dueTime` has the figures.
+    /// When to fetch the next credential.
+    ///
+    /// `Schedule.dueTime` computes the time.
     enum Renewal {
-        /// WeChat issues a new one whenever it is asked, so we renew early and leave time for failures.
+        /// WeChat issues a new token on every call, so we renew early to leave time for retries.
         case atHalfLife
-        /// WeChat returns the same one until its last five minutes at least.
+        /// WeChat keeps returning the same token at least until its last five minutes.
         case inLastMinutes
-        /// We rely on it only for a short while after WeChat last returned it.
+        /// The real expiry is unknown, so we trust the ticket only for a short time after WeChat last returned it.
         case beforeTrustEnds
     }
 
     /// How the routine check finds out whether a credential still works.
     enum WatchMethod {
-        /// A harmless call with the token.
+        /// Make a harmless call with the token.
         case probe
-        /// Fetching again, which also shows a replacement before our token dies.
+        /// Fetch again, which also detects a replacement before our token dies.
         case fetch
-        /// WeCom throttles fetches, so they are only the fallback for when probes fail.
+        /// Probe, and fetch only if probes fail, because WeCom throttles fetches.
         case probeOrElseFetch
-        /// No harmless call takes a ticket.
+        /// Do not check, because no harmless call accepts a ticket.
         case unwatched
     }
 
     /// Whether every fetch issues a new token and retires the previous one.
     ///
-    /// Such a fetch needs an announcement in the store, so only the leader makes it and nobody can during an outage.
-    /// It also costs scarce quota, so repairs are rationed.
+    /// Such a fetch must be announced in the store, so only the leader can make it, and no node can during a store
+    /// outage. It also uses scarce quota, so repairs are rate-limited.
     var fetchRotates = false
     var renewal: Renewal
     var watchMethod: WatchMethod
-    /// Whether `expires_in` is the time that is really left; for a ticket of any age, WeChat says 7200 s.
+    /// Whether `expires_in` is the real remaining lifetime.
+    ///
+    /// For a ticket, WeChat says 7200 s regardless of its age.
     var statesTrueLife = true
-    /// Whether a new token can be had only once the old one has ended.
+    /// Whether a new token is available only after the old one has expired.
     var hasGapAtExpiry = false
-    /// Whether an address that is refused for all other calls, probes included, may still fetch tokens.
+    /// Whether an IP address that is rejected for all other calls, including probes, can still fetch tokens.
     var anyAddressMayFetch = false
 }
 

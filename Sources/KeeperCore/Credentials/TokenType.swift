@@ -1,4 +1,6 @@
-/// The WeChat endpoint that a credential comes from; `TokenPolicy` says what follows from it.
+/// The WeChat endpoint that a credential comes from.
+///
+/// `TokenPolicy` describes how each type is handled.
 ///
 /// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package enum TokenType: Hashable, Codable, Sendable {
@@ -27,7 +29,7 @@ package enum TokenType: Hashable, Codable, Sendable {
     }
 }
 
-/// The kinds of ticket, under WeChat's names.
+/// The types of ticket, with WeChat's names as raw values.
 ///
 /// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package enum TicketType: String, Codable, Sendable, CaseIterable {

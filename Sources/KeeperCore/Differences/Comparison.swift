@@ -1,4 +1,4 @@
-/// How the other nodes' configurations differ from this node's, worked out once so that asking costs nothing.
+/// How the other nodes' configurations differ from this node's, computed once so that queries are cheap.
 package struct Comparison: Equatable, Sendable {
     /// Up to this many apps, and as many clients, get an alarm of their own; one more alarm counts the rest.
     private static let maxListed = 5
@@ -7,16 +7,18 @@ package struct Comparison: Equatable, Sendable {
     package private(set) var alarms: [Alarm] = []
     /// The alarms about each peer that differs.
     package private(set) var alarmsByPeer: [NodeName: [Alarm]] = [:]
-    /// For each app, the peers that have another AppSecret for it, with the hash of that.
+    /// For each app, the peers that have a different AppSecret, with the hash of that secret.
     private(set) var otherSecrets: [AppID: [NodeName: Fingerprint]] = [:]
-    /// How each app differs from each peer; the alarms name only the first few.
+    /// How each app differs on each peer.
+    ///
+    /// Unlike the alarms, this lists all apps.
     private var appDifferences: [NodeName: [AppID: Difference.Kind]] = [:]
-    /// The peers that differ, but could not be asked how.
+    /// The peers that differ, but whose inventory could not be fetched.
     private var unknownPeers: Set<NodeName> = []
 
     package init() {}
 
-    /// Sums up the differences between `node` and its peers, in time proportional to their number.
+    /// Summarizes the differences between `node` and its peers, in linear time.
     package init(_ differences: [Difference], on node: NodeName) {
         alarms = Self.alarms(for: differences, on: node)
         alarmsByPeer = Dictionary(grouping: differences, by: \.peer).mapValues { Self.alarms(for: $0, on: node) }
@@ -25,7 +27,7 @@ package struct Comparison: Equatable, Sendable {
         }
     }
 
-    /// How `peer` differs in `app`, or may; nil if it differs only in something else.
+    /// How `app` differs on `peer`, or nil if it is known to be the same there.
     func difference(in app: AppID, from peer: NodeName) -> Difference.Kind? {
         unknownPeers.contains(peer) ? .unknown : appDifferences[peer]?[app]
     }

@@ -3,9 +3,9 @@ package struct Difference: Hashable, Sendable {
     package enum Kind: Hashable, Codable, Sendable {
         case onlyHere(Inventory.Item)
         case onlyThere(Inventory.Item)
-        /// Both nodes have the item; this is the gravest aspect in which it differs.
+        /// Both nodes have the item, and this is the most serious aspect in which it differs.
         case unequal(Inventory.Item, Inventory.Aspect)
-        /// The digests differ, but the other node cannot be asked for its inventory.
+        /// The digests differ, but the other node's inventory could not be fetched.
         case unknown
     }
 
@@ -27,7 +27,7 @@ extension Difference.Kind {
         return .clientsDiffer
     }
 
-    /// The app or client that differs; nil if that is unknown.
+    /// The app or client that differs, or nil if that is unknown.
     package var item: Inventory.Item? {
         switch self {
         case .onlyHere(let item), .onlyThere(let item), .unequal(let item, _): item

@@ -1,5 +1,4 @@
-/// A node's apps and clients as keyed hashes, so that two nodes can find out where they differ without showing a
-/// secret.
+/// A node's apps and clients as keyed hashes, so that nodes can compare configurations without revealing secrets.
 ///
 /// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package struct Inventory: Equatable, Codable, Sendable {
@@ -16,30 +15,34 @@ package struct Inventory: Equatable, Codable, Sendable {
         }
     }
 
-    /// A part of an app's or a client's configuration, the gravest first.
+    /// A part of an app's or a client's configuration.
+    ///
+    /// The cases are in order of importance.
     package enum Aspect: String, CaseIterable, Codable, CodingKeyRepresentable, Sendable {
         /// An app's AppSecret.
         case secret
-        /// A client's keys, and when they end.
+        /// A client's keys and their expiry times.
         case keys
-        /// A client's `can`, `apps`, `calls` and `from`.
+        /// A client's permissions: `can`, `apps`, `calls` and `from`.
         case rights
-        /// Whatever else changes its behaviour.
+        /// All other settings that affect behaviour.
         case settings
     }
 
     /// The hash of each aspect of each item.
     package var items: [Item: [Aspect: Fingerprint]]
-    /// A hash of all of them, which every tick carries.
+    /// A hash of the whole inventory, sent with every tick.
     package var digest: Fingerprint
 
-    /// Wraps hashes that the shell made under the cluster secret.
+    /// Creates an inventory from hashes that the shell has keyed with the cluster secret.
     package init(items: [Item: [Aspect: Fingerprint]], digest: Fingerprint) {
         self.items = items
         self.digest = digest
     }
 
-    /// One difference for each item that is not the same on `peer`: apps first, then clients, each by name.
+    /// Returns one difference for each item that is not the same on `peer`.
+    ///
+    /// Apps come before clients, and each group is sorted by name.
     package func differences(from theirs: Inventory, of peer: NodeName) -> [Difference] {
         let all = Set(items.keys).union(theirs.items.keys)
         return all.sorted().compactMap { item in

@@ -1,11 +1,11 @@
-/// What an administrator has done to an app or a client, as the history remembers it.
+/// A change that an administrator made to an app or a client, as recorded in the history.
 ///
 /// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package enum DirectoryChange: Hashable, Codable, Sendable {
     case addedClient(String)
     /// `keys` are the names of the settings that have changed, such as `can`.
     case editedClient(String, keys: [String])
-    /// The client's previous keys work for `grace`.
+    /// The client's previous keys remain valid for `grace`.
     case rotatedKey(ofClient: String, grace: Duration)
     case revokedClient(String)
 
@@ -14,7 +14,7 @@ package enum DirectoryChange: Hashable, Codable, Sendable {
     case editedApp(AppID, keys: [String])
     case removedApp(AppID)
 
-    /// Nil if the change is about a client.
+    /// The app that was changed, or nil if the change is about a client.
     package var app: AppID? {
         switch self {
         case .addedApp(let id), .editedApp(let id, _), .removedApp(let id): id

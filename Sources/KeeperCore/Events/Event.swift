@@ -1,30 +1,37 @@
 /// Something that happened to a node.
 ///
-/// The shell, which is the code around the core that does the I/O, answers every `send`, `call`, `probe` and `forward`
-/// action with exactly one event, in any order.
+/// The *shell* is the code around the core that does the I/O. It completes every `send`, `call`, `probe` and `forward`
+/// action with exactly one event. These events can arrive in any order.
 package indirect enum Event: Sendable {
-    /// The node has started, or `Node.nextWakeUp` has come.
+    /// The node has started, or the time in `Node.nextWakeUp` has arrived.
     case woke
-    /// The store published that something has changed. Hints only save time, and may be lost.
+    /// The store has published a change notification.
+    ///
+    /// These hints only reduce latency, and may be lost.
     case hinted
     case replied(to: StoreCommand, Result<StoreReply, StoreError>)
     case called(CredentialID, CallOutcome)
     case probed(CredentialID, ProbeOutcome)
-    /// The other node's answer; nil if none came, or it was not authentic.
+    /// The other node's response, or nil if there was none or it failed authentication.
     case forwarded(Forward, RefreshAnswer?)
-    /// A caller wants another token, and gets exactly one `answer` within `Schedule.maxRefreshWait`.
-    case asked(WaiterID, RefreshRequest, isForwarded: Bool)
-    /// These are the apps from now on.
+    /// A caller requests a refresh.
     ///
-    /// If `changed` says which were added, edited or removed, the others are left alone, as there may be thousands.
+    /// It gets exactly one `answer` within `Schedule.maxRefreshWait`.
+    case asked(WaiterID, RefreshRequest, isForwarded: Bool)
+    /// The list of apps has been replaced.
+    ///
+    /// There can be thousands of apps, so `changed` may name the ones that were added, edited or removed. The others
+    /// are then left alone.
     case configured([App], changed: Set<AppID>? = nil)
     /// The shell has compared this node's `Inventory` with those of its peers.
     case compared(Comparison)
     /// An operator wants another node to lead.
     case stepDown
-    /// The process is shutting down; see `Node.hasLeft`.
+    /// The process is shutting down.
+    ///
+    /// See `Node.hasLeft`.
     case leave
 }
 
-/// Numbers the callers who wait for an answer.
+/// Identifies a caller that is waiting for a response.
 package typealias WaiterID = UInt64

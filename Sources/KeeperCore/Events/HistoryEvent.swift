@@ -1,6 +1,6 @@
-/// Something that the cluster's history remembers.
+/// An event in the cluster's history.
 ///
-/// The store keeps the value and not its words, so that each reader gets it in their own language.
+/// The store keeps the value instead of its text, so that it can be shown in each reader's language.
 ///
 /// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package enum HistoryEvent: Hashable, Codable, Sendable {
@@ -10,14 +10,14 @@ package enum HistoryEvent: Hashable, Codable, Sendable {
 
     case fetched(CredentialID, FetchCause, life: Duration)
     case fetchFailed(CredentialID, FetchCause, FetchFailure, retryAfter: Duration)
-    /// A token ended although no node of this cluster replaced it.
+    /// A token died although no node of this cluster replaced it.
     case diedEarly(isSingleNode: Bool)
-    /// A token arrived when its call was no longer the open one, so the store did not take it.
+    /// A token arrived when its call was no longer the open one, so the store rejected it.
     case storedLate
 
     case forcedRefresh(client: String)
     case requestedStepDown(client: String)
     case changed(DirectoryChange, by: String)
-    /// The store or the disk failed while the change was being written, so it may or may not be in force.
+    /// The store or the disk failed while the change was being written, so it may or may not have taken effect.
     case mayHaveChanged(DirectoryChange, by: String)
 }

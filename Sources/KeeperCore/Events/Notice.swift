@@ -1,11 +1,11 @@
-/// Something worth a line in the log, the history or the metrics.
+/// An event to report in the log, the history or the metrics.
 package enum Notice: Hashable, Sendable {
     case tookLease(Epoch, from: NodeName?, TermEnd)
     case resigned(Epoch, Resignation)
     case lostLease(Epoch)
     case follows(Member, Epoch)
 
-    /// The store stopped answering, or refuses for a new reason.
+    /// The store has stopped responding, or rejects commands for a new reason.
     case storeFailed(StoreError)
     case storeRecovered
     /// The store was restarted, failed over or emptied.
@@ -14,11 +14,13 @@ package enum Notice: Hashable, Sendable {
     /// WeChat returned a different credential than before.
     case fetched(CredentialID, Credential, took: Duration)
     case fetchFailed(FailedFetch)
-    /// A token ended although no node of this cluster replaced it.
+    /// A token died although no node of this cluster replaced it.
     case diedEarly(CredentialID, errcode: Int?)
     /// A token that was in doubt turned out to be dead.
     case foundDead(CredentialID)
-    /// Our call was no longer the open one when its token arrived; see rule 5 of `CallGuard`.
+    /// Our call was no longer the open one when its token arrived.
+    ///
+    /// See rule 5 of `CallGuard`.
     case storedLate(CredentialID)
     /// The store had lost a credential, and this node wrote it back.
     case restored(CredentialID)
@@ -45,11 +47,11 @@ package enum Notice: Hashable, Sendable {
         package var credentialID: CredentialID
         package var cause: FetchCause
         package var failure: FetchFailure
-        /// Whether WeChat may have retired the current token all the same.
+        /// Whether WeChat may have retired the current token despite the failure.
         package var mayHaveRotated: Bool
-        /// The calls that have failed in a row, including this one.
+        /// The number of consecutive failed calls, including this one.
         package var failureCount: Int
-        /// The next call comes no sooner than this.
+        /// The minimum delay before the next call.
         package var retryAfter: Duration
     }
 }

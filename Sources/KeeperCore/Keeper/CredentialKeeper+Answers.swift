@@ -1,13 +1,15 @@
-// In this file, `since` is the moment when the first of the waiting callers asked.
+// In this file, `since` is the time at which the first of the waiting callers made its request.
 extension CredentialKeeper {
-    /// Whether this node will find the answer itself, so that the request is not for another node.
+    /// Whether this node handles the request itself instead of forwarding it.
     func takesCare(of request: RefreshRequest, _ context: NodeContext) -> Bool {
-        // A former leader finishes its call first, or its successor would carry out the same forced refresh again.
+        // A former leader finishes its call first. Otherwise its successor would repeat the same forced refresh.
         if activity.isFetching { return true }
         return request.reason == .forced ? context.situation.isLeader : duty(context).callsWeChat
     }
 
-    /// Whether the node that sent `request` may hold a newer credential than ours; see `RefreshRequest.held`.
+    /// Whether the node that sent `request` may hold a newer credential than ours.
+    ///
+    /// See `RefreshRequest.held`.
     func mayBeBehind(_ request: RefreshRequest, since: Instant) -> Bool {
         guard let held = request.held, !policy.fetchRotates else { return false }
         let isKnown = current?.fingerprint == held || current?.earlier.contains(held) == true
@@ -15,12 +17,12 @@ extension CredentialKeeper {
         return !isKnown && !hasAskedWeChat
     }
 
-    /// The answer for waiting callers; nil if they have to wait on, for our next step or for the leader.
+    /// The response for the waiting callers, or nil if they must keep waiting for our next step or for the leader.
     func answer(to request: RefreshRequest, since: Instant, _ context: NodeContext) -> RefreshAnswer? {
         guard !activity.isStoringResult else { return nil }
 
         let callsWeChat = duty(context).callsWeChat
-        // The node that asks for the ticket may have the token that we lack, so it should try itself.
+        // The requesting node may have the token that we lack, so it should fetch the ticket itself.
         if callsWeChat, lacksParentToken { return .lacksParentToken }
         if mayBeBehind(request, since: since) {
             return callsWeChat ? retry.answerDuringBackoff(at: context.now) : nil
@@ -39,7 +41,8 @@ extension CredentialKeeper {
         let usable = usableCredential(at: now)
 
         guard duty(context).callsWeChat else {
-            // A token that a follower does not know may be newer than its own, so only the leader can judge it.
+            // If a follower does not recognize the reported token, it may be newer than the follower's own. Only the
+            // leader can decide.
             guard let usable, usable.fingerprint != reported, usable.earlier.contains(reported) else { return nil }
             return grant(since: since, context)
         }
@@ -47,13 +50,13 @@ extension CredentialKeeper {
         guard let usable else { return answerWithoutToken(context) }
         if usable.fingerprint != reported { return grant(since: since, context) }
 
-        // The caller doubts our current token, and only a recent probe can settle that.
+        // The caller has reported our current token. Only a recent probe can tell whether it is really dead.
         guard let verdict = watch.verdict, now < verdict.until else { return nil }
         if let failure = verdict.failure { return .unreachable(failure, retryAfter: verdict.until - now) }
         return grant(since: since, isStillValid: true, context)
     }
 
-    /// Callers wait for the next fetch only if that comes in time for them.
+    /// The response when there is no usable token, or nil if the next fetch is soon enough for callers to wait for it.
     private func answerWithoutToken(_ context: NodeContext) -> RefreshAnswer? {
         if let failure = retry.answerDuringBackoff(at: context.now) { return failure }
         guard !activity.isBusy, let nextFetch = nextFetchTime(context) else { return nil }
@@ -70,7 +73,7 @@ extension CredentialKeeper {
             return retry.answerWithLastCall(at: now) ?? grant(since: since, context)
         }
 
-        // Two forced refreshes in quick succession would end the token that most callers still use.
+        // Two forced refreshes in quick succession would invalidate the token that most callers are still using.
         guard context.situation.isLeader else { return nil }
         guard let trusted = trustedCredential(at: now), trusted.cause == .forced else { return nil }
         let wait = trusted.fetchedAt + context.schedule.repairSpacing - now
@@ -83,19 +86,19 @@ extension CredentialKeeper {
             return grant(since: since, context)
         }
 
-        // We have nothing new, so the other node gets what the record would tell it, once any call has ended.
+        // We have nothing new. Once any call in progress has ended, tell the other node what the record would have.
         guard !activity.isFetching else { return nil }
         let failure = retry.answerWhileFailing(isTokenDead: liveness.isDead, at: context.now)
         return failure ?? grant(since: since, context)
     }
 
-    /// A lookup never waits.
+    /// Responds to a lookup, which never waits.
     private func answerLookup(since: Instant, _ context: NodeContext) -> RefreshAnswer {
         guard !liveness.isInDoubt else { return .nothingToOffer }
         return grant(since: since, context) ?? .nothingToOffer
     }
 
-    /// The usable credential as an answer; nil if there is none.
+    /// A response with the usable credential, or nil if there is none.
     private func grant(since: Instant, isStillValid: Bool = false, _ context: NodeContext) -> RefreshAnswer? {
         guard let usable = usableCredential(at: context.now) else { return nil }
         let grant = RefreshAnswer.Grant(

@@ -1,13 +1,20 @@
 import Basics
 
-// A rotating call goes `begin`, WeChat, `store`. If it certainly rotated nothing, `finish` takes the place of `store`.
-// If its outcome is unknown, it simply stays open in the record: that puts the token in doubt on every node, and
-// whoever leads fetches another. Any other call goes straight to WeChat, and `put` publishes its result.
+// A rotating call has three steps: `begin` announces it in the store, the node calls WeChat, and `store` saves the
+// token and closes the call. If the call definitely rotated nothing, `finish` closes it instead.
+//
+// If the outcome is unknown, the call stays open in the record. That puts the token in doubt on every node, and the
+// leader fetches a new one.
+//
+// Other calls go straight to WeChat, and `put` writes their result to the store.
 extension CredentialKeeper {
-    /// Only `store` clears the marks, so doubt is resolved under an open call even if the call does not rotate.
+    /// Whether the fetch must first be announced with `begin`.
+    ///
+    /// Only `store` clears a record's marks, so a fetch that resolves doubt needs an open call even if it
+    /// does not rotate.
     func needsAnnouncement(_ cause: FetchCause) -> Bool { cause == .doubt || callKind(for: cause)?.rotates == true }
 
-    /// Nil for a ticket whose app has no token.
+    /// The request to send, or nil for a ticket whose app has no token.
     private func callKind(for cause: FetchCause) -> CallKind? {
         switch spec.tokenType {
         case .classic: .classic
@@ -54,13 +61,17 @@ extension CredentialKeeper {
         context.send(.begin(begin))
     }
 
-    /// Makes the call if `begin` succeeded in time; `reply` is nil if none came.
+    /// Calls WeChat if `begin` succeeded in time.
+    ///
+    /// `reply` is nil if the store did not reply. This is the last check before a rotating call. The record must show
+    /// our call as the open one, a replica must have acknowledged it (with Sentinel), and `CallGuard` must confirm that
+    /// the call will still end within W.
     mutating func announcementEnded(_ fetch: Fetch, _ reply: StoreReply?, _ context: inout NodeContext) {
         guard let reply else {
             retry.announcementWasLate()
             return
         }
-        // The store turns `begin` down if the record or the lease has changed. The next plan takes that into account.
+        // The store rejects `begin` if the record or the lease has changed. The next plan starts from the new state.
         guard let callID = fetch.callID, replication.callGuard.revision?.call == callID else { return }
 
         if !reply.isReplicated {
@@ -84,7 +95,7 @@ extension CredentialKeeper {
         context.actions.append(.call(call))
     }
 
-    // MARK: Its outcome
+    // MARK: Handling the outcome
 
     mutating func called(_ outcome: CallOutcome, _ context: inout NodeContext) {
         guard case .calling(let fetch) = activity else { return }
@@ -103,7 +114,7 @@ extension CredentialKeeper {
         case .issued(let token, let life):
             received(makeCredential(token, life: life, from: fetch, context), from: fetch, &context)
         case .refused(let refusal):
-            // `force_refresh` has a quota of its own, which must not hold up ordinary renewals.
+            // `force_refresh` has its own quota. Running out of it must not delay ordinary renewals.
             let reaction = fetch.kind == .stableForced ? .backOff : refusal.reaction
             failedHarmlessly(fetch, refusal.failure, reaction: reaction, &context)
         case .unknown(let failure, let isLate) where fetch.kind.rotates:
@@ -113,12 +124,14 @@ extension CredentialKeeper {
         }
     }
 
-    /// Whether `fetch` sent the very request that a forced refresh would send now, whatever its cause was.
+    /// Whether `fetch`, whatever its cause, sent the same request that a forced refresh would send now.
     ///
     /// Classic and WeCom tokens have only one kind of request. A stable token needs `force_refresh`.
     private func satisfiesForcedRefresh(_ fetch: Fetch) -> Bool { fetch.kind == callKind(for: .forced) }
 
-    /// Backs off after a call that certainly rotated nothing, and closes it; `reaction` is nil unless WeChat answered.
+    /// Backs off after a call that definitely rotated nothing, and closes the call.
+    ///
+    /// `reaction` is nil if WeChat did not respond.
     private mutating func failedHarmlessly(
         _ fetch: Fetch,
         _ failure: FetchFailure,
@@ -132,14 +145,14 @@ extension CredentialKeeper {
         }
     }
 
-    /// Backs off after a rotating call whose answer was lost, and leaves it open.
+    /// Backs off after a rotating call whose response was lost, and leaves the call open.
     private mutating func mayHaveRotated(
         _ fetch: Fetch,
         _ failure: FetchFailure,
         isLate: Bool,
         _ context: inout NodeContext
     ) {
-        // WeChat keeps only one previous token alive, so a second such call may have ended the one that we serve.
+        // WeChat keeps only one previous token alive, so a second lost call may have invalidated the one we serve.
         if liveness.hasUnstoredCall {
             watch.callMayHaveEndedToken(at: context.now)
         }
@@ -147,8 +160,8 @@ extension CredentialKeeper {
         noteFailure(of: fetch, backoff, mayHaveRotated: true, &context)
         limiter.count(fetch.cause, at: context.now)
 
-        // If this process was frozen meanwhile, its successor may have fetched a token since. Only a request that left
-        // late can have crossed that call.
+        // If this process was paused during the call, its successor may have fetched a token since then. That token is
+        // newer than our call, unless our request was sent late.
         let callEnd = isLate ? context.now : min(context.now, fetch.startedAt + context.schedule.callTimeout)
         let isSuperseded = current.map { $0.fetchedAt >= callEnd } ?? false
         if !isSuperseded {
@@ -173,7 +186,7 @@ extension CredentialKeeper {
         context.note(.fetchFailed(failed))
     }
 
-    // MARK: Its result
+    // MARK: Handling the result
 
     private mutating func received(_ new: Credential, from fetch: Fetch, _ context: inout NodeContext) {
         retry.reset()
@@ -188,7 +201,7 @@ extension CredentialKeeper {
                 keep(new, from: fetch, &context)
             }
         } else {
-            // Unless a probe has reported the death already, it is this fetch that found it.
+            // If no probe has reported the early death yet, this fetch is what discovered it.
             if new.cause == .diedEarly, !liveness.isDead {
                 context.note(.diedEarly(id, errcode: nil))
             }
@@ -196,13 +209,16 @@ extension CredentialKeeper {
             keep(new, from: fetch, &context)
         }
 
-        // A result that we did not adopt shows nothing about the credential that we keep.
+        // A result that we did not adopt says nothing about our current credential.
         if current?.token == new.token {
             returnedByWeChatAt = fetch.startedAt
         }
     }
 
-    /// Most routine fetches return what we have, and writing that every time would keep the store busy for nothing.
+    /// Whether to write a result that has the same value as our credential.
+    ///
+    /// Most routine fetches return what we already have, and writing it every time would put needless
+    /// load on the store.
     private func isWorthStoring(
         _ new: Credential,
         sameValueAs old: Credential,
@@ -236,7 +252,7 @@ extension CredentialKeeper {
     private func isNewest(_ result: Credential, from fetch: Fetch) -> Bool {
         guard let current else { return true }
         if result.isProvisional || current.isProvisional {
-            // There are no versions to compare, and what reached us during the call may be newer.
+            // There are no versions to compare, and a credential that we adopted during the call may be newer.
             return adoptedAt <= fetch.startedAt || result.token == current.token
         }
         return result.outranks(current)
@@ -269,8 +285,8 @@ extension CredentialKeeper {
 
         new.earlier = [old.fingerprint] + old.earlier.prefix(Schedule.earlierTokens - 1)
         if fetch.cause == .watch {
-            // The routine check has brought another token. Unless the old one was about to end anyway, or our own
-            // cluster may have replaced it, another program has.
+            // The routine check returned a different token. Another program must have replaced the old one, unless it
+            // was about to expire anyway or our own cluster may have replaced it.
             let isEarly = old.expiresAt - context.now > context.schedule.overlap + Schedule.clockTolerance
             let isUnexplained = !liveness.isInDoubt && new.outranks(old)
             new.cause = isEarly && isUnexplained ? .diedEarly : .due
@@ -278,9 +294,10 @@ extension CredentialKeeper {
         return new
     }
 
-    /// How long to rely on a ticket, whose `expires_in` says nothing about its age.
+    /// Until when to trust a ticket, whose `expires_in` says nothing about its age.
     ///
-    /// Only seeing it replace another tells how old it is: it was issued after we last fetched that one.
+    /// We know a ticket's age only if we saw it replace another one: it was issued after we last fetched
+    /// the old ticket.
     private func trustedExpiry(of new: Credential, from fetch: Fetch, _ schedule: Schedule) -> Instant {
         let minimum = fetch.startedAt + schedule.trust(in: new)
         guard let old = current, old.matches(fetch.spec) else { return minimum }

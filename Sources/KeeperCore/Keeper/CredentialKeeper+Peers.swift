@@ -1,5 +1,5 @@
 extension CredentialKeeper {
-    // MARK: Asking
+    // MARK: Sending requests
 
     /// Sends a request about this credential to another node.
     @discardableResult
@@ -19,21 +19,27 @@ extension CredentialKeeper {
         activity = .asking(forward(request, to: leader, &context))
     }
 
-    /// The keeper does not wait for the answer, so a dead peer cannot take the places that renewals need.
+    /// Asks a peer for its credential.
+    ///
+    /// The keeper does not wait for the response, so a dead peer cannot tie up the step slots that renewals need.
     mutating func lookUp(at peer: Member, _ context: inout NodeContext) {
         forward(RefreshRequest(credentialID: id, reason: .lookup), to: peer, &context)
         let pause = policy.fetchRotates ? context.schedule.closeWatch : Schedule.lookupPause
         inquiry.lookupWasSent(nextAt: context.now + max(pause, context.checkRound))
     }
 
-    /// Whether this node would have to stand in if the last leader did not answer; nobody can for a forced refresh.
+    /// Whether this node would have to stand in if the last leader did not respond.
+    ///
+    /// No node can stand in for a forced refresh.
     private func reliesOnLeader(for request: RefreshRequest, _ context: NodeContext) -> Bool {
         duty(context) == .ask && request.reason != .forced
     }
 
-    // MARK: Taking in the answer
+    // MARK: Handling responses
 
-    /// Takes in another node's answer to a request of ours or of a caller; nil if there was none.
+    /// Handles another node's response to our own request or to one that we forwarded for a caller.
+    ///
+    /// `answer` is nil if there was no response.
     mutating func forwarded(_ forward: Forward, _ answer: RefreshAnswer?, _ context: NodeContext) {
         if case .asking(let awaited) = activity, awaited == forward {
             activity = .idle
@@ -45,7 +51,7 @@ extension CredentialKeeper {
         }
         guard let answer else { return }
 
-        // Adopting a credential can change our duty, so this comes first.
+        // Compute this first, because adopting a credential can change our duty.
         let replacesRecord = !isLookup && reliesOnLeader(for: forward.request, context)
         if case .token(let grant) = answer {
             let theirs = grant.credential.localized(senderTime: grant.time, sentAt: forward.sentAt)
@@ -62,19 +68,19 @@ extension CredentialKeeper {
     private func shouldAdopt(_ theirs: Credential, inAnswerTo request: RefreshRequest) -> Bool {
         guard theirs.isProvisional || isProvisional else { return theirs.outranks(current) }
 
-        // There are no versions to compare. But the answer is at least as new as what we said we held, so it is safe
-        // if we still hold that; see `RefreshRequest.held`.
+        // There are no versions to compare. However, the response is at least as new as the credential that we named in
+        // the request, so it is safe to adopt if we still hold that one. See `RefreshRequest.held`.
         guard !policy.fetchRotates, theirs.matches(spec) else { return false }
         guard request.held == ownCredential?.fingerprint else { return false }
 
-        // A peer may know less about a ticket's life than we do.
+        // A peer may know less about a ticket's lifetime than we do.
         if request.reason == .lookup, let current, current.token == theirs.token {
             return theirs.expiresAt > current.expiresAt
         }
         return true
     }
 
-    /// Does with the last leader's answer what a follower otherwise does with the record.
+    /// Applies the last leader's response the way a follower normally applies the record.
     private mutating func heardFromLeader(_ answer: RefreshAnswer, to request: RefreshRequest, _ context: NodeContext) {
         switch answer {
         case .token(let grant) where grant.credential.matches(spec):
@@ -86,7 +92,8 @@ extension CredentialKeeper {
         case .unreachable(_, let retryAfter) where answer.showsInability:
             inquiry.leaderIsUnable(until: context.now + max(retryAfter, Schedule.answerWait))
         case .refused(let failure, _), .unreachable(let failure, _):
-            // A report may also fail because WeChat refuses to check, so only a renewal tells how the token stands.
+            // A report can also fail because WeChat rejects the probe, so only the response to a renewal shows the
+            // state of the token.
             if request.reason == .renewal {
                 takeLeadersVerdict(failure: failure, context)
             } else {
@@ -97,7 +104,9 @@ extension CredentialKeeper {
         }
     }
 
-    /// `failure` is why the leader's last call failed; nil if it did not.
+    /// Adopts the leader's view of the credential.
+    ///
+    /// `failure` is why the leader's last call failed, or nil if it succeeded.
     private mutating func takeLeadersVerdict(failure: FetchFailure?, _ context: NodeContext) {
         retry.takeOverLeadersFailure(failure)
         liveness.takeLeadersVerdict(isDead: failure?.isTokenDead == true)

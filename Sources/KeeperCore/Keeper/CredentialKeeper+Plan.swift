@@ -1,8 +1,12 @@
 extension CredentialKeeper {
-    /// Leads or follows as long as the store can deliver the credential, and otherwise asks or stands in.
+    /// This node's current duty for the credential.
     ///
-    /// Nothing remembers the duty. A node goes from asking to standing in when the last leader has been silent for
-    /// `Schedule.answerWait` or has said that it is unable, and back when that leader answers or its pause has passed.
+    /// The node leads or follows as long as the store can deliver the credential. Otherwise it asks the last leader or
+    /// stands in for it.
+    ///
+    /// The duty is computed, never stored. A node switches from asking to standing in when the last leader has not
+    /// responded for `Schedule.answerWait` or has said that it cannot fetch. It switches back when that leader responds
+    /// or its pause is over.
     func duty(_ context: NodeContext) -> Duty {
         let situation = context.situation
         let ordinary: Duty = situation.isLeader ? .lead : .follow
@@ -16,10 +20,11 @@ extension CredentialKeeper {
         return canRelyOnLeader ? .ask : .standIn
     }
 
-    /// The step that is due first; there is none while one is under way.
+    /// Picks the step that is due first.
     ///
-    /// Among steps that are due already, the order below decides. Writes come first, so that what we know is safe in
-    /// the store before we learn more, and a fetch comes before a probe, which it makes superfluous.
+    /// There is none while a step is in progress. If several steps are already due, the order below decides. Writes
+    /// come first, so that what we know is safe in the store before we do anything else. A fetch comes before a probe,
+    /// because it makes the probe unnecessary.
     func plan(_ context: NodeContext) -> Plan {
         var plan = Plan(now: context.now)
         guard !activity.isBusy else { return plan }
@@ -66,12 +71,12 @@ extension CredentialKeeper {
                 plan.consider(.put, at: replication.nextWrite)
             }
         } else if let behindSince = replication.behindSince, !stored.isForeign {
-            // The leader may be a node that started after the store lost the token.
+            // The leader may have started after the store lost the token, in which case it cannot restore it.
             plan.consider(.put, at: max(replication.nextWrite, behindSince + Schedule.restoreDelay))
         }
     }
 
-    /// If the repair of a dead token has to wait, the other nodes must stop vouching for it meanwhile.
+    /// Marks the record if the repair of a dead token has to wait, so that other nodes stop trusting the token.
     private func planDoubtMark(_ plan: inout Plan, _ context: NodeContext) {
         guard context.situation.isLeader, needsRotation, !isProvisional else { return }
         if replication.isKnownToBeUnmarked {
@@ -81,7 +86,7 @@ extension CredentialKeeper {
 
     // MARK: Fetching
 
-    /// When this node will next ask WeChat for a credential; nil if that is not its duty, or not possible now.
+    /// When this node will next fetch the credential, or nil if that is not its duty or is not possible now.
     func nextFetchTime(_ context: NodeContext) -> Instant? {
         var plan = Plan(now: context.now)
         planFetches(&plan, context)
@@ -91,7 +96,7 @@ extension CredentialKeeper {
     private func planFetches(_ plan: inout Plan, _ context: NodeContext) {
         let duty = duty(context)
         guard duty.callsWeChat, !lacksParentToken else { return }
-        // The record may hold a perfectly good token.
+        // Read the record first, because it may hold a perfectly good token.
         if duty == .lead, replication.stored == nil { return }
 
         if demand.hasForcedRefresh, duty == .lead {
@@ -114,13 +119,13 @@ extension CredentialKeeper {
         if demand.needsReconciling || mustStoreProvisional {
             planFetch(.reconcile, &plan, context)
         }
-        // The marks stay until the store is back, but a plain call shows what a forced refresh has left.
+        // The marks stay until the store is back, but a plain call shows which token a forced refresh left behind.
         if let doubtSince = liveness.doubtSince, context.situation.isWithoutStore {
             planFetch(.reconcile, notBefore: doubtSince + context.situation.maxCallWindow, &plan, context)
         }
     }
 
-    /// Considers a fetch at the first moment that both the back-off and the rules for rotating calls allow.
+    /// Plans a fetch for the earliest time that both the back-off and the rules for rotating calls allow.
     private func planFetch(
         _ cause: FetchCause,
         notBefore wanted: Instant = .origin,
@@ -132,11 +137,11 @@ extension CredentialKeeper {
             time = max(time, earliestAnnouncement(context))
         }
 
-        // An operator may just have fixed what WeChat refused, so a forced refresh does not back off.
+        // A forced refresh ignores the back-off, because the operator may have just fixed the cause of the error.
         if cause != .forced {
             time = max(time, retry.notBefore)
 
-            // Every call without an answer may cost quota, whichever node made it.
+            // Every call whose response is lost may use up quota, no matter which node made it.
             let keepsLosingAnswers = liveness.hasUnstoredCall && retry.failureCount > Schedule.quickRetries
             if policy.fetchRotates, keepsLosingAnswers {
                 time = max(time, replication.callGuard.openSince + context.schedule.repairSpacing)
@@ -151,7 +156,7 @@ extension CredentialKeeper {
         return max(replication.nextWrite, replication.callGuard.earliestAnnouncement(context))
     }
 
-    /// When the credential needs renewing in the ordinary course of things.
+    /// When the credential is due for its regular renewal.
     func renewalTime(_ schedule: Schedule) -> Instant {
         guard let current, current.matches(spec) else { return .origin }
         let due = schedule.dueTime(of: current, jitter: jitter)
@@ -162,11 +167,11 @@ extension CredentialKeeper {
         let lastCall = max(retry.lastCallStart ?? current.fetchedAt, current.fetchedAt)
         let regularPoll = lastCall + schedule.pollPause(for: current)
 
-        // WeCom does so to the last second, so one of the polls comes just before the end.
+        // WeCom returns the same token until its last second, so one poll comes just before it expires.
         let finalPoll = current.expiresAt - Schedule.finalPollMargin
         let wantedPoll = min(regularPoll, finalPoll)
 
-        // Once that moment has passed, only the minimum pause keeps the polls apart.
+        // After that time, only the minimum pause separates the polls.
         let nextPoll = max(wantedPoll, lastCall + Schedule.minPollPause)
         return max(due, nextPoll)
     }
@@ -174,7 +179,7 @@ extension CredentialKeeper {
     // MARK: Asking other nodes
 
     private func planRequestToLeader(_ plan: inout Plan, _ context: NodeContext) {
-        // A node that stands in only because the leader was unable asks again when that has had time to pass.
+        // A node that stands in only because the leader could not fetch asks the leader again after a pause.
         let duty = duty(context)
         guard duty == .ask || duty == .standIn else { return }
         guard context.situation.canAskLeader, let leader = context.lastLeader else { return }
@@ -188,10 +193,10 @@ extension CredentialKeeper {
         plan.consider(.ask(leader), at: time)
     }
 
-    /// Without the store, a node asks its peers in turn for a credential that it cannot fetch itself.
+    /// During a store outage, asks the peers in turn for a credential that this node cannot fetch itself.
     private func planLookup(_ plan: inout Plan, _ context: NodeContext) {
         guard context.situation.isWithoutStore else { return }
-        // Perhaps only this node has lost the store, and the others have replaced the classic token.
+        // This may be the only node that has lost the store, and the others may have replaced the classic token.
         let mayMissRotation = policy.fetchRotates && context.situation.isIsolated
         let cannotReachWeChat = duty(context) == .standIn && retry.showsWeChatOutOfReach
         guard mayMissRotation || cannotReachWeChat else { return }
@@ -215,7 +220,7 @@ extension CredentialKeeper {
             let canFetch = watchesByFetching && retry.notBefore <= watch.nextRoutineCheck
             plan.consider(canFetch ? .fetch(.watch) : .probe, at: watch.nextRoutineCheck)
         } else if policy.fetchRotates {
-            // Without the store nobody can replace a classic token, but this node can stop vouching for it.
+            // This node cannot replace a classic token without the store, but it can find out that the token is dead.
             if context.situation.isIsolated {
                 plan.consider(.probe, at: watch.nextExtraCheck)
             }

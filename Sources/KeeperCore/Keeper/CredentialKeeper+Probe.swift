@@ -11,12 +11,12 @@ extension CredentialKeeper {
     /// Whether probes keep failing, and there is no other way to check the token.
     var cannotBeWatched: Bool { policy.watchMethod == .probe && watch.failedProbes >= Schedule.failedProbesBeforeAlarm }
 
-    /// Whether a probe that WeChat rejects for our address is a reason to let another node try.
+    /// Whether to let another node try when WeChat rejects a probe because of our IP address.
     ///
-    /// It is not if only a routine check suffers, or if this node can fetch a new token all the same.
+    /// That is not worth it if only a routine check is affected, or if this node can still fetch a new token.
     var dependsOnProbe: Bool { demand.hasReport && !policy.anyAddressMayFetch }
 
-    /// Asks for a check out of turn, at `time` or soon after.
+    /// Schedules an extra check at `time` or soon after.
     mutating func check(at time: Instant, _ schedule: Schedule) {
         watch.requestExtraCheck(at: time, schedule)
         if policy.fetchRotates {
@@ -39,7 +39,7 @@ extension CredentialKeeper {
     mutating func probed(_ outcome: ProbeOutcome, _ context: inout NodeContext) {
         guard case .probing(let fingerprint, let isReported) = activity else { return }
         activity = .idle
-        // The token may have been replaced meanwhile.
+        // The token may have been replaced during the probe.
         guard let current, current.fingerprint == fingerprint else { return }
 
         let watchesClosely = context.situation.isIsolated && policy.fetchRotates
@@ -56,25 +56,25 @@ extension CredentialKeeper {
         case .dead(let errcode):
             foundDead(current, errcode: errcode, &context)
         case .refused:
-            // We take the caller's word, unless a rotation would end the previous token while callers still use it.
+            // Trust the caller's report, unless a rotation would end the previous token while it is still in use.
             let isHarmless = !policy.fetchRotates || context.now - current.fetchedAt >= context.schedule.overlap
             if isReported, isHarmless, duty(context).callsWeChat {
                 liveness.noteExplainedDeath()
             }
         case .inconclusive(let failure):
-            // We take the caller's word here too, because a fetch may succeed where no probe can.
+            // Trust the caller's report here too, because a fetch may succeed even though probes cannot.
             if isReported, policy.anyAddressMayFetch, failure.contact == .addressRejected {
                 liveness.noteExplainedDeath()
             }
         }
 
-        // Operators should know that a token goes unchecked.
+        // Operators should know that the token cannot be checked.
         if cannotBeWatched, context.situation.isLeader {
             retry.probesKeepFailing(with: outcome.failure)
         }
     }
 
-    /// Clears the failure of a forced refresh or a check, unless a fetch is coming that will do so.
+    /// Clears the failure of a forced refresh or a check, unless an upcoming fetch will clear it.
     private mutating func foundAlive(_ context: NodeContext) {
         let isRenewalDue = context.now >= renewalTime(context.schedule)
         let isFetchComing = policy.watchMethod == .fetch || liveness.isInDoubt || isRenewalDue

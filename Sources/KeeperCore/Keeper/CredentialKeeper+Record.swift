@@ -3,14 +3,19 @@ import Basics
 extension CredentialKeeper {
     // MARK: Writing
 
-    /// The last failure as the record should have it: with the verdict, so that no node vouches for a dead token.
+    /// The last failure as it belongs in the record.
+    ///
+    /// It says whether the token is dead, so that other nodes stop trusting a dead token.
     var sharedFailure: FetchFailure? {
         var shared = retry.lastFailure
         shared?.isTokenDead = liveness.isDead
         return shared
     }
 
-    /// Writes all that we know to the record.
+    /// Writes our credential and its status to the record.
+    ///
+    /// The write is a compare-and-set on the version that we last saw, so it cannot overwrite a token that another node
+    /// has stored since.
     mutating func put(isResult: Bool = false, _ context: inout NodeContext) {
         let needsMark = liveness.isInDoubt || needsRotation
         let put = StoreCommand.Put(
@@ -24,7 +29,7 @@ extension CredentialKeeper {
         write(.put(put), isResult: isResult, &context)
     }
 
-    /// Closes our open call with a `store` or a `finish`, which is repeated until the store replies.
+    /// Closes our open call with a `store` or a `finish`, which is retried until the store replies.
     mutating func close(with command: StoreCommand, _ context: inout NodeContext) {
         replication.beginClosing(with: command)
         write(command, isResult: true, &context)
@@ -35,7 +40,9 @@ extension CredentialKeeper {
         context.send(command)
     }
 
-    /// Takes in the reply to a write; nil if there was none.
+    /// Handles the store's reply to a write.
+    ///
+    /// `reply` is nil if the write failed or timed out.
     mutating func replied(to command: StoreCommand, _ reply: StoreReply?, _ context: inout NodeContext) {
         let finished = activity
         activity = .idle
@@ -75,20 +82,24 @@ extension CredentialKeeper {
 
     // MARK: Reading
 
-    /// Takes in the record as a tick read it, unless a write of ours may have overtaken that tick.
+    /// Handles the record that a tick has read, unless the tick may have raced with one of our writes.
     /// - Returns: whether anything changed.
     mutating func read(_ reading: RecordReading, _ context: NodeContext) -> Bool {
         guard !activity.awaitsStore, reading.sentAt >= replication.lastWriteEnd else { return false }
         return observe(reading, context)
     }
 
-    /// Compares the record with what we know, and takes from it whatever is newer.
+    /// Compares the record with what this node knows, and adopts whatever is newer.
     ///
-    /// The record is evidence, not the truth: it may be missing, come from an old backup, or have been written by a
-    /// stranger. So we take its credential only if that outranks ours, and otherwise note that the store is behind,
-    /// which makes `plan` write ours back. We always believe a mark, because a false one costs only a rationed repair.
-    /// But we believe the absence of marks, and the last failure, only of a record that holds our very credential.
-    /// - Returns: whether anything changed. Most readings change nothing, and then nothing is published.
+    /// The record cannot be trusted blindly: it may be missing, restored from an old backup, or written by another
+    /// Redis client. So each part is handled differently:
+    ///
+    /// - The credential is adopted only if it outranks ours. If it is older, we note that the store is behind, and
+    ///   `plan` writes ours back.
+    /// - A mark (an open call or `doubt`) is always believed, because a false one costs only a rate-limited repair.
+    /// - The absence of marks and the last failure are believed only if the record holds the same credential as we do.
+    ///
+    /// - Returns: whether anything changed. Most reads change nothing, and then nothing is published.
     @discardableResult
     private mutating func observe(_ reading: RecordReading, _ context: NodeContext) -> Bool {
         let before = self
@@ -100,7 +111,7 @@ extension CredentialKeeper {
         if isProvisional {
             replication.noteVersion(of: reading.record?.credential)
             guard adopts else {
-                // A changed record may be the leader's new result, which we cannot compare. The leader can tell us.
+                // The record may now hold the leader's new result, but we have no version to compare. Ask the leader.
                 if hasRecordChanged {
                     inquiry.askLeaderSoon()
                 }
@@ -118,7 +129,8 @@ extension CredentialKeeper {
         observeMarks(of: reading)
         observeLastFailure(in: reading.record, isFirstReading: isFirstReading, context.situation)
 
-        // This must cover all that the steps above can change, or the change is neither published nor planned for.
+        // This must cover everything that the steps above can change. A change that is missed here is neither published
+        // nor planned for.
         return adopts
             || hasRecordChanged
             || replication.behindSince != before.replication.behindSince
@@ -132,25 +144,25 @@ extension CredentialKeeper {
         if ours.isProvisional { return canReplace(provisional: ours, with: theirs, context) }
         guard theirs.version == ours.version else { return theirs.outranks(ours) }
 
-        // After the store's clock was set back, two nodes can give out the same version. Then the store decides.
+        // If the store's clock was set back, two nodes can assign the same version. The store's copy then wins.
         let isTie = theirs.token != ours.token
-        // We may have read this version while that clock was far ahead, and taken it for expired.
+        // We may have read this version while the store's clock was far ahead, and wrongly treated it as expired.
         let isAliveInStore = stored.expiresAt > reading.storeTime + Schedule.clockTolerance
         let wasMisread = ours.expiresAt <= context.now && isAliveInStore
         return isTie || wasMisread
     }
 
-    /// Whether a record may replace a provisional credential, although it may date from before the outage.
+    /// Whether a record may replace a provisional credential, even though the record may predate the outage.
     private func canReplace(provisional ours: Credential, with theirs: Credential, _ context: NodeContext) -> Bool {
         let isOursOfUse = ours.matches(spec) && context.now < ours.expiresAt
         guard isOursOfUse else { return context.now < theirs.expiresAt }
 
-        // The leader fetches again. For the others, the very same value needs no comparing.
+        // The leader fetches again instead. A follower can adopt the record if it has the same value.
         let livesAsLong = theirs.expiresAt + Schedule.expiryTolerance >= ours.expiresAt
         return !context.situation.isLeader && theirs.token == ours.token && livesAsLong
     }
 
-    /// After a jump of the store's clock, the times in the record would mislead a node that starts later.
+    /// Whether the store's clock has jumped, so that the times in the record would mislead a node that starts later.
     private func needsStoredTimesCorrected(_ reading: RecordReading, _ context: NodeContext) -> Bool {
         guard context.situation.isLeader, !activity.isBusy else { return false }
         guard let record = reading.record, !record.isMarked else { return false }
@@ -169,9 +181,9 @@ extension CredentialKeeper {
         }
     }
 
-    /// Takes over what the leader has found out.
+    /// Adopts the failure and the verdict that the leader wrote to the record.
     ///
-    /// A leader knows better itself, except just after it has started.
+    /// The leader itself does this only on its first read after starting. From then on it knows better than the record.
     private mutating func observeLastFailure(in record: Record?, isFirstReading: Bool, _ situation: Situation) {
         let isAboutOurCredential = replication.holds(current)
         let followsRecord = isFirstReading || !situation.isLeader

@@ -1,17 +1,17 @@
-/// Keeps one token or ticket: renews it, checks it, repairs it and writes it to the store, one step at a time.
+/// Manages one token or ticket: renews it, checks it, repairs it and writes it to the store, one step at a time.
 ///
-/// Nothing here is triggered directly. Events only update the facts below, and `plan` works out from those facts which
-/// step is due next. So a lost message or a change of leader needs no handling of its own: the step simply comes up
-/// again, on whichever node has the `Duty`.
+/// Events never start a step directly. They only update the state below, and `plan` derives the next step from that
+/// state. A lost message or a change of leader therefore needs no special handling: the step is simply planned again,
+/// on whichever node has the `Duty`.
 ///
 /// | extension | question |
 /// |---|---|
 /// | `+Plan` | Which step is next, and when? |
-/// | `+Fetch` | How does a call go, from its announcement to the store? |
-/// | `+Record` | What do we take from the store's record, and what do we write there? |
+/// | `+Fetch` | How does a call get from its announcement to the store? |
+/// | `+Record` | What do we read from the store's record, and what do we write to it? |
 /// | `+Probe` | Is the token dead? |
-/// | `+Peers` | What do we take from other nodes while the record is of no use? |
-/// | `+Answers` | What are waiting callers told? |
+/// | `+Peers` | What do we get from other nodes while the record is unusable? |
+/// | `+Answers` | Which response do waiting callers get? |
 struct CredentialKeeper {
     /// What callers and other nodes are waiting for.
     struct Demand {
@@ -25,31 +25,36 @@ struct CredentialKeeper {
     /// A number in `0..<1` that spreads the renewals and retries of apps that started together.
     let jitter: Double
 
-    /// The newest credential this node knows; it may be dead, expired or of another account.
+    /// The newest credential that this node knows.
     ///
-    /// Only `adopt` replaces it, and never with an older one. That is why losing the store loses no token. The one
-    /// exception is a provisional credential that has expired or no longer fits the configuration: it gives way to any
-    /// record that is still valid. `raiseVersion` changes nothing but the version.
+    /// It may be dead, expired or from another account. Only `adopt` replaces it, and never with an older one, which is
+    /// why no token is lost when the store loses data. There is one exception: a provisional credential that has
+    /// expired or no longer matches the configuration is replaced by any record that is still valid. `raiseVersion`
+    /// changes only the version.
     private(set) var current: Credential?
-    /// When the value of `current` last changed; callers who have waited since before then get it as "refreshed".
+    /// When the value of `current` last changed.
+    ///
+    /// Callers that were already waiting then are told that it was refreshed.
     private(set) var adoptedAt = Instant.origin
-    /// When the value of `current` was first fetched, as far as this node has seen; `fetchedAt` moves with each fetch.
+    /// When the value of `current` was first fetched, as far as this node knows.
+    ///
+    /// In contrast, `fetchedAt` advances with every fetch.
     private var firstFetchedAt = Instant.origin
-    /// When the last call began in which WeChat itself returned the value of `current`.
+    /// The start of the last call in which WeChat itself returned the value of `current`.
     var returnedByWeChatAt: Instant?
-    /// When a call last ended that did all that a forced refresh would do, successfully or not.
+    /// The end of the last call that was equivalent to a forced refresh, whether or not it succeeded.
     var forcedRefreshEndedAt = Instant.origin
-    /// Whether the node has heard neither of a token nor of a failure since it started, and so is not ready yet.
+    /// Whether the node has seen neither a token nor a failure since it started, and is therefore not ready.
     var isAwaited: Bool
 
     // `CredentialPool` keeps these two up to date.
     var demand = Demand()
-    /// For a ticket, the token that fetches it.
+    /// For a ticket, the access token to fetch it with.
     var parentToken: Token?
 
     var activity = Activity.idle
 
-    // Each part changes only through its own methods, so its file shows all that can happen to it.
+    // Each part is changed only by its own methods, so its file shows all its state transitions.
     var replication = Replication()
     var liveness = Liveness()
     var watch = Watch()
@@ -67,13 +72,13 @@ struct CredentialKeeper {
     var policy: TokenPolicy { spec.tokenType.policy }
     var isProvisional: Bool { current?.isProvisional == true }
 
-    /// Whether this is a ticket that cannot be fetched yet.
+    /// Whether this is a ticket that cannot be fetched because its app has no token.
     var lacksParentToken: Bool { id.isTicket && parentToken == nil }
 
     /// Whether the token is dead, and only a rotating call can replace it.
     var needsRotation: Bool { policy.fetchRotates && liveness.isDead }
 
-    /// Whether both the record and our own last call say that WeChat rejects the caller's address.
+    /// Whether both the record and our own last call show that WeChat rejects the node's IP address.
     var isAddressRejectionKnown: Bool {
         let inRecord = replication.stored?.lastFailure?.contact == .addressRejected
         let inOurLastCall = retry.backoff?.failure.contact == .addressRejected
@@ -82,10 +87,10 @@ struct CredentialKeeper {
 
     // MARK: The credential, from the least to the most reliable
 
-    /// `current`, unless it belongs to another account than the one that is configured now.
+    /// `current`, unless it belongs to a different account than the configured one.
     ///
-    /// Such a one is kept only so that this node does not fight over the record with nodes that are configured
-    /// otherwise.
+    /// A credential of another account is kept only so that this node does not fight over the record with nodes that
+    /// have a different configuration.
     var ownCredential: Credential? { current?.account == spec.account ? current : nil }
 
     var isOfAnotherAccount: Bool { current != nil && ownCredential == nil }
@@ -101,27 +106,29 @@ struct CredentialKeeper {
         liveness.isInDoubt ? nil : usableCredential(at: now)
     }
 
-    /// The token that fetches this app's tickets; nil while it is one that the configuration no longer asks for.
+    /// The token for fetching this app's tickets, or nil if the current token no longer matches the configuration.
     var tokenForTickets: Token? {
         guard let current, current.matches(spec) else { return nil }
         return current.token
     }
 
-    // MARK: Changing it
+    // MARK: Changing the credential
 
-    /// Takes over new settings, which may fix what WeChat refused.
+    /// Applies new settings, which may fix the error that WeChat reported.
     mutating func configure(_ newSpec: CredentialSpec) {
         if newSpec.account != spec.account {
-            // What was true of the previous account says nothing about this one.
+            // The previous account's failures do not apply to this one.
             retry.reset()
         }
         retry.resumeIfStopped()
         spec = newSpec
     }
 
-    /// Serves `new` from now on; the caller has made sure that it is not older than `current`.
+    /// Makes `new` the current credential.
+    ///
+    /// The caller must have checked that it is not older than `current`.
     mutating func adopt(_ new: Credential, _ context: NodeContext) {
-        // Every node counts the rotations that it sees, so that moving the lease does not reset the limits.
+        // Every node counts the rotations that it sees, so that a change of leader does not reset the limits.
         limiter.space(after: new, context.schedule, at: context.now)
         if new.token != current?.token {
             let isFetchedSinceStart = new.fetchedAt >= .origin
@@ -135,7 +142,7 @@ struct CredentialKeeper {
             firstFetchedAt = new.fetchedAt
         }
 
-        // A token fetched after our call ended supersedes it, and storing ours now would only raise doubt.
+        // A token that was fetched after our call ended supersedes it. Storing ours now would only mark it as in doubt.
         if liveness.isUnstoredCallSuperseded(by: new) {
             liveness.forgetUnstoredCall()
             replication.abandonClosing()
@@ -147,12 +154,12 @@ struct CredentialKeeper {
         replication.noteAdoption(of: new)
     }
 
-    /// Makes our credential outrank its own record, so that it is written again.
+    /// Raises our credential's version above that of its record, so that the record is rewritten.
     mutating func raiseVersion() {
         current?.version? += 1
     }
 
-    // MARK: Publishing it
+    // MARK: Publishing the state
 
     func state(_ context: NodeContext) -> CredentialState {
         CredentialState(
@@ -175,10 +182,10 @@ struct CredentialKeeper {
         )
     }
 
-    /// The next fetch or, after a failure that the watch can clear, the next check.
+    /// The time of the next fetch, or of the next check if that is sooner and can clear the last failure.
     private func nextAttempt(_ context: NodeContext) -> Instant? {
         guard let nextFetch = nextFetchTime(context) else {
-            // Another node fetches, and its last failure may say when.
+            // Another node does the fetching. Its last failure may say when it will retry.
             return retry.lastFailure?.retryAt.map { $0 - context.storeOffset }
         }
 
@@ -187,13 +194,13 @@ struct CredentialKeeper {
         return min(nextFetch, max(watch.nextRoutineCheck, retry.notBefore))
     }
 
-    /// Whether callers should go to other nodes because of this classic token.
+    /// Whether this classic token is a reason to send callers to other nodes.
     private func isOutOfStep(_ context: NodeContext) -> Bool {
         guard context.situation.isIsolated else { return false }
         if cannotBeWatched, watch.lastProbeFailure != .refused { return true }
 
-        // A dead token alone is no reason, since without the store every node may have it. But if several peers are all
-        // silent, it is most likely this node that is cut off, and they have a new one.
+        // A dead token is not enough, because during a store outage every node may have the same one. But if there are
+        // several peers and none responds, this node is probably cut off, and they have a new token.
         let peerCount = context.peers.count
         return needsRotation && peerCount > 1 && inquiry.unansweredLookups >= peerCount
     }

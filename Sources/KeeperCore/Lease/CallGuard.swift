@@ -1,23 +1,34 @@
-/// Decides when a rotating call may be made for one app, so that two never overlap.
+/// Decides when a node may make a rotating call for an app, so that two such calls never overlap.
 ///
-/// A rotating call retires the previous token, and WeChat cannot check a fencing number. Five rules keep the calls
-/// apart, with W for `Schedule.callWindow`:
+/// A rotating call retires the previous token, so two concurrent calls would retire each other's tokens. The lease
+/// cannot prevent that: a paused leader may still believe that it leads, and WeChat cannot check a fencing token.
+/// Instead, each call is recorded in the store and has a time limit W (`Schedule.callWindow`). There are five rules:
 ///
-/// 1. **Announce, then call.** `begin` writes the call into the app's record, by compare-and-set on the record and the
-///    term. The call is over, even at WeChat, W after `begin` was sent.
-/// 2. **Wait for an open call.** Nobody begins over a call they have seen open for less than its W. They saw it after
-///    it was sent, so by then it is over.
-/// 3. **A missing record is an open call**, because it may have held one.
-/// 4. **After a change of Redis, wait W**, because it may have forgotten one.
-/// 5. **Store only under the open call**, so that a late result cannot close somebody else's. The store enforces this.
+/// 1. **Announce, then call.** `begin` writes the call to the app's record, with a compare-and-set on the record and
+///    the term. The node calls WeChat only if the store confirms this in time, so the call is over, even on WeChat's
+///    side, W after `begin` was sent.
+/// 2. **Wait for an open call.** A node that sees an open call waits for that call's W before it announces its own. It
+///    saw the call after it was announced, so the call is over by then.
+/// 3. **A missing record is an open call**, because the record may have contained one.
+/// 4. **After a change of Redis, wait W**, because the new server may have lost an open call.
+/// 5. **Store only under the open call.** The store accepts a token only if its call is still the open one, so a late
+///    result can neither overwrite a newer token nor close another node's call.
 ///
-/// They assume that W is long enough, that nobody edits an open call out of a record, and that two Redis masters never
-/// both confirm announcements: with Sentinel, an old master confirms nothing once it has no replica left. Rules 3 and 4
-/// wait for the longest W that this node has seen, which may miss a node that died before Redis lost its data.
+/// To see why this is enough, take a call and any later `begin`. If the record still shows the call, the second node
+/// has waited for it (rule 2). If the call was closed, its own node closed it after it ended (rule 5). If Redis lost
+/// it, the second node saw a missing record (rule 3) or a different server (rule 4), and has waited W since. Each node
+/// measures these waits on its own clock, so clocks do not need to be synchronized.
+///
+/// The rules assume that W is long enough, that no other Redis client removes an open call from a record, and that two
+/// Redis masters never both confirm announcements. With Sentinel, an old master confirms nothing once it has lost its
+/// replicas. Rules 3 and 4 use the longest W that this node has seen, which may not include that of a node that died
+/// before Redis lost its data.
 struct CallGuard {
-    /// The record as we last saw it, and as `begin` expects to find it; nil if it was missing.
+    /// The revision of the record as we last saw it, or nil if it was missing.
+    ///
+    /// `begin` succeeds only if the record still has this revision.
     private(set) var revision: Record.Revision?
-    /// The W of the record's open call; nil if it has none.
+    /// The W of the record's open call, or nil if no call is open.
     private var window: Duration?
     /// When we first saw the current open call, or saw the record missing.
     private(set) var openSince = Instant.never
@@ -31,14 +42,14 @@ struct CallGuard {
         window = record?.call?.window
     }
 
-    /// The moment from which no earlier call can still be under way: rules 2, 3 and 4.
+    /// The earliest time at which all previous calls are definitely over (rules 2, 3 and 4).
     func earliestAnnouncement(_ context: NodeContext) -> Instant {
         let situation = context.situation
         let schedule = context.schedule
         var earliest = Instant.origin
 
         if let window, schedule.follows(.waitForOpenCall) {
-            // The window is not sealed, so it is believed only within bounds.
+            // The window is not authenticated, so clamp it to the range that a real node could have written.
             let believedWindow = min(max(window, schedule.callWindow), Schedule.callWindowLimit)
             earliest = openSince + believedWindow
         }
@@ -52,8 +63,10 @@ struct CallGuard {
         return earliest
     }
 
-    /// Whether a call that starts now still ends within W (rule 1), and stands in the store that we waited for (rule
-    /// 4).
+    /// Whether an announced call may still be sent to WeChat.
+    ///
+    /// The call must still be able to end within W (rule 1), and the store must not have changed since the
+    /// announcement (rule 4).
     func allowsCall(announcedAt start: Instant, _ context: NodeContext) -> Bool {
         let isTooLate = context.now > start + context.schedule.commandTimeout
         if isTooLate, context.schedule.follows(.announceThenCall) { return false }
@@ -65,6 +78,6 @@ struct CallGuard {
 }
 
 extension Schedule {
-    /// Always true outside the simulation.
+    /// Whether the rule is enforced, which is always true outside the simulation.
     fileprivate func follows(_ rule: Rule) -> Bool { omittedRule != rule }
 }

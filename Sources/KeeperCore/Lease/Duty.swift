@@ -1,22 +1,24 @@
-/// What a node does for one credential.
+/// A node's role for one credential.
 ///
-/// `stable_token` without `force_refresh`, WeCom's `gettoken` and the tickets replace nothing, so they can be fetched
-/// without the store. During an outage the node that led last goes on doing so, and the others ask it for the result.
-/// What is fetched this way is *provisional*: without the store's clock it has no version, so it is never written to
-/// the store and no record can outrank it. Only a result that is known to be at least as new replaces it; see
-/// `RefreshRequest.held`.
+/// `stable_token` without `force_refresh`, WeCom's `gettoken` and the ticket calls replace nothing, so they are
+/// safe without the store. During a store outage, the last leader keeps fetching them, and the other nodes ask it
+/// for the results.
 ///
-/// A classic token is only ever led or followed, because fetching it needs an announcement.
+/// A credential that is fetched this way is *provisional*. It has no version, because versions come from the store's
+/// clock. It is therefore never written to the store, and no record can outrank it. It is replaced only by a result
+/// that is known to be at least as new. See `RefreshRequest.held`.
+///
+/// For a classic token, the duty is always `lead` or `follow`, because fetching one needs an announcement.
 enum Duty {
     /// Hold the lease, fetch, and write the results to the store.
     case lead
-    /// Take the results from the store.
+    /// Read the results from the store.
     case follow
-    /// Ask the node that led last, because the store is away, or one of us still has something provisional.
+    /// Ask the last leader, because the store is unavailable, or that leader or this node has a provisional credential.
     case ask
-    /// Fetch provisionally, because this node led last or has nobody to ask.
+    /// Fetch a provisional credential, because this node was the last leader or has no leader to ask.
     case standIn
 
-    /// Whether this node is the one that asks WeChat.
+    /// Whether this node calls WeChat itself.
     var callsWeChat: Bool { self == .lead || self == .standIn }
 }

@@ -1,9 +1,9 @@
-/// The number of a term of leadership; zero before the first.
+/// The number of a leader's term, or zero before the first term.
 package typealias Epoch = UInt64
 
-/// The part of the lease that changes while its holder lives.
+/// The part of the lease that keeps changing as long as its holder is alive.
 ///
-/// Only the holder has a heartbeat. What every node sends is a `Tick`, and what it says about itself is a `Member`.
+/// Only the holder has a heartbeat. Every node sends a `Tick`, and describes itself in a `Member`.
 package struct Heartbeat: Equatable, Sendable {
     /// What the store reports if it has no lease at all.
     static let missing = Heartbeat(epoch: 0, beat: 0)

@@ -1,37 +1,41 @@
-/// Decides which node works, with the algorithm of client-go's `leaderelection`.
+/// Elects the leader, using the algorithm of client-go's `leaderelection`.
 ///
-/// The holder's tick increments a counter. A node that has seen the same heartbeat for `ttl` on its own clock takes the
-/// lease by compare-and-set. The lease only saves duplicate effort: two nodes may both believe that they lead, and
-/// `CallGuard` keeps their calls apart all the same.
+/// Each tick of the holder increments a counter. A node that has seen the same heartbeat for `ttl` on its own clock
+/// takes the lease with a compare-and-set.
+///
+/// The lease only avoids duplicate work, and safety does not depend on it. Two nodes may both believe that they lead,
+/// and `CallGuard` still keeps their calls from overlapping.
 struct Lease {
-    /// The node last seen holding the lease; nil if it is free or held by a stranger.
+    /// The node last seen holding the lease, or nil if the lease is free or its holder's entry cannot be decrypted.
     private(set) var holder: Member?
-    /// The holder counts as leader until then, which is `takeableAt` on a follower and earlier on the leader.
+    /// Until when the holder counts as leader.
+    ///
+    /// On a follower this is `takeableAt`, and on the leader it is earlier.
     private(set) var leadsUntil = Instant.origin
     private(set) var epoch: Epoch = 0
     /// When this node learned of its current term.
     private(set) var termStart = Instant.origin
-    /// When the heartbeat will have stood still for `ttl`, so that this node may take the lease.
+    /// When the heartbeat will have been unchanged for `ttl`, so that this node may take the lease.
     private(set) var takeableAt = Instant.never
     /// Whether the store shows this node as holder although it has resigned.
     private(set) var needsRelease = false
 
     private var isMine = false
     private var heartbeat = Heartbeat.missing
-    /// After resigning, this node does not bid until then.
+    /// After resigning, this node does not try to take the lease until this time.
     private var abstainsUntil = Instant.origin
-    /// After WeChat was out of its reach, this node leaves a released lease to the others until then.
+    /// After failing to reach WeChat, this node leaves a released lease to other nodes until this time.
     private var unfitUntil = Instant.origin
-    /// The calls in a row that did not reach WeChat, for whichever app.
+    /// The number of consecutive calls that did not reach WeChat, across all apps.
     private var failedCalls = 0
 
     func isLeader(at now: Instant) -> Bool { isMine && now < leadsUntil }
 
     func reachesWeChat(at now: Instant) -> Bool { now >= unfitUntil }
 
-    /// Tells the store under which conditions this tick takes the lease.
+    /// Adds to `tick` the conditions under which the store should give this node the lease.
     ///
-    /// With `defers`, a released lease is left to the others; one that has expired is taken all the same.
+    /// If `defers` is true, the node leaves a released lease to other nodes, but still takes an expired one.
     func bid(with tick: inout Tick, peers: [Member], defers: Bool, at now: Instant) {
         guard now >= abstainsUntil else { return }
         tick.highestEpoch = epoch
@@ -39,7 +43,7 @@ struct Lease {
         let isAsFitAsAny = reachesWeChat(at: now) || !peers.contains(where: \.reachesWeChat)
         tick.takesReleased = isAsFitAsAny && !defers
 
-        // A lease that vanishes goes back to its holder, so that a Redis that evicts keys does not change the leader.
+        // If the lease key disappears, its holder takes it back, so that eviction in Redis does not change the leader.
         if isMine || !hasSeenTerm {
             tick.expired = .missing
         } else if now >= takeableAt {
@@ -47,8 +51,8 @@ struct Lease {
         }
     }
 
-    /// Takes in the lease as a tick left it.
-    /// - Returns: whether a term of this node has begun.
+    /// Updates the lease from the store's reply to a tick.
+    /// - Returns: whether this node has begun a new term.
     mutating func observe(_ reply: StoreReply, sentAt: Instant, _ context: inout NodeContext) -> Bool {
         guard reply.holder?.incarnation == context.incarnation else {
             follow(reply, &context)
@@ -61,12 +65,12 @@ struct Lease {
         return lead(reply, sentAt: sentAt, &context)
     }
 
-    /// The store shows this node as the holder.
+    /// Handles a reply that shows this node as the holder.
     private mutating func lead(_ reply: StoreReply, sentAt: Instant, _ context: inout NodeContext) -> Bool {
         let isNewTerm = holder?.incarnation != context.incarnation || reply.heartbeat.epoch != epoch
         if isNewTerm {
             termStart = context.now
-            // Taking back a lease that vanished under us is not worth a notice.
+            // Do not report a takeover if we only recreated our own lease after its key disappeared.
             if !isLeader(at: context.now) {
                 context.note(.tookLease(reply.heartbeat.epoch, from: holder?.name, endOfPreviousTerm(at: sentAt)))
             }
@@ -77,19 +81,20 @@ struct Lease {
         isMine = true
         holder = reply.holder
         epoch = heartbeat.epoch
-        // The leader counts from before its tick and the others from after theirs, so the leader stops first.
+        // The leader counts the TTL from before it sent its tick, and followers count from after they got their reply.
+        // So the leader stops leading before any follower takes over.
         leadsUntil = sentAt + context.schedule.ttl
         return isNewTerm
     }
 
-    /// The store shows this node as the holder, but it has resigned since, and has yet to release the lease.
+    /// Handles a reply that shows this node as the holder although it has resigned, so it must release the lease.
     private mutating func disown(_ reply: StoreReply, _ context: NodeContext) {
         observeHeartbeat(of: reply, context)
         needsRelease = true
         believe(in: nil)
     }
 
-    /// The store shows another holder, or none.
+    /// Handles a reply that shows another holder, or none.
     private mutating func follow(_ reply: StoreReply, _ context: inout NodeContext) {
         let wasMine = isMine
         if wasMine {
@@ -102,12 +107,12 @@ struct Lease {
         observeHeartbeat(of: reply, context)
         needsRelease = false
 
-        // If the lease has vanished, a follower goes on believing in its holder, who is about to take it back.
+        // If the lease key has disappeared, a follower keeps following the holder, which is about to take it back.
         if heartbeat == .missing, !wasMine { return }
         believe(in: reply.holder)
     }
 
-    /// Takes another node, or none, for the leader until the lease can be taken.
+    /// Treats another node, or none, as the leader until the lease can be taken.
     private mutating func believe(in leader: Member?) {
         isMine = false
         holder = leader
@@ -119,9 +124,10 @@ struct Lease {
         needsRelease = false
     }
 
-    /// Stops leading at once; the release follows the next tick.
+    /// Stops leading immediately.
     ///
-    /// Calls under way may go on, because the successor finds them open in their records.
+    /// The lease is released after the next tick. Calls in progress can continue, because the next leader sees them as
+    /// open in their records and waits.
     mutating func resign(_ reason: Notice.Resignation, _ context: inout NodeContext) {
         let returnsAt = reason == .leaving ? .never : context.now + Schedule.abstention
         abstainsUntil = max(abstainsUntil, returnsAt)
@@ -132,7 +138,7 @@ struct Lease {
         context.note(.resigned(epoch, reason))
     }
 
-    /// Notes how a call to WeChat went.
+    /// Records whether a call reached WeChat.
     /// - Returns: whether another node should try instead.
     mutating func noteContact(_ contact: Contact, at now: Instant) -> Bool {
         guard contact != .untried else { return false }
@@ -152,7 +158,7 @@ struct Lease {
         return takeover >= takeableAt ? .expired : .released
     }
 
-    /// Starts the wait for the lease's expiry afresh if its holder has shown a sign of life.
+    /// Restarts the lease's expiry timer if the heartbeat shows that its holder is alive.
     private mutating func observeHeartbeat(of reply: StoreReply, _ context: NodeContext) {
         guard reply.heartbeat != heartbeat else { return }
         heartbeat = reply.heartbeat
@@ -163,10 +169,12 @@ struct Lease {
         }
     }
 
-    /// Anyone who can write to Redis can increment the beat, but only the holder can seal the time.
+    /// Whether the heartbeat changed although the holder's timestamp is old.
+    ///
+    /// Any Redis client can increment the beat, but only the holder can encrypt a current timestamp.
     private static func isReplay(_ reply: StoreReply) -> Bool {
-        // A holder whose seal does not open may be a live node with another `cluster.secret`. Taking its lease would
-        // make two groups of nodes replace each other's tokens, so its beat always counts.
+        // A holder whose entry cannot be decrypted may be a live node with a different `cluster.secret`. If we took its
+        // lease, two groups of nodes would replace each other's tokens, so its beat always counts.
         guard let holder = reply.holder else { return false }
         return reply.time - holder.tickedAt > Schedule.maxStampAge
     }

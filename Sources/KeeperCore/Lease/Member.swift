@@ -1,7 +1,9 @@
-/// A random number, never zero, that tells one start of a node from the next.
+/// A random, nonzero number that identifies one run of a node's process.
 package typealias Incarnation = UInt64
 
-/// What a node tells the others about itself; sealed in the store.
+/// What a node tells the other nodes about itself.
+///
+/// It is encrypted in the store.
 ///
 /// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package struct Member: Hashable, Codable, Sendable {
@@ -9,35 +11,39 @@ package struct Member: Hashable, Codable, Sendable {
     package var incarnation: Incarnation
     /// The URL at which other nodes reach it.
     package var address: String
-    /// How long its calls can stay open.
+    /// How long the node's calls can stay open (its W).
     package var callWindow = Duration.zero
-    /// A checksum of its credentials and their token types, which tells whether it fetches all that we wait for.
+    /// A checksum of the node's credential ids and token types, which shows whether it fetches everything that we need.
     ///
-    /// `inventoryDigest` cannot tell that, because it also differs over clients, secrets and other settings.
+    /// `inventoryDigest` cannot show that, because it also covers clients, secrets and other settings.
     package var appsDigest: UInt64 = 0
-    /// `Inventory.digest`; the shell fills it in.
+    /// `Inventory.digest`, set by the shell.
     package var inventoryDigest: Fingerprint?
-    /// Whether it serves something that the store does not hold; see `Duty`.
+    /// Whether the node serves a provisional credential, which is not in the store (see `Duty`).
     var hasProvisional = false
-    /// False for a while after it could not reach WeChat, or WeChat refused its address.
+    /// False for a while after the node failed to reach WeChat, or WeChat rejected its IP address.
     package var reachesWeChat = true
     /// Its `Snapshot.shellAlarms` about the node, and the first refused address, so that every node's page shows them.
     ///
     /// The shell fills it in.
     package var shellAlarms: [Alarm] = []
-    /// When it ticked, on the store's clock; coarse, so that a seal serves many ticks.
+    /// When the node ticked, on the store's clock.
+    ///
+    /// It is coarse so that one encrypted value can be reused for many ticks.
     var tickedAt = Instant.origin
 
-    // Only for people to read; the shell fills them in.
+    // These are for display only, and are set by the shell.
 
     /// The version of wxkeeper that it runs.
     package var version: String?
-    /// When its process started, counted from 1970 on its machine's clock.
+    /// When the node's process started, as Unix time on its own machine's clock.
     package var startedAt: Instant?
-    /// When it last applied its file again, on the same clock; nil if it never has.
+    /// When the node last reloaded its configuration file, on the same clock, or nil if it never has.
     package var reloadedAt: Instant?
 
-    /// `Node` and the shell fill in the rest.
+    /// Creates a member with only its identity.
+    ///
+    /// `Node` and the shell set the other properties.
     package init(name: NodeName, incarnation: Incarnation, address: String) {
         self.name = name
         self.incarnation = incarnation
@@ -46,9 +52,10 @@ package struct Member: Hashable, Codable, Sendable {
 }
 
 extension Member {
-    /// Skips the alarms that only a later version knows.
+    /// Decodes a member, skipping alarms that only a later version knows.
     ///
-    /// A member that does not decode counts as a stranger's, so one such alarm would leave this node without a leader.
+    /// A member that fails to decode is treated as foreign data, so one unknown alarm would otherwise leave this node
+    /// without a leader.
     package init(from decoder: any Decoder) throws {
         let container = try decoder.container(keyedBy: CodingKeys.self)
         name = try container.decode(NodeName.self, forKey: .name)
@@ -86,6 +93,6 @@ package struct SeenMember: Hashable, Sendable {
         self.silence = silence
     }
 
-    /// Whether it has vanished without shutting down.
+    /// Whether the node has stopped ticking without shutting down.
     package var isMissing: Bool { silence > Schedule.missingAfter }
 }

@@ -1,4 +1,4 @@
-/// The five rules that keep rotating calls apart; `CallGuard` explains them.
+/// The five rules that keep rotating calls from overlapping, as explained in `CallGuard`.
 package enum Rule: String, CaseIterable, Sendable {
     case announceThenCall = "announce-then-call"
     case waitForOpenCall = "wait-for-open-call"

@@ -1,16 +1,16 @@
 import Basics
 
-/// Moves the lease away from a node whose AppSecret WeChat refuses, if another node has a different one.
+/// Hands the lease over when WeChat rejects this node's AppSecret and another node has a different one.
 ///
-/// That is what happens when an AppSecret was reset and only some nodes have the new one yet. A node hands over once
-/// per app and secret, so the lease does not circle when every secret is wrong.
+/// This happens when an AppSecret was reset and only some nodes have the new one so far. A node hands over only once
+/// per app and secret, so the lease does not keep moving when every secret is wrong.
 struct SecretHandover {
     private struct Attempt {
-        /// The other nodes' secrets that have had their turn.
+        /// The other nodes' secrets that have already been tried.
         var secrets: Set<Fingerprint>
-        /// The app's token at the time.
+        /// The app's token at the time of the handover.
         ///
-        /// A new token shows that the handover worked, so it does not count any more.
+        /// A new token shows that the handover worked, so this attempt no longer counts.
         var token: Fingerprint?
     }
 
@@ -27,7 +27,7 @@ struct SecretHandover {
         attempts = attempts.filter { app, _ in ownSecrets[app] == previous[app] }
     }
 
-    /// Notes that WeChat refuses this node's AppSecret for `app`, whose current token is `token`.
+    /// Records that WeChat rejects this node's AppSecret for `app`, whose current token is `token`.
     /// - Returns: whether the node should give up the lease now.
     mutating func shouldResign(over app: AppID, token: Fingerprint?, peers: [Member]) -> Bool {
         var failed: Set<Fingerprint> = []
@@ -41,10 +41,10 @@ struct SecretHandover {
         return true
     }
 
-    /// Whether to leave a released lease to the others.
+    /// Whether to leave a released lease to other nodes.
     ///
-    /// Without this, two nodes with the old secret could pass the lease between them and use up their one handover
-    /// each.
+    /// Otherwise two nodes with the old secret could pass the lease to each other, and each would waste its
+    /// only handover.
     func defers(to peers: [Member]) -> Bool {
         attempts.keys.contains { !alternatives(for: $0, among: peers).isEmpty }
     }

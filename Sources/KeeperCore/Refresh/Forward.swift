@@ -1,10 +1,10 @@
-/// A request on its way to another node.
+/// A request that is forwarded to another node.
 package struct Forward: Hashable, Sendable {
     package var request: RefreshRequest
     /// The recipient: the node that led last or, for a lookup, any peer.
     package var node: Member
     var sentAt: Instant
 
-    /// How long to wait for the answer.
+    /// How long to wait for the response.
     package var timeout: Duration { request.reason.isBetweenNodes ? Schedule.answerWait : Schedule.maxRefreshWait }
 }

@@ -1,15 +1,17 @@
-/// A request for another token; it contains no token, so it is safe to forward.
+/// A request for a new token.
+///
+/// It contains no token, so it is safe to forward.
 ///
 /// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package struct RefreshRequest: Hashable, Codable, Sendable {
     package enum Reason: Hashable, Codable, Sendable {
-        /// A caller says that WeChat refused this token.
+        /// A caller reports that WeChat rejected this token.
         case report(Fingerprint)
         /// An operator wants a new token even if the current one works.
         case forced
         /// A node that cannot get the credential from the store wants the newest one from the node that led last.
         case renewal
-        /// A node that can get it neither from the store nor from WeChat wants whatever a peer has.
+        /// A node that cannot get the credential from the store or from WeChat asks for whatever a peer has.
         case lookup
 
         var isBetweenNodes: Bool { self == .renewal || self == .lookup }
@@ -25,10 +27,11 @@ package struct RefreshRequest: Hashable, Codable, Sendable {
     package var reason: Reason
     /// The request's id in the audit log.
     package var trace: String?
-    /// What the forwarding node serves, unless that is a classic token.
+    /// The fingerprint of the credential that the sending node serves, or nil for a classic token.
     ///
-    /// Provisional credentials have no versions to compare. So a node that knows this one neither as its own nor as an
-    /// earlier one asks WeChat before it answers, and its answer is never older than what the sender has.
+    /// Provisional credentials have no versions to compare, so this is what keeps a node from going back to an older
+    /// one. If the receiver does not recognize the fingerprint as its current credential or an earlier one, it calls
+    /// WeChat before it responds. The response is therefore never older than what the sender has.
     var held: Fingerprint?
 }
 

@@ -1,13 +1,13 @@
-/// The callers who wait for another token of one app.
+/// The callers that are waiting for a new token of one app.
 ///
-/// Callers who ask the same thing share one question, and so one forward to the leader and one answer.
+/// Callers with identical requests share one `Question`, which is forwarded to the leader once and gets one response.
 struct Waiters {
     private struct Caller {
         var id: WaiterID
         var deadline: Instant
     }
 
-    /// After a leader gave no final answer, that one is asked again only after a pause.
+    /// The delay before retrying a leader that gave no final response.
     private struct Pause {
         var leader: Incarnation
         var end: Instant
@@ -20,13 +20,13 @@ struct Waiters {
         var since: Instant
         /// Oldest first, and never empty.
         var callers: [Caller]
-        /// The forward whose answer we are waiting for.
+        /// The forwarded request whose response we are waiting for.
         var forward: Forward?
         var pause: Pause?
 
         var nextWakeUp: Instant { min(callers[0].deadline, pause?.end ?? .never) }
 
-        /// The leader that has been asked, and is not to be asked again yet.
+        /// The leader that was already asked and must not be asked again yet.
         var askedLeader: Incarnation? { forward?.node.incarnation ?? pause?.leader }
 
         func isSame(as other: RefreshRequest, isForwarded: Bool) -> Bool {
@@ -38,7 +38,7 @@ struct Waiters {
 
     var isEmpty: Bool { questions.isEmpty }
 
-    /// When a caller's time runs out or a forward is to be repeated.
+    /// When the next caller times out or a forwarded request is due for a retry.
     var nextWakeUp: Instant { questions.map(\.nextWakeUp).min() ?? .never }
 
     /// What the callers need `keeper` to do.
@@ -67,7 +67,7 @@ struct Waiters {
         }
     }
 
-    /// Answers what `keeper` can answer, gives up on callers who have waited too long, and forwards the rest.
+    /// Responds to the requests that `keeper` can answer, times out overdue callers, and forwards the rest.
     mutating func advance(with keeper: CredentialKeeper, _ context: inout NodeContext) {
         // Going backwards keeps the remaining indices valid when a question is removed.
         for index in questions.indices.reversed() {
@@ -98,7 +98,7 @@ struct Waiters {
         }
     }
 
-    /// Takes in the leader's answer, or the lack of one.
+    /// Handles the leader's response, which is nil if there was none.
     mutating func forwarded(_ forward: Forward, _ answer: RefreshAnswer?, _ context: inout NodeContext) {
         guard let index = questions.firstIndex(where: { $0.forward == forward }) else { return }
         if let answer, answer.isFinal {
@@ -122,7 +122,7 @@ struct Waiters {
         }
     }
 
-    /// Asks each new leader at once, without waiting for the previous one, which may be frozen.
+    /// Forwards a request to each new leader immediately, without waiting for the previous one, which may be frozen.
     private mutating func forward(_ index: Int, through keeper: CredentialKeeper, _ context: inout NodeContext) {
         guard let leader = context.otherLastLeader else { return }
         guard leader.incarnation != questions[index].askedLeader else { return }

@@ -2,53 +2,61 @@ import Basics
 
 /// One token or ticket in a snapshot.
 package struct CredentialState: Equatable, Sendable {
-    /// How far the node vouches for its credential.
+    /// How far the node trusts its credential.
     package enum Trust: Equatable, Sendable {
         /// It works until it expires.
         case trusted
-        /// A call may have replaced it, so it is only certain to work until `promisedUntil`.
+        /// A call may have replaced it, so it is only guaranteed to work until `promisedUntil`.
         ///
-        /// Every rotating call puts the token in doubt for a moment, so operators are told only from `shownAt` on.
+        /// Every rotating call briefly puts the token in doubt, so operators see the doubt only after `shownAt`.
         case inDoubt(promisedUntil: Instant, shownAt: Instant)
-        /// WeChat has refused it. It is normally still served, in case that verdict was wrong.
+        /// WeChat has rejected it.
+        ///
+        /// It is normally still served, in case that verdict was wrong.
         case dead
     }
 
     package var spec: CredentialSpec
-    /// The newest one known; it may have expired.
+    /// The newest known credential, which may have expired.
     package var credential: Credential?
-    /// Whether the only one known belongs to another account than the configured one, so that `credential` is nil.
+    /// Whether `credential` is nil because the only known one belongs to a different account than the configured one.
     package var isOfAnotherAccount = false
     package var trust = Trust.trusted
     /// Why the last call failed.
     package var lastFailure: FetchFailure?
-    /// When the next call is due; a follower knows it only after WeChat has refused one.
+    /// When the next call is due.
+    ///
+    /// A follower knows this only after WeChat has rejected a call.
     package var nextAttempt: Instant?
 
-    /// When the credential replaced the previous one; `fetchedAt` is later if WeChat has returned it again since.
+    /// When the credential replaced the previous one.
+    ///
+    /// `fetchedAt` is later if WeChat has returned it again since then.
     var firstFetchedAt = Instant.origin
-    /// The rotations in the period of 24 hours that ends at `rotationPeriodEnd`.
+    /// The number of rotations in the 24 hours that end at `rotationPeriodEnd`.
     var rotations = 0
     var rotationPeriodEnd = Instant.origin
     var earlyDeaths = 0
     var lastEarlyDeath: Instant?
     /// Whether WeChat rejects the app's configuration.
     var isStopped = false
-    /// Whether the node has heard neither a token nor a failure for this app since it started.
+    /// Whether the node has seen neither a token nor a failure for this app since it started.
     var isAwaited = false
-    /// Whether the store has been away for more than a moment.
+    /// Whether the store has been unavailable for `Schedule.outageAfter`.
     var isWithoutStore = false
-    /// Whether the token is dead and the node is isolated.
+    /// Whether the token is not served because it is dead and the node is isolated.
     ///
-    /// Other nodes may have a new one, and a load balancer asks them only if this node answers with an error.
+    /// Other nodes may have a new token, and a load balancer tries them only if this node responds with an error.
     var isWithheld = false
-    /// Whether the node is isolated and cannot check the token, or has found it dead and hears from no other node.
+    /// Whether the node is isolated, and either cannot check the token or has found it dead and reaches no peer.
     var isOutOfStep = false
 
     package var id: CredentialID { spec.id }
     var policy: TokenPolicy { spec.tokenType.policy }
 
-    /// The current token and the one before it, which WeChat may still accept; empty for a ticket.
+    /// The current token and the previous one, which WeChat may still accept.
+    ///
+    /// This is empty for a ticket.
     var recentTokens: [Fingerprint] {
         guard let credential, !id.isTicket else { return [] }
         return [credential.fingerprint] + credential.earlier.prefix(1)
@@ -56,13 +64,13 @@ package struct CredentialState: Equatable, Sendable {
 
     // MARK: What callers see
 
-    /// What to serve; nil if there is no valid credential.
+    /// The credential to serve, or nil if there is no valid one.
     /// - Parameters:
     ///   - staleAt: `NodeState.staleAt`.
-    ///   - now: the moment of the read.
+    ///   - now: the time of the read.
     package func reading(staleAt: Instant, at now: Instant) -> Reading? {
         guard let credential, isValid(at: now) else { return nil }
-        // A dead token together with a wrong AppSecret means that the secret was reset, and callers need that reason.
+        // A dead token together with a wrong AppSecret means that the secret was reset, so give callers that error.
         if trust == .dead, lastFailure?.weChatError?.kind == .wrongSecret { return nil }
 
         let timeLeft = promisedTimeLeft(of: credential, at: now)
@@ -82,10 +90,10 @@ package struct CredentialState: Equatable, Sendable {
     /// Whether there is a credential to serve that does not count as dead.
     func works(at now: Instant) -> Bool { isValid(at: now) && trust != .dead }
 
-    /// How long the credential is served after it has expired, because its successor cannot be fetched any sooner.
+    /// How long the credential is served after it has expired, because the next one cannot be fetched any sooner.
     private var gracePeriod: Duration {
         guard policy.hasGapAtExpiry else { return .zero }
-        // If the last leader dies just as the token ends, we have to wait for its answer before we may fetch.
+        // If the last leader dies just as the token expires, our request to it must time out before we may fetch.
         return isWithoutStore ? Schedule.weComGrace + Schedule.answerWait : Schedule.weComGrace
     }
 
@@ -99,7 +107,9 @@ package struct CredentialState: Equatable, Sendable {
 
     // MARK: What operators see
 
-    /// The one definition of health; every counter, row and metric follows from it.
+    /// The credential's health.
+    ///
+    /// Every counter, table row and metric is derived from this one definition.
     func condition(at now: Instant) -> CredentialStatus.Condition {
         guard works(at: now) else { return .missing }
         if lastFailure != nil { return .failing }

@@ -15,7 +15,7 @@ package struct NodeHealth: Equatable, Sendable {
         /// The leader has not yet tried to fetch every token.
         case appsNotAskedYet
         case noValidToken
-        /// It has lost the store, and cannot check its classic tokens, or has a dead one and reaches no peer.
+        /// It has lost the store, and either cannot check its classic tokens or has a dead one and reaches no peer.
         case outOfStep
     }
 
@@ -24,19 +24,19 @@ package struct NodeHealth: Equatable, Sendable {
     package var leader: NodeName?
     /// The current term.
     package var epoch: Epoch
-    /// What is left of the leader's lease.
+    /// The remaining time of the leader's lease.
     package var leaseLeft: Duration?
     /// Whether the last tick succeeded.
     package var isStoreReachable: Bool
-    /// The error that the store answers with.
+    /// The error that the store replies with.
     package var storeRefusal: StoreRefusal?
-    /// The time since the store last confirmed what the node knows; nil if it never has.
+    /// The time since the store last confirmed the node's state, or nil if it never has.
     package var syncAge: Duration?
     /// Empty if the node is ready.
     package var reasonsNotReady: [ReasonNotReady]
-    /// Whether its answers say `stale`.
+    /// Whether the node's responses are marked `stale`.
     package var isStale: Bool
-    /// The number of apps, without their tickets.
+    /// The number of apps, not counting tickets.
     package var appCount: Int
     /// The number of apps with a token or ticket that is not healthy.
     package var unhealthyAppCount: Int

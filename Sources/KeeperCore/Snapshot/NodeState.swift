@@ -8,7 +8,7 @@ package struct NodeState: Sendable {
     }
 
     package var me: Member
-    /// All nodes by name, including this one and those that are missing.
+    /// All nodes sorted by name, including this one and those that are missing.
     package var members: [SeenMember] = []
     /// How the other nodes' configurations differ from this node's.
     package var comparison = Comparison()
@@ -22,17 +22,17 @@ package struct NodeState: Sendable {
 
     /// The current term.
     package var epoch: Epoch = 0
-    /// The node that led last, whether or not its lease has ended.
+    /// The node that led last, whether or not its lease has expired.
     var holder: Member?
     var leaseEnd = Instant.origin
-    /// False once a leader was seen that keeps other apps, and so may never fetch ours.
+    /// False once we have seen a leader with a different set of apps, which may never fetch ours.
     var awaitsLeader = true
 
-    // The store; see `StoreHealth`.
+    // The store. See `StoreHealth`.
 
-    /// When the store last confirmed everything this node knows.
+    /// When the store last confirmed that this node is up to date.
     package var confirmedAt: Instant?
-    /// Whether the store has been away for more than a moment.
+    /// Whether the store has been unavailable for `Schedule.outageAfter`.
     package var isWithoutStore = false
     var isStoreReachable = false
     var storeRefusal: StoreRefusal?
@@ -40,22 +40,22 @@ package struct NodeState: Sendable {
     /// When the alarm ends about data that was written without this cluster's secret.
     var foreignDataUntil = Instant.origin
 
-    /// Whether the store answers, and refuses nothing that the tokens need.
+    /// Whether the store is reachable and accepts all commands that the tokens need.
     package var isStoreWorking: Bool { isStoreReachable && storeRefusal == nil }
 
-    /// Whether the store has answered a tick that was sent at this moment or later.
+    /// Whether the store has confirmed this node's state with a tick that was sent at `moment` or later.
     package func isConfirmed(since moment: Instant) -> Bool {
         guard let confirmedAt else { return false }
         return confirmedAt >= moment
     }
 
-    /// From this moment on, answers say `stale`.
+    /// The time from which responses are marked `stale`.
     package var staleAt: Instant {
         guard let confirmedAt else { return .origin }
         return confirmedAt + Schedule.staleAfter
     }
 
-    /// The other nodes that were alive when the store last answered, and so could take over.
+    /// The other nodes that were alive when the store last replied, and so could take over.
     package var peers: [Member] { members.filter { !$0.isMissing && $0.member.name != me.name }.map(\.member) }
 
     /// The node that leads, if its lease was renewed recently enough.
@@ -63,20 +63,20 @@ package struct NodeState: Sendable {
 
     package func isLeader(at now: Instant) -> Bool { now < leaseEnd && holder?.incarnation == me.incarnation }
 
-    /// Whether it falls to this node to raise the alarms about apps.
+    /// Whether this node is responsible for raising the alarms about apps.
     ///
-    /// Without the store every node does: none can be sure that another is alive, or serves the same.
+    /// During a store outage every node is, because none can be sure that another is alive or serves the same tokens.
     package func reportsOnApps(at now: Instant) -> Bool { isLeader(at: now) || isWithoutStore }
 
     // MARK: Stepping down
 
-    /// The answer to an operator who asks this node to step down, if there is a reason not to.
+    /// Why this node cannot step down, or nil if it can.
     package func refusalToStepDown(at now: Instant) -> StepDownOutcome? {
         guard isLeader(at: now) else { return .notLeader(leader(at: now)) }
         return peers.isEmpty ? .noPeer : nil
     }
 
-    /// The answer to an operator who asked for a step-down at `start`; nil until another node leads.
+    /// The outcome of a step-down that was requested at `start`, or nil until another node leads.
     package func completedStepDown(since start: Instant) -> StepDownOutcome? {
         guard let leader = leader(at: lastEventAt), leader.name != me.name else { return nil }
         return .handedOver(to: leader.name, epoch, gap: lastEventAt - start)
@@ -84,7 +84,9 @@ package struct NodeState: Sendable {
 
     // MARK: Updating
 
-    /// Copies what readers need of the lease and the store; `Node` does so after every event.
+    /// Copies the lease and store state that readers need.
+    ///
+    /// `Node` calls this after every event.
     mutating func update(from lease: Lease, and health: StoreHealth) {
         holder = lease.holder
         leaseEnd = lease.leadsUntil
@@ -96,9 +98,9 @@ package struct NodeState: Sendable {
         tickError = health.tickError
     }
 
-    /// Takes over the store's list of nodes.
+    /// Adopts the store's list of nodes.
     ///
-    /// That list dates from before our tick, so it may lack this process or show it as missing.
+    /// The list was read before our tick was applied, so it may omit this process or show it as missing.
     mutating func update(members listed: [SeenMember]) {
         members = listed
         let showsUsAlive = listed.contains { $0.member.incarnation == me.incarnation && !$0.isMissing }
@@ -111,11 +113,13 @@ package struct NodeState: Sendable {
     }
 }
 
-/// What came of asking a node to step down.
+/// The outcome of asking a node to step down.
 ///
 /// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package enum StepDownOutcome: Equatable, Codable, Sendable {
-    /// `gap` is how long nobody led, as the old leader saw it.
+    /// Another node leads.
+    ///
+    /// `gap` is how long there was no leader, as the old leader measured it.
     case handedOver(to: NodeName, Epoch, gap: Duration)
     /// Nothing was done, because another node leads or none does.
     case notLeader(Member?)

@@ -1,20 +1,22 @@
-/// The cluster as one node sees it; contains no secret.
+/// The cluster as one node sees it, without any secrets.
 package struct NodeStatus: Equatable, Sendable {
     package var health: NodeHealth
     package var me: Member
     package var uptime: Duration
-    /// All nodes by name, including those that are missing.
+    /// All nodes sorted by name, including those that are missing.
     package var members: [SeenMember]
-    /// Every token and ticket, by id.
+    /// Every token and ticket, sorted by id.
     package var credentials: [CredentialStatus]
     package var alarms: [Alarm]
 }
 
 /// A token or ticket without its secret.
 package struct CredentialStatus: Equatable, Sendable {
-    /// The worst that is true of a credential, gravest first.
+    /// The health of a credential.
+    ///
+    /// If several cases apply, the first and most serious one is used.
     package enum Condition: Sendable {
-        /// There is none that works: none at all, one that has expired, or one that counts as dead.
+        /// There is no working credential: it is absent, has expired or counts as dead.
         case missing
         /// It works, but the last call failed.
         case failing
@@ -31,9 +33,9 @@ package struct CredentialStatus: Equatable, Sendable {
     /// The term in which it was fetched.
     package var epoch: Epoch
     package var fingerprint: Fingerprint?
-    /// What is left of its life; zero if it counts as dead.
+    /// The remaining lifetime, or zero if it counts as dead.
     package var left: Duration?
-    /// The life that WeChat gave it.
+    /// The lifetime that WeChat gave it.
     package var life: Duration?
     /// The time since it was fetched.
     package var age: Duration?
@@ -41,9 +43,11 @@ package struct CredentialStatus: Equatable, Sendable {
     package var isInDoubt: Bool
     /// Why the last call failed.
     package var lastFailure: FetchFailure?
-    /// The time until the next call; a follower knows it only after WeChat has refused one.
+    /// The time until the next call.
+    ///
+    /// A follower knows this only after WeChat has rejected a call.
     package var nextAttempt: Duration?
-    /// The rotations that this node has seen in its current period of 24 hours.
+    /// The number of rotations that this node has seen in its current 24-hour period.
     package var rotationsToday: Int
     /// Nil unless a token died early within the last day.
     package var externalRotations: ExternalRotations?
@@ -51,7 +55,7 @@ package struct CredentialStatus: Equatable, Sendable {
     package var isHealthy: Bool { condition == .healthy }
 }
 
-/// Tokens that ended although no node of this cluster replaced them.
+/// Tokens that died although no node of this cluster replaced them.
 package struct ExternalRotations: Hashable, Sendable {
     /// How many this node has seen.
     package var count: Int

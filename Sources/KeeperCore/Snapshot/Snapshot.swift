@@ -1,9 +1,9 @@
 import Basics
 
-/// What a node knows, copied out of its loop.
+/// A copy of a node's state for use outside its loop.
 ///
-/// Reads, health checks, the status page and alarms are all computed from a snapshot on the asker's thread, so no
-/// number of questions can delay the lease. Whatever depends on time is judged at the moment of the question.
+/// Reads, health checks, the console and alarms are all computed from a snapshot on the caller's thread, so no amount
+/// of requests can delay the lease. Anything that depends on time is evaluated at the time of the request.
 package struct Snapshot: Sendable {
     /// `Node.state` after the last event.
     package var node: NodeState
@@ -15,7 +15,9 @@ package struct Snapshot: Sendable {
     /// Alarms about the calls and callbacks of the whole cluster, which every node works out alike.
     package var sharedAlarms: [Alarm] = []
 
-    /// The app of each current and previous token; keyed by fingerprint, so that previous tokens need not be kept.
+    /// The app that each current and previous token belongs to.
+    ///
+    /// It is keyed by fingerprint, so that previous tokens do not have to be kept.
     private var tokenOwners: [Fingerprint: AppID] = [:]
 
     package init(node: NodeState, credentials: [CredentialState]) {
@@ -28,7 +30,7 @@ package struct Snapshot: Sendable {
 
     // MARK: Writing
 
-    /// Carries out `publish`, `publishAll` and `unpublish`, and ignores every other action.
+    /// Applies `publish`, `publishAll` and `unpublish`, and ignores all other actions.
     package mutating func apply(_ action: Action) {
         switch action {
         case .publish(let state):
@@ -44,7 +46,9 @@ package struct Snapshot: Sendable {
         }
     }
 
-    /// Writes only what has changed, because any write copies the whole table if a reader still holds a snapshot.
+    /// Inserts or updates a credential's state.
+    ///
+    /// It skips unchanged state, because any write copies the whole table while a reader still holds a snapshot.
     package mutating func upsert(_ state: CredentialState) {
         if credentials[state.id] != state {
             remove(state.id)
@@ -66,7 +70,9 @@ package struct Snapshot: Sendable {
 
     // MARK: Reading
 
-    /// The token or ticket to serve, or the reason why there is none; one dictionary lookup if there is one.
+    /// Returns the token or ticket to serve, or the reason why there is none.
+    ///
+    /// A successful read takes one dictionary lookup.
     package func read(_ id: CredentialID, at now: Instant) -> TokenReading {
         guard let state = credentials[id] else { return .unknownApp }
         if let reading = state.reading(staleAt: node.staleAt, at: now) { return .token(reading) }
@@ -76,7 +82,7 @@ package struct Snapshot: Sendable {
         return .missing(obstacle(to: blocked, at: now), retryAfter: max(nextAttempt - now, .seconds(1)))
     }
 
-    /// The app that has this token, or had it until less than `overlap` ago.
+    /// The app whose current token this is, or whose token it was less than `overlap` ago.
     package func owner(of token: Fingerprint, overlap: Duration, at now: Instant) -> AppID? {
         guard let app = tokenOwners[token], let state = credentials[CredentialID(app)] else { return nil }
         guard let current = state.credential else { return nil }
@@ -96,8 +102,8 @@ package struct Snapshot: Sendable {
         guard !node.isDraining else { return nil }
         if let alarm = storeOrLeaseAlarm(at: now) { return .alarm(alarm) }
 
-        // A leader that differs in this app may never fetch it. Other apps explain nothing, and the caller may not be
-        // allowed to know of them.
+        // If this app is configured differently on the leader, the leader may never fetch it. Differences in other apps
+        // are irrelevant, and the caller may not have permission to see them.
         guard let leader = node.holder?.name else { return nil }
         guard let difference = node.comparison.difference(in: state.id.app, from: leader) else { return nil }
         return .alarm(.differs(difference, node: node.me.name, peers: [leader]))
@@ -105,7 +111,7 @@ package struct Snapshot: Sendable {
 
     // MARK: Health
 
-    /// How the node is doing; takes time in proportion to the number of apps.
+    /// The node's health, computed in time proportional to the number of apps.
     package func health(at now: Instant) -> NodeHealth {
         let leader = node.leader(at: now)
         let unhealthyApps = Set(credentials.values.lazy.filter { $0.condition(at: now) != .healthy }.map(\.id.app))
@@ -150,16 +156,18 @@ package struct Snapshot: Sendable {
         }
     }
 
-    /// A node without apps lacks nothing, and a load balancer must let through the request that adds the first.
+    /// Whether the node has apps but no valid token.
+    ///
+    /// A node without apps is ready, because the load balancer must let through the request that adds the first app.
     private func lacksEveryToken(at now: Instant) -> Bool {
         let hasToken = credentials.values.contains { !$0.id.isTicket && $0.isValid(at: now) }
         return !hasToken && !credentials.isEmpty
     }
 
-    /// Whether the node has yet to hear of a token, or of a failure to get it.
+    /// Whether any app has had neither a token nor a failure since the node started.
     ///
-    /// A node that starts during an outage of the store gets no classic token. Callers are better off at the other
-    /// nodes until those have none either.
+    /// A node that starts during a store outage cannot get classic tokens. It stays not ready, so that callers use the
+    /// other nodes, until their tokens must have expired too.
     private func awaitsAnyToken(at now: Instant) -> Bool {
         let hasGivenUpOnStore = node.isWithoutStore && now.sinceOrigin >= Schedule.classicLife
         return credentials.values.contains { state in

@@ -4,27 +4,29 @@ package indirect enum ConnectionFailure: Hashable, Codable, Sendable {
     package enum TLSReason: Hashable, Codable, Sendable {
         /// The port does not offer TLS 1.2 or later.
         case unsupportedVersion
-        /// The server does not accept our certificate, or wants one and we have none.
+        /// The server rejects our certificate, or requires one and we have none.
         case clientCertificateRejected
         case wrongName
         /// The server's certificate has expired, or is not valid yet.
         case wrongDate
         case unknownAuthority
-        /// The detail is the TLS library's description.
+        /// Any other error, with the TLS library's message.
         case other(detail: Excerpt)
     }
 
-    /// Connecting or logging in to the server at this `host:port` failed.
+    /// Connecting or authenticating to the server at this `host:port` failed.
     case server(address: String, cause: StoreError)
     case hostUnknown
     case refused
     case closed
     case noAnswer
-    /// We closed the connection, because what arrived was not a reply to anything that we had sent.
+    /// We closed the connection because we received data that was not a reply to any of our commands.
     case unexpectedReply
     case tls(TLSReason)
 
-    /// No sentinel named a master; the cause is that of the last one to fail.
+    /// No sentinel named a master.
+    ///
+    /// `cause` is the error of the last sentinel that failed.
     case noSentinel(cause: StoreError)
     case sentinelsRefuse
     case unknownMaster(name: String)

@@ -1,13 +1,13 @@
 import Basics
 
-/// What `scripts.lua` does in Redis, as a plain value.
+/// An in-memory implementation of `scripts.lua`, as a plain value.
 ///
-/// A single node keeps it in a state file, and the simulated worlds use it as their Redis. One conformance suite holds
-/// both implementations to the same behaviour.
+/// A single node persists it in a state file, and the simulation uses it in place of Redis. One conformance suite
+/// checks that both implementations behave the same.
 package struct MemoryStore: Sendable {
     package struct Outcome: Sendable {
         package var reply: StoreReply
-        /// Whether a record was written or the lease changed hands, in which case Redis would publish a hint.
+        /// Whether a record was written or the lease holder changed, in which case Redis would publish a hint.
         package var hasChanged: Bool
     }
 
@@ -29,7 +29,7 @@ package struct MemoryStore: Sendable {
         var position: UInt64
     }
 
-    /// All that needs to survive a restart.
+    /// The records, which are the only state that must survive a restart.
     package var records: [CredentialID: Record]
     /// See `StoreReply.server`.
     package var server: UInt64
@@ -59,7 +59,7 @@ package struct MemoryStore: Sendable {
 
     // MARK: Records
 
-    // Each of these returns nil if the command leaves the record alone.
+    // Each of these returns the updated record, or nil if the command does not change it.
 
     private func record(after begin: StoreCommand.Begin) -> Record? {
         let found = records[begin.credentialID]
@@ -74,7 +74,10 @@ package struct MemoryStore: Sendable {
         return record
     }
 
-    /// This is rule 5 of `CallGuard`: store only under the open call.
+    /// Enforces rule 5 of `CallGuard`: store only under the open call.
+    ///
+    /// If the call is no longer the open one, another call may have run since, and either token could be the live one.
+    /// The record keeps its token and is marked as in doubt, so that the leader fetches again.
     private func record(after store: StoreCommand.Store) -> Record? {
         guard var record = records[store.credentialID] else { return nil }
         let version = Record.version(holding: store.credential)
@@ -128,7 +131,7 @@ package struct MemoryStore: Sendable {
     }
 
     private mutating func noteChange(of id: CredentialID, at time: Instant) {
-        // Positions follow the clock, so that they keep rising after the store was emptied.
+        // Positions are based on the clock, so that they keep increasing after the store is emptied.
         let lastPosition = changes.last?.position ?? 0
         let position = max(UInt64(time.sinceOrigin.milliseconds) * 1000, lastPosition + 1)
 
@@ -146,7 +149,7 @@ package struct MemoryStore: Sendable {
             lease.heartbeat.beat += 1
             lease.holder = tick.member
         } else if mayTakeLease(tick) {
-            // The clock keeps epochs rising even if the store and all nodes have forgotten the last one.
+            // Using the clock keeps epochs increasing even if the store and all nodes have lost the last one.
             let previousEpoch = max(lease.heartbeat.epoch, tick.highestEpoch, Epoch(time.sinceOrigin.wholeSeconds))
             lease.heartbeat = Heartbeat(epoch: previousEpoch + 1, beat: 1)
             lease.holder = tick.member

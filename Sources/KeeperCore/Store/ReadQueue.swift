@@ -1,9 +1,9 @@
-/// The records that the next ticks are to read.
+/// The records that the next ticks should read.
 ///
-/// The store lists the records that have changed, and those go first. Eviction and tampering do not show up as
-/// changes, so all records are also read again in turn.
+/// Records that the store lists as changed go first. Eviction and tampering do not show up as changes, so a slow sweep
+/// also rereads all records in turn.
 struct ReadQueue {
-    /// How far we have followed the store's list of changes; nil until the store has answered a tick.
+    /// Our position in the store's list of changes, or nil until the store has replied to a tick.
     private(set) var cursor: UInt64?
 
     private var unread = TimerQueue()

@@ -1,11 +1,12 @@
 /// What the store holds for one credential.
 ///
-/// Only `credential` and `lastFailure` are sealed. Anyone who can write to Redis can forge the rest. An open call and
-/// `isInDoubt` are the record's *marks*: either says that WeChat may have issued a newer token than this one.
+/// Only `credential` and `lastFailure` are encrypted and authenticated. Any client with write access to Redis can forge
+/// the rest. An open call and `isInDoubt` are the record's *marks*: each means that WeChat may have issued a newer
+/// token than this one.
 ///
 /// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package struct Record: Equatable, Codable, Sendable {
-    /// What `begin` compares.
+    /// The fields that `begin` compares in its compare-and-set.
     package struct Revision: Equatable, Sendable {
         package var version: UInt64
         package var call: OpenCall.ID?
@@ -17,13 +18,13 @@ package struct Record: Equatable, Codable, Sendable {
     /// The version of a record that holds `credential`.
     package static func version(holding credential: Credential?) -> UInt64 { credential?.version ?? emptyVersion }
 
-    /// The credential's version, outside the seal so that the store can compare it.
+    /// The credential's version, stored in plain text so that the store can compare it.
     package var version = Record.emptyVersion
-    /// Nil if there is none or its seal does not open.
+    /// Nil if there is no credential or it cannot be decrypted.
     package var credential: Credential?
     /// Why the last call failed.
     package var lastFailure: FetchFailure?
-    /// A call that was announced and not closed.
+    /// A call that has been announced and not yet closed.
     package var call: OpenCall?
     package var isInDoubt = false
 
@@ -31,17 +32,20 @@ package struct Record: Equatable, Codable, Sendable {
 
     package var revision: Revision { Revision(version: version, call: call?.id) }
 
-    /// Whether it was written without this cluster's secret.
+    /// Whether the record was written without this cluster's secret.
     var isForeign: Bool { version != Self.emptyVersion && credential == nil }
 
-    /// Whether it has a mark; a placeholder delays calls, but casts no doubt on the token.
+    /// Whether the record has a mark.
+    ///
+    /// A placeholder is not a mark: it delays calls, but does not put the token in doubt.
     var isMarked: Bool { isInDoubt || call?.isPlaceholder == false }
 }
 
 extension Record {
-    /// Drops a failure that only a later version knows, so that a downgrade does not take the state file for damaged.
+    /// Decodes a record, dropping a failure that only a later version knows.
     ///
-    /// In Redis, the failure has a seal of its own, with the same effect.
+    /// Otherwise the state file would look corrupt after a downgrade. In Redis the failure is encrypted separately,
+    /// which has the same effect.
     package init(from decoder: any Decoder) throws {
         let container = try decoder.container(keyedBy: CodingKeys.self)
         version = try container.decode(UInt64.self, forKey: .version)
@@ -52,16 +56,18 @@ extension Record {
     }
 }
 
-/// A call to WeChat that may be under way.
+/// A call to WeChat that may still be in progress.
 ///
 /// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package struct OpenCall: Equatable, Codable, Sendable {
-    /// Random, not zero, and at most 2^52 in magnitude so that Lua handles it exactly.
+    /// A random, nonzero number of at most 2^52 in magnitude, so that Lua can represent it exactly.
     package typealias ID = Int64
 
     /// Negative for a placeholder.
     package var id: ID
-    /// The call is over this long after it was announced; whole milliseconds.
+    /// The call's W, in whole milliseconds.
+    ///
+    /// The call is over this long after it was announced.
     package var window: Duration
 
     package init(id: ID, window: Duration) {
@@ -69,7 +75,9 @@ package struct OpenCall: Equatable, Codable, Sendable {
         self.window = window
     }
 
-    /// Stands for whatever call a lost record may have held.
+    /// Creates an open call that stands in for any call that a lost record may have held.
+    ///
+    /// It makes nodes that never saw the record missing wait too (rule 3 of `CallGuard`).
     static func placeholder(_ id: ID, window: Duration) -> OpenCall { OpenCall(id: -id, window: window) }
 
     var isPlaceholder: Bool { id < 0 }

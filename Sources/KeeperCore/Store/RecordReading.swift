@@ -1,4 +1,4 @@
-/// A credential's record as one reply of the store showed it.
+/// A credential's record as it appeared in one reply from the store.
 struct RecordReading {
     /// Nil if the record is missing.
     var record: Record?

@@ -1,8 +1,8 @@
-/// One atomic step in the store that all nodes share.
+/// One atomic operation on the store that all nodes share.
 ///
-/// Each case is a script in `scripts.lua`. `MemoryStore` does the same in Swift and is the easier one to read.
+/// Each case is a script in `scripts.lua`. `MemoryStore` implements the same logic in Swift and is easier to read.
 package indirect enum StoreCommand: Equatable, Sendable {
-    /// Renews or takes the lease, records the sender as a member and reads what has changed.
+    /// Renews or takes the lease, registers the sender as a member and reads what has changed.
     case tick(Tick)
     /// Frees the lease if this node holds it.
     case release(NodeName)
@@ -11,7 +11,7 @@ package indirect enum StoreCommand: Equatable, Sendable {
     case finish(Finish)
     case put(Put)
 
-    /// The credential whose record the command writes; nil if it is about the lease.
+    /// The credential whose record the command writes, or nil for a lease command.
     package var credentialID: CredentialID? {
         switch self {
         case .tick, .release: nil
@@ -22,11 +22,11 @@ package indirect enum StoreCommand: Equatable, Sendable {
         }
     }
 
-    /// Opens a call, if the sender holds the lease and the record is still as the sender saw it.
+    /// Opens a call, if the sender holds the lease and the record has not changed since the sender read it.
     package struct Begin: Equatable, Sendable {
         package var credentialID: CredentialID
         package var call: OpenCall
-        /// The record as the sender saw it; nil if it was missing.
+        /// The revision that the sender last saw, or nil if the record was missing.
         package var expected: Record.Revision?
         /// The sender, which must hold the lease in the term `epoch`.
         package var holder: Incarnation
@@ -51,7 +51,9 @@ package indirect enum StoreCommand: Equatable, Sendable {
         }
     }
 
-    /// Stores the result of the open call and clears the marks; marks the record if that call is no longer open.
+    /// Stores the result of the open call and clears the marks.
+    ///
+    /// If that call is no longer the open one, the result is not stored and the record is marked as in doubt.
     package struct Store: Equatable, Sendable {
         package var credentialID: CredentialID
         package var callID: OpenCall.ID
@@ -64,7 +66,7 @@ package indirect enum StoreCommand: Equatable, Sendable {
         }
     }
 
-    /// Closes a call that certainly rotated nothing.
+    /// Closes a call that definitely rotated nothing.
     package struct Finish: Equatable, Sendable {
         package var credentialID: CredentialID
         package var callID: OpenCall.ID
@@ -75,15 +77,15 @@ package indirect enum StoreCommand: Equatable, Sendable {
         }
     }
 
-    /// Writes what a node knows if the record still has the expected version, and never clears a mark.
+    /// Writes a node's credential and last failure if the record still has the expected version.
     ///
-    /// It restores lost records and publishes the results of calls that rotate nothing.
+    /// It restores lost records and publishes the results of calls that rotate nothing. It never clears a mark.
     package struct Put: Equatable, Sendable {
         package var credentialID: CredentialID
         package var credential: Credential?
         package var lastFailure: FetchFailure?
         package var expectedVersion: UInt64
-        /// The open call of a record that the command has to create.
+        /// The open call to write if the command has to create the record.
         package var placeholder: OpenCall
         /// Whether to set the doubt mark.
         package var isInDoubt: Bool
@@ -106,26 +108,26 @@ package indirect enum StoreCommand: Equatable, Sendable {
     }
 }
 
-/// What every node sends a few times per second.
+/// The command that every node sends a few times per second.
 package struct Tick: Equatable, Sendable {
     /// One tick reads at most this many records, and lists at most this many changes.
     package static let pageSize = 128
 
     /// The sender.
     package var member: Member
-    /// Whether the sender is shutting down, and so removes itself from the list of nodes.
+    /// Whether the sender is shutting down and should be removed from the list of nodes.
     package var isLeaving = false
     /// Whether the sender takes a lease that was released.
     package var takesReleased = false
     /// The sender takes the lease if it still shows this heartbeat.
     package var expired: Heartbeat?
-    /// The highest epoch the sender has seen, in case the store has forgotten it.
+    /// The highest epoch that the sender has seen, in case the store has lost it.
     package var highestEpoch: Epoch = 0
-    /// The reply lists the changes after this position; nil lists none.
+    /// The reply lists the changes after this position, or none if it is nil.
     package var cursor: UInt64?
     /// The records to read.
     package var reads: [CredentialID] = []
 
-    /// A tick that only records the sender as a member.
+    /// Creates a tick that only registers the sender as a member.
     package init(member: Member) { self.member = member }
 }

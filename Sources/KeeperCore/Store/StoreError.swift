@@ -1,13 +1,15 @@
-/// Why a command to the store has no answer.
+/// Why a store command failed.
 package enum StoreError: Error, Hashable, Codable, Sendable {
     /// There is no connection.
     case unreachable(ConnectionFailure)
-    /// No answer came in time; the command may have run, or may still run.
+    /// No reply arrived in time.
+    ///
+    /// The command may have run, or may still run.
     case timedOut
-    /// The store answered with an error.
+    /// The store replied with an error.
     case rejected(StoreRefusal)
 
-    /// The store's answer; nil unless it rejected the command.
+    /// The store's error, or nil if it did not reject the command.
     package var refusal: StoreRefusal? {
         guard case .rejected(let refusal) = self else { return nil }
         return refusal

@@ -1,15 +1,20 @@
-/// Whether the store answers and, if not, why; `Situation` lists the stages of an outage.
+/// Whether the store is working and, if not, why.
+///
+/// `Situation` lists the stages of an outage.
 struct StoreHealth {
     /// Whether the last tick succeeded.
     private(set) var isStoreReachable = false
     /// Whether ticks have been failing for `Schedule.outageAfter`.
     private(set) var isWithoutStore = false
     private(set) var tickError: StoreError?
-    /// The error with which the store refused the last tick or a recent write.
+    /// The error with which the store rejected the last tick or a recent write.
     private(set) var refusal: StoreRefusal?
 
     private var failingSince: Instant?
-    /// A store that is out of memory still answers ticks, so those must not clear the refusal of a write at once.
+    /// The error of the last rejected write.
+    ///
+    /// It is kept for a while, because a store that is out of memory still accepts ticks, and those must not clear
+    /// it immediately.
     private var writeRefusal: StoreRefusal?
     private var writeRefusalEnd = Instant.origin
 

@@ -1,8 +1,10 @@
-/// An error that the store answers with.
+/// An error reply from the store.
 ///
-/// It holds none of Redis's own text, which may quote our arguments or a stranger's data.
+/// It contains none of Redis's own text, which may quote our arguments or untrusted data.
 package enum StoreRefusal: Hashable, Codable, Sendable {
-    /// What Redis objects to; the words in capitals are its error codes.
+    /// Why Redis rejected a command.
+    ///
+    /// The words in capitals are its error codes.
     package enum RedisReason: String, Codable, Sendable {
         /// `OOM`.
         case outOfMemory
@@ -32,7 +34,7 @@ package enum StoreRefusal: Hashable, Codable, Sendable {
         case unknownDatabase
         case clusterMode
         case tooOld
-        /// A command is disabled, renamed or unknown, as is common with a managed Redis.
+        /// A command is disabled, renamed or unknown, which is common with managed Redis services.
         case commandUnavailable
         case unknownError
         /// The reply is not what the command should have returned.
@@ -47,13 +49,15 @@ package enum StoreRefusal: Hashable, Codable, Sendable {
         case locked
     }
 
-    /// `command` is the one of ours that Redis blames, if that can be told.
+    /// An error from Redis.
+    ///
+    /// `command` is the command that caused it, if that can be determined.
     case redis(RedisReason, command: String? = nil)
     case file(FileReason, path: String)
     /// An error of the system or a library that has no case of its own.
     case systemError(Excerpt)
 
-    /// What Redis objects to; nil if the refusal is not from Redis.
+    /// Why Redis rejected the command, or nil if the error is not from Redis.
     package var redisReason: RedisReason? {
         guard case .redis(let reason, _) = self else { return nil }
         return reason

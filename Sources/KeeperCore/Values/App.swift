@@ -2,35 +2,43 @@ package import Basics
 
 /// An Official Account, a Mini Program or a WeCom application, as the configuration describes it.
 package struct App: Equatable, Sendable {
-    /// The words of `kind`; official accounts and mini programs get their tokens in the same way.
+    /// The values of the `kind` setting.
+    ///
+    /// Official Accounts and Mini Programs get their tokens in the same way.
     package enum Kind: String, Sendable, CaseIterable {
         case officialAccount = "official-account"
         case miniProgram = "mini-program"
         case wecom
     }
 
-    /// The appid; for WeCom, any name that the operator chose.
+    /// The appid or, for WeCom, a name that the operator chose.
     package var id: AppID
-    /// What people call it; the appid if it has no other name.
+    /// The display name, which defaults to the appid.
     package var name: String
-    /// Only for people to see; `tokenType` decides what is done.
+    /// For display only.
+    ///
+    /// `tokenType` determines the behaviour.
     package var kind: Kind
     package var secret: Secret
-    /// The endpoint that its token comes from; never `ticket`.
+    /// The endpoint that the app's token comes from, which is never `ticket`.
     package var tokenType: TokenType
-    /// The `corpid` of a WeCom application; nil for all others.
+    /// The `corpid` of a WeCom application, or nil for other apps.
     package var corporation: String?
-    /// The app's own server, such as a private WeCom, without a trailing slash; nil for that of the `wechat` section.
+    /// The app's custom server, such as a private WeCom, without a trailing slash.
+    ///
+    /// If it is nil, the app uses the server from the `wechat` section.
     package var baseURL: String?
-    /// The tickets to keep beside the token, each once.
+    /// The tickets to manage in addition to the token, without duplicates.
     package var tickets: [TicketType]
     /// The Redis keys where other programs read the token.
     package var mirrors: [MirrorKey] = []
-    /// The hosts whose pages `/jssdk/config` signs; empty for any.
+    /// The hosts whose pages `/jssdk/config` signs.
+    ///
+    /// An empty list allows any host.
     package var jsDomains: [String] = []
     /// Whether the drop-in paths accept the AppSecret as well as client keys.
     package var takesSecretAsKey = false
-    /// Nil if WeChat's callbacks for this app do not come to us.
+    /// Nil if we do not receive WeChat's callbacks for this app.
     package var callback: CallbackSettings?
 
     package init(
@@ -53,12 +61,14 @@ package struct App: Equatable, Sendable {
     /// `name (appid)`, or the appid alone.
     package var label: String { name == id.rawValue ? name : "\(name) (\(id))" }
 
-    /// Tells apart the accounts that one id can name before and after a reload; nil if the appid alone selects it.
+    /// A fingerprint of the account that the app refers to, or nil if the appid alone identifies it.
+    ///
+    /// The same id can refer to different accounts before and after a reload.
     package func account(fingerprint: (Token) -> Fingerprint) -> Fingerprint? {
         accountIdentity.map { fingerprint(Token($0)) }
     }
 
-    /// Its token, then its tickets.
+    /// The app's token, followed by its tickets.
     func credentials(fingerprint: (Token) -> Fingerprint) -> [CredentialSpec] {
         let account = account(fingerprint: fingerprint)
         let tokenSpec = CredentialSpec(id: CredentialID(id), tokenType: tokenType, account: account)
@@ -68,16 +78,16 @@ package struct App: Equatable, Sendable {
         return [tokenSpec] + ticketSpecs
     }
 
-    /// What selects the account besides the appid; nil if nothing does.
+    /// What identifies the account besides the appid, or nil if nothing does.
     ///
-    /// A WeCom application has no id of its own: its corporation and its secret tell it from the others.
+    /// A WeCom application has no id of its own, and is identified by its corporation and its secret.
     private var accountIdentity: String? {
         guard tokenType == .wecom else { return baseURL }
         return [baseURL, corporation, secret.reveal()].compactMap(\.self).joined(separator: " ")
     }
 }
 
-/// A Redis key that holds a plain copy of a token, or its expiry.
+/// A Redis key that holds an unencrypted copy of a token, or its expiry time.
 package struct MirrorKey: Hashable, Sendable {
     package enum Content: Hashable, Sendable {
         case token
@@ -87,7 +97,9 @@ package struct MirrorKey: Hashable, Sendable {
         case end(lessSeconds: Int)
     }
 
-    /// The full name; no prefix is added.
+    /// The full name of the key.
+    ///
+    /// No prefix is added.
     package var name: String
     package var content: Content
 

@@ -1,23 +1,23 @@
-/// Why a request to a callback URL was refused; the operator is told, and the caller never.
+/// Why a request to a callback URL was rejected.
 ///
-/// The raw values are labels of a metric.
+/// Operators see the reason, but the caller never does. The raw values are metric labels.
 package enum CallbackRefusal: String, Error, CaseIterable, Codable, Sendable {
     /// There is no such app, or it has no `callback`.
     case unknownApp = "unknown-app"
-    /// It lacks a parameter or an envelope.
+    /// The request lacks a parameter or an envelope.
     case malformed
     case wrongSignature = "wrong-signature"
 
-    // The following were signed with the app's token.
+    // In the remaining cases, the request was correctly signed with the app's token.
 
     case notSealed = "not-sealed"
-    /// It is in safe mode, and the app in plain mode.
+    /// The request is in safe mode, but the app is in plain mode.
     case noKey = "no-key"
     case wrongKey = "wrong-key"
     case wrongReceiver = "wrong-receiver"
-    /// It names no account, as those of WeCom's smart robots, which use another protocol.
+    /// The request names no account, like those of WeCom's smart robots, which use a different protocol.
     case noReceiver = "no-receiver"
     case wrongTime = "wrong-time"
-    /// In plain mode, its signature has come with another body before.
+    /// In plain mode, the same signature has already arrived with a different body.
     case reusedSignature = "reused-signature"
 }

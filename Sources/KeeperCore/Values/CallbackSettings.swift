@@ -1,12 +1,14 @@
 package import Basics
 
-/// What WeChat's console has been told about an app's callback URL.
+/// The settings of an app's callback URL, as entered in WeChat's console.
 package struct CallbackSettings: Equatable, Sendable {
-    /// WeChat's `Token`, with which it signs.
+    /// The `Token` that WeChat signs its requests with.
     package var token: Secret
-    /// The `EncodingAESKey`, 43 characters of Base64; nil in plain mode.
+    /// The `EncodingAESKey` (43 characters of Base64), or nil in plain mode.
     package var aesKey: Secret?
-    /// At most one of them replies.
+    /// The programs that receive the callbacks.
+    ///
+    /// At most one of them may reply.
     package var subscribers: [Subscriber]
 
     package init(token: Secret, aesKey: Secret?, subscribers: [Subscriber] = []) {

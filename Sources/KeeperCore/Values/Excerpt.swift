@@ -1,6 +1,6 @@
-/// The beginning of a text that somebody else wrote, such as curl's description of an error.
+/// The first bytes of a text from an outside source, such as curl's error message.
 ///
-/// Records, members and history entries have size limits in the store, so they carry such text only in this form.
+/// Records, members and history entries have size limits in the store, so they hold such text only in this form.
 ///
 /// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package struct Excerpt: Hashable, Codable, Sendable {
@@ -8,7 +8,9 @@ package struct Excerpt: Hashable, Codable, Sendable {
 
     package let text: String
 
-    /// Cuts `text` after `maxBytes`; a character that is cut in two becomes U+FFFD.
+    /// Truncates `text` to `maxBytes`.
+    ///
+    /// A character that is cut in two becomes U+FFFD.
     package init(_ text: String) {
         self.text = String(decoding: text.utf8.prefix(Self.maxBytes), as: UTF8.self)
     }

@@ -1,15 +1,17 @@
-/// A moment on a node's monotonic clock or, where a comment says so, on the store's clock.
+/// A point in time on a node's monotonic clock or, where a comment says so, on the store's clock.
 ///
-/// The core never reads a clock: `now` is an argument of everything that needs it. A node counts from its own start,
-/// the store from 1970.
+/// The core never reads a clock. Everything that needs the time takes `now` as an argument. A node counts from its own
+/// start, and the store from 1970.
 ///
 /// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package struct Instant: Hashable, Comparable, Codable, Sendable {
     private var nanoseconds: Int64
 
-    /// The clock's zero, which is always in the past: what is due then is due at once, and what ends then is over.
+    /// The clock's zero, which is always in the past.
+    ///
+    /// As a due time it means "immediately", and as an end time "already over".
     package static var origin: Instant { Instant(nanoseconds: 0) }
-    /// Later than anything that happens, with room left for arithmetic.
+    /// A time later than any real one, with enough headroom for arithmetic.
     package static var never: Instant { Instant(nanoseconds: 1 << 62) }
 
     package var sinceOrigin: Duration { self - .origin }
@@ -24,19 +26,19 @@ package struct Instant: Hashable, Comparable, Codable, Sendable {
         Instant(nanoseconds: left.nanoseconds - Instant(duration).nanoseconds)
     }
 
-    /// The time from `right` to `left`; negative if `left` is earlier.
+    /// The time from `right` to `left`, which is negative if `left` is earlier.
     package static func - (left: Instant, right: Instant) -> Duration {
         Duration(attoseconds: Int128(left.nanoseconds - right.nanoseconds) * 1_000_000_000)
     }
 }
 
 extension Instant {
-    /// The moment `sinceOrigin` after the clock's zero; at most 290 years.
+    /// Creates the instant that is `sinceOrigin` after the clock's zero, up to 290 years.
     package init(_ sinceOrigin: Duration) {
         self.init(nanoseconds: Int64(sinceOrigin.attoseconds / 1_000_000_000))
     }
 
-    /// The moment that many seconds after the clock's zero.
+    /// The instant that is this many seconds after the clock's zero.
     package static func seconds(_ seconds: Double) -> Instant {
         Instant(nanoseconds: Int64((seconds * 1e9).rounded()))
     }

@@ -1,6 +1,6 @@
-/// A string with a type of its own, so that an appid cannot be passed as a node's name.
+/// A string with its own type, so that an appid cannot be passed as a node's name.
 ///
-/// Nothing is checked here; whoever reads the text from outside does that.
+/// Nothing is validated here. That is the job of the code that parses the input.
 package protocol Name: RawRepresentable<String>, Hashable, Comparable, Codable, Sendable, CustomStringConvertible {
     init(rawValue: String)
 }
@@ -13,7 +13,7 @@ extension Name {
     package static func < (left: Self, right: Self) -> Bool { left.rawValue < right.rawValue }
 }
 
-/// An appid as WeChat spells it or, for a WeCom application, the name that the operator chose.
+/// An appid as issued by WeChat or, for a WeCom application, the name that the operator chose.
 package struct AppID: Name {
     package let rawValue: String
     package init(rawValue: String) { self.rawValue = rawValue }
@@ -25,7 +25,7 @@ package struct NodeName: Name {
     package init(rawValue: String) { self.rawValue = rawValue }
 }
 
-/// Identifies a token without revealing it: 16 hexadecimal digits of an HMAC-SHA256 under the cluster secret.
+/// Identifies a token without revealing it: 16 hexadecimal digits of an HMAC-SHA256 keyed with the cluster secret.
 package struct Fingerprint: Name {
     package let rawValue: String
     package init(rawValue: String) { self.rawValue = rawValue }

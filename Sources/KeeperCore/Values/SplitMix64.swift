@@ -1,6 +1,6 @@
-/// A seeded generator, so that a simulated world can be replayed; not for secrets.
+/// A seeded random number generator, so that a simulation can be replayed.
 ///
-/// The constants are those of Sebastiano Vigna's reference implementation.
+/// Do not use it for secrets. The constants are from Sebastiano Vigna's reference implementation.
 package struct SplitMix64: RandomNumberGenerator, Sendable {
     private var state: UInt64
 

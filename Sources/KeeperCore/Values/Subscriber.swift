@@ -1,14 +1,14 @@
 package import Basics
 
-/// A program that gets an app's callbacks.
+/// A program that receives an app's callbacks.
 package struct Subscriber: Equatable, Sendable {
-    /// Names a subscriber in the whole cluster.
+    /// Identifies a subscriber across the cluster.
     package struct ID: Hashable, Codable, Sendable, CustomStringConvertible {
         package let app: AppID
         package let name: String
         /// The `corpid` of a WeCom app.
         ///
-        /// Its id is only a name, which may later be given to another corporation's app.
+        /// The id of such an app is only a name, which may later be reused for another corporation's app.
         package let corporation: String?
 
         package init(app: AppID, name: String, corporation: String? = nil) {
@@ -22,29 +22,33 @@ package struct Subscriber: Equatable, Sendable {
     }
 
     package enum Destination: Equatable, Sendable {
-        /// Nodes post to it as WeChat would.
+        /// Nodes post events to this URL, as WeChat would.
         case url(HTTPURL)
-        /// The client with this id fetches the events.
+        /// The client with this id pulls the events.
         case client(String)
     }
 
-    /// The words of `replies`.
+    /// The values of the `replies` setting.
     package enum Replies: String, CaseIterable, Sendable {
         case never = "false"
-        /// WeChat gets its reply if that comes in time, and otherwise `success`.
+        /// WeChat gets the subscriber's reply if it arrives in time, and `success` otherwise.
         case ifInTime = "true"
-        /// WeChat gets its reply or none; it sees every attempt, and has no queue.
+        /// WeChat gets the subscriber's reply or none at all.
+        ///
+        /// The subscriber sees each of WeChat's attempts, and has no queue.
         case only
     }
 
     package let id: ID
     package var destination: Destination
     package var replies = Replies.never
-    /// The values of `MsgType` and `Event` that it wants; empty means all.
+    /// The values of `MsgType` and `Event` to deliver.
+    ///
+    /// An empty list means all.
     package var types: [String] = []
-    /// What its pushes are signed with: its own token, or else the app's.
+    /// The token that its pushes are signed with: its own, or else the app's.
     package var token: Secret
-    /// What they are sealed with; nil for plain mode.
+    /// The key that its pushes are encrypted with, or nil for plain mode.
     package var aesKey: Secret?
 
     package init(id: ID, destination: Destination, token: Secret, aesKey: Secret?) {
@@ -54,13 +58,13 @@ package struct Subscriber: Equatable, Sendable {
         self.aesKey = aesKey
     }
 
-    /// Nil if it fetches its events.
+    /// Nil for a pull subscriber.
     package var url: HTTPURL? {
         guard case .url(let url) = destination else { return nil }
         return url
     }
 
-    /// Nil if it has a URL.
+    /// Nil for a subscriber with a URL.
     package var client: String? {
         guard case .client(let client) = destination else { return nil }
         return client

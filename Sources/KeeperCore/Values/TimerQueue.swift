@@ -1,6 +1,6 @@
-/// At most one timer for each credential, in a binary heap that keeps the earliest at hand.
+/// A binary heap of timers, with at most one timer per credential.
 ///
-/// Timers with the same time fire in the order of their credentials, so that a simulated world can be replayed.
+/// Timers with the same time fire in the order of their credential ids, so that a simulation can be replayed.
 struct TimerQueue {
     private struct Timer: Comparable {
         var id: CredentialID
@@ -15,13 +15,13 @@ struct TimerQueue {
     }
 
     private var heap: [Timer] = []
-    /// Where each credential's timer is in `heap`.
+    /// The index of each credential's timer in `heap`.
     private var positions: [CredentialID: Int] = [:]
 
     var isEmpty: Bool { heap.isEmpty }
     var earliest: Instant { heap.first?.time ?? .never }
 
-    /// Sets or moves a timer; `.never` removes it.
+    /// Sets or moves a timer, or removes it if `time` is `.never`.
     mutating func set(_ id: CredentialID, to time: Instant) {
         if time == .never {
             remove(id)
@@ -30,7 +30,7 @@ struct TimerQueue {
         }
     }
 
-    /// Sets a timer that is due at once, ahead of those that are merely overdue.
+    /// Sets a timer that is due immediately, and fires even before overdue timers.
     mutating func setUrgent(_ id: CredentialID) {
         upsert(Timer(id: id, time: .origin, isUrgent: true))
     }
@@ -45,7 +45,7 @@ struct TimerQueue {
         restoreOrder(around: position)
     }
 
-    /// Removes the earliest timer and returns its credential, if its time has come.
+    /// Removes the earliest timer and returns its credential, if that timer is due.
     mutating func pop(at now: Instant) -> CredentialID? {
         guard let first = heap.first, first.time <= now else { return nil }
         remove(first.id)

@@ -1,6 +1,6 @@
 /// The value of an access token or a ticket.
 ///
-/// Neither printing nor `dump` shows it, so that it cannot reach a log by accident.
+/// It is redacted in `print` and `dump`, so that it cannot end up in a log by accident.
 ///
 /// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package struct Token: Hashable, Codable, Sendable, CustomStringConvertible, CustomReflectable {

@@ -1,17 +1,21 @@
-/// The one step of a keeper that is under way.
+/// The step that a keeper is currently running.
 ///
-/// It is `indirect` because nearly all of thousands of keepers are idle, and should not hold room for a `Fetch`.
+/// The enum is `indirect` to save memory: there can be thousands of keepers, and idle ones need no room for a `Fetch`.
 indirect enum Activity {
     case idle
-    /// `begin` was sent.
+    /// Waiting for the store's reply to `begin`.
     case announcing(Fetch)
-    /// WeChat was asked for a credential.
+    /// Waiting for a credential from WeChat.
     case calling(Fetch)
-    /// A `store`, `finish` or `put` was sent; `isResult` if it is the first attempt to write what came of a call.
+    /// Waiting for the store's reply to `store`, `finish` or `put`.
+    ///
+    /// `isResult` is true for the first attempt to write the outcome of a call.
     case writing(sentAt: Instant, isResult: Bool)
-    /// WeChat was asked whether this token works; `isReported` if a caller waits for the verdict.
+    /// Waiting for WeChat to say whether this token works.
+    ///
+    /// `isReported` is true if a caller is waiting for the verdict.
     case probing(Fingerprint, isReported: Bool)
-    /// The last leader was asked for the credential.
+    /// Waiting for the credential from the last leader.
     case asking(Forward)
 
     var isBusy: Bool {
@@ -19,7 +23,7 @@ indirect enum Activity {
         return false
     }
 
-    /// Whether a write is under way, so that what a tick reads meanwhile may be from before or after it.
+    /// Whether a write is in progress, so that a tick may read the record either before or after it.
     var awaitsStore: Bool {
         switch self {
         case .announcing, .writing: true
@@ -27,15 +31,15 @@ indirect enum Activity {
         }
     }
 
-    /// Whether a call's result is on its way to the store.
+    /// Whether the result of a call is being written to the store.
     ///
-    /// A result is served only once the store has had its chance to take it, so that other nodes have it too.
+    /// A result is not served until the first attempt to write it has ended, so that other nodes can have it too.
     var isStoringResult: Bool {
         guard case .writing(_, let isResult) = self else { return false }
         return isResult
     }
 
-    /// Whether a fetch is at any point between its announcement and the store's reply to its result.
+    /// Whether a fetch is in progress, from its announcement until the store replies to its result.
     var isFetching: Bool {
         switch self {
         case .announcing, .calling: true
@@ -44,23 +48,23 @@ indirect enum Activity {
         }
     }
 
-    /// When the fetch began whose answer from WeChat is awaited.
+    /// When the current fetch began, or nil unless it is waiting for WeChat.
     var callStart: Instant? {
         guard case .calling(let fetch) = self else { return nil }
         return fetch.startedAt
     }
 }
 
-/// One attempt to get a credential from WeChat, with what was true when it began.
+/// One attempt to get a credential from WeChat, with the state at the time it began.
 struct Fetch {
     var cause: FetchCause
     var kind: CallKind
     var spec: CredentialSpec
-    /// Zero unless this node leads.
+    /// The leader's term, or zero if this node does not lead.
     var epoch: Epoch
     var startedAt: Instant
-    /// The version that the result will have; nil if it will be provisional.
+    /// The version that the result will have, or nil if it will be provisional.
     var version: UInt64?
-    /// The open call in the record; nil if the fetch needs no announcement.
+    /// The open call in the record, or nil if the fetch needs no announcement.
     var callID: OpenCall.ID?
 }

@@ -1,20 +1,24 @@
 /// Decides when to ask another node for one credential, while the store cannot deliver it.
 struct Inquiry {
-    /// The end of the pause after we last asked another node.
+    /// The end of the pause after our last request to another node.
     ///
-    /// There is one pause for requests to the last leader and for lookups, so each kind also holds up the other.
+    /// Requests to the last leader and lookups share this pause, so each kind also delays the other.
     private(set) var notBefore = Instant.origin
 
     // MARK: Requests to the last leader
 
-    /// Until then the last leader is of no help: it cannot reach WeChat, or does not keep this account.
+    /// Until this time the last leader cannot help, because it cannot reach WeChat or does not manage this account.
     private(set) var leaderUnableUntil = Instant.origin
-    /// Whether to ask without waiting for the renewal or the routine check, as a node does the first time.
+    /// Whether to ask without waiting for the renewal or the routine check.
+    ///
+    /// The first request is always urgent.
     private var isUrgent = true
-    /// When the last leader last sent its credential, or WeChat's refusal.
+    /// When the last leader most recently sent its credential or WeChat's error.
     private var leaderAnsweredAt = Instant.origin
 
-    /// When to ask the last leader; `credential` is what this node serves, if it can vouch for that.
+    /// When to ask the last leader next.
+    ///
+    /// `credential` is the one that this node serves, if it is trusted.
     func nextRequest(
         for credential: Credential?,
         jitter: Double,
@@ -24,8 +28,8 @@ struct Inquiry {
         let earliest = max(notBefore, leaderUnableUntil)
         guard let credential, !isUrgent else { return earliest }
 
-        // The leader may answer with the same credential again and again. Asking more often as its end comes near
-        // leaves time to wait in vain and then fetch it ourselves.
+        // The leader may keep returning the same credential. Ask more often as the expiry approaches, so that there is
+        // still time to fetch it ourselves if a request goes unanswered.
         let timeLeft = credential.expiresAt - leaderAnsweredAt
         let pause = min(schedule.pollPause(for: credential), timeLeft / Schedule.requestsInTimeLeft)
         let nextPoll = leaderAnsweredAt + pause
@@ -35,7 +39,7 @@ struct Inquiry {
         return max(wanted, earliest)
     }
 
-    /// Makes the next request due as soon as the pause allows, because the leader may know something that we do not.
+    /// Makes the next request due as soon as the pause allows, because the leader may have newer information.
     mutating func askLeaderSoon() {
         isUrgent = true
     }
@@ -52,7 +56,7 @@ struct Inquiry {
         leaderAnsweredAt = context.now
         isUrgent = false
 
-        // Without a credential to go by, we would ask four times a second for as long as the failure lasts.
+        // With no credential to schedule by, we would otherwise ask four times a second until the failure ends.
         if hasLeftUsWithoutCredential {
             notBefore = context.now + max(Schedule.answerWait, context.checkRound)
         }
@@ -60,7 +64,7 @@ struct Inquiry {
 
     // MARK: Lookups, which go to the peers in turn
 
-    /// The lookups in a row that got no answer at all.
+    /// The number of consecutive lookups that got no response.
     private(set) var unansweredLookups = 0
     private var lookupCount = 0
 

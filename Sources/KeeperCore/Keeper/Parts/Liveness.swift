@@ -1,34 +1,34 @@
 /// Whether the current token can be trusted.
 ///
-/// A token is *in doubt* if a rotating call may have replaced it, and *dead* if WeChat has refused it. It can be both:
-/// the doubt then explains the death, and only a fetch under an open call ends the doubt.
+/// A token is *in doubt* if a rotating call may have replaced it, and *dead* if WeChat has rejected it. It can be both,
+/// in which case the doubt explains the death. Only a fetch under an open call clears the doubt.
 struct Liveness: Equatable {
     enum Death {
-        /// It ended early although no node of this cluster replaced it, so another program probably did.
+        /// The token died early although no node of this cluster replaced it, so another program probably did.
         case unexplained
-        /// Nothing points to another program, or we have only a caller's or the leader's word for it.
+        /// Nothing suggests another program, or the death was only reported by a caller or the leader.
         case explained
 
         var fetchCause: FetchCause { self == .unexplained ? .diedEarly : .invalid }
     }
 
-    /// Nil unless the token counts as dead.
+    /// Why the token is considered dead, or nil if it is not.
     ///
-    /// That lasts until it is replaced, or WeChat or the leader returns it again.
+    /// This is cleared when the token is replaced, or when WeChat or the leader returns it again.
     private(set) var death: Death?
 
-    /// The earliest moment at which a call may have replaced the token; nil unless it is in doubt.
+    /// The earliest time at which a call may have replaced the token, or nil if it is not in doubt.
     ///
-    /// WeChat keeps a replaced token alive for the overlap, so that is how long we can still promise it from then on.
+    /// WeChat keeps a replaced token alive for the overlap, so we can still guarantee it for that long after this time.
     private(set) var doubtSince: Instant?
 
-    /// When a rotating call of ours ended whose result is not in the store; nil if there is no such call.
+    /// The end of our rotating call whose result is not in the store, or nil if there is no such call.
     ///
-    /// The record shows that call as open, but the store may lose the record, and a stranger may erase its marks. While
-    /// this is set, we keep our doubt whatever the record says, and we mark the record again.
+    /// The record shows that call as open, but the store may lose the record, and another Redis client may erase its
+    /// marks. While this is set, the token stays in doubt whatever the record says, and we mark the record again.
     private(set) var unstoredCallEnd: Instant?
 
-    /// The unexplained deaths that this node has seen since it started, as leader or follower.
+    /// The number of unexplained deaths that this node has seen since it started, as leader or follower.
     private(set) var earlyDeaths = 0
     private(set) var lastEarlyDeath: Instant?
 
@@ -65,7 +65,7 @@ struct Liveness: Equatable {
         unstoredCallEnd = nil
     }
 
-    /// Ends the doubt, unless a call of our own is the reason for it.
+    /// Clears the doubt, unless one of our own calls caused it.
     mutating func clearDoubtUnlessOurs() {
         if !hasUnstoredCall {
             doubtSince = nil
@@ -87,13 +87,13 @@ struct Liveness: Equatable {
         death = isDead ? .explained : nil
     }
 
-    /// Takes back the verdict, because WeChat has returned the token again, and it never hands out a dead one.
+    /// Clears the death because WeChat has returned the token again, and WeChat never returns a dead token.
     mutating func revive() {
         death = nil
     }
 
     mutating func tokenWasReplaced(by new: Credential) {
-        // The node that found the death with a probe has counted it already. The others learn of it only now.
+        // The node whose probe found the death has already counted it. The other nodes only learn of it now.
         if new.cause == .diedEarly, death != .unexplained {
             countEarlyDeath(at: new.fetchedAt)
         }

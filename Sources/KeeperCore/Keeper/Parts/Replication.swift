@@ -1,8 +1,8 @@
 import Basics
 
-/// What the store holds of one credential, and what we still owe it.
+/// Tracks what the store holds for one credential, and what this node still has to write.
 struct Replication {
-    /// A record without its credential, which is either ours or of no interest.
+    /// A record without its credential, which we have either adopted or have no use for.
     struct Stored: Equatable {
         /// Nil if the record is missing.
         var revision: Record.Revision?
@@ -11,38 +11,39 @@ struct Replication {
         var isForeign: Bool
     }
 
-    /// The record as we last saw it; nil until it has been read once.
+    /// The record as we last saw it, or nil before the first read.
     private(set) var stored: Stored?
     private(set) var callGuard = CallGuard()
 
-    /// When we first saw that the record lacks our credential; nil if it does not.
+    /// When we first saw that the record lacks our credential, or nil if it has it.
     ///
-    /// The leader writes the credential back at once, and a follower after `Schedule.restoreDelay`.
+    /// The leader writes the credential back immediately, and a follower after `Schedule.restoreDelay`.
     private(set) var behindSince: Instant?
 
-    /// The `store` or `finish` for our open call, until the store has replied to it.
+    /// The `store` or `finish` for our open call, kept until the store replies to it.
     ///
-    /// Meanwhile we announce no other call, and a node that shuts down waits for it.
+    /// While this is set, we announce no other call, and a graceful shutdown waits.
     private(set) var pendingClose: StoreCommand?
 
-    /// When our last write ended, with a reply or without.
+    /// When our last write ended, with or without a reply.
     ///
-    /// A tick sent before then may show the record without it.
+    /// A tick that was sent before this time may not reflect the write.
     private(set) var lastWriteEnd = Instant.origin
 
-    /// Planned writes pause until then, so that a store that undoes or refuses them is not flooded.
+    /// The earliest time for the next planned write, so that we do not flood a store that rejects or undoes writes.
     private(set) var nextWrite = Instant.origin
 
-    /// The highest version that a node of this cluster has given out, as far as we know.
+    /// The highest version that any node of this cluster has assigned, as far as we know.
     ///
-    /// It outlives a provisional credential, so that the next version is higher even if the store's clock was set back.
+    /// It is kept while the credential is provisional, so that the next version is higher even if the store's
+    /// clock was set back.
     private var highestVersion = Record.emptyVersion
 
     var storedVersion: UInt64 { stored?.revision?.version ?? Record.emptyVersion }
 
     var isKnownToBeUnmarked: Bool { stored?.isMarked == false }
 
-    /// Whether the record holds this very credential or, if that is nil, none.
+    /// Whether the record holds exactly this credential, or holds none if `credential` is nil.
     func holds(_ credential: Credential?) -> Bool {
         guard let stored, !stored.isForeign else { return false }
         guard credential?.isProvisional != true else { return false }
@@ -82,7 +83,7 @@ struct Replication {
     mutating func noteAdoption(of credential: Credential) {
         noteVersion(of: credential)
         if credential.isProvisional {
-            // It has no version, so it cannot be restored to the store.
+            // A provisional credential has no version, so it cannot be written back to the store.
             behindSince = nil
         }
     }

@@ -1,20 +1,20 @@
 import Basics
 
-/// What is wrong with a credential, and how long to wait before the next call.
+/// Tracks a credential's failure and the delay before the next call.
 ///
-/// These are two facts. `backoff` is about this node's own last call, and it alone holds up the next one. `lastFailure`
-/// is about the credential, and the whole cluster shows it. A failed call sets both, and `reset` clears both.
+/// The two are separate. `backoff` is about this node's own last call, and is the only thing that delays the next one.
+/// `lastFailure` is about the credential, and every node shows it. A failed call sets both, and `reset` clears both.
 struct Retry {
     struct Backoff {
         var until: Instant
         var failure: FetchFailure
-        /// Nil if WeChat did not answer.
+        /// Nil if WeChat did not respond.
         var reaction: Refusal.Reaction?
     }
 
-    /// The problem that has not been resolved yet; operators and callers see it, and the leader puts it in the record.
+    /// The unresolved failure, which operators and callers see and the leader writes to the record.
     ///
-    /// | it comes from | through |
+    /// | source | set by |
     /// |---|---|
     /// | our own last call | `backOff` |
     /// | the leader's last call | `takeOverLeadersFailure` |
@@ -22,25 +22,26 @@ struct Retry {
     /// | probes that keep failing | `probesKeepFailing` |
     private(set) var lastFailure: FetchFailure?
 
-    /// The pause after our own last call, if that failed; it is kept after its end, until `reset`.
+    /// The back-off after our own last call, if that failed.
     ///
-    /// It is not shared, so a new leader tries at once. Its address or its AppSecret may be the better one.
+    /// It stays set after it has elapsed, until `reset`. It is not shared with other nodes, so a new leader tries
+    /// immediately: its IP address or AppSecret may work.
     private(set) var backoff: Backoff?
 
-    /// Our own calls that have failed in a row.
+    /// The number of consecutive failed calls by this node.
     private(set) var failureCount = 0
 
-    /// When our last call began, whatever came of it.
+    /// When our last call began, regardless of its outcome.
     private(set) var lastCallStart: Instant?
 
     var notBefore: Instant { backoff?.until ?? .origin }
 
-    /// Whether WeChat rejects this node's settings for the app, above all its AppSecret.
+    /// Whether WeChat rejects this node's settings for the app, usually its AppSecret.
     var isStopped: Bool { backoff?.reaction == .stop }
 
     var isFailing: Bool { lastFailure != nil }
 
-    /// Whether the problem is the way to WeChat, so that another node may have got what we could not.
+    /// Whether the failure is a network problem, so that another node may have succeeded where we failed.
     var showsWeChatOutOfReach: Bool { lastFailure?.contact == .failed }
 
     // MARK: Our own calls
@@ -49,7 +50,9 @@ struct Retry {
         lastCallStart = start
     }
 
-    /// Counts a failed call and starts the pause after it; `reaction` is nil if WeChat did not answer.
+    /// Counts a failed call and starts the back-off.
+    ///
+    /// `reaction` is nil if WeChat did not respond.
     mutating func backOff(
         after failure: FetchFailure,
         reaction: Refusal.Reaction?,
@@ -59,8 +62,9 @@ struct Retry {
         failureCount += 1
         let pause = context.schedule.pause(after: reaction ?? .backOff, failures: failureCount, jitter: jitter)
 
-        // The time is left out for an ordinary back-off, or every attempt would change the record. It is rounded down
-        // so that no node, with its rough idea of the store's clock, announces more than the pause.
+        // An ordinary back-off has no `retryAt`, because every attempt would then change the record. The time
+        // is rounded down because nodes only estimate the store's clock, and none should report a longer delay
+        // than the real one.
         var failure = failure
         if let reaction, reaction != .backOff, let storeTime = context.storeTime(at: context.now) {
             failure.retryAt = Instant(.seconds(storeTime.sinceOrigin.wholeSeconds)) + pause
@@ -72,7 +76,7 @@ struct Retry {
         return backoff
     }
 
-    /// Starts afresh, after a call has succeeded or the token or the account has changed.
+    /// Clears the failure and the back-off, after a successful call or a change of token or account.
     mutating func reset() {
         lastFailure = nil
         backoff = nil
@@ -85,32 +89,36 @@ struct Retry {
         }
     }
 
-    // MARK: Problems that cause no pause
+    // MARK: Failures without a back-off
 
     mutating func announcementWasLate() {
         lastFailure = FetchFailure(.lateAnnouncement)
     }
 
-    /// Shows that the token goes unchecked, unless there is a problem already; a failed call matters more.
+    /// Records that the token cannot be checked, unless there is already a failure.
+    ///
+    /// A failed call is more important.
     mutating func probesKeepFailing(with failure: FetchFailure?) {
         lastFailure = lastFailure ?? failure
     }
 
-    /// Shows what the leader shows; nil if it has no problem.
+    /// Adopts the leader's failure, which is nil if it has none.
     mutating func takeOverLeadersFailure(_ failure: FetchFailure?) {
         lastFailure = failure
     }
 
-    /// Ends the problem, because a probe has shown that the token works; any pause goes on.
+    /// Clears the failure because a probe has shown that the token works.
+    ///
+    /// Any back-off continues.
     mutating func tokenProvedAlive() {
         lastFailure = nil
     }
 
-    // MARK: Answers
+    // MARK: Responses
 
-    /// Why our last call failed, as an answer; nil if it did not.
+    /// A response with the failure of our last call, or nil if that call did not fail.
     ///
-    /// `isTokenDead` tells the node that asks to stop vouching for its token.
+    /// `isTokenDead` tells the requesting node to stop trusting its token.
     func answerWithLastCall(isTokenDead: Bool = false, at now: Instant) -> RefreshAnswer? {
         guard let backoff else { return nil }
         var failure = backoff.failure
@@ -120,12 +128,12 @@ struct Retry {
         return backoff.reaction == nil ? .unreachable(failure, retryAfter: wait) : .refused(failure, retryAfter: wait)
     }
 
-    /// The same, but only until it is time for the next call.
+    /// Like `answerWithLastCall`, but nil once the back-off has elapsed.
     func answerDuringBackoff(at now: Instant) -> RefreshAnswer? {
         now < notBefore ? answerWithLastCall(at: now) : nil
     }
 
-    /// The same, but only until the problem is resolved, which a probe can do while the pause goes on.
+    /// Like `answerWithLastCall`, but nil once the failure is cleared, which a probe can do during the back-off.
     func answerWhileFailing(isTokenDead: Bool, at now: Instant) -> RefreshAnswer? {
         isFailing ? answerWithLastCall(isTokenDead: isTokenDead, at: now) : nil
     }

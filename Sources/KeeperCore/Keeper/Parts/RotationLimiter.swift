@@ -1,14 +1,16 @@
-/// Keeps the unplanned rotations of one app apart and under a daily limit.
+/// Spaces out the unplanned rotations of one app and enforces a daily limit on them.
 ///
-/// It lives in the node's memory, so nobody who can write to Redis can use up WeChat's quota.
+/// The counts are kept in the node's memory, so write access to Redis is not enough to use up WeChat's quota.
 struct RotationLimiter {
-    /// All rotations in the period of 24 hours that ends at `periodEnd`.
+    /// The number of rotations in the 24 hours that end at `periodEnd`.
     private(set) var rotations = 0
-    /// Those of them that replaced a token that was dead or in doubt.
+    /// How many of those rotations replaced a token that was dead or in doubt.
     ///
-    /// Both limits apply to this one count, so repairs of dead tokens also use up the smaller allowance for doubt.
+    /// Both limits apply to this one count, so repairs of dead tokens also use up the lower limit for doubt.
     private var repairs = 0
-    /// A period begins with the first rotation after the previous one has ended, so this may be in the past.
+    /// The end of the current period, which may be in the past.
+    ///
+    /// A new period begins with the first rotation after the previous period has ended.
     private(set) var periodEnd = Instant.origin
     private var spacedUntil = Instant.origin
 
@@ -31,7 +33,7 @@ struct RotationLimiter {
         }
     }
 
-    /// Starts the pause if a repair brought this credential.
+    /// Starts the pause between repairs if this credential came from a repair.
     mutating func space(after credential: Credential, _ schedule: Schedule, at now: Instant) {
         guard credential.cause.isRepair else { return }
         // A node may read the credential long after the call, for example when it starts.

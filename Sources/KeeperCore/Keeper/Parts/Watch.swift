@@ -1,47 +1,52 @@
-/// When to check whether a token still works, and what the last checks showed.
+/// Schedules the checks of whether a token still works, and keeps their latest results.
 struct Watch {
-    /// What WeChat said about a token that a caller reported, unless it said that the token is dead.
+    /// The result of probing a token that a caller reported, unless the token was dead.
     struct Verdict {
-        /// Until then it answers all reports of that token, so that callers cannot use up the quota for probes.
+        /// Until this time the verdict applies to all reports of the token, so that callers cannot use up
+        /// the probe quota.
         var until: Instant
-        /// Why WeChat could not tell; nil if the token works.
+        /// Why the probe failed, or nil if the token works.
         var failure: FetchFailure?
     }
 
-    /// Why a probe showed neither that the token works nor that it is dead.
+    /// Why a probe could not tell whether the token works.
     enum ProbeFailure {
-        /// WeChat refused the question, which at least shows that this node reaches it.
+        /// WeChat rejected the probe, which at least shows that this node can reach it.
         case refused
         case addressRejected
-        /// WeChat was busy or out of reach, so the next probe may well succeed.
+        /// WeChat was busy or unreachable, so the next probe may well succeed.
         case transient
     }
 
-    /// Every fetch and every probe moves this on by `Schedule.watch`.
+    /// The time of the next routine check.
+    ///
+    /// Every fetch and every probe postpones it by `Schedule.watch`.
     private(set) var nextRoutineCheck = Instant.never
-    /// A probe out of turn: after a takeover, after two lost answers in a row, and again and again while isolated.
+    /// The time of the next extra probe.
+    ///
+    /// Extra probes run after a takeover, after two lost responses in a row, and repeatedly while the node is isolated.
     private(set) var nextExtraCheck = Instant.never
 
     private(set) var lastProbeEnd: Instant?
-    /// The probes in a row that have failed.
+    /// The number of consecutive failed probes.
     private(set) var failedProbes = 0
     private(set) var lastProbeFailure: ProbeFailure?
     private(set) var verdict: Verdict?
 
     mutating func requestExtraCheck(at time: Instant, _ schedule: Schedule) {
-        // A lease that keeps moving must not cause a flood of probes.
+        // Frequent changes of leader must not cause a flood of probes.
         let earliest = lastProbeEnd.map { $0 + schedule.closeWatch } ?? .origin
         nextExtraCheck = min(nextExtraCheck, max(time, earliest))
         nextRoutineCheck = max(nextRoutineCheck, nextExtraCheck)
         failedProbes = 0
     }
 
-    /// Asks for a probe as soon as a call that got no answer is certainly over, however recent the last probe was.
+    /// Schedules a probe for when a call that got no response is definitely over, however recent the last probe was.
     mutating func callMayHaveEndedToken(at now: Instant) {
         nextExtraCheck = now + Schedule.lateness
     }
 
-    /// WeChat has just returned the token, which is as good as any check.
+    /// Postpones the checks, because a token that WeChat has just returned is known to work.
     mutating func fetchSucceeded(_ context: NodeContext) {
         nextRoutineCheck = context.nextWatch
         nextExtraCheck = .never
@@ -50,7 +55,7 @@ struct Watch {
         }
     }
 
-    /// Asking the last leader takes the place of the routine check.
+    /// Postpones the routine check, because the last leader's response takes its place.
     mutating func leaderAnswered(_ context: NodeContext) {
         nextRoutineCheck = context.nextWatch
     }
