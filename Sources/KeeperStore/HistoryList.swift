@@ -1,11 +1,13 @@
-/// One of the lists of the history, which are separate so that many rotations cannot push out the few terms.
+/// One of the history's lists.
+///
+/// They are separate so that frequent rotations cannot push out the rare changes of leader.
 ///
 /// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package enum HistoryList: String, Codable, Sendable, CaseIterable {
     /// The changes of leader.
     case terms
     case rotations
-    /// What administrators have done to apps and clients.
+    /// The changes that administrators have made to apps and clients.
     case changes
 
     package static let maxEntryBytes = 4096

@@ -2,7 +2,9 @@ package import KeeperCore
 
 /// Where a node keeps the lease, the records and the history: `RedisStore` in a cluster, `FileStore` on a single node.
 package protocol Store: Sendable {
-    /// Yields when the lease or a record may have changed. It has one reader, and unread hints merge into one.
+    /// Yields when the lease or a record may have changed.
+    ///
+    /// The stream supports one reader, and unread hints are merged into one.
     var hints: AsyncStream<Void> { get }
 
     /// Runs a command at most once. After `timedOut` it may have run, or may still run.
@@ -11,28 +13,32 @@ package protocol Store: Sendable {
         before deadline: ContinuousClock.Instant
     ) async throws(StoreError) -> StoreReply
 
-    /// Seals an entry of at most `HistoryList.maxEntryBytes` and adds it to a list; a longer one is dropped.
+    /// Encrypts an entry and adds it to a list.
+    ///
+    /// An entry longer than `HistoryList.maxEntryBytes` is dropped.
     func append(
         _ entry: [UInt8],
         to list: HistoryList,
         before deadline: ContinuousClock.Instant
     ) async throws(StoreError)
 
-    /// The last `limit` entries of a list, newest first, without those whose seal does not open.
+    /// The last `limit` entries of a list, newest first, omitting those that cannot be decrypted.
     func history(
         _ list: HistoryList,
         limit: Int,
         before deadline: ContinuousClock.Instant
     ) async throws(StoreError) -> [[UInt8]]
 
-    /// Writes plain copies of tokens for other programs, unless they are there already; pass a few hundred at most.
+    /// Writes unencrypted copies of tokens for other programs, skipping those that are up to date.
     ///
-    /// - Throws: The first failure, after all other keys were tried.
+    /// Pass at most a few hundred.
+    ///
+    /// - Throws: The first error, after all other keys have been tried.
     func mirror(_ mirrors: [TokenMirror], before deadline: ContinuousClock.Instant) async throws(StoreError)
 
-    /// Does the store's background work until the task is cancelled, then closes the store.
+    /// Runs the store's background work until the task is cancelled, then closes the store.
     ///
-    /// Commands also work before it has started.
+    /// Commands also work before this is called.
     func run() async
 }
 

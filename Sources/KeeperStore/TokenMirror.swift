@@ -1,10 +1,12 @@
 package import KeeperCore
 
-/// A plain copy of a token, for programs that read it straight from Redis.
+/// An unencrypted copy of a token, for programs that read it directly from Redis.
 package struct TokenMirror: Hashable, Sendable {
-    /// Nil deletes the keys.
+    /// The token, or nil to delete the keys.
     package var token: Token?
-    /// What is left of the token's life, which becomes the TTL of each key; an expired token is not written.
+    /// The token's remaining lifetime, which becomes the TTL of each key.
+    ///
+    /// An expired token is not written.
     package var timeLeft: Duration
     package var keys: [MirrorKey]
 

@@ -6,13 +6,13 @@ package import Logging
 import NIOCore
 import Threads
 
-/// The store of a single node without Redis: a `MemoryStore` whose records and history are kept in one sealed file.
+/// The store of a single node without Redis: a `MemoryStore` that saves its records and history in one encrypted file.
 ///
-/// A record is on disk before any reply shows it. The lease is not saved, and ticks never wait for the disk.
+/// A record is on disk before it appears in any reply. The lease is not saved, and ticks never wait for the disk.
 package actor FileStore: Store {
     private typealias SaveOutcome = Result<Void, StoreError>
 
-    /// The store has a thread of its own, so that a tick never queues behind HTTP requests.
+    /// The store has its own thread, so that a tick never queues behind HTTP requests.
     private static let thread = TaskThread()
 
     package nonisolated let hints: AsyncStream<Void>
@@ -23,17 +23,19 @@ package actor FileStore: Store {
     private var memory: MemoryStore
     /// Each list has its newest entry first.
     private var history: [HistoryList: [Data]]
-    /// What the file holds.
+    /// The contents of the file on disk.
     private var saved: StateFile.Contents
-    /// The save that has yet to start, which all changes until then share.
+    /// The next save, which has not started yet.
+    ///
+    /// All changes that are made before it starts share it.
     private var queuedSave: EventLoopPromise<SaveOutcome>?
-    /// The task that writes the file; nil while there is nothing to write.
+    /// The task that writes the file, or nil while there is nothing to write.
     private var writer: Task<Void, Never>?
     private var isClosed = false
 
     /// Locks `folder` and reads the files `state` and `secret` in it, creating whatever is missing.
     ///
-    /// A damaged state file counts as empty.
+    /// A corrupt state file is treated as empty.
     ///
     /// - Throws: `rejected` if another process holds the lock, or a file cannot be read or created.
     package init(folder: String, logger: Logger) throws(StoreError) {
@@ -59,10 +61,10 @@ package actor FileStore: Store {
         unsafe Self.thread.unownedExecutor
     }
 
-    /// What a single node has in place of `cluster.secret`.
+    /// The secret that a single node uses in place of `cluster.secret`.
     package nonisolated var secret: Secret { file.secret }
 
-    /// The secret that a single node has left in `folder`; nil if there is none or it cannot be read.
+    /// The secret that a single node has left in `folder`, or nil if there is none or it cannot be read.
     package static func secret(in folder: String) -> Secret? {
         try? StateFile.readSecret(in: folder)
     }
@@ -79,7 +81,7 @@ package actor FileStore: Store {
 
         switch command {
         case .tick(let tick):
-            // A tick must not show a record whose save may yet fail.
+            // A tick must not return a record whose save can still fail.
             reply.records = tick.reads.map { saved.records[$0] }
         case .release:
             break
@@ -115,7 +117,9 @@ package actor FileStore: Store {
         await close()
     }
 
-    /// Finishes writing and unlocks the folder; only needed if `run()` is never called.
+    /// Finishes writing and unlocks the folder.
+    ///
+    /// You only need to call this if you never call `run()`.
     package func close() async {
         isClosed = true
         await writer?.value
@@ -137,7 +141,7 @@ package actor FileStore: Store {
         let save = queuedSave ?? Self.thread.loop.makePromise()
         queuedSave = save
 
-        // A write serves many commands and must go on when one of them times out, so it has a task of its own.
+        // One write serves many commands and must continue if one of them times out, so it runs in its own task.
         // `close()` waits for that task.
         if writer == nil {
             writer = Task { await writeQueuedSaves() }
@@ -145,7 +149,7 @@ package actor FileStore: Store {
         return save.futureResult
     }
 
-    /// Writes the file again and again, one write at a time, until no save is queued.
+    /// Writes the file, one write at a time, until no save is queued.
     private func writeQueuedSaves() async {
         while let save = queuedSave {
             queuedSave = nil
@@ -156,8 +160,8 @@ package actor FileStore: Store {
             case .success:
                 saved = contents
             case .failure:
-                // As in Redis, a refused command changes nothing. Commands that arrived during the write have built on
-                // its changes, so they are undone and fail too.
+                // As in Redis, a rejected command changes nothing. Commands that arrived during the write depend on its
+                // changes, so they are rolled back and fail too.
                 memory.records = saved.records
                 queuedSave?.succeed(outcome)
                 queuedSave = nil

@@ -8,24 +8,24 @@ import NIOPosix
 import Synchronization
 import Threads
 
-/// An SQLite file in a node's state folder, which must never get in the way of its tokens.
+/// An SQLite file in a node's state folder, which must never interfere with the node's tokens.
 ///
-/// It is opened on demand, and again after any error. A damaged file is set aside and begun anew. Nothing is added
-/// while the disk is nearly full, and nobody waits longer than three seconds for a disk that hangs.
+/// The file is opened on demand, and reopened after any error. A corrupt file is renamed and replaced with an empty
+/// one. Additions are rejected while the disk is nearly full, and calls time out after three seconds if the disk hangs.
 package final class NodeDatabase: Sendable {
     package enum Write: Sendable {
-        /// A power cut may undo it, but cannot damage the file.
+        /// A power failure may undo the write, but cannot corrupt the file.
         case addition
-        /// It is on the disk when the call returns.
+        /// The write is on disk when the call returns.
         case durableAddition
-        /// Like `addition`, but it needs no room, and so also runs while the disk is nearly full.
+        /// Like `addition`, but needs no free space, so it also runs while the disk is nearly full.
         case removal
     }
 
     private static let timeout = Duration.seconds(3)
-    /// Twice what the state file of the largest installation needs in order to be rewritten.
+    /// Twice the space needed to rewrite the state file of the largest installation.
     package static let minFreeBytes = 128 << 20
-    /// A disk that hangs would otherwise collect commands without end.
+    /// Without this limit, commands would pile up while the disk hangs.
     private static let maxWaitingCommands = 2000
     /// Without `auto_vacuum`, a file that has once filled the disk would never give the space back.
     private static let settings = """
@@ -45,13 +45,13 @@ package final class NodeDatabase: Sendable {
     private let path: String
     private let schema: String
     private let minFreeBytes: Int
-    /// All use of the file happens here, because it blocks.
+    /// All file access runs on this queue, because it blocks.
     private let queue = DispatchQueue(label: "sqlite")
     private let state = Mutex(State.unopened)
     private let waitingCount = Atomic(0)
     private let lastDamage = Mutex<Date?>(nil)
 
-    /// - Parameter schema: statements that create whatever is missing; they run whenever the file is opened.
+    /// - Parameter schema: statements that create whatever is missing. They run every time the file is opened.
     package init(name: String, in folder: String, schema: String, minFreeBytes: Int = minFreeBytes) {
         self.folder = folder
         self.schema = schema
@@ -59,10 +59,12 @@ package final class NodeDatabase: Sendable {
         path = "\(folder)/\(name)"
     }
 
-    /// When the file was last set aside.
+    /// When the file was last found to be corrupt and replaced.
     package var damagedAt: Date? { lastDamage.withLock { $0 } }
 
-    /// Whether the file has been created, which is checked on the caller's thread.
+    /// Whether the file exists.
+    ///
+    /// The check runs on the caller's thread.
     package var exists: Bool { FileManager.default.fileExists(atPath: path) }
 
     /// Runs `body` outside a transaction.
@@ -80,7 +82,7 @@ package final class NodeDatabase: Sendable {
         try await perform {
             let connection = try self.connection()
             if kind != .removal, (try? self.requireRoom()) == nil {
-                // What was deleted lately leaves the file only with a checkpoint.
+                // Recently deleted data frees disk space only after a checkpoint.
                 try connection.inDatabase { _ = try $0.checkpoint(.truncate) }
                 try self.requireRoom()
             }
@@ -90,7 +92,7 @@ package final class NodeDatabase: Sendable {
         }
     }
 
-    /// Closes the file for good.
+    /// Closes the file permanently.
     package func close() async {
         try? await perform { self.state.withLock { $0 = .closed } }
     }
@@ -131,7 +133,7 @@ package final class NodeDatabase: Sendable {
     private func openFile() throws -> DatabaseQueue {
         if !exists {
             try requireRoom()
-            // SQLite would make the file readable by everybody. Its other files get the mode of this one.
+            // SQLite would make the file world-readable. Its auxiliary files inherit the mode of this one.
             // SAFETY: C reads the path only during the call.
             let descriptor = unsafe open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0o600)
             guard descriptor >= 0 else { throw StoreError.file(path) }
@@ -146,17 +148,17 @@ package final class NodeDatabase: Sendable {
         var disk = statvfs()
         // SAFETY: `statvfs` reads the path and fills the struct, and keeps no pointer to either.
         guard unsafe statvfs(folder, &disk) == 0 else { throw .file(folder) }
-        // A file system may report any figures, and a product of integers would trap if it overflowed.
+        // Use `Double`, because a file system may report any values and an integer overflow would trap.
         let freeBytes = Double(disk.f_bavail) * Double(disk.f_frsize)
         guard freeBytes >= Double(minFreeBytes) else { throw .file(path, code: ENOSPC) }
     }
 
-    /// Lets the next command start afresh, and words the error without SQLite's text, which may quote data.
+    /// Makes the next command reopen the file, and returns an error without SQLite's text, which may quote data.
     private func recover(from error: any Error) -> StoreError {
         if let error = error as? StoreError { return error }
         state.withLock { $0 = .unopened }
 
-        // Any other error is a value of the wrong type.
+        // Any other error means that a value has the wrong type.
         let code = (error as? DatabaseError)?.resultCode ?? .SQLITE_CORRUPT
         if code == .SQLITE_CORRUPT || code == .SQLITE_NOTADB {
             lastDamage.withLock { $0 = .now }

@@ -2,9 +2,9 @@ import FoundationEssentials
 import Glibc
 import KeeperCore
 
-/// A file descriptor, for what `FileManager` cannot do: locks, and writes that survive a power cut.
+/// A file descriptor, for what `FileManager` cannot do: locks, and writes that survive a power failure.
 ///
-/// All its calls block. A file that it creates is readable by this user only.
+/// All methods block. New files are readable only by the current user.
 struct OpenFile: ~Copyable {
     private let descriptor: Int32
 
@@ -19,7 +19,9 @@ struct OpenFile: ~Copyable {
         close(descriptor)
     }
 
-    /// Creates a folder that only this user can enter; if that fails, opening a file in it says why.
+    /// Creates a folder that only the current user can access.
+    ///
+    /// Errors are ignored, because opening a file in the folder reports them.
     static func createFolder(_ path: String) {
         try? FileManager.default.createDirectory(
             atPath: path,
@@ -28,7 +30,7 @@ struct OpenFile: ~Copyable {
         )
     }
 
-    /// Opens or creates a file and locks it, without waiting for another holder.
+    /// Opens or creates a file and locks it, failing immediately if another process holds the lock.
     static func lock(_ name: String, in folder: String) throws(StoreError) -> OpenFile {
         let file = try OpenFile("\(folder)/\(name)", flags: O_RDWR | O_CREAT)
         guard flock(file.descriptor, LOCK_EX | LOCK_NB) == 0 else {
@@ -38,7 +40,7 @@ struct OpenFile: ~Copyable {
         return file
     }
 
-    /// Leaves it to the kernel to close the file, and so to release its lock.
+    /// Keeps the file open, and so its lock held, until the process exits.
     consuming func keepOpenUntilExit() {
         discard self
     }
@@ -47,12 +49,12 @@ struct OpenFile: ~Copyable {
         _ = flock(descriptor, LOCK_UN)
     }
 
-    /// Replaces a file by way of a draft, so that a crash leaves either all of the old bytes or all of the new ones.
+    /// Replaces a file atomically through a temporary file, so that a crash leaves either the old or the new contents.
     static func replace(_ name: String, in folder: String, with bytes: Data) throws(StoreError) {
         let path = "\(folder)/\(name)"
         let draftPath = path + ".new"
 
-        // A crash may have left a draft behind, and a failure here must not.
+        // Remove any temporary file left by a crash, and do not leave one behind if this fails.
         // SAFETY: C reads the paths only during these calls.
         unsafe unlink(draftPath)
         defer { unsafe unlink(draftPath) }
@@ -63,7 +65,7 @@ struct OpenFile: ~Copyable {
         // SAFETY: C reads the paths only during the call.
         guard unsafe rename(draftPath, path) == 0 else { throw .file(path) }
 
-        // The rename survives a power cut only once the folder is synced. Some file systems cannot do that.
+        // The rename survives a power failure only after the folder is synced. Some file systems do not support that.
         _ = try? OpenFile(folder, flags: O_RDONLY).sync()
     }
 
@@ -86,7 +88,7 @@ struct OpenFile: ~Copyable {
 }
 
 extension StoreError {
-    /// The error for the system call on `path` that has just failed, by its `errno`.
+    /// The error for a system call on `path` that has just failed, based on `errno`.
     static func file(_ path: String, code: Int32 = errno) -> StoreError {
         let isDiskFull = code == ENOSPC || code == EDQUOT
         return .rejected(.file(isDiskFull ? .diskFull : .inaccessible, path: path))

@@ -4,9 +4,9 @@ import FoundationEssentials
 import KeeperCore
 import Synchronization
 
-/// The file behind `FileStore`: lines of JSON, sealed as a whole and replaced atomically.
+/// The file behind `FileStore`: JSON lines, encrypted as a whole and replaced atomically.
 ///
-/// Its folder also holds the `secret` of the seal, and a lock that keeps other processes out.
+/// Its folder also holds the `secret` for the encryption, and a lock that keeps other processes out.
 final class StateFile: Sendable {
     struct Contents {
         var records: [CredentialID: Record] = [:]
@@ -36,9 +36,9 @@ final class StateFile: Sendable {
 
     private let folder: String
     private let seal: Seal
-    /// A file of its own, because a lock on the state file would be lost when that is replaced.
+    /// The lock is a separate file, because a lock on the state file would be lost when that file is replaced.
     private let lockFile: OpenFile
-    /// Writing blocks, so it happens here.
+    /// Writes run on this queue, because they block.
     private let queue = DispatchQueue(label: "state-file")
     /// The last encoding of each record, because encoding thousands of them takes longer than writing them.
     private let encodedRecords = Mutex<[CredentialID: EncodedRecord]>([:])
@@ -62,7 +62,7 @@ final class StateFile: Sendable {
 
     // MARK: The secret
 
-    /// Nil if the file is missing, or too short to be ours.
+    /// Returns nil if the file is missing, or too short to be one that we wrote.
     static func readSecret(in folder: String) throws(StoreError) -> Secret? {
         guard let bytes = try readIfPresent(folder + "/secret") else { return nil }
         let text = String(utf8: bytes).trimmed
@@ -77,9 +77,9 @@ final class StateFile: Sendable {
 
     // MARK: Reading
 
-    /// Returns empty contents if the file is missing, and nil if it is damaged.
+    /// Returns empty contents if the file is missing, and nil if it is corrupt.
     ///
-    /// A file that cannot be read may be intact, so that is an error.
+    /// Throws if the file cannot be read, because it may still be intact.
     func read() throws(StoreError) -> Contents? {
         guard let sealed = try Self.readIfPresent(folder + "/state") else { return Contents() }
         guard let plain = seal.open(bytes: sealed, for: Self.sealPurpose) else { return nil }
@@ -106,7 +106,9 @@ final class StateFile: Sendable {
 
     // MARK: Writing
 
-    /// Succeeds once the contents are on disk; after a failure the file is as it was.
+    /// Succeeds once the contents are on disk.
+    ///
+    /// After a failure, the file is unchanged.
     func write(_ contents: Contents) async -> Result<Void, StoreError> {
         await withCheckedContinuation { continuation in
             queue.async {

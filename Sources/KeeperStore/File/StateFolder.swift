@@ -1,13 +1,15 @@
 package import KeeperCore
 
-/// The folder `node.state`, whose files have fixed names, so that only one process may use it at a time.
+/// The folder `node.state`.
+///
+/// Its files have fixed names, so only one process may use it at a time.
 package enum StateFolder {
     private static let lockName = "state.lock"
 
-    /// Creates the folder of a cluster's node, and locks it until the process exits.
+    /// Creates the folder of a cluster node, and locks it until the process exits.
     ///
-    /// Such a node serves tokens without its folder, so it is no error if the folder is not writable. Whatever needs to
-    /// write there reports that. A single node's folder is locked by its `FileStore`.
+    /// A cluster node can serve tokens without its folder, so a folder that is not writable is not an error here. The
+    /// features that write to it report that themselves. A single node's folder is locked by its `FileStore`.
     ///
     /// - Throws: `rejected` if another process holds the lock.
     package static func lockUntilExit(_ path: String) throws(StoreError) {

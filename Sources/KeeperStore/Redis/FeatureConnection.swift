@@ -1,15 +1,15 @@
 package import KeeperCore
 package import RedisClient
 
-/// An optional feature's own connection to the cluster's Redis, so that a slow script cannot delay the lease's replies.
+/// A separate Redis connection for an optional feature, so that its slow scripts do not delay the lease's replies.
 ///
-/// It connects on demand, and follows the same server as the store that made it.
+/// It connects on demand, and follows the same server as the store that created it.
 package struct FeatureConnection: Sendable {
     let link: RedisLink
 
     /// Runs a script at most once.
     ///
-    /// After `timedOut` it may have run.
+    /// After `timedOut`, the script may or may not have run.
     package func run(
         _ script: LuaScript,
         keys: [String],
@@ -20,20 +20,20 @@ package struct FeatureConnection: Sendable {
             let connection = try await link.connection(before: deadline)
             return try await connection.run(script, keys: keys, arguments: arguments, before: deadline)
         } catch {
-            // Redis names the line that has failed, which `StoreError` would look up in the tokens' script.
+            // Redis reports the failed line, but `StoreError` would look it up in the wrong script (`scripts.lua`).
             guard let reason = error.refusalReason else { throw StoreError(error) }
             throw .rejected(.redis(reason))
         }
     }
 
-    /// Closes the connection for good.
+    /// Closes the connection permanently.
     package func close() async {
         await link.close()
     }
 }
 
 extension RedisStore {
-    /// What all keys of the cluster begin with.
+    /// The prefix of all the cluster's keys.
     package var keyPrefix: String { session.scripts.keys.prefix }
 
     package func makeFeatureConnection() -> FeatureConnection {

@@ -1,8 +1,8 @@
 import Synchronization
 
-/// How much of Redis's memory the optional features may use at the moment, so that they never cost a token.
+/// How much Redis memory the optional features may use right now, so that they never crowd out the tokens.
 ///
-/// The limits are for the whole cluster. Each feature counts its own bytes, including Redis's overhead.
+/// The limits apply to the whole cluster. Each feature counts its own bytes, including Redis's overhead.
 package struct RedisBudget: Sendable, Equatable {
     /// The default of `cluster.redis-budget`.
     package static let defaultBytes = 32 << 20
@@ -11,9 +11,9 @@ package struct RedisBudget: Sendable, Equatable {
     package var eventBytes: Int
     /// For the call log, the usage and the sightings of keys.
     package var callLogBytes: Int
-    /// Whether Redis has rejected a write of this node for lack of memory within the last ten minutes.
+    /// Whether Redis has rejected a write from this node for lack of memory in the last ten minutes.
     ///
-    /// Both limits are then zero, and each feature deletes what it has in Redis.
+    /// Both limits are then zero, and each feature deletes its data from Redis.
     package var isSuspended: Bool
 
     /// Gives three quarters to the events, and the rest to the call log.
@@ -24,7 +24,7 @@ package struct RedisBudget: Sendable, Equatable {
     }
 }
 
-/// Decides on the `RedisBudget` from the setting, what `INFO` says, and Redis's `OOM` errors.
+/// Computes the `RedisBudget` from the setting, the output of `INFO`, and Redis's `OOM` errors.
 struct RedisBudgetPolicy {
     /// What `INFO memory` reports, in bytes.
     struct Memory {
@@ -34,14 +34,14 @@ struct RedisBudgetPolicy {
     }
 
     private static let suspension = Duration.seconds(600)
-    /// An `OOM` error does not say how much would have fitted, so this is what the smallest Redis in use can hold.
+    /// An `OOM` error does not say how much would have fitted, so assume what even the smallest Redis can hold.
     private static let bytesAfterSuspension = 1 << 20
     /// With less, pull subscribers would get no events.
     private static let minReducedBytes = 256 << 10
 
     private let configuredBytes: Int
     private var maxMemory: Int?
-    /// Keeps us from filling Redis again after a suspension; nil once there is evidence of room.
+    /// A lower limit that keeps us from filling Redis again after a suspension, or nil once there is evidently room.
     private var reducedBytes: Int?
     private var suspendedUntil: ContinuousClock.Instant?
 
@@ -81,9 +81,9 @@ struct RedisBudgetPolicy {
     }
 }
 
-/// A node's one `RedisBudgetPolicy`, which all its connections share; any thread may use it.
+/// A thread-safe holder for the `RedisBudgetPolicy` that all of a node's connections share.
 final class CurrentRedisBudget: Sendable {
-    /// What the setting alone allows.
+    /// The budget according to the setting alone.
     let initialValue: RedisBudget
     private let policy: Mutex<RedisBudgetPolicy>
 

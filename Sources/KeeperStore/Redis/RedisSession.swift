@@ -3,12 +3,12 @@ import KeeperMessages
 import RedisClient
 import Synchronization
 
-/// A node's connections to Redis, and the commands of `Store` on them.
+/// A node's connections to Redis, and the implementation of the `Store` commands on them.
 ///
-/// The protocol's commands have the main link to themselves. Whatever may be slow or may block has another link, so
-/// that it cannot cost the lease.
+/// Only the protocol's commands use the main link. Anything that may be slow or may block uses another link, so that it
+/// cannot make the node lose the lease.
 ///
-/// Its errors still hold Redis's own text, which only `RedisInspection` shows to anybody.
+/// The errors thrown here still contain Redis's own text, which only `RedisInspection` displays.
 final class RedisSession: Sendable {
     let scripts: Scripts
     let master: RedisMaster
@@ -39,7 +39,7 @@ final class RedisSession: Sendable {
         replicaWait = master.hasSentinels ? ReplicaWait(link: master.makeSideLink()) : nil
     }
 
-    /// Closes all connections for good.
+    /// Closes all connections permanently.
     @RedisActor func close() {
         master.close()
         backgroundLink.close()
@@ -53,7 +53,7 @@ final class RedisSession: Sendable {
         _ command: StoreCommand,
         before deadline: ContinuousClock.Instant
     ) async throws(RedisError) -> StoreReply {
-        // Sealing and opening happen on the caller's thread, and so do not hold up the sockets.
+        // Encrypt and decrypt on the caller's thread, so that the socket thread is not held up.
         let scriptReply = try await runOnMainLink(scripts.call(for: command), before: deadline)
         var reply = try scripts.decode(scriptReply, for: command)
 
@@ -73,9 +73,10 @@ final class RedisSession: Sendable {
         try await master.mainLink.connection(before: deadline).run(script, before: deadline)
     }
 
-    /// Whether a replica has received the open call in time; always true without Sentinel, where none is needed.
+    /// Whether a replica acknowledged the open call in time.
     ///
-    /// It does not throw, because the call is open all the same, and the node must learn that in order to close it.
+    /// Without Sentinel no replica is needed, and this is always true. It does not throw, because the call is open
+    /// either way, and the node has to know that in order to close it.
     private func replicate(_ begin: StoreCommand.Begin, before deadline: ContinuousClock.Instant) async -> Bool {
         guard let replicaWait else { return true }
 
@@ -93,7 +94,7 @@ final class RedisSession: Sendable {
         }
     }
 
-    /// Runs a script that may be slow, where it cannot hold up the protocol.
+    /// Runs a script that may be slow on the background link, where it cannot hold up the protocol.
     @discardableResult
     func runInBackground(
         _ script: ScriptCall,
@@ -141,7 +142,7 @@ final class RedisSession: Sendable {
         let connection = try await backgroundLink.connection(before: deadline)
         let damaged = try await damagedEntries(among: entries, on: connection, before: deadline)
 
-        // Each key has a command of its own, so that one which is denied does not stop the others.
+        // Send one command per key, so that a denied key does not block the others.
         let deletions = obsoleteKeys.map { ["UNLINK", $0.name] }
         let writes = damaged.map(\.setCommand)
         for reply in try await connection.pipeline(deletions + writes, before: deadline) {
@@ -149,9 +150,11 @@ final class RedisSession: Sendable {
         }
     }
 
-    /// Lets Redis compare, so that mirrors which are in order cost neither a write nor a reply each.
+    /// Finds the entries that need rewriting.
     ///
-    /// If Redis refuses to compare a batch, for example because one of its keys is denied, all of it counts as damaged.
+    /// Redis does the comparison, so an entry that is up to date needs neither a write nor a reply of its own. If
+    /// Redis rejects the comparison of a batch, for example because one of its keys is denied, the whole batch
+    /// counts as damaged.
     private func damagedEntries(
         among entries: [MirrorEntry],
         on connection: RedisConnection,
@@ -179,7 +182,9 @@ final class RedisSession: Sendable {
         try await connection.subscribe(to: scripts.keys.hintChannel, onMessage: onHint)
     }
 
-    /// What `INFO` says in one section, or in the usual ones; empty if that command is denied.
+    /// The output of `INFO` for one section or for the default sections.
+    ///
+    /// It is empty if the command is denied.
     func serverInfo(section: String? = nil) async throws(RedisError) -> ServerInfo {
         do {
             let connection = try await backgroundLink.connection()

@@ -6,10 +6,10 @@ package import Logging
 package import RedisClient
 import Threads
 
-/// The store of a cluster: `scripts.lua` in one Redis, behind an address or found through Sentinel.
+/// The store of a cluster, which runs `scripts.lua` on one Redis server at a fixed address or found through Sentinel.
 ///
-/// `RedisSession` carries out the commands. This type turns their errors into `StoreError`s, which are safe to show,
-/// and does the background work.
+/// `RedisSession` runs the commands. This type converts their errors to `StoreError`s, which are safe to show, and does
+/// the background work.
 package final class RedisStore: Store {
     /// What `INFO` said on one connection.
     private struct Review {
@@ -30,13 +30,12 @@ package final class RedisStore: Store {
     let session: RedisSession
     private let hintContinuation: AsyncStream<Void>.Continuation
     private let logger: TopicLogger
-    /// How often the server's settings and its host name are looked at again.
+    /// How often the server's settings are reread and its host name is resolved again.
     private let reviewPeriod: Duration
 
-    /// Makes a store that connects with its first command.
+    /// Creates a store that connects on its first command.
     ///
-    /// Its keys begin with `wxkeeper:{cluster}:`.
-    /// `budgetBytes` is the upper limit of its `budget`.
+    /// Its keys begin with `wxkeeper:{cluster}:`. `budgetBytes` is the upper limit of its `budget`.
     package convenience init(
         cluster: String,
         route: RedisRoute,
@@ -77,15 +76,16 @@ package final class RedisStore: Store {
         hintContinuation = continuation
     }
 
-    /// What the optional features may keep in Redis right now; it is cheap enough to read before every write.
+    /// How much the optional features may keep in Redis right now.
     ///
-    /// An `OOM` error on any of this store's connections suspends it at once. While `run()` runs, it follows the
-    /// server's `maxmemory` within a second or two.
+    /// This is cheap enough to read before every write. An `OOM` error on any of this store's connections suspends
+    /// the budget immediately. While `run()` is running, the budget follows the server's `maxmemory` within a
+    /// second or two.
     package var budget: RedisBudget { session.budget.value }
 
-    /// Uses these certificates from the next connection on, to the server and to every sentinel.
+    /// Uses these certificates for new connections to the server and to every sentinel.
     ///
-    /// A store that was made without TLS stays without it.
+    /// A store that was created without TLS does not switch to it.
     package func renewTLS(_ settings: TLSClientSettings) throws {
         try session.master.renewTLS(settings)
     }
@@ -137,7 +137,7 @@ package final class RedisStore: Store {
 
     // MARK: Background work
 
-    /// Listens for hints, follows the master, keeps the budget, and warns of risky settings.
+    /// Listens for hints, follows the master, enforces the budget, and warns about risky settings.
     package func run() async {
         await withDiscardingTaskGroup { group in
             group.addTask(executorPreference: RedisActor.thread) { await self.keepSubscribed() }
@@ -145,26 +145,28 @@ package final class RedisStore: Store {
             group.addTask(executorPreference: RedisActor.thread) { await self.reviewServer() }
             group.addTask(executorPreference: RedisActor.thread) { await self.keepBudget() }
 
-            // Commands ignore cancellation, so closing their connections is what lets the tasks above end at once.
+            // Commands ignore cancellation, so close their connections to make the tasks above end immediately.
             await Task.waitForCancellation()
             await close()
         }
     }
 
-    /// Closes all connections for good; only needed if `run()` is never called.
+    /// Closes all connections permanently.
+    ///
+    /// You only need to call this if you never call `run()`.
     package func close() async {
         await session.close()
         hintContinuation.finish()
     }
 
-    /// Subscribes again and again, which renews a lost subscription and detects a connection that has gone silent.
+    /// Resubscribes periodically, which restores a lost subscription and detects a dead connection.
     private func keepSubscribed() async {
         repeat {
             do {
                 try await session.subscribeToHints { [hintContinuation] in hintContinuation.yield() }
                 logger.log(nil, on: .subscription)
             } catch {
-                // Any other error also hits the node's ticks, and is reported there.
+                // Any other error also affects the node's ticks, and is reported there.
                 if error.isDenial {
                     logger.log(.redisWithoutSubscribe, on: .subscription)
                 }
@@ -172,7 +174,7 @@ package final class RedisStore: Store {
         } while await Task.pause(for: Self.checkPeriod)
     }
 
-    /// A failover counts as a hint, so that the node looks at the new master without waiting for its next tick.
+    /// Follows the master, and yields a hint after a failover so that the node does not wait for its next tick.
     private func followMaster() async {
         await session.master.follow(lookupPeriod: reviewPeriod) { [hintContinuation] in hintContinuation.yield() }
     }
@@ -189,12 +191,14 @@ package final class RedisStore: Store {
                 review = Review(info: info, connectionID: connection.id, expiry: .now + reviewPeriod)
             }
 
-            // The first mirror can make the same settings risky, so they are judged in every round.
+            // Evaluate the settings in every round, because adding the first mirror can make them risky.
             logger.log(review?.info.warning(hasMirrors: session.hasMirrors), on: .settings)
         } while await Task.pause(for: min(reviewPeriod, Self.checkPeriod))
     }
 
-    /// Follows `maxmemory`, and cuts the call log down when its limit falls, since no write may come that would do so.
+    /// Tracks `maxmemory`, and trims the call log when its limit drops.
+    ///
+    /// Writes trim it too, but there may not be any.
     private func keepBudget() async {
         let callLog = RedisTrafficStore(beside: session, on: session.backgroundLink)
         var appliedBytes = session.budget.initialValue.callLogBytes

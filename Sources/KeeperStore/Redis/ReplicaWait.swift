@@ -3,10 +3,11 @@ import NIOCore
 import RedisClient
 import Threads
 
-/// Waits until a replica has received an open call, so that nobody calls WeChat under a master that was cut off.
+/// Waits for a replica to acknowledge an open call, so that no node calls WeChat through a master that is cut off.
 ///
-/// `WAIT` blocks its connection, so it has one of its own. But it covers only the writes of that connection, so the
-/// script `confirm` first writes the call there once more. Calls that arrive during a `WAIT` share the next one.
+/// `WAIT` blocks its connection, so it needs a separate one. However, `WAIT` covers only the writes made on
+/// that connection, so the `confirm` script first rewrites the call there. Calls that arrive during a `WAIT`
+/// share the next one.
 @RedisActor final class ReplicaWait {
     /// For each call of a batch, whether it is replicated.
     private typealias Outcome = Result<[Bool], RedisError>
@@ -41,7 +42,7 @@ import Threads
         batch.confirmations.append(confirmation)
         queuedBatch = batch
 
-        // A batch belongs to none of its callers, so it is sent by a task of its own, which the deadlines bound.
+        // A batch is shared by its callers, so a separate task sends it. The deadlines bound that task.
         if !isSending {
             isSending = true
             Task { await sendQueuedBatches() }
@@ -66,7 +67,7 @@ import Threads
     private func send(_ batch: Batch) async throws(RedisError) -> [Bool] {
         let connection = try await link.connection(before: batch.deadline)
 
-        // Waiting for half the time leaves some for the next batch. To Redis, zero would mean for ever.
+        // Wait for half the remaining time, to leave some for the next batch. Redis treats zero as no timeout.
         let timeLeft = batch.deadline - .now
         let waitMilliseconds = max(timeLeft.milliseconds / 2, 1)
         let wait = ["WAIT", "1", "\(waitMilliseconds)"]

@@ -2,7 +2,7 @@ import KeeperMessages
 import Logging
 import Synchronization
 
-/// Logs a message only if it differs from the last one on its topic, for conditions that are checked again and again.
+/// Logs a message only if it differs from the last one on its topic, for conditions that are checked repeatedly.
 final class TopicLogger: Sendable {
     enum Topic {
         case address
@@ -19,7 +19,9 @@ final class TopicLogger: Sendable {
         self.logger = logger
     }
 
-    /// Nil means that the condition has ended, so that it is logged again if it comes back.
+    /// Logs `message` if it is new.
+    ///
+    /// Pass nil when the condition has ended, so that it is logged again if it returns.
     func log(_ message: Message?, on topic: Topic) {
         let isNew = lastMessages.withLock { lastMessages in
             let isNew = lastMessages[topic] != message

@@ -1,13 +1,14 @@
--- Everything that wxkeeper does to its keys in Redis. ARGV[1] names the script to run.
+-- All operations on wxkeeper's keys in Redis. ARGV[1] names the script to run.
 --
--- KeeperCore's MemoryStore does the same in Swift. What this file adds is distrust: anyone may have written to
--- these keys. Replies and comparisons use the same readers, so a node can always overwrite what it was shown.
+-- KeeperCore's MemoryStore implements the same logic in Swift. This file adds validation, because any Redis client may
+-- have written to these keys. Replies and comparisons use the same read functions, so a node can always overwrite the
+-- value that it was shown.
 --
--- Scripts/Scripts.swift makes the arguments, and Scripts/ScriptReply.swift reads the replies, both by position.
--- Errors/UsedCommands.swift searches this text for the commands, so write each name in single quotes, in its call.
+-- Scripts/Scripts.swift builds the arguments, and Scripts/ScriptReply.swift parses the replies, both by position.
+-- Errors/UsedCommands.swift scans this file for command names, so write each as a single-quoted literal in its call.
 
 local leaseKey, nodesKey, changesKey = KEYS[1], KEYS[2], KEYS[3]
-local ownKey = KEYS[4] -- The record or list that the script is about; a tick has any number of records here.
+local ownKey = KEYS[4] -- The record or list that the script works on. A tick has any number of records from here on.
 local scriptName, channel = ARGV[1], ARGV[2]
 
 local clock = redis.call('TIME')
@@ -15,19 +16,19 @@ local now = clock[1] * 1000 + math.floor(clock[2] / 1000) -- All times are in mi
 
 local DAY = 86400 * 1000
 
--- No node writes more than this, so whatever exceeds a limit is somebody else's and is deleted.
+-- No node exceeds these limits, so anything that does was written by another program and is deleted.
 local MAX_NODES = 256
 local MAX_CHANGES = 200000
 local MAX_NAME_BYTES = 256
 local MAX_MEMBER_BYTES = 8192
-local MAX_ENTRY_BYTES = 6000 -- HistoryList.maxEntryBytes, sealed and in base64, with room to spare.
+local MAX_ENTRY_BYTES = 6000 -- HistoryList.maxEntryBytes, encrypted and in base64, with room to spare.
 local MAX_FIELD_BYTES = 32768
 local MAX_REGISTRY_RECORDS = 2000000
 local MAX_REGISTRY_RECORD_BYTES = 262144
 
--- Reading with distrust ----------------------------------------------------------------------------------------------
+-- Reading untrusted data ---------------------------------------------------------------------------------------------
 
--- A whole number within bounds; anything else is zero.
+-- Parses an integer within the bounds. Anything else becomes zero.
 local function integer(text, min, max)
   if #text > 17 or not text:match('^%-?%d+$') then return 0 end
   local number = tonumber(text)
@@ -35,12 +36,12 @@ local function integer(text, min, max)
   return number
 end
 
--- An epoch, beat or version. The bound rises with the clock, so a forged value always leaves room for the next one.
+-- Parses an epoch, beat or version. The bound grows with the clock, so a forged value leaves room for the next one.
 local function counter(text)
   return integer(text, 0, 2 ^ 48 + now)
 end
 
--- Lua would write a large number with an exponent.
+-- Formats an integer. By default, Lua would write a large number with an exponent.
 local function digits(number)
   return string.format('%.0f', number)
 end
@@ -52,7 +53,8 @@ local function checkType(key, expected)
   return found == expected
 end
 
--- These fields of a hash, with '' for a missing one; nil if there is no hash. An oversized field is deleted.
+-- Reads these fields of a hash, with '' for a missing field, or returns nil if there is no hash. An oversized
+-- field is deleted.
 local function readHash(key, names)
   if not checkType(key, 'hash') then return nil end
   local hash = {}
@@ -75,7 +77,7 @@ local function writeHash(key, hash)
   redis.call('HSET', key, unpack(fields))
 end
 
--- Hints only save time, so a denied PUBLISH is no error.
+-- Hints only reduce latency, so a denied PUBLISH is not an error.
 local function hint()
   redis.pcall('PUBLISH', channel, scriptName)
 end
@@ -89,8 +91,8 @@ local function readLease()
   return lease
 end
 
--- Returns the lease as it is afterwards. A new epoch is at least the Unix time in seconds, so that epochs keep rising
--- after Redis was emptied.
+-- Returns the resulting lease. A new epoch is at least the Unix time in seconds, so that epochs keep increasing after
+-- Redis is emptied.
 local function renewOrTakeLease(me, takesReleased, expiredEpoch, expiredBeat, highestEpoch)
   local lease = readLease()
   local isReleased = lease.holder == '' and lease.epoch ~= 0
@@ -107,7 +109,7 @@ local function renewOrTakeLease(me, takesReleased, expiredEpoch, expiredBeat, hi
   return me
 end
 
--- Lists { name, silence, sealed member } for each node, and forgets those not seen for a day.
+-- Returns { name, silence, encrypted member } for each node, and deletes the nodes not seen for a day.
 local function readNodes()
   if checkType(nodesKey, 'hash') and redis.call('HLEN', nodesKey) > MAX_NODES then redis.call('UNLINK', nodesKey) end
   local nodes, fields = {}, redis.call('HGETALL', nodesKey)
@@ -124,12 +126,12 @@ end
 
 -- The list of changes ------------------------------------------------------------------------------------------------
 
--- Rounded up, or a cursor would never get past a fraction.
+-- Rounds a score up. Otherwise a cursor would never get past a fractional score.
 local function position(score)
   return math.max(math.ceil(tonumber(score or 0) or 0), 0)
 end
 
--- Repairs the list if need be, and returns the position of its newest change.
+-- Repairs the list if necessary, and returns the position of its newest change.
 local function newestChange()
   if not checkType(changesKey, 'zset') then return 0 end
   if redis.call('ZCARD', changesKey) > MAX_CHANGES then redis.call('UNLINK', changesKey) end
@@ -158,8 +160,8 @@ end
 
 -- Records ------------------------------------------------------------------------------------------------------------
 
--- The field `token` holds the sealed credential, and `trouble` the sealed failure of the last call.
--- Nothing deletes a record, not even when its app is removed from the configuration.
+-- The field `token` holds the encrypted credential, and `trouble` the encrypted failure of the last call. Records are
+-- never deleted, even when their app is removed from the configuration.
 local function readRecord(key)
   local record = readHash(key, { 'version', 'token', 'trouble', 'call', 'window', 'doubt' })
   if not record then return nil end
@@ -168,22 +170,22 @@ local function readRecord(key)
   return record
 end
 
--- Redis sends false as null, whereas nil would cut short the list that holds it.
+-- Returns false for a missing record. Redis sends false as null, whereas nil would truncate the enclosing list.
 local function recordReply(key)
   local record = readRecord(key)
   if not record then return false end
   return { record.version, record.token, record.trouble, record.call, record.window, record.doubt }
 end
 
--- Writes these fields of the credential's record, and tells the other nodes.
+-- Writes these fields to the credential's record, and notifies the other nodes.
 local function update(credentialID, fields)
   writeHash(ownKey, fields)
-  -- Positions follow the clock, so that they keep rising after Redis was emptied.
+  -- Positions are based on the clock, so that they keep increasing after Redis is emptied.
   redis.call('ZADD', changesKey, digits(math.max(now * 1000, newestChange() + 1)), credentialID)
   hint()
 end
 
--- The six commands of the protocol; see StoreCommand -----------------------------------------------------------------
+-- The six commands of the protocol (see StoreCommand) ----------------------------------------------------------------
 
 local scripts = {}
 
@@ -263,7 +265,7 @@ end
 
 -- Outside the protocol -----------------------------------------------------------------------------------------------
 
--- Writes an open call once more, because WAIT only covers the writes of its own connection.
+-- Rewrites an open call, because WAIT only covers the writes made on its own connection.
 function scripts.confirm(callID)
   local record = readRecord(ownKey)
   if not record or record.call ~= tonumber(callID) then return 0 end
@@ -287,7 +289,7 @@ function scripts.history(limit)
   return entries
 end
 
--- An expiry and a TTL are worked out anew for each comparison, so they are never exactly what was written.
+-- The expiry and the TTL are recomputed for each comparison, so they only need to match within a tolerance.
 local function isMirrored(key, expected, ttl)
   local found = redis.pcall('GET', key) -- A key of another type gives an error, which is a table.
   if type(found) ~= 'string' then return false end
@@ -298,7 +300,7 @@ local function isMirrored(key, expected, ttl)
   return left >= 0 and math.abs(left - ttl) <= 2000
 end
 
--- Takes a value and a TTL for each of the mirrors' keys, and returns a digit for each: 1 if it is in order.
+-- Takes a value and a TTL for each mirror key, and returns one digit per key, which is 1 if the key is up to date.
 function scripts.compare(...)
   local expected, marks = { ... }, {}
   for index = 1, #KEYS - 3 do
@@ -308,11 +310,12 @@ function scripts.compare(...)
   return table.concat(marks)
 end
 
--- The list through which nodes share apps and clients; see RegistryLog -----------------------------------------------
+-- The list through which nodes share apps and clients (see RegistryLog) ----------------------------------------------
 
 local PAGE_RECORDS, PAGE_BYTES = 500, 1048576
 
--- A sealed record begins with a random nonce. Other characters than these might not reach the node as they are.
+-- Identifies an encrypted record by its first bytes, which are a random nonce. Only letters and digits are kept,
+-- because other characters might not reach the node unchanged.
 local function mark(record)
   return (record:sub(1, 24):gsub('%W', ''))
 end
@@ -353,7 +356,7 @@ function scripts.appendToRegistry(seenLength, seenMark, isReplacing, ...)
   return 1
 end
 
--- Every reply names the server that ran the script, so a proxy cannot hide a failover (rule 4).
+-- Every reply identifies the server that ran the script, so a proxy cannot hide a failover (rule 4).
 local function info(section, field)
   local text = redis.pcall('INFO', section)
   local start = type(text) == 'string' and text:find(field, 1, true)

@@ -5,21 +5,21 @@ package import KeeperCore
 import Synchronization
 import Threads
 
-/// A node's own copy of the registry's entries: lines of JSON, sealed as a whole and replaced atomically.
+/// A node's local copy of the registry's entries: JSON lines, encrypted as a whole and replaced atomically.
 ///
-/// The file appears with the first entry, so a node that only uses its configuration needs no folder. The caller
-/// must hold the folder's lock; see `StateFolder`.
+/// The file is created with the first entry, so a node that only uses its configuration file needs no folder. The
+/// caller must hold the folder's lock. See `StateFolder`.
 package final class RegistryFile: Sendable {
-    /// The file exists, but cannot be read or does not open.
+    /// The file exists, but cannot be read or decrypted.
     ///
-    /// Starting without it could bring a revoked key back.
+    /// Starting without it could make a revoked key valid again.
     package struct Unusable: Error {
         package let path: String
     }
 
     package struct Contents: Sendable {
         package var records: [[UInt8]] = []
-        /// Whether they came from under another seal, and so have yet to be saved under the current one.
+        /// Whether the records were encrypted with an earlier key, and still have to be saved with the current one.
         package var needsSaving = false
     }
 
@@ -30,7 +30,7 @@ package final class RegistryFile: Sendable {
     }
 
     private static let name = "registry"
-    /// In a cluster, the file begins with a line that has this and the cluster's name, on which the seal depends.
+    /// In a cluster, the first line of the file is this prefix and the cluster's name, which decryption depends on.
     private static let headerPrefix = "cluster: "
     private static let sealPurpose = "registry file"
     private static let newline = UInt8(ascii: "\n")
@@ -40,28 +40,28 @@ package final class RegistryFile: Sendable {
     private let seal: Seal
     /// Nil for a single node.
     private let member: ClusterMember?
-    /// Writing blocks, so it happens here.
+    /// Writes run on this queue, because they block.
     private let queue = DispatchQueue(label: "registry-file")
     private let isWriting = Atomic(false)
 
-    /// The copy of a single node, under the secret of its `FileStore`.
+    /// Creates the file of a single node, encrypted with the secret of its `FileStore`.
     package init(folder: String, secret: Secret) {
         self.folder = folder
         seal = Seal(secret: secret, cluster: "")
         member = nil
     }
 
-    /// The copy of one node of a cluster.
+    /// Creates the file of a cluster node.
     package init(folder: String, cluster: String, secret: Secret, previousSecret: Secret?) {
         self.folder = folder
         seal = Seal(secret: secret, cluster: cluster)
         member = ClusterMember(cluster: cluster, secret: secret, previousSecret: previousSecret)
     }
 
-    /// Reads the file, and blocks meanwhile.
+    /// Reads the file, blocking the calling thread.
     ///
-    /// A node of a cluster also takes over what it wrote as a single node, and what it wrote under
-    /// `cluster.previous-secret`, whatever the cluster was called then.
+    /// A cluster node also accepts a file that it wrote as a single node, or one that it wrote with
+    /// `cluster.previous-secret` under any cluster name.
     package func read() throws(Unusable) -> Contents {
         let path = "\(folder)/\(Self.name)"
         guard FileManager.default.fileExists(atPath: path) else { return Contents() }
@@ -79,7 +79,9 @@ package final class RegistryFile: Sendable {
         throw Unusable(path: path)
     }
 
-    /// Returns once the records are on disk; after `timedOut` they may still get there.
+    /// Returns once the records are on disk.
+    ///
+    /// After `timedOut`, they may still be written.
     package func write(_ records: [[UInt8]]) async throws(StoreError) {
         try await onQueue { [self] () throws(StoreError) in
             var plain: [UInt8] = []
@@ -94,7 +96,7 @@ package final class RegistryFile: Sendable {
         }
     }
 
-    /// Throws if `write` would fail, as far as writing a small file can tell.
+    /// Writes a small test file, and throws if that fails.
     package func checkWritable() async throws(StoreError) {
         try await onQueue { [self] () throws(StoreError) in
             let trialName = Self.name + ".trial"
@@ -112,10 +114,10 @@ package final class RegistryFile: Sendable {
         return (String(utf8: Array(name)), Data(bytes[(end + 1)...]))
     }
 
-    /// The secrets under which this node may have written the file, when it belonged to this cluster or to none.
+    /// The secrets that this node may have encrypted the file with, when it belonged to `cluster` or was a single node.
     private func formerSecrets(ofCluster cluster: String) -> [Secret] {
         guard let member else { return [] }
-        // The current secret does not count for another cluster, whose apps and clients must not get in by accident.
+        // Do not try the current secret for another cluster, or its apps and clients could be imported by accident.
         guard cluster.isEmpty else { return [member.previousSecret].compactMap(\.self) }
         // A single node's secret is still in the folder, or has become the cluster's.
         return [FileStore.secret(in: folder), member.secret, member.previousSecret].compactMap(\.self)
@@ -128,7 +130,9 @@ package final class RegistryFile: Sendable {
 
     // MARK: Writing
 
-    /// Creates the folder and runs `work`; a disk that hangs holds up one piece of work, and fails all later ones.
+    /// Creates the folder and runs `work`.
+    ///
+    /// If the disk hangs, one operation stays blocked and all later ones fail.
     private func onQueue(_ work: @escaping @Sendable () throws(StoreError) -> Void) async throws(StoreError) {
         let isStillBusy = isWriting.exchange(true, ordering: .sequentiallyConsistent)
         guard !isStillBusy else { throw .timedOut }

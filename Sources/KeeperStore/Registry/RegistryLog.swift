@@ -3,26 +3,28 @@ import FoundationEssentials
 package import KeeperCore
 import RedisClient
 
-/// The list in Redis through which nodes pass each other the entries of the registry, sealed and oldest first.
+/// The Redis list through which nodes exchange the registry's entries, encrypted and oldest first.
 ///
-/// It is only a means of transport. Redis may lose it or go back to an older one, which a reader notices because its
-/// `Position` no longer fits.
+/// The list is only a transport. Redis may lose it or roll back to an older version, which a reader detects because its
+/// `Position` no longer matches.
 package struct RegistryLog: Sendable {
     /// How far a node has read.
     package struct Position: Equatable, Sendable {
         package static let start = Position(length: 0, mark: "")
 
         package let length: Int
-        /// The beginning of the last record, which is random and so tells this list from another of the same length.
+        /// The first bytes of the last record.
+        ///
+        /// They are random, so they distinguish this list from another of the same length.
         let mark: String
     }
 
     package struct Page: Sendable {
-        /// Whether the page begins with the first record, because that was asked for or the position did not fit.
+        /// Whether the page begins with the first record, either as requested or because the position did not match.
         package let isFromStart: Bool
-        /// The records that open with the cluster's secret.
+        /// The records that were encrypted with the cluster's secret.
         package var records: [[UInt8]] = []
-        /// The records that open with `cluster.previous-secret`.
+        /// The records that were encrypted with `cluster.previous-secret`.
         package var previouslySealedRecords: [[UInt8]] = []
         package let end: Position
         package let hasMore: Bool
@@ -35,14 +37,14 @@ package struct RegistryLog: Sendable {
     private let seal: Seal
     private let previousSeal: Seal?
 
-    /// Uses the store's connections, and so works for as long as the store does.
+    /// Creates a log that uses the store's connections, so it works for as long as the store is open.
     package init(in store: RedisStore, cluster: String, secret: Secret, previousSecret: Secret?) {
         session = store.session
         seal = Seal(secret: secret, cluster: cluster)
         previousSeal = previousSecret.map { Seal(secret: $0, cluster: cluster) }
     }
 
-    /// The records after a position: at most 500, and little more than a megabyte.
+    /// Reads the records after a position, up to 500 records or slightly more than a megabyte.
     package func read(after position: Position) async throws(StoreError) -> Page {
         let result = try await run(session.scripts.readRegistry(after: position))
         guard let start = result[0].integer, let length = result[1].integer else {
@@ -67,14 +69,14 @@ package struct RegistryLog: Sendable {
         return page
     }
 
-    /// Adds a few hundred records at most, all or none, provided that the list still ends at `position`.
+    /// Appends records atomically, provided that the list still ends at `position`.
     ///
     /// - Parameters:
-    ///   - records: At least one.
-    ///   - position: Where the caller has last seen the list end.
+    ///   - records: At least one, and at most a few hundred.
+    ///   - position: The end of the list as the caller last saw it.
     ///   - isReplacing: Whether to drop all earlier records in the same step.
-    /// - Returns: False if the list has changed, so that the caller has to read first.
-    /// - Throws: After `timedOut`, the records may have been added all the same.
+    /// - Returns: False if the list has changed, in which case the caller has to read it first.
+    /// - Throws: A `StoreError`. After `timedOut`, the records may still have been added.
     package func append(
         _ records: [[UInt8]],
         at position: Position,

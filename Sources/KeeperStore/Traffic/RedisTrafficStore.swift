@@ -3,10 +3,10 @@ import FoundationEssentials
 package import KeeperCore
 import RedisClient
 
-/// The traffic of a cluster: `traffic.lua` in the cluster's Redis, on a connection of its own.
+/// The traffic store of a cluster, which runs `traffic.lua` in the cluster's Redis on a separate connection.
 ///
-/// Every write drops the oldest data beyond `RedisBudget.callLogBytes`. While the budget is suspended, writes fail with
-/// `outOfMemory` and are not sent.
+/// Every write drops the oldest data that exceeds `RedisBudget.callLogBytes`. While the budget is suspended, writes
+/// fail with `outOfMemory` without being sent.
 package struct RedisTrafficStore: TrafficStore {
     private static let script = LuaScript(PackageResources.traffic_lua)
     /// `HSCAN` begins and ends with this cursor.
@@ -16,7 +16,7 @@ package struct RedisTrafficStore: TrafficStore {
     private let prefix: String
     private let budget: CurrentRedisBudget
 
-    /// Follows the same server as `store`, and works for as long as that is open.
+    /// Creates a traffic store that follows the same server as `store`, and works for as long as `store` is open.
     package init(beside store: RedisStore) {
         self.init(beside: store.session)
     }
@@ -31,7 +31,9 @@ package struct RedisTrafficStore: TrafficStore {
         await connection.close()
     }
 
-    /// Drops what exceeds the budget, which is everything during a suspension; a full Redis allows this.
+    /// Drops the data that exceeds the budget, which is all of it during a suspension.
+    ///
+    /// This works even if Redis is full.
     func trim() async throws(StoreError) {
         try await run("trim", keys: TrafficLog.allCases.map(key(of:)), arguments: [])
     }

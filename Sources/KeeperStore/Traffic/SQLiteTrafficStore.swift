@@ -2,7 +2,7 @@ import FoundationEssentials
 import GRDB
 package import KeeperCore
 
-/// The traffic of a single node: `traffic.sqlite` in its state folder.
+/// The traffic store of a single node, which uses `traffic.sqlite` in the node's state folder.
 package struct SQLiteTrafficStore: TrafficStore {
     private static let schema = """
         CREATE TABLE IF NOT EXISTS batches (
@@ -20,7 +20,9 @@ package struct SQLiteTrafficStore: TrafficStore {
 
     private let database: NodeDatabase
 
-    /// Makes a store that opens its file with the first command; the folder must exist by then.
+    /// Creates a store that opens its file on the first command.
+    ///
+    /// The folder must exist by then.
     package init(folder: String) {
         self.init(folder: folder, minFreeBytes: NodeDatabase.minFreeBytes)
     }
@@ -165,7 +167,7 @@ package struct SQLiteTrafficStore: TrafficStore {
 }
 
 extension Database {
-    /// Keeps the statement, because parsing it costs three times as much as running it.
+    /// Runs a cached statement, because parsing it costs three times as much as running it.
     fileprivate func run(_ sql: String, _ arguments: StatementArguments) throws {
         try cachedStatement(sql: sql).execute(arguments: arguments)
     }

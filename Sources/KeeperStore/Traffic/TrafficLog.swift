@@ -1,13 +1,19 @@
-/// One of the logs of a `TrafficStore`, which are separate so that a flood of successes cannot push out a failure.
+/// One of the logs of a `TrafficStore`.
+///
+/// They are separate so that a flood of successes cannot push out a failure.
 package enum TrafficLog: String, Sendable, CaseIterable {
     case succeeded
     case failed
-    /// Each second's calls, with those that are alike counted together; every node follows this one, for the alarms.
+    /// Each second's calls, with similar calls counted together.
+    ///
+    /// Every node reads this log for the alarms.
     case summaries
 
-    /// The entries that a node has sealed together.
+    /// Entries that a node has encrypted together.
     package struct Batch: Equatable, Sendable {
-        /// How many entries the log had taken when it had taken these; it starts again if the store is emptied.
+        /// The total number of entries appended to the log, up to and including this batch.
+        ///
+        /// The count restarts if the store is emptied.
         package let position: Int
         package let text: String
     }

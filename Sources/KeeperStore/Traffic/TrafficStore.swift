@@ -1,30 +1,36 @@
 package import KeeperCore
 
-/// Where the call log, the usage and the sightings of keys are kept: Redis in a cluster, SQLite on a single node.
+/// Stores the call log, the usage and the sightings of keys: in Redis for a cluster, and in SQLite for a single node.
 ///
-/// It sees only ids, counts and sealed text in Base64, and whoever reads has to distrust all three. Every command runs
-/// at most once and ends within `TrafficLimits.timeout`; after `timedOut` it may have run. A write is refused if it
-/// could take room that tokens need, and Redis keeps less than is said here if its `RedisBudget` requires that.
+/// The store sees only ids, counts and Base64 ciphertext, and readers must treat all three as untrusted. Every command
+/// runs at most once and ends within `TrafficLimits.timeout`. After `timedOut`, it may or may not have run.
+///
+/// A write is rejected if it could take space that tokens need. Redis keeps less than is documented here if its
+/// `RedisBudget` requires that.
 package protocol TrafficStore: Sendable {
-    /// Adds a batch of `count` entries, and drops the batches that the last `TrafficLog.capacity` entries do not need.
+    /// Adds a batch of `count` entries, and drops the batches that hold none of the last `TrafficLog.capacity` entries.
     func append(_ batch: String, count: Int, to log: TrafficLog) async throws(StoreError)
 
-    /// The batches from this position on, oldest first; a page that has more behind it holds at least two.
+    /// The batches from this position on, oldest first.
+    ///
+    /// A page that is not the last has at least two batches.
     func batches(of log: TrafficLog, from position: Int) async throws(StoreError) -> TrafficLog.Page
 
     /// Adds to the rows of a day, and returns the ids of the new rows for which there was no room.
     func add(_ increments: [UsageRow.Increment], day: Int) async throws(StoreError) -> Set<String>
 
-    /// Some rows of a day, in any order; `cursor` is nil or the previous page's `next`. Pages may overlap.
+    /// A page of a day's rows, in no particular order.
+    ///
+    /// `cursor` is nil or the previous page's `next`. Pages may overlap.
     func usage(day: Int, cursor: String?) async throws(StoreError) -> UsageRow.Page
 
-    /// The text under each of these ids; empty where there is none.
+    /// The text stored under each of these ids, or an empty string where there is none.
     func sightings(of ids: [String]) async throws(StoreError) -> [String]
 
-    /// Makes each replacement whose `old` text is still there, and returns the ids of the others.
+    /// Applies each replacement whose `old` text is still stored, and returns the ids of the others.
     func replace(_ replacements: [SightingsReplacement]) async throws(StoreError) -> Set<String>
 
-    /// Closes the store for good.
+    /// Closes the store permanently.
     func close() async
 }
 
@@ -41,9 +47,11 @@ package struct SightingsReplacement: Sendable {
     }
 }
 
-/// The bounds that both stores keep; `traffic.lua` repeats those that it needs.
+/// The limits that both stores enforce.
+///
+/// `traffic.lua` repeats the ones that it needs.
 package enum TrafficLimits {
-    /// The most increments, ids or replacements for one command, which then keeps Redis busy for about a millisecond.
+    /// The maximum number of increments, ids or replacements per command, which takes Redis about a millisecond.
     package static let maxItems = 100
     /// How many days of usage are kept besides today.
     package static let usageDays = 30

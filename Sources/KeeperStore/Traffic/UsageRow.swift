@@ -1,4 +1,4 @@
-/// Three counters of one day, and the sealed text that says what they count.
+/// Three counters for one day, and an encrypted label that says what they count.
 package struct UsageRow: Equatable, Sendable {
     package let id: String
     package let label: String
@@ -10,10 +10,11 @@ package struct UsageRow: Equatable, Sendable {
         self.counts = counts
     }
 
-    /// What to add to a row, and on what terms the row may be created.
+    /// The amounts to add to a row, and the conditions for creating it.
     ///
-    /// A new row needs the day to have fewer than `limit` rows. With an owner, it also needs more free rows than that
-    /// owner has already. So an owner who is alone gets half of all rows, and none can take the last from the others.
+    /// A row is created only if the day has fewer than `limit` rows. If it has an owner, there must also be more free
+    /// rows than that owner already has. A sole owner therefore gets half of all rows, and no owner can take the last
+    /// ones from the others.
     package struct Increment: Sendable {
         package let row: UsageRow
         package let owner: String?
@@ -33,15 +34,15 @@ package struct UsageRow: Equatable, Sendable {
     }
 }
 
-/// How many requests there were.
+/// The request counts of a usage row.
 package struct UsageCounts: Equatable, Sendable {
-    /// No real count gets here, and the sum of a day's rows cannot overflow.
+    /// Higher than any real count, and low enough that the sum of a day's rows cannot overflow.
     private static let max = 9_999_999_999_999
 
     package var calls = 0
-    /// Those of `calls` that failed.
+    /// How many of `calls` failed.
     package var failed = 0
-    /// Those of `calls` that were reads, which the node answers by itself.
+    /// How many of `calls` were reads, which the node serves by itself.
     package var reads = 0
 
     package init(calls: Int = 0, failed: Int = 0, reads: Int = 0) {
@@ -50,7 +51,9 @@ package struct UsageCounts: Equatable, Sendable {
         self.reads = reads
     }
 
-    /// Whether numbers that were found in a store can be true.
+    /// Whether the counts are in range.
+    ///
+    /// Counts that come from a store are untrusted.
     var isPlausible: Bool { [calls, failed, reads].allSatisfy((0...Self.max).contains) }
 
     package static func += (sum: inout UsageCounts, other: UsageCounts) {

@@ -1,7 +1,8 @@
 -- The call log, the usage and the sightings of keys.
 --
--- TrafficStore.swift says what each script does, and RedisTrafficStore.swift makes the arguments and reads the replies.
--- As in scripts.lua, anyone may have written to these keys: what no node would have written is deleted or ignored.
+-- TrafficStore.swift documents each script. RedisTrafficStore.swift builds the arguments and parses the replies. As
+-- in scripts.lua, any Redis client may have written to these keys, so data that no node would have written is
+-- deleted or ignored.
 
 local scriptName, prefix, budget, now = ARGV[1], ARGV[2], tonumber(ARGV[3]), tonumber(ARGV[4])
 local args = { unpack(ARGV, 5) }
@@ -17,24 +18,24 @@ local PAGE_BYTES = 256 * 1024
 local MAX_BATCH_BYTES = 128 * 1024
 local MAX_VALUE_BYTES = 2048
 
--- The usage and the sightings may take these shares of the budget. The logs divide what those two leave.
+-- The usage and the sightings may take these shares of the budget. The logs share whatever is left.
 local USAGE_SHARE, SIGHTINGS_SHARE = 3 / 8, 1 / 4
 local LOG_SHARES = { succeeded = 7 / 16, failed = 7 / 16, summaries = 1 / 8 }
 
--- What Redis needs for a batch or a row besides its text, and at most for all sightings of one key.
+-- Redis's overhead per batch or row, and the most that all sightings of one key can take.
 local ENTRY_OVERHEAD = 128
 local SIGHTINGS_BYTES = 1024
 
 -- The rest of maxmemory is left to the tokens.
 local MAX_MEMORY_SHARE = 0.75
 
--- A count or a position; nil for anything else.
+-- Parses a count or a position, and returns nil for anything else.
 local function whole(text)
   if not text or #text > 13 or not text:match('^%d+$') then return nil end
   return tonumber(text)
 end
 
--- Lua would write a large number with an exponent.
+-- Formats an integer. By default, Lua would write a large number with an exponent.
 local function digits(number)
   return string.format('%.0f', number)
 end
@@ -58,10 +59,10 @@ local reads, writes = {}, {}
 
 -- Logs: sorted sets of batches, with their positions as scores ---------------------------------------------------------
 
--- This member's score is the negated size of the log. Inside the log, the count cannot be lost apart from the batches.
+-- This member's score is the negated size of the log. It is inside the log so that it cannot be lost separately.
 local SIZE_MEMBER = '#bytes'
 
--- The last position and the size of a log. One that lacks either is deleted.
+-- Returns the last position and the size of a log. A log that lacks either is deleted.
 local function checkLog(log)
   checkType(log, 'zset')
   local last = whole(redis.call('ZRANGE', log, -1, -1, 'WITHSCORES')[2])
@@ -71,7 +72,7 @@ local function checkLog(log)
   return 0, 0
 end
 
--- Drops the oldest batches while the log is too large, or the last LOG_CAPACITY entries do not need them.
+-- Drops the oldest batches while the log is too large, or while they hold none of the last LOG_CAPACITY entries.
 local function trimLog(log, maxBytes)
   local last, bytes = checkLog(log)
   while maxBytes > 0 do
@@ -97,7 +98,7 @@ end
 -- Returns 1 if there is more, and then a position and a text for each batch.
 function reads.batches()
   local log, from = KEYS[1], args[1]
-  local step = 10 -- Batches are fetched a few at a time, because all of a page's might be large.
+  local step = 10 -- Fetch a few batches at a time, because all batches of a page might be large.
   checkType(log, 'zset')
   local page, bytes = {}, 0
   for offset = 0, PAGE_ITEMS - 1, step do
@@ -117,13 +118,13 @@ end
 
 -- Usage: a hash of rows for each day, and one that counts each owner's rows and the day's bytes ------------------------
 
--- The calls, the failures and the reads with which a row's value begins; zeros if it is not a row.
+-- Parses the calls, failures and reads at the start of a row's value. Returns zeros if the value is not a row.
 local function counts(value)
   local calls, failed, readCount = (value or ''):match('^(%d+) (%d+) (%d+) ')
   return whole(calls) or 0, whole(failed) or 0, whole(readCount) or 0
 end
 
--- The size of a day. If its count has been lost, we assume the largest rows.
+-- The size of a day's rows. If the stored size has been lost, assume that all rows have the maximum size.
 local function usageBytes(rows, owners)
   local maxRowBytes = 512
   return whole(redis.call('HMGET', owners, SIZE_MEMBER)[1]) or redis.call('HLEN', rows) * maxRowBytes
@@ -133,7 +134,7 @@ end
 local function trimUsage(maxBytes)
   local today = math.floor(now / DAY)
   local total, kept = 0, 0
-  -- Beijing's day may be ahead of this one, and the oldest lives for USAGE_LIFE after its last write.
+  -- The date in Beijing may be one day ahead, and the oldest day is kept for USAGE_LIFE after its last write.
   for day = today + 1, today - USAGE_LIFE / DAY - 1, -1 do
     local rows = prefix .. 'usage:' .. day
     local owners = rows .. ':owners'
@@ -145,8 +146,8 @@ local function trimUsage(maxBytes)
   return kept
 end
 
--- Whether there is room for a new row; if so, it counts as the owner's.
--- Owners get only half of the day's bytes, which leaves room for the rows that take their overflow.
+-- Returns whether there is room for a new row and, if so, counts it against the owner. Owners get only half of the
+-- day's bytes, which leaves room for the overflow rows.
 local function admit(rows, owners, owner, limit, rowBytes)
   local free = limit - redis.call('HLEN', rows)
   local bytes = usageBytes(rows, owners) + rowBytes
@@ -166,7 +167,7 @@ function writes.add()
   local rows, owners = KEYS[1], KEYS[2]
   checkType(rows, 'hash')
   checkType(owners, 'hash')
-  -- If EXPIRE is denied, the script fails here, and not after it has written a day that would stay for ever.
+  -- If EXPIRE is denied, fail here, before writing a day that would never expire.
   redis.call('EXPIRE', rows, USAGE_LIFE)
   local refused = {}
   for index = 1, #args, 7 do
@@ -200,10 +201,10 @@ end
 
 -- Sightings: a string for each client key ------------------------------------------------------------------------------
 
--- The ids by the time of their last write. We may not use SCAN, so this is the only way to find their keys.
+-- The ids, sorted by the time of their last write. We cannot use SCAN, so this is the only way to find their keys.
 local sightingsIndex = prefix .. 'seen'
 
--- Deletes the sightings of the keys that have been unused the longest, and returns the size of the others.
+-- Deletes the sightings of the least recently used keys, and returns the size of the rest.
 local function trimSightings(maxBytes)
   local maxDeletions = 20000 -- Bounds the time that this takes.
   checkType(sightingsIndex, 'zset')
@@ -218,7 +219,7 @@ local function trimSightings(maxBytes)
   return maxCount * SIGHTINGS_BYTES
 end
 
--- Replies and comparisons both use this, so a node can always replace what it was shown.
+-- Replies and comparisons both use this, so a node can always replace the value that it was shown.
 local function readSightings(key)
   checkType(key, 'string')
   local text = redis.call('GET', key) or ''
@@ -252,7 +253,7 @@ end
 
 -- The budget -----------------------------------------------------------------------------------------------------------
 
--- With a budget of zero this only deletes, which a full Redis allows.
+-- With a budget of zero this only deletes, which works even if Redis is full.
 local function trim()
   local rest = budget - trimUsage(budget * USAGE_SHARE) - trimSightings(budget * SIGHTINGS_SHARE)
   for name, share in pairs(LOG_SHARES) do
@@ -264,7 +265,7 @@ end
 if scriptName == 'trim' then return trim() end
 if reads[scriptName] then return reads[scriptName]() end
 
--- The code is not OOM, which would suspend the budget.
+-- Do not use the code OOM, because it would suspend the budget.
 if isNearlyFull() then return redis.error_reply('NOROOM the rest of maxmemory is left to the tokens') end
 local result = writes[scriptName]()
 trim()

@@ -4,7 +4,7 @@ import KeeperCore
 import RedisClient
 
 extension StoreError {
-    /// Translates an error of the Redis client, and leaves out any text that Redis wrote.
+    /// Converts an error of the Redis client, dropping any text that came from Redis.
     init(_ error: RedisError) {
         self =
             switch error {
@@ -42,7 +42,7 @@ extension ConnectionFailure {
 }
 
 extension RedisError {
-    /// What Redis objects to; nil if it has not answered.
+    /// Why Redis rejected the command, or nil if it did not reply.
     var refusalReason: StoreRefusal.RedisReason? {
         StoreError(self).refusal?.redisReason
     }

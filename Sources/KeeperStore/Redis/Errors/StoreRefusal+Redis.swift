@@ -2,7 +2,7 @@ import Basics
 import KeeperCore
 
 extension StoreRefusal {
-    /// The errors that Redis names with a code of their own.
+    /// The errors that have their own Redis error code.
     private static let redisCodes: KeyValuePairs<String, RedisReason> = [
         "OOM": .outOfMemory,
         "MISCONF": .cannotSave,
@@ -16,9 +16,10 @@ extension StoreRefusal {
         "DENIED": .protectedMode,
     ]
 
-    /// Phrases that identify an error without a code of its own, or with a misleading one; the first match counts.
+    /// Phrases that identify errors with no code of their own, or with a misleading one.
     ///
-    /// Some lack their first letter, because versions and vendors differ in whether it is a capital.
+    /// The first match wins. Some phrases omit their first letter, because its case differs between
+    /// versions and vendors.
     private static let redisPhrases: KeyValuePairs<String, RedisReason> = [
         "The user executing the script can't": .noPermission,
         "ACL failure in script": .noPermission,
@@ -53,7 +54,7 @@ extension StoreRefusal {
 
     /// Classifies the text of an error reply.
     ///
-    /// None of that text is kept: it may quote our arguments or a stranger's data.
+    /// None of the text is kept, because it may quote our arguments or untrusted data.
     init(redisError text: String) {
         let error = text.printable(limit: Self.maxErrorBytes)
         let reason = Self.reason(for: error)
@@ -62,7 +63,7 @@ extension StoreRefusal {
     }
 
     private static func reason(for error: String) -> RedisReason {
-        // Before Redis 7, the code of an error inside a script is in the middle of the text, behind a dash.
+        // Before Redis 7, the code of an error inside a script appears in the middle of the text, after a dash.
         for (code, reason) in redisCodes where error.hasPrefix("\(code) ") || error.contains("-\(code) ") {
             return reason
         }
@@ -78,7 +79,7 @@ extension StoreRefusal {
         case .commandUnavailable, .unknownError:
             return true
         case .noPermission:
-            // A denied key or channel is not the fault of the command that touched it.
+            // If a key or a channel is denied, the command that used it is not the problem.
             return !error.contains("key") && !error.contains("channel")
         default:
             return false

@@ -1,6 +1,6 @@
-/// The commands of Redis that wxkeeper uses, for telling an operator which of them was refused.
+/// The Redis commands that wxkeeper uses, for telling an operator which one was rejected.
 ///
-/// A name is always taken from these tables and never from the error, so no stranger's text can get into a message.
+/// A name always comes from these tables and never from the error, so untrusted text cannot get into a message.
 enum UsedCommands {
     private static let sentDirectly: Set = [
         "AUTH", "EVAL", "EVALSHA", "INFO", "PING", "SELECT", "SENTINEL", "SET", "SUBSCRIBE", "WAIT",
@@ -13,12 +13,16 @@ enum UsedCommands {
 
     private static let all = sentDirectly.union(byScriptLine.joined())
 
-    /// The command that an error is about, or several if it could be any of them; nil if the error gives no clue.
+    /// The command that an error is about, or nil if the error does not say.
+    ///
+    /// If there are several candidates, all are listed.
     static func blamed(in error: String) -> String? {
         quotedCommand(in: error) ?? commandsOnScriptLine(namedIn: error)
     }
 
-    /// Finds a command as in `unknown command 'time'`; older versions of Redis use backticks.
+    /// Finds a quoted command, as in `unknown command 'time'`.
+    ///
+    /// Older versions of Redis use backticks.
     private static func quotedCommand(in error: String) -> String? {
         let quotes = "'`"
         let words = error.uppercased().split { !$0.isLetter && !quotes.contains($0) }
@@ -27,7 +31,7 @@ enum UsedCommands {
         return names.first(where: all.contains)
     }
 
-    /// Inside a script, Redis names only the line that made the call, as in `user_script:13`.
+    /// For an error inside a script, Redis names only the line that made the call, as in `user_script:13`.
     private static func commandsOnScriptLine(namedIn error: String) -> String? {
         guard let marker = error.firstRange(of: "user_script:") else { return nil }
         let digits = error[marker.upperBound...].prefix(while: \.isNumber)

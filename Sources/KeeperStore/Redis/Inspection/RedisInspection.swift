@@ -17,20 +17,20 @@ package struct RedisInspection: Sendable {
     package struct Failure: Error, Sendable {
         /// What a node would report.
         package let error: StoreError
-        /// The error as Redis worded it, in printable ASCII and without passwords; nil if Redis sent none.
+        /// Redis's own error text, in printable ASCII and without passwords, or nil if Redis sent none.
         package let reply: String?
     }
 
-    /// The server's version; nil if it does not tell.
+    /// The server's version, or nil if it does not report one.
     package private(set) var version: String?
-    /// The `host:port` that answered.
+    /// The `host:port` that responded.
     package private(set) var address = ""
     /// Settings that should be changed.
     package private(set) var warnings: [Message] = []
     /// Set if a cluster of the same name uses another secret.
     package private(set) var clusterWithOtherSecret: ClusterState?
 
-    /// Runs every script as a node would, allowing `patience` for each.
+    /// Runs every script as a node would, with a timeout of `patience` for each.
     package init(
         cluster: String,
         route: RedisRoute,
@@ -96,7 +96,7 @@ extension RedisInspection.Failure {
         reply = Self.errorText(behind: error).map { Self.sanitized($0, on: route) }
     }
 
-    /// The text of an error reply, or of the one that made a connection fail.
+    /// The text of the error reply, including one that made a connection attempt fail.
     private static func errorText(behind error: RedisError) -> String? {
         switch error {
         case .errorReply(let text): text.reveal()

@@ -3,7 +3,7 @@ import KeeperCore
 import Logging
 import RedisClient
 
-/// The steps of a `RedisInspection`, which together use every command of Redis that a node may need.
+/// The steps of a `RedisInspection`, which together use every Redis command that a node may need.
 struct RedisTrial {
     enum Replication {
         case replicated
@@ -20,7 +20,7 @@ struct RedisTrial {
 
     /// The scripts on the cluster's real keys, for reading only.
     private let clusterScripts: Scripts
-    /// The time limit of each command.
+    /// The timeout of each command.
     private let timeout: Duration
 
     init(cluster: String, route: RedisRoute, secret: Secret, timeout: Duration) {
@@ -42,13 +42,13 @@ struct RedisTrial {
 
     /// Takes the lease, opens and closes a call, writes a record, and releases the lease.
     ///
-    /// The script `store` is left out. It needs a real token, and uses no command of Redis that `put` does not.
+    /// The `store` script is skipped. It needs a real token, and `put` uses all the same Redis commands.
     func runProtocol() async throws(RedisError) -> Replication {
         var tick = Tick(member: Self.member)
         tick.expired = Heartbeat()
         tick.cursor = 0
 
-        // A node that is leaving deletes its entry from the list of nodes, where the others write theirs.
+        // Send both kinds of tick: a leaving node deletes its entry in the list of nodes, and any other writes it.
         var leavingTick = tick
         leavingTick.isLeaving = true
         let epoch = try await perform(.tick(leavingTick)).heartbeat.epoch
@@ -79,7 +79,7 @@ struct RedisTrial {
         try await session.runInBackground(session.scripts.readRegistry(after: .start), before: deadline)
     }
 
-    /// Some commands run only when the scripts meet damaged data, so this step leaves some for them to repair.
+    /// Writes corrupt data for the scripts to repair, because some commands run only during repairs.
     func runRepairs() async throws(RedisError) {
         let oversized = String(repeating: "x", count: 8000)
         let redis = try await connection()
@@ -92,7 +92,7 @@ struct RedisTrial {
         _ = try await session.history(.terms, limit: 1, before: deadline)
     }
 
-    /// Writes and reads a batch, a row and a sighting; returns why that has failed, if it has.
+    /// Writes and reads a batch, a row and a sighting, and returns the error if that fails.
     func tryTraffic() async -> StoreError? {
         let row = UsageRow(id: "check", label: "check", counts: UsageCounts(calls: 1))
         do {
@@ -121,7 +121,7 @@ struct RedisTrial {
         }
     }
 
-    /// Looks in the cluster's real keys for a value that our secret does not open; nil if there is none.
+    /// Looks in the cluster's real keys for a value that our secret cannot decrypt, and returns nil if there is none.
     func findClusterWithOtherSecret() async throws(RedisError) -> RedisInspection.ClusterState? {
         let redis = try await connection()
         let lease = try await redis.send(["HMGET", clusterScripts.keys.lease, "holder", "member"], before: deadline)
@@ -132,7 +132,7 @@ struct RedisTrial {
             return isOurs ? nil : .running
         }
 
-        // Nobody leads, but a cluster that has run before has left its last term in the history.
+        // There is no leader, but a cluster that has run before has left its last term in the history.
         let lastTerm = try await redis.run(clusterScripts.history(.terms, limit: 1), before: deadline)
         let storedCount = lastTerm.result.elements.count
         let openedCount = clusterScripts.entries(in: lastTerm, of: .terms).count
@@ -141,14 +141,14 @@ struct RedisTrial {
 
     /// Removes the scratch keys with `UNLINK`, which nodes need too.
     ///
-    /// If that is denied, it tries `DEL` so as to leave nothing behind, and throws all the same.
+    /// If `UNLINK` is denied, this cleans up with `DEL` and still throws.
     func removeKeys() async throws(RedisError) {
         let sightingsKeys = [traffic.sightingsKey(id: "check"), traffic.sightingsIndexKey]
         let trafficKeys = traffic.usageKeys(day: 0) + [traffic.key(of: .failed)] + sightingsKeys
         let ownKeys = keys.shared + [keys.record(Self.recordID), keys.history(.terms), keys.registry, mirrorKey]
         let scratchKeys = ownKeys + trafficKeys
 
-        // This also runs after a failure, so it has the client's short time limit instead of a second long one.
+        // This also runs after a failure, so use the client's short timeout instead of waiting the full time again.
         let link = session.master.mainLink
         do {
             try await link.connection().send(["UNLINK"] + scratchKeys)

@@ -3,7 +3,9 @@ import RedisClient
 
 /// What `INFO` says about a server, and what should be changed there.
 struct ServerInfo {
-    /// Only values that are plain words, because they end up in messages.
+    /// The fields whose values are plain words.
+    ///
+    /// Others are dropped, because the values end up in messages.
     private var fields: [Substring: String] = [:]
 
     /// Reads lines of the form `name:value`.
@@ -18,14 +20,14 @@ struct ServerInfo {
         }
     }
 
-    /// Nil if the server does not tell.
+    /// Nil if the server does not report it.
     var version: String? {
         // Valkey also reports the version of Redis that it is compatible with.
         if let valkeyVersion = fields["valkey_version"] { return "\(valkeyVersion) (Valkey)" }
         return fields["redis_version"]
     }
 
-    /// Nil if the server does not tell.
+    /// Nil if the server does not report it.
     var memory: RedisBudgetPolicy.Memory? {
         guard let used = Int(fields["used_memory"] ?? ""), let limit = Int(fields["maxmemory"] ?? "") else {
             return nil
@@ -33,7 +35,7 @@ struct ServerInfo {
         return RedisBudgetPolicy.Memory(used: used, limit: limit > 0 ? limit : nil)
     }
 
-    /// The most important thing to change; nil if all is well.
+    /// The most important setting to change, or nil if there is none.
     func warning(hasMirrors: Bool) -> Message? {
         let policy = fields["maxmemory_policy"] ?? ""
         let evictsAnyKey = policy.hasPrefix("allkeys-")

@@ -23,7 +23,7 @@ extension RedisConnection {
         let input = ["\(keys.count)"] + keys + arguments
         let reply = try await pipeline([["EVALSHA", script.digest] + input], before: deadline)[0]
 
-        // If Redis does not know the digest, nothing has run, so it is safe to try again with the source.
+        // If Redis does not know the digest, nothing has run, so it is safe to retry with the source.
         guard case .error(let text) = reply, text.hasPrefix("NOSCRIPT") else { return try reply.get() }
         return try await send(["EVAL", script.source] + input, before: deadline)
     }

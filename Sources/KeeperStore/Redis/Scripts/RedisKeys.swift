@@ -1,6 +1,8 @@
 import KeeperCore
 
-/// The names of a cluster's keys; `docs/redis.md` says what each holds.
+/// The names of a cluster's keys.
+///
+/// `docs/redis.md` describes their contents.
 struct RedisKeys: Sendable {
     let prefix: String
 
@@ -9,7 +11,9 @@ struct RedisKeys: Sendable {
     var changes: String { prefix + "changes" }
     var registry: String { prefix + "registry" }
     var hintChannel: String { prefix + "hints" }
-    /// Never written; see `RedisMaster.init`.
+    /// A key that is never written.
+    ///
+    /// See `RedisMaster.init`.
     var probe: String { prefix + "probe" }
 
     /// The keys that every script gets first, in the order in which `scripts.lua` expects them.

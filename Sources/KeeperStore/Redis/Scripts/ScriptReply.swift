@@ -1,13 +1,15 @@
 import KeeperCore
 import RedisClient
 
-// The replies of `scripts.lua`, with a name for each field. Their sealed values are still closed; `Scripts` opens them.
+// The replies of `scripts.lua`, parsed into named fields. `Scripts` decrypts the values.
 
 /// What every script returns.
 struct ScriptReply: Sendable {
     /// Redis's clock.
     let time: Instant
-    /// Changes whenever Redis may have lost writes; comparable only within this process.
+    /// Identifies the server, and changes whenever Redis may have lost writes.
+    ///
+    /// Values are comparable only within this process.
     let server: UInt64
     /// What the script's own function returned.
     let result: RedisReply
@@ -19,8 +21,8 @@ struct ScriptReply: Sendable {
         let replicationID = fields.text()
         result = fields.next()
 
-        // A restart changes the first id, and a failover the second. If `INFO` is denied they are empty, and then every
-        // new connection must count as another server.
+        // A restart changes the first id, and a failover changes the second. If `INFO` is denied both are empty, so
+        // every new connection has to count as a different server.
         var hasher = Hasher()
         hasher.combine(runID)
         hasher.combine(replicationID)
@@ -34,13 +36,15 @@ struct ScriptReply: Sendable {
 /// The result of the script `tick`.
 struct TickResult {
     let heartbeat: Heartbeat
-    /// The incarnation of the lease's holder; empty if there is none.
+    /// The incarnation of the lease's holder, or an empty string if there is none.
     let holder: String
     let sealedHolder: String
     let nodes: [StoredNode]
     let changes: [CredentialID]
     let cursor: UInt64
-    /// One for each record that the tick asked for; null where it is missing.
+    /// One element for each record that the tick asked for.
+    ///
+    /// A missing record is null.
     let records: [RedisReply]
 
     init(_ result: RedisReply) throws(RedisError) {
@@ -70,9 +74,11 @@ struct StoredNode {
     }
 }
 
-/// A record as `recordReply` in `scripts.lua` lists it.
+/// A record in the format of `recordReply` in `scripts.lua`.
 struct StoredRecord {
-    /// The call id of a record without an open call; an empty field would mean that there is no record at all.
+    /// The call id of a record without an open call.
+    ///
+    /// An empty field would mean that there is no record at all.
     static let noCall: OpenCall.ID = 0
 
     let version: UInt64
@@ -94,10 +100,10 @@ struct StoredRecord {
     }
 }
 
-/// Reads the elements of an array one after the other.
+/// Reads the elements of an array in order.
 ///
-/// The scripts keep their numbers within bounds, but whatever answers at the address may not be running them. So the
-/// bounds are checked again here, and no number can overflow in the core's arithmetic.
+/// The scripts keep their numbers within bounds, but the server may not really be running them. The bounds are checked
+/// again here, so that no number can overflow in the core's arithmetic.
 private struct FieldReader {
     /// Lua's numbers are doubles, which are exact up to here.
     private static let maxCounter: Int64 = 1 << 53

@@ -4,28 +4,28 @@ import KeeperCore
 import RedisClient
 import Synchronization
 
-/// The Swift side of `scripts.lua`: it seals the arguments of the scripts, and opens their results.
+/// The Swift side of `scripts.lua`, which encrypts the scripts' arguments and decrypts their results.
 ///
-/// Each list of arguments has the order of the parameters of the Lua function of the same name. In the longer
-/// lists, a comment names the parameter at each position.
+/// Each argument list is in the order of the parameters of the Lua function with the same name. In the longer lists, a
+/// comment names each parameter.
 final class Scripts: Sendable {
-    /// A node's description, sealed for each of the two places where a tick writes it.
+    /// A node's description, encrypted for each of the two places where a tick writes it.
     private struct SealedMember {
         let member: Member
         let forLease: String
         let forNodeList: String
     }
 
-    /// The limit for one `compare`, which then keeps Redis busy for about a millisecond.
+    /// The maximum number of keys per `compare`, which keeps Redis busy for about a millisecond.
     static let maxComparedKeys = 200
 
     let keys: RedisKeys
 
     private let seal: Seal
-    /// Ticks reuse their seals, because a key is only good for about four billion random nonces.
+    /// Ticks reuse the last ciphertexts, because a key is only safe for about four billion random nonces.
     private let lastSealedMember = Mutex<SealedMember?>(nil)
 
-    /// `scratch` extends the prefix of all keys, for trials that must not touch the cluster's own.
+    /// `scratch` is appended to the key prefix, for trial runs that must not touch the cluster's real keys.
     init(cluster: String, secret: Secret, scratch: String = "") {
         keys = RedisKeys(prefix: "wxkeeper:{\(cluster)}:\(scratch)")
         seal = Seal(secret: secret, cluster: cluster + scratch)
@@ -121,9 +121,11 @@ final class Scripts: Sendable {
 
     // MARK: The protocol's replies
 
-    /// Opens the reply to a command; a value whose seal does not open counts as missing.
+    /// Decodes and decrypts the reply to a command.
     ///
-    /// - Throws: `unexpectedReply` if no script would have given this reply.
+    /// A value that cannot be decrypted is treated as missing.
+    ///
+    /// - Throws: `unexpectedReply` if no script could have produced this reply.
     func decode(_ scriptReply: ScriptReply, for command: StoreCommand) throws(RedisError) -> StoreReply {
         var reply = StoreReply(server: scriptReply.server, time: scriptReply.time)
         if case .tick(let tick) = command {
@@ -189,7 +191,7 @@ final class Scripts: Sendable {
         script("history", keys: [keys.history(list)], arguments: [number(min(limit, list.capacity))])
     }
 
-    /// The entries in the reply to `history` whose seals open.
+    /// The entries in the reply to `history` that can be decrypted.
     func entries(in reply: ScriptReply, of list: HistoryList) -> [[UInt8]] {
         reply.result.elements.compactMap { element in
             guard let sealed = Data(base64Encoded: element.text) else { return nil }
@@ -211,7 +213,9 @@ final class Scripts: Sendable {
         return script("compare", keys: entries.map(\.key), arguments: valuesAndTTLs)
     }
 
-    /// The entries that the reply to `compare` does not confirm; it has one digit for each, 1 if it is in order.
+    /// The entries that the reply to `compare` does not confirm.
+    ///
+    /// The reply has one digit per entry, which is 1 if the entry is up to date.
     func damagedEntries(among entries: [MirrorEntry], in reply: ScriptReply) -> [MirrorEntry] {
         let digits = reply.result.text.utf8
         guard digits.count == entries.count else { return entries }
@@ -239,15 +243,16 @@ final class Scripts: Sendable {
         isSet ? "1" : "0"
     }
 
-    /// Redis has no null among arguments, so nil becomes the empty string.
+    /// Redis arguments cannot be null, so nil becomes the empty string.
     private func number(_ value: (some BinaryInteger)?) -> String {
         value?.description ?? ""
     }
 }
 
-/// What each sealed value is bound to.
+/// The context that each encrypted value is bound to.
 ///
-/// These texts are part of the stored format: if one changes, the values that are already in Redis no longer open.
+/// These strings are part of the stored format. If you change one, the values already in Redis can no
+/// longer be decrypted.
 private enum Purpose {
     static func credential(_ id: CredentialID, version: UInt64) -> String { "token \(version) \(id)" }
     static func failure(_ id: CredentialID, version: UInt64) -> String { "trouble \(version) \(id)" }
