@@ -11,7 +11,7 @@ extension CurrentDirectory {
         value.configuration.apps.compactMap { $0.mirrors.isEmpty ? nil : $0.id }
     }
 
-    /// The fields that name a credential's app in the log; none for nil.
+    /// The log fields that identify a credential's app, or none if `id` is nil.
     func logMetadata(for id: CredentialID?) -> Logger.Metadata {
         guard let id else { return [:] }
         var metadata: Logger.Metadata = ["app.id": "\(id)"]

@@ -6,10 +6,10 @@ import Logging
 import Synchronization
 import Threads
 
-/// Copies tokens to the Redis keys where other programs read them, for as long as this node leads.
+/// While this node is the leader, copies tokens to the Redis keys where other programs read them.
 ///
-/// A mirror is written when its token changes. All of them are checked after a takeover, after an outage of Redis and
-/// every five seconds. That repairs what other programs delete or overwrite, and a late write by a former leader.
+/// A mirror is written when its token changes. All mirrors are checked after a takeover, after a Redis outage and every
+/// five seconds. This repairs keys that other programs have deleted or overwritten, and late writes by a former leader.
 final class MirrorWriter: Sendable {
     private static let checkInterval = Duration.seconds(5)
     private static let retryInterval = Duration.seconds(2)
@@ -22,11 +22,11 @@ final class MirrorWriter: Sendable {
     private let clock: NodeClock
     private let logger: ThrottledLogger
 
-    /// The apps whose mirrors are to be written.
+    /// The apps whose mirrors need to be written.
     private let pending = Mutex<Set<AppID>>([])
     /// The apps of batches that failed.
     ///
-    /// They wait here, so that a key that Redis keeps refusing holds up no others.
+    /// They wait here for a retry, so that a key that Redis keeps rejecting does not block the others.
     private let failed = Mutex<Set<AppID>>([])
     private let wakeUps = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
 
@@ -40,7 +40,8 @@ final class MirrorWriter: Sendable {
 
     /// Queues those of the apps that have mirrors.
     ///
-    /// The loop calls this after every event, even without apps, so the queue resumes as soon as the node leads.
+    /// The loop calls this after every event, even with no apps, so the queue resumes as soon as the node
+    /// becomes leader.
     func update(_ ids: some Sequence<AppID>) {
         let mirrored = ids.filter { directory[$0]?.mirrors.isEmpty == false }
         let hasWork = pending.withLock { pending in
@@ -116,7 +117,7 @@ final class MirrorWriter: Sendable {
         }
     }
 
-    /// What an app's keys should hold; nil leaves them as they are.
+    /// What an app's keys should hold, or nil to leave them unchanged.
     private func mirror(of app: AppID) -> TokenMirror? {
         guard let keys = directory[app]?.mirrors else { return nil }
         if table.hasTokenOfAnotherAccount(app) {
@@ -125,7 +126,7 @@ final class MirrorWriter: Sendable {
         // If we have no token, the keys may still hold a good one from the server that we are replacing.
         guard case .token(let reading) = table.read(CredentialID(app)) else { return nil }
 
-        // Doubt does not shorten a mirror's life, because a program that finds no token fetches its own.
+        // Doubt does not shorten a mirror's TTL, because a program that finds no token fetches its own.
         let credential = reading.credential
         return TokenMirror(token: credential.token, timeLeft: credential.expiresAt - clock.now, keys: keys)
     }

@@ -1,12 +1,12 @@
 import KeeperCore
 
-/// The core's time: the system's continuous clock, counted from the node's start.
+/// The core's clock: the system's continuous clock, counted from the node's start.
 struct NodeClock {
     private let origin = ContinuousClock.now
 
     var now: Instant { Instant(.now - origin) }
 
-    /// The same moment on the system's clock, as the store and the HTTP client take it.
+    /// Converts an instant to the system's clock, which the store and the HTTP client use for deadlines.
     func deadline(at instant: Instant) -> ContinuousClock.Instant {
         origin + instant.sinceOrigin
     }

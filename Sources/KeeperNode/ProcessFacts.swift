@@ -2,7 +2,7 @@ import FoundationEssentials
 import KeeperCore
 import Synchronization
 
-/// What a node tells about its process, for the status page: its version, its start and its last reload.
+/// The details of a node's process that the console shows: its version, its start time and its last reload.
 final class ProcessFacts: Sendable {
     private let version: String
     private let startedAt = Instant.seconds(Date.now.timeIntervalSince1970)

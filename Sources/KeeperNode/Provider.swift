@@ -5,8 +5,8 @@ package import KeeperRegistry
 
 /// What the server needs from the node.
 ///
-/// The synchronous members run on the caller's thread and never wait for the node's loop. So no number of questions
-/// can delay the lease, and they are still answered when the loop is stuck.
+/// The synchronous members run on the caller's thread and never wait for the node's loop. Requests therefore cannot
+/// delay the lease, and are still served if the loop is stuck.
 package protocol Provider: Sendable {
     // MARK: Serving callers
 
@@ -16,16 +16,18 @@ package protocol Provider: Sendable {
     /// The token or ticket to serve right now, or the reason why there is none.
     func read(_ id: CredentialID) -> TokenReading
 
-    /// The app whose token this is: the current one, or the previous one while that still works.
+    /// The app that this token belongs to, if it is the current token or a previous one that still works.
     func owner(of token: Token) -> AppID?
 
-    /// Asks for another token.
+    /// Requests a new token.
     ///
-    /// The answer comes within `Schedule.maxRefreshWait`. It is `noLeader`, and comes at once, if the task is cancelled
-    /// or the node has stopped.
+    /// The response arrives within `Schedule.maxRefreshWait`. If the task is cancelled or the node has stopped, this
+    /// returns `noLeader` immediately.
     func refresh(_ request: RefreshRequest, isForwarded: Bool) async -> RefreshAnswer
 
-    /// Raises an alarm because WeChat refused this node's address in a gateway call; nil clears it.
+    /// Raises an alarm because WeChat rejected this node's IP address in a gateway call.
+    ///
+    /// Pass nil to clear the alarm.
     func noteAddressRefusal(_ failure: FetchFailure?, app: AppID)
 
     /// Whether the process is shutting down.
@@ -42,52 +44,58 @@ package protocol Provider: Sendable {
     /// What the node knows about itself and the cluster, without the apps.
     var state: NodeState { get }
 
-    /// This node with its version, configuration and times as they are now; the store's entry may be older.
+    /// This node's current version, configuration and times.
+    ///
+    /// The entry in the store may be older.
     var me: Member { get }
 
     /// Everything that the node knows.
     ///
-    /// Release it soon: while it is held, the next change copies all apps.
+    /// Do not hold on to it: while a snapshot is alive, the next change copies the state of all apps.
     var snapshot: Snapshot { get }
 
-    /// The hashes of the node's apps and clients; takes time in proportion to their number.
+    /// The hashes of the node's apps and clients, computed in time proportional to their number.
     var inventory: Inventory { get }
 
-    /// The same as `inventory.digest`, at no cost.
+    /// The same as `inventory.digest`, but in constant time.
     var inventoryDigest: Fingerprint { get }
 
     /// What the node has counted since it started.
     var measurements: Measurements { get }
 
-    /// The newest `limit` entries of each list of the history, which may be a second old.
+    /// The newest `limit` entries of each history list, which may be up to a second old.
     ///
-    /// With an app, the rotations are only those of its token and tickets.
+    /// If `app` is given, the rotations and changes are limited to that app.
     func history(of app: AppID?, limit: Int) async throws(StoreError) -> History
 
     // MARK: Operating
 
-    /// Gives up the lease, and waits up to eight seconds for another node to take it; the history names the client.
+    /// Gives up the lease, and waits up to eight seconds for another node to take it.
+    ///
+    /// The history records `client` as the requester.
     func stepDown(for client: String) async -> StepDownOutcome
 
-    /// Has another node run `stepDown(for:)`.
+    /// Asks another node to run `stepDown(for:)`.
     ///
-    /// - Throws: If no authentic answer came; the leader may have stepped down all the same.
+    /// - Throws: If no authenticated response arrived. The leader may still have stepped down.
     func askToStepDown(_ leader: Member, for client: String) async throws(Message) -> StepDownOutcome
 
-    /// Posts a test message to the webhook; nil if there is none. A failure raises an alarm, and a success clears it.
+    /// Posts a test message to the webhook, or returns nil if there is none.
+    ///
+    /// A failure raises an alarm, and a success clears it.
     func sendTestAlarm() async -> Webhook.Delivery?
 
-    /// Adds to the history that a client is about to force a refresh.
+    /// Records in the history that a client is about to force a refresh.
     func noteForcedRefresh(of app: AppID, by client: String)
 
     // MARK: Changing apps and clients
 
-    /// What has been changed at run time, and whether this node can take another change.
+    /// The changes made at run time, and whether this node can accept another one.
     var registryState: Registrar.State { get }
 
     /// Makes a change, records it in the history, and waits up to two seconds for the other nodes to apply it.
     func make(_ request: ChangeRequest) async throws(ChangeRefusal) -> ChangeReceipt
 
-    /// Returns whether this node has applied another node's change, after looking for it for up to two seconds.
+    /// Waits up to two seconds for this node to apply another node's change, and returns whether it did.
     func catchUp(with header: RegistryEntry.Header) async -> Bool
 }

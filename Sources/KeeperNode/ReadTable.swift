@@ -1,12 +1,12 @@
 import KeeperCore
 import Synchronization
 
-/// The node's latest `Snapshot` behind one short lock: the loop writes it, and any thread may read it.
+/// The node's latest `Snapshot`, behind a lock that is held only briefly.
 ///
-/// This is all of the node that `GET /token` touches.
+/// The loop writes it, and any thread may read it. This is the only part of the node that `GET /token` touches.
 final class ReadTable: Sendable {
     private let latest: Mutex<Snapshot>
-    /// A copy of `node.isDraining`, because the server asks with every response and should not need the lock.
+    /// A copy of `node.isDraining`, so that the server can check it for every response without taking the lock.
     private let draining = Atomic(false)
     private let shellAlarms: ShellAlarms
     private let overlap: Duration
@@ -26,7 +26,7 @@ final class ReadTable: Sendable {
         return latest.withLock { $0.read(id, at: now) }
     }
 
-    /// The app that has this token, or had it less than `overlap` ago.
+    /// The app whose current token this is, or whose token it was less than `overlap` ago.
     func owner(of token: Fingerprint) -> AppID? {
         let now = clock.now
         return latest.withLock { $0.owner(of: token, overlap: overlap, at: now) }
@@ -40,9 +40,9 @@ final class ReadTable: Sendable {
     var node: NodeState { latest.withLock { $0.node } }
     var isDraining: Bool { draining.load(ordering: .relaxed) }
 
-    /// A copy to work on outside the lock.
+    /// A copy to use outside the lock.
     ///
-    /// Release it soon: while it is held, the next change copies all apps.
+    /// Do not hold on to it: while a snapshot is alive, the next change copies the state of all apps.
     var snapshot: Snapshot {
         var snapshot = latest.withLock { $0 }
         snapshot.shellAlarms = shellAlarms.all
@@ -52,8 +52,8 @@ final class ReadTable: Sendable {
 
     // MARK: Writing
 
-    /// Applies the result of one event in one step, so that no reader sees an old token with a new confirmation.
-    /// - Returns: The apps whose token or its expiry a `publish` action has changed.
+    /// Applies the result of one event atomically, so that no reader sees an old token with a new confirmation time.
+    /// - Returns: The apps whose token or expiry was changed by a `publish` action.
     func publish(_ actions: [Action], node: NodeState) -> [AppID] {
         latest.withLock { snapshot in
             var changedApps: [AppID] = []

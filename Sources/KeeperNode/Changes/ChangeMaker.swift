@@ -5,14 +5,16 @@ package import KeeperRegistry
 import Threads
 import WeChatAPI
 
-/// What an administrator learns of a change that has been made.
+/// The result of a committed change, as reported to the administrator.
 package struct ChangeReceipt: Sendable {
     package let commit: Registrar.Commit
-    /// The living nodes that have not confirmed it; they take it over as soon as they reach the store.
+    /// The live nodes that have not confirmed the change.
+    ///
+    /// They apply it as soon as they reach the store.
     package let pending: [NodeName]
 }
 
-/// Takes a change through the cluster: tries a new secret, commits, records who did it, and waits for the other nodes.
+/// Applies a change to the cluster: tests a new secret, commits, records the author, and waits for the other nodes.
 struct ChangeMaker: Sendable {
     private static let weChatTimeout = Duration.seconds(5)
     private static let peerTimeout = Duration.seconds(2)
@@ -47,7 +49,9 @@ struct ChangeMaker: Sendable {
         inbox.post(.operatorRequest(HistoryEntry(event, client: author, app: change.app.map { CredentialID($0) })))
     }
 
-    /// A mistyped secret would stop the app's renewals, and nobody might notice before its token expires.
+    /// Tests a new or changed secret against WeChat.
+    ///
+    /// A mistyped secret would stop the app's renewals, and that might go unnoticed until its token expires.
     private func tryOutNewSecret(in request: ChangeRequest) async throws(ChangeRefusal) {
         guard let app = try await registrar.preview(request).app else { return }
         let previous = registrar.state.directory.app(id: app.id.rawValue)
@@ -65,7 +69,9 @@ struct ChangeMaker: Sendable {
         }
     }
 
-    /// The entries of a change reach a node together, so it is enough to ask for one.
+    /// The peers that have not confirmed the change.
+    ///
+    /// A change's entries reach a node together, so it is enough to ask about one of them.
     private func peersLacking(_ change: Change) async -> [NodeName] {
         guard let header = change.entries.last?.header else { return [] }
         let node = await stateAfterNextTick()
@@ -85,9 +91,9 @@ struct ChangeMaker: Sendable {
         }
     }
 
-    /// The last tick may not have listed a node that has just started.
+    /// Waits for a fresh list of nodes, because the last tick may have missed a node that has just started.
     ///
-    /// One that the next tick does not list either will read the change before it listens.
+    /// A node that the next tick does not list either will read the change before it starts listening.
     private func stateAfterNextTick() async -> NodeState {
         let start = clock.now
         let state = await withTimeout(Self.tickTimeout) {
@@ -96,7 +102,9 @@ struct ChangeMaker: Sendable {
         return state ?? table.node
     }
 
-    /// A node that is missing in the store may be cut off from that alone, and still accept a revoked key.
+    /// Whether the node has applied the change or is known to be down.
+    ///
+    /// A node that is missing in the store may only be cut off from the store, and still accept a revoked key.
     private func covers(_ other: SeenMember, with header: RegistryEntry.Header) async -> Bool {
         if await peers.hasApplied(header, at: other.member, timeout: Self.peerTimeout) { return true }
         guard other.isMissing else { return false }

@@ -1,10 +1,10 @@
 /// What has happened in the cluster, newest first.
 package struct History: Sendable {
-    /// Who took the lease or gave it up.
+    /// The changes of leader.
     package var terms: [HistoryEntry]
-    /// What became of tokens and tickets.
+    /// The events of tokens and tickets.
     package var rotations: [HistoryEntry]
-    /// Who changed which app or client.
+    /// The changes to apps and clients, with their authors.
     package var changes: [HistoryEntry]
 
     package init(terms: [HistoryEntry] = [], rotations: [HistoryEntry] = [], changes: [HistoryEntry] = []) {

@@ -1,6 +1,8 @@
 package import KeeperCore
 
-/// One event of the history, as the store keeps it; the names of the properties are the keys of its JSON.
+/// One event of the history, in its stored form.
+///
+/// The property names are its JSON keys.
 ///
 /// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package struct HistoryEntry: Codable, Equatable, Sendable {
@@ -33,7 +35,7 @@ package struct HistoryEntry: Codable, Equatable, Sendable {
     package var app: CredentialID?
     /// Identifies the credential that was fetched.
     package var fingerprint: Fingerprint?
-    /// WeChat's code, if it gave one.
+    /// WeChat's errcode, if there was one.
     package var errcode: Int?
     /// How long the call to WeChat took.
     package var tookMs: Int64?

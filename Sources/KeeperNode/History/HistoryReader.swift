@@ -4,8 +4,9 @@ import KeeperStore
 
 /// Reads the history of all nodes from the store.
 ///
-/// However many callers ask, the store is read at most twice a second: once for the newest entries, and once for all
-/// of them. The reads are shared, so they run in `run`, where a caller who hangs up cannot cancel them for the others.
+/// However many callers there are, the store is read at most twice a second: once for the newest entries, and once for
+/// all entries. Callers share these reads, so they run in `run`, where one caller that disconnects cannot cancel them
+/// for the others.
 struct HistoryReader: Sendable {
     private typealias Outcome = Result<History, StoreError>
 
@@ -16,7 +17,7 @@ struct HistoryReader: Sendable {
 
     private struct SharedRead {
         let outcome: Outcome
-        /// Whoever asked before this moment gets the outcome.
+        /// Requests that were made before this time get this outcome.
         let validUntil: ContinuousClock.Instant
     }
 
@@ -26,7 +27,7 @@ struct HistoryReader: Sendable {
     private static let fullLength = HistoryList.rotations.capacity
 
     private let store: any Store
-    // The server bounds these queues, because it admits only so many requests for the history at a time.
+    // These queues are bounded by the server, which limits the number of concurrent history requests.
     private let shortRequests = AsyncStream<Request>.makeStream()
     private let fullRequests = AsyncStream<Request>.makeStream()
 
@@ -51,7 +52,7 @@ struct HistoryReader: Sendable {
         )
     }
 
-    /// Answers callers until the task is cancelled.
+    /// Serves requests until the task is cancelled.
     func run() async {
         await withDiscardingTaskGroup { group in
             group.addTask { await serve(shortRequests.stream, length: Self.shortLength) }
@@ -76,7 +77,7 @@ struct HistoryReader: Sendable {
 
             let start = ContinuousClock.now
             let outcome = await load(length: length)
-            // Those who asked during a slow read share it too, or they would have to wait for two.
+            // Requests that arrived during a slow read share its result, so that they do not wait for a second read.
             latest = SharedRead(outcome: outcome, validUntil: max(start + Self.cacheLife, .now))
             request.caller.yield(outcome)
         }
@@ -96,7 +97,7 @@ struct HistoryReader: Sendable {
     private func load(_ list: HistoryList, length: Int) async throws(StoreError) -> [HistoryEntry] {
         let stored = try await store.history(list, limit: min(length, list.capacity), before: .now + Self.timeout)
 
-        // A write that timed out and was repeated may be there twice.
+        // A write that timed out and was retried may have been stored twice.
         var seen: Set<[UInt8]> = []
         let distinct = stored.filter { seen.insert($0).inserted }
 

@@ -6,8 +6,8 @@ import Logging
 
 /// Adds this node's entries to the cluster's history in the background.
 ///
-/// While the store is down, the entries wait in bounded queues that drop their oldest. Each list has a queue of its
-/// own, so that many rotations cannot push out the few terms.
+/// While the store is unavailable, entries wait in bounded queues that drop the oldest entry when full. Each list has
+/// its own queue, so that frequent rotations cannot push out the rare changes of leader.
 struct HistoryWriter: Sendable {
     private static let timeout = Duration.seconds(2)
     private static let retryPause = Duration.seconds(1)
@@ -25,7 +25,7 @@ struct HistoryWriter: Sendable {
         self.logger = logger
     }
 
-    /// Queues an entry and returns at once.
+    /// Queues an entry and returns immediately.
     func append(_ entry: HistoryEntry) {
         if entry.kind == .change {
             changes.continuation.yield(entry)
@@ -60,7 +60,7 @@ struct HistoryWriter: Sendable {
         }
     }
 
-    /// Tries until the store takes the entry, and warns only of the first failure.
+    /// Retries until the store accepts the entry, and logs only the first failure.
     private func write(_ entry: HistoryEntry, to list: HistoryList) async {
         let json = JSON.encode(entry)
         var hasWarned = false

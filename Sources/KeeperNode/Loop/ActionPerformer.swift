@@ -3,7 +3,7 @@ import KeeperCore
 import KeeperStore
 import WeChatAPI
 
-/// Does the core's I/O: with the store, with WeChat and with other nodes.
+/// Performs the core's I/O with the store, WeChat and other nodes.
 struct ActionPerformer: Sendable {
     let store: any Store
     let weChat: WeChatAPI
@@ -15,10 +15,10 @@ struct ActionPerformer: Sendable {
     let facts: ProcessFacts
     let schedule: Schedule
     let clock: NodeClock
-    /// Throttled, because during an outage of the store a node may ask a dead leader for a whole day.
+    /// Throttled, because during a store outage a node may keep asking a dead leader for a whole day.
     let forwardLogger: ThrottledLogger
 
-    /// Carries out an action that needs I/O, and returns the event that answers it.
+    /// Performs an action that needs I/O, and returns the event that completes it.
     func perform(_ action: Action, decidedAt start: Instant) async -> Event {
         switch action {
         case .send(let command):
@@ -66,11 +66,11 @@ struct ActionPerformer: Sendable {
         return await weChat.probe(app, probe.token, before: clock.deadline(at: probe.deadline))
     }
 
-    /// The app as it is configured now; nil if a reload has removed it or pointed it at another account.
+    /// The app as it is configured now, or nil if a reload has removed it or pointed it at another account.
     ///
-    /// A reload can come between the core's plan and the call, for example while the store records the call. Calling
-    /// the new account then would store its token under the old one, and nodes that have not reloaded would serve it.
-    /// A probe would show the old account's token to the new account's server.
+    /// A reload can happen between the core's plan and the call, for example while the store records the call. If we
+    /// then called the new account, its token would be stored under the old one, and nodes that have not reloaded would
+    /// serve it. A probe would send the old account's token to the new account's server.
     private func app(_ id: AppID, ifStillOf plannedAccount: Fingerprint?) -> App? {
         guard let app = directory[id] else { return nil }
         let account = app.account { secret.fingerprint(of: $0) }

@@ -3,10 +3,10 @@ import KeeperCore
 
 /// The queue in front of the `NodeLoop`, and the only way to reach it.
 ///
-/// Replies come through streams instead of continuations, because a task that waits on a stream is released as soon as
+/// Responses come through streams instead of continuations, because a task that waits on a stream resumes as soon as
 /// it is cancelled.
 struct LoopInbox: Sendable {
-    /// How far the node has got after an event.
+    /// The node's state after an event.
     struct Progress: Sendable {
         let state: NodeState
         /// See `Node.hasLeft`.
@@ -18,8 +18,10 @@ struct LoopInbox: Sendable {
 
     enum Input: Sendable {
         case timerFired
-        /// The observer gets an update after this event and after every later one, until its stream is finished.
-        /// A directory takes effect together with the event that tells the core of its apps.
+        /// An event for the core.
+        ///
+        /// The observer gets an update after this event and every later one, until its stream is finished. A directory
+        /// takes effect together with the event that tells the core about its apps.
         case event(Event, observer: Observer? = nil, directory: Directory? = nil)
         case refresh(RefreshRequest, isForwarded: Bool, caller: Caller)
         /// An entry for the history. It goes through the loop, because only the core can estimate the store's time.
@@ -35,15 +37,15 @@ struct LoopInbox: Sendable {
         continuation = queue.continuation
     }
 
-    /// Queues an input; returns false if the inbox is closed.
+    /// Queues an input, or returns false if the inbox is closed.
     @discardableResult
     func post(_ input: Input) -> Bool {
         guard case .enqueued = continuation.yield(input) else { return false }
         return true
     }
 
-    /// Queues an event, and waits until the loop has handled it and `isDone` holds.
-    /// - Returns: The node's state at that point; nil if the task is cancelled or the loop ends first.
+    /// Queues an event, and waits until the loop has handled it and `isDone` returns true.
+    /// - Returns: The node's state at that point, or nil if the task is cancelled or the loop ends first.
     @discardableResult
     func send(
         _ event: Event,
@@ -57,14 +59,16 @@ struct LoopInbox: Sendable {
         return await updates.first(where: isDone)?.state
     }
 
-    /// Queues a request, and waits for the core's answer; nil if the task is cancelled or the loop ends first.
+    /// Queues a request and waits for the core's response.
+    ///
+    /// Returns nil if the task is cancelled or the loop ends first.
     func refresh(_ request: RefreshRequest, isForwarded: Bool) async -> RefreshAnswer? {
         let (answers, caller) = AsyncStream<RefreshAnswer>.makeStream()
         guard post(.refresh(request, isForwarded: isForwarded, caller: caller)) else { return nil }
         return await answers.first { _ in true }
     }
 
-    /// Ends the loop, once it has handled what is queued.
+    /// Ends the loop once it has handled the queued inputs.
     func close() {
         continuation.finish()
     }

@@ -3,10 +3,10 @@ import KeeperCore
 import NIOCore
 import Synchronization
 
-/// Feeds events to the core and carries out its actions; it decides nothing.
+/// Feeds events to the core and performs its actions, without making any decisions itself.
 ///
-/// It never waits for anything but the next input. Each action that needs I/O runs in a child task, and comes back as
-/// one event.
+/// The loop only ever waits for its next input. Each action that needs I/O runs in a child task, and its result comes
+/// back as one event.
 struct NodeLoop: Sendable {
     private struct Timer {
         let firesAt: Instant
@@ -20,7 +20,7 @@ struct NodeLoop: Sendable {
     private let reporter: Reporter
     private let mirrors: MirrorWriter
     private let clock: NodeClock
-    /// Runs the timer, where a busy cooperative pool cannot delay it.
+    /// Runs the timer, so that a busy cooperative thread pool cannot delay it.
     private let eventLoop: any EventLoop
 
     private var node: Node
@@ -51,7 +51,7 @@ struct NodeLoop: Sendable {
         self.eventLoop = eventLoop
     }
 
-    /// Runs until the inbox is closed or the task is cancelled, and then releases everyone who is still waiting.
+    /// Runs until the inbox is closed or the task is cancelled, and then resumes all waiting callers and observers.
     mutating func run() async {
         await withDiscardingTaskGroup { group in
             handle(.woke, in: &group)
@@ -85,7 +85,7 @@ struct NodeLoop: Sendable {
             callers[lastWaiterID] = caller
             handle(.asked(lastWaiterID, request, isForwarded: isForwarded), in: &group)
         case .operatorRequest(let entry):
-            // It is dated a millisecond early, so that it sorts before its effect.
+            // Backdate the entry by a millisecond, so that it sorts before its effect.
             reporter.auditAndRecord(entry, at: node.storeTime(at: clock.now - .milliseconds(1)))
         }
     }
@@ -98,10 +98,10 @@ struct NodeLoop: Sendable {
         let now = clock.now
         let actions = node.handle(event, at: now)
 
-        // Publishing comes first, because a caller who gets an answer reads the table next.
+        // Publish first, because a caller reads the table right after it gets its response.
         let changedApps = table.publish(actions, node: node.state)
-        // If an app now names another account, the table has dropped its token, and no call has fetched the next yet.
-        // So no caller gets the token of one account by the rights for the other.
+        // Switch directories here. If an app now refers to another account, the table has just dropped its token and no
+        // call has fetched a new one yet, so permissions for one account never yield the other's token.
         if let nextDirectory {
             directory.replace(with: nextDirectory)
         }
@@ -131,7 +131,7 @@ struct NodeLoop: Sendable {
                 mirrors.updateAll()
             }
         case .publishAll:
-            // This follows a takeover, an outage of the store or a reload, after which any mirror may be wrong.
+            // This follows a takeover, a store outage or a reload, after which any mirror may be wrong.
             mirrors.updateAll()
         case .publish, .unpublish:
             break
@@ -150,7 +150,7 @@ struct NodeLoop: Sendable {
         observers = stillWaiting
     }
 
-    /// Only ever moves the timer to an earlier moment, since waking up too soon is harmless.
+    /// Moves the timer, but only to an earlier time, because waking up too soon is harmless.
     private mutating func setTimer(to moment: Instant) {
         let scheduledMoment = timer?.firesAt ?? .never
         guard moment < scheduledMoment else { return }

@@ -2,12 +2,12 @@ import Basics
 import KeeperConfiguration
 import KeeperCore
 
-// Nodes of different versions compare the hashes of the texts in this file. If you reword one, they will report a
-// difference for as long as an upgrade takes. A property of an app or a client that is not among the facts below is
-// never compared, so a test counts the properties.
+// Nodes of different versions compare the hashes of the strings in this file. If you change one, nodes will report a
+// difference during a rolling upgrade. A property of an app or a client that is missing from the facts below is never
+// compared, so a test counts the properties.
 
 extension Inventory {
-    /// Hashes what apps and clients do, whatever the order of the lists and wherever the secrets are kept.
+    /// Hashes the settings of apps and clients, regardless of the order of lists and of where secrets are stored.
     ///
     /// An app's `name` and `kind` are left out, since they are only labels.
     init(apps: [App], clients: [Client], secret: ClusterSecret) {

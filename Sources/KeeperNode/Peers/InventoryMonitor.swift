@@ -3,14 +3,14 @@ import KeeperCore
 import Synchronization
 import Threads
 
-/// Finds out where the apps and clients in the other nodes' files differ from those in this node's.
+/// Finds the differences between this node's configured apps and clients and those of the other nodes.
 ///
-/// Every heartbeat carries a digest. We ask a peer for its whole `Inventory` only if its digest is not ours, because
-/// an inventory may list thirty thousand items. While the store is away, we have to ask for the digests too.
+/// Every heartbeat carries a digest. We ask a peer for its whole `Inventory` only if its digest differs from ours,
+/// because an inventory can have thirty thousand items. During a store outage, we have to ask for the digests too.
 final class InventoryMonitor: Sendable {
-    /// What our inventory is made from.
+    /// The input for our inventory.
     ///
-    /// The inventory is rarely needed, and these lists are in memory anyway.
+    /// The inventory is built on demand, because it is rarely needed and these lists are in memory anyway.
     private struct Source {
         let apps: [App]
         let clients: [Client]
@@ -23,7 +23,9 @@ final class InventoryMonitor: Sendable {
         }
     }
 
-    /// How one peer differs from us; it holds until one of the two digests changes.
+    /// How one peer differs from us.
+    ///
+    /// This stays valid until one of the two digests changes.
     private struct Finding {
         let peer: NodeName
         let ourDigest: Fingerprint
@@ -49,13 +51,13 @@ final class InventoryMonitor: Sendable {
     /// The digest of this node's inventory.
     var digest: Fingerprint { source.withLock { $0.digest } }
 
-    /// This node's inventory; takes time in proportion to the number of apps and clients.
+    /// This node's inventory, built in time proportional to the number of apps and clients.
     var inventory: Inventory {
         let source = source.withLock { $0 }
         return Inventory(apps: source.apps, clients: source.clients, secret: secret)
     }
 
-    /// Takes over the apps and clients of a configuration that was reloaded.
+    /// Switches to the apps and clients of a reloaded configuration.
     func configure(_ configuration: Configuration) {
         let next = Source(configuration, secret: secret)
         source.withLock { $0 = next }
@@ -78,7 +80,7 @@ final class InventoryMonitor: Sendable {
         }
     }
 
-    /// Asks all peers at once, so that those that do not answer delay the result only once.
+    /// Asks all peers concurrently, so that several unresponsive peers cost only one timeout.
     private func compareWithPeers(of node: NodeState, previous: [NodeName: Finding]) async -> [NodeName: Finding] {
         await withTaskGroup(of: Finding?.self) { group in
             for peer in node.peers {
@@ -95,7 +97,7 @@ final class InventoryMonitor: Sendable {
         }
     }
 
-    /// Nil if the peer's digest is ours, or unknown.
+    /// Returns nil if the peer's digest equals ours or is unknown.
     private func compare(with peer: Member, hasHeartbeats: Bool, previous: Finding?) async -> Finding? {
         let theirDigest = hasHeartbeats ? peer.inventoryDigest : await peers.inventoryDigest(of: peer)
         guard let theirDigest, theirDigest != digest else { return nil }

@@ -5,31 +5,35 @@ import KeeperMessages
 import KeeperRegistry
 import KeeperStore
 
-/// Asks the cluster's other nodes; `PeerRequest` describes how the messages are protected.
+/// Sends requests to the cluster's other nodes.
+///
+/// `PeerRequest` describes how the messages are protected.
 struct PeerClient: Sendable {
-    /// A difference must be on the page within ten seconds, even if all that can be said is that there is one.
+    /// A difference must appear in the console within ten seconds, even if its details are unknown.
     private static let inventoryTimeout = Duration.seconds(5)
-    /// The first attempt may only teach us the other node's time.
+    /// The first attempt may be rejected for its timestamp, which tells us the other node's time.
     private static let maxAttempts = 2
 
     private let seal: Seal
     private let caFile: String?
     private let clock = PeerClock()
 
-    /// - Parameter caFile: The authorities for nodes that are reached over TLS; nil means those of the system.
+    /// - Parameter caFile: The CA certificates for nodes that use TLS, or nil for the system's.
     init(secret: ClusterSecret, caFile: String?) {
         seal = secret.seal
         self.caFile = caFile
     }
 
-    /// Passes a refresh on, and waits at most `Forward.timeout` for each attempt.
+    /// Forwards a refresh, with a timeout of `Forward.timeout` per attempt.
     func send(_ forward: Forward) async throws(Message) -> RefreshAnswer {
         let reply = try await ask(.refresh(forward.request), of: forward.node, timeout: forward.timeout)
         guard case .answer(let answer) = reply else { throw .forwardFailed(to: forward.node, error: "wrong reply") }
         return answer
     }
 
-    /// Asks the leader to step down for a client; a request that may have arrived is not repeated.
+    /// Asks the leader to step down on behalf of a client.
+    ///
+    /// A request that may have arrived is not retried.
     func askToStepDown(_ leader: Member, for client: String) async throws(Message) -> StepDownOutcome {
         let timeout = NodeService.stepDownTimeout + Schedule.answerWait
         let reply = try await ask(.stepDown(client: client), of: leader, timeout: timeout)
@@ -37,27 +41,31 @@ struct PeerClient: Sendable {
         return outcome
     }
 
-    /// Asks a node for the hashes of its apps and clients; nil if it does not answer.
+    /// Asks a node for the hashes of its apps and clients, and returns nil if it does not respond.
     func inventory(of node: Member) async -> Inventory? {
         let reply = try? await ask(.inventory, of: node, timeout: Self.inventoryTimeout)
         guard case .inventory(let inventory) = reply else { return nil }
         return inventory
     }
 
-    /// Asks a node for the digest that its heartbeats would carry; nil if it does not answer.
+    /// Asks a node for the digest that its heartbeats would carry, and returns nil if it does not respond.
     func inventoryDigest(of node: Member) async -> Fingerprint? {
         let reply = try? await ask(.inventoryDigest, of: node, timeout: Schedule.answerWait)
         guard case .inventoryDigest(let digest) = reply else { return nil }
         return digest
     }
 
-    /// Asks a node to apply an entry that is in the store; false if it has not, or does not answer.
+    /// Asks a node to apply an entry that is in the store.
+    ///
+    /// Returns false if it has not applied it or does not respond.
     func hasApplied(_ header: RegistryEntry.Header, at node: Member, timeout: Duration) async -> Bool {
         let reply = try? await ask(.catchUp(header), of: node, timeout: timeout)
         return reply == .caughtUp(true)
     }
 
-    /// Whether nothing listens at the node's address; false if that is unknown, as after a timeout.
+    /// Whether nothing is listening on the node's address.
+    ///
+    /// Returns false if that is unknown, for example after a timeout.
     func isDown(_ node: Member, timeout: Duration) async -> Bool {
         guard let url = try? HTTPURL(node.address + "/livez") else { return false }
         do {

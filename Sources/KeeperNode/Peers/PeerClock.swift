@@ -1,9 +1,10 @@
 import FoundationEssentials
 import KeeperCore
 
-/// Roughly the time since 1970, so that nodes usually agree on it.
+/// An approximation of Unix time, so that nodes usually agree on it.
 ///
-/// Unlike the system's clock it is never set back, which would make requests valid again whose nonces are forgotten.
+/// Unlike the system's clock, it is never set back. That would make old requests valid again after their nonces have
+/// been discarded.
 struct PeerClock {
     private let wallTimeAtStart = Instant.seconds(Date.now.timeIntervalSince1970)
     private let start = ContinuousClock.now

@@ -1,11 +1,11 @@
 import KeeperCore
 import KeeperRegistry
 
-/// What one node asks another with `POST /internal/refresh`.
+/// A request from one node to another, sent with `POST /internal/refresh`.
 ///
-/// Whatever else listens at the other node's address learns nothing and cannot answer, because the request and the
-/// reply are both sealed. Nor does it help to record them: a request is accepted once, by one process, and a reply
-/// opens only for its own request.
+/// Both the request and the reply are encrypted, so another program on the recipient's address can neither read the
+/// request nor forge a reply. Replays fail too: a request is accepted only once and by one process, and a reply can be
+/// decrypted only for its own request.
 ///
 /// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 struct PeerRequest: Codable {
@@ -13,11 +13,15 @@ struct PeerRequest: Codable {
         case refresh(RefreshRequest)
         case inventory
         case inventoryDigest
-        /// An operator wants another leader. The recipient never passes this on, so it cannot go round in a circle.
+        /// An operator wants another leader.
+        ///
+        /// The recipient never forwards this request, so it cannot loop.
         case stepDown(client: String)
-        /// The sender has put this entry into the store, and waits for the recipient to apply it.
+        /// The sender has written this entry to the store, and is waiting for the recipient to apply it.
         case catchUp(RegistryEntry.Header)
 
+        /// The size limit of the reply.
+        ///
         /// An inventory takes up to 250 bytes for each of 30 000 apps and clients.
         var maxReplyBytes: Int {
             switch self {
@@ -33,7 +37,9 @@ struct PeerRequest: Codable {
         case inventoryDigest(Fingerprint)
         case stepDown(StepDownOutcome)
         case caughtUp(Bool)
-        /// The request's time is too far from the recipient's, which the sender should use for another try.
+        /// The request's time is too far from the recipient's.
+        ///
+        /// The sender should retry with `now`.
         case wrongTime(now: Instant)
         /// The request is for another process, usually the one that had this address before a restart.
         case wrongRecipient
@@ -47,6 +53,6 @@ struct PeerRequest: Codable {
     var time: Instant
     var nonce = UInt64.random(in: 0 ... .max)
 
-    /// The purpose for which the reply to this request is sealed.
+    /// The purpose that the reply is encrypted for, which binds it to this request.
     var replyPurpose: String { "reply \(nonce)" }
 }

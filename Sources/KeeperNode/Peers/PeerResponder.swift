@@ -4,9 +4,11 @@ import KeeperStore
 package import Logging
 import Synchronization
 
-/// Answers the requests of the cluster's other nodes; `PeerRequest` describes how they are protected.
+/// Handles requests from the cluster's other nodes.
+///
+/// `PeerRequest` describes how they are protected.
 package final class PeerResponder: Sendable {
-    /// Every `PeerRequest.Question` goes here, not only a refresh.
+    /// The path for every `PeerRequest.Question`, not only for a refresh.
     package static let path = "/internal/refresh"
     package static let maxRequestBytes = 2048
 
@@ -25,7 +27,7 @@ package final class PeerResponder: Sendable {
         seal = provider.secret.seal
     }
 
-    /// The sealed reply; nil unless the body is a new request from a node of this cluster.
+    /// Returns the encrypted reply, or nil unless the body is a new request from a node of this cluster.
     package func answer(_ body: [UInt8]) async -> [UInt8]? {
         guard let request = open(body) else { return nil }
         guard request.recipient == provider.state.me.incarnation else { return sealed(.wrongRecipient, for: request) }
@@ -39,7 +41,9 @@ package final class PeerResponder: Sendable {
         return sealed(await reply(to: request.question), for: request)
     }
 
-    /// Anybody can send these bytes, so they become a `String` only if they are short and plain ASCII.
+    /// Decrypts a request.
+    ///
+    /// The body is untrusted, so it is converted to a `String` only if it is short and plain ASCII.
     private func open(_ body: [UInt8]) -> PeerRequest? {
         guard body.count <= Self.maxRequestBytes, body.allSatisfy(\.isVisible) else { return nil }
         return seal.open(String(utf8: body), for: PeerRequest.sealPurpose)

@@ -2,9 +2,9 @@ import KeeperCore
 
 /// Remembers each nonce for at least `retention`, in bounded memory.
 ///
-/// The nonces are kept in two generations, so that forgetting them takes one step and no timer.
+/// The nonces are kept in two generations, so that expiring them takes one step and no timer.
 struct RecentNonces {
-    /// Beyond this many, nonces are rejected; forgetting some instead would allow a replay.
+    /// Further nonces are rejected, because evicting old ones early would allow a replay.
     private static let maxPerGeneration = 1 << 20
 
     private let retention: Duration
@@ -16,7 +16,7 @@ struct RecentNonces {
         self.retention = retention
     }
 
-    /// Remembers a nonce; returns false if it was seen before, or if there is no room for it.
+    /// Remembers a nonce, or returns false if it was seen before or there is no room for it.
     mutating func admit(_ nonce: UInt64, at now: Instant) -> Bool {
         if now - currentSince > retention {
             previous = current

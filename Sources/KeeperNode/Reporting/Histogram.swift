@@ -1,11 +1,11 @@
 import Basics
 
-/// Durations in fixed buckets, so that the figures of several nodes can be added up.
+/// Durations in fixed buckets, so that the histograms of several nodes can be added up.
 package struct Histogram: Sendable {
     /// The upper bound of each bucket, in seconds.
     package static let upperBounds = [0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 20]
 
-    /// For each bound, how many durations were no longer than it, as Prometheus wants them.
+    /// For each bound, the number of durations up to and including it, as Prometheus expects.
     package private(set) var cumulativeCounts = upperBounds.map { _ in 0 }
     package private(set) var count = 0
     package private(set) var sum = Duration.zero

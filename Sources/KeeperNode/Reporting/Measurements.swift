@@ -1,8 +1,10 @@
 package import KeeperCore
 
-/// What a node has counted since it started; its size does not depend on the number of apps.
+/// A node's metrics since it started.
+///
+/// Their size does not depend on the number of apps.
 package struct Measurements: Sendable {
-    /// What came of a call to WeChat.
+    /// The result of a call to WeChat.
     package enum CallResult: String, CaseIterable, Sendable {
         case done
         case refused
@@ -10,12 +12,12 @@ package struct Measurements: Sendable {
         case unknown
     }
 
-    /// What came of a request to another node.
+    /// The result of a request to another node.
     package enum ForwardResult: String, CaseIterable, Sendable {
         case token
-        /// The node says why there is no token: a limit, an unknown app, or a call to WeChat that failed.
+        /// The node gave a reason why there is no token: a limit, an unknown app, or a failed call to WeChat.
         case refused
-        /// The node did not answer, does not lead, or is too slow or too busy.
+        /// The node did not respond, is not the leader, or is too slow or too busy.
         case failed
     }
 
@@ -32,10 +34,10 @@ package struct Measurements: Sendable {
 
     // WeChat.
 
-    /// The calls that brought a new credential.
+    /// The calls that returned a new credential.
     package private(set) var fetches = Tally<FetchCause>()
     package private(set) var failedFetches = 0
-    /// The failed fetches that may have replaced a token all the same.
+    /// The failed fetches that may still have replaced a token.
     package private(set) var possibleRotations = 0
     package private(set) var earlyDeaths = 0
     package private(set) var storedLate = 0
@@ -45,7 +47,7 @@ package struct Measurements: Sendable {
 
     // Refreshes.
 
-    /// How long callers waited for their answer.
+    /// How long callers waited for their response.
     package private(set) var refreshWaits = Histogram()
     package private(set) var forwards = Histogram()
     package private(set) var forwardResults = Tally<ForwardResult>()

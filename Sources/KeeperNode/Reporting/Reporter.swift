@@ -5,9 +5,9 @@ import KeeperMessages
 import Logging
 import Synchronization
 
-/// Passes what happens in the loop on to the metrics, the log and the history.
+/// Reports the loop's events to the metrics, the log and the history.
 ///
-/// Every notice that belongs in the history is also an audit line: a line of the log with `"audit": true`.
+/// Every notice that belongs in the history is also logged as an audit line, with `"audit": true`.
 final class Reporter: Sendable {
     let measurements = Mutex(Measurements())
 
@@ -16,7 +16,7 @@ final class Reporter: Sendable {
     private let directory: CurrentDirectory
     private let history: HistoryWriter
     private let logger: Logger
-    /// The errcode of each credential whose last fetch failed; zero if WeChat gave none.
+    /// The errcode of each credential whose last fetch failed, or zero if WeChat returned none.
     private let lastErrcodes = Mutex<[CredentialID: Int]>([:])
 
     init(node: NodeName, isSingleNode: Bool, directory: CurrentDirectory, history: HistoryWriter, logger: Logger) {
@@ -63,7 +63,7 @@ final class Reporter: Sendable {
         }
     }
 
-    /// Adds an entry to the history, unless the store has never answered and its time is therefore unknown.
+    /// Adds an entry to the history, unless the store has never replied and its time is therefore unknown.
     private func record(_ entry: HistoryEntry, at storeTime: Instant?) {
         guard let storeTime else { return }
 
@@ -90,7 +90,7 @@ final class Reporter: Sendable {
         let entry = HistoryEntry(event, app: id, errcode: fetch.failure.errcode)
         audit(entry)
 
-        // The history is short, so it leaves out a failure that only repeats the previous one.
+        // The history is short, so skip a failure that only repeats the previous one.
         let errcode = fetch.failure.errcode ?? 0
         let previousErrcode = lastErrcodes.withLock { $0.updateValue(errcode, forKey: id) }
         let isRepetition = fetch.failureCount > 1 && errcode == previousErrcode

@@ -1,8 +1,8 @@
-/// A count for each case of an enum, which becomes a metric with one label.
+/// A count for each case of an enum, exported as a metric with one label.
 ///
-/// Every case is listed from the start, or Prometheus's `increase` would miss its first event.
+/// Every case starts at zero, because Prometheus's `increase` would otherwise miss its first event.
 package struct Tally<Label: CaseIterable & RawRepresentable<String>>: Sendable {
-    /// The counts by the raw values of the cases.
+    /// The counts, keyed by the raw values of the cases.
     package private(set) var counts: [String: Int] = [:]
 
     package init() {

@@ -4,7 +4,7 @@ import Synchronization
 
 /// Logs one message a minute and drops the rest, for a failure that can repeat for hours.
 ///
-/// It does not look at what a message says, so one failure can hide another that goes to the same instance.
+/// It does not compare messages, so one failure can hide another that is logged through the same instance.
 final class ThrottledLogger: Sendable {
     private static let interval = Duration.seconds(60)
 
