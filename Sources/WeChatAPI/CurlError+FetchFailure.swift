@@ -2,7 +2,7 @@ package import CurlClient
 package import KeeperCore
 
 extension CurlError {
-    /// This error in the core's terms, for a call to WeChat.
+    /// This error as the `FetchFailure` of a call to WeChat.
     package var fetchFailure: FetchFailure {
         let detail = Excerpt(description)
         if wasSent {

@@ -1,8 +1,8 @@
 import KeeperCore
 
-/// What each errcode means for us: its kind, and when to ask again.
+/// Maps each errcode to its kind and to when we should retry.
 ///
-/// Only codes count, because WeChat's texts differ between endpoints.
+/// Only the codes are used, because WeChat's messages differ between endpoints.
 enum ErrorTable {
     struct Entry {
         let kind: WeChatError.Kind
@@ -22,19 +22,19 @@ enum ErrorTable {
         // WeCom counts per minute and hour: https://developer.work.weixin.qq.com/document/path/90454
         case 45009 where isWeCom: Entry(.rateLimited, .nextMinute)
 
-        // Somebody has to act, and may do so at any time.
+        // These last until a person fixes them, which can happen at any time.
         case 40164, 45035, 61004: Entry(.addressRejected, .slowly)
         case 60020: Entry(.addressUntrusted, .slowly)
         case 89501...89505: Entry(.approvalPending, .slowly)
 
-        // A known time has to pass, or asking often would do harm.
+        // These last for a known time, or frequent retries would make them worse.
         case 40243: Entry(.secretFrozen, .pause(for: .seconds(600)))
         case 45009: Entry(.quotaExhausted, hour)
         case 50002, 50004, 50007: Entry(.accountRestricted, hour)
         case 89507: Entry(.approvalDenied, hour)
         case 89506: Entry(.approvalDenied, .pause(for: .seconds(86_400)))
 
-        // Asking again cannot help.
+        // Retrying cannot help.
         case 40001, 40091, 40125: Entry(.wrongSecret, .stop)
         case 40013, 2_000_002: Entry(.wrongAppID, .stop)
         case 48001, 48004: Entry(.apiForbidden, .stop)

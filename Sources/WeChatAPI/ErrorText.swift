@@ -3,12 +3,12 @@ import KeeperCore
 
 /// WeChat's `errmsg`, and the parts of it that are safe to show.
 ///
-/// These parts end up in logs and in operators' chats, and the text may quote our request or whatever a caller has
-/// sent. So nothing is taken from it unless it has a known form. A typical text is
+/// These parts end up in logs and in operators' chats, and the text may quote our request or anything that a caller
+/// sent. So only parts with a known format are extracted. A typical text is
 /// `invalid ip 203.0.113.7 ipv6 ::ffff:203.0.113.7, not in whitelist rid: 6aac005a-01bfdbee-79769285`.
 struct ErrorText {
     private static let maxBytes = 1000
-    /// A longer word may be a token that we do not know.
+    /// A longer word could be a token that we do not know about.
     private static let maxWordBytes = 23
     private static let requestIDLabel: Substring = "rid:"
 
@@ -20,7 +20,7 @@ struct ErrorText {
         words = text.split { " ,;".contains($0) }
     }
 
-    /// The id under which WeChat's support can find the request.
+    /// The id that WeChat's support needs to find the request.
     var requestID: Excerpt? {
         guard let labelIndex = words.firstIndex(of: Self.requestIDLabel) else { return nil }
         guard let id = words[(labelIndex + 1)...].first, Self.isRequestID(id) else { return nil }
@@ -33,7 +33,7 @@ struct ErrorText {
         return Excerpt(String(address))
     }
 
-    /// The harmless words before the request id; nil if there are none.
+    /// The harmless words before the request id, or nil if there are none.
     var plainWords: Excerpt? {
         let plainWords = words.prefix { $0 != Self.requestIDLabel }.compactMap(Self.plainWord)
         guard !plainWords.isEmpty else { return nil }
@@ -47,12 +47,12 @@ struct ErrorText {
     }
 
     private static func isAddress(_ word: Substring) -> Bool {
-        // WeChat sometimes puts stars for parts of the address.
+        // WeChat sometimes masks parts of the address with asterisks.
         let unmasked = word.map { $0 == "*" ? "0" : $0 }
         return IPAddress(String(unmasked)) != nil
     }
 
-    /// The word without its closing punctuation; nil if a chat could show it as a link, a mention or markup.
+    /// The word without trailing punctuation, or nil if a chat could render it as a link, a mention or markup.
     private static func plainWord(_ word: Substring) -> Substring? {
         if word == "<redacted>" { return word }
 

@@ -2,12 +2,14 @@ import Basics
 import CurlClient
 package import KeeperCore
 
-/// WeChat's and WeCom's endpoints for tokens and tickets.
+/// A client for WeChat's and WeCom's token and ticket endpoints.
 ///
-/// Each call is sent at most once, on a new connection, from a thread that no other traffic shares. No outcome contains
-/// a secret. The core decides when to try again.
+/// Each call is sent at most once, on a new connection, from a thread that no other traffic uses. No error contains a
+/// secret. The core decides when to retry.
 package struct WeChatAPI: Sendable {
-    /// The longest token or ticket that is accepted; WeChat documents 512 bytes, and may make them longer.
+    /// The longest token or ticket that is accepted.
+    ///
+    /// WeChat documents 512 bytes, but may make them longer.
     package static let maxCredentialBytes = 8192
 
     private static let maxResponseBytes = 256 << 10
@@ -21,10 +23,10 @@ package struct WeChatAPI: Sendable {
         self.route = route
     }
 
-    /// Asks for a token or a ticket.
+    /// Fetches a token or a ticket.
     ///
-    /// Once the request has left, WeChat may have replaced the token. So anything but a usable credential or a plain
-    /// refusal is then `unknown`.
+    /// Once the request has been sent, WeChat may have replaced the token. From then on, anything other than a usable
+    /// credential or a clear rejection is `unknown`.
     package func fetch(_ app: App, _ kind: CallKind, before deadline: ContinuousClock.Instant) async -> CallOutcome {
         do {
             let response = try await send(for: app, before: deadline) { server in
@@ -37,9 +39,9 @@ package struct WeChatAPI: Sendable {
         }
     }
 
-    /// Asks for a token in a way that replaces none, to find out whether the app's secret is right.
+    /// Tests the app's secret by fetching a token in a way that replaces none.
     ///
-    /// Even a classic app is tried with a stable token, because `/cgi-bin/token` would retire the one in use.
+    /// Even a classic app is tested with a stable token, because `/cgi-bin/token` would retire the one in use.
     package func tryOutSecret(of app: App, before deadline: ContinuousClock.Instant) async -> CallOutcome {
         await fetch(app, app.tokenType == .wecom ? .wecom : .stable, before: deadline)
     }
@@ -61,7 +63,7 @@ package struct WeChatAPI: Sendable {
 
         let refusal = reply.refusal(for: app, token: token)
         if reply.isBusy || reply.refusesAddress {
-            // WeChat has nothing against the question itself, so another moment or another node may get an answer.
+            // These errors are not about the probe itself, so it may succeed later or from another node.
             return .inconclusive(refusal.failure)
         }
         return .refused(refusal)
@@ -127,7 +129,7 @@ package struct WeChatAPI: Sendable {
         let credential = reply.members.string(isTicket ? "ticket" : "access_token") ?? ""
 
         if reply.errcode != 0 {
-            // A refusal promises that nothing was replaced, and a reply that also has a credential does not.
+            // `refused` guarantees that nothing was replaced, which is not certain if the reply has a credential.
             guard credential.isEmpty else { return .unknown(unexpected(response)) }
             return .refused(reply.refusal(for: app, token: kind.sentToken))
         }
@@ -139,19 +141,21 @@ package struct WeChatAPI: Sendable {
         return .issued(token: Token(credential), life: .seconds(lifeSeconds))
     }
 
-    /// Callers paste a credential into URLs and shell commands, so it must have no space or control character.
+    /// Callers paste credentials into URLs and shell commands, so they must not contain spaces or control characters.
     private static func isUsable(_ credential: String) -> Bool {
         (1...maxCredentialBytes).contains(credential.utf8.count) && credential.utf8.allSatisfy(\.isVisible)
     }
 
-    /// The failure does not quote the body, which may hold a credential or echo our secret.
+    /// The failure for an unexpected response.
+    ///
+    /// It does not quote the body, which may contain a credential or echo our secret.
     private static func unexpected(_ response: CurlResponse) -> FetchFailure {
         FetchFailure(.unexpectedResponse(status: response.status, byteCount: response.body.count), contact: .met)
     }
 }
 
 extension CallKind {
-    /// The token that a request for a ticket carries; nil for a request that carries the app's secret.
+    /// The token sent with a ticket request, or nil for a request that sends the app's secret.
     fileprivate var sentToken: Token? {
         guard case .ticket(_, let token) = self else { return nil }
         return token

@@ -4,10 +4,10 @@ extension WeChatReply {
     private static let maxErrmsgBytes = 2000
     private static let requestIDBytes = 20...64
 
-    /// The id under which the support of WeChat or WeCom can find a request that has failed.
+    /// The id that WeChat's or WeCom's support needs to find a failed request.
     ///
-    /// WeChat writes `rid: 6aac005a-01bfdbee-79769285`, and WeCom `hint: [1576065934_28_e0fae07666aa6463]`. Unlike
-    /// `ErrorText`, this is cheap enough for every call. It takes nothing but such a run of hexadecimal digits.
+    /// WeChat writes `rid: 6aac005a-01bfdbee-79769285`, and WeCom writes `hint: [1576065934_28_e0fae07666aa6463]`. Only
+    /// such a run of hexadecimal digits is extracted. Unlike `ErrorText`, this is cheap enough for every call.
     package var requestID: String? {
         guard errcode != 0, let errmsg = members.string("errmsg") else { return nil }
         let text = Array(errmsg.utf8.suffix(Self.maxErrmsgBytes))
@@ -17,7 +17,9 @@ extension WeChatReply {
         return hasForm && Self.requestIDBytes.contains(word.count) ? String(utf8: word) : nil
     }
 
-    /// The last occurrence counts, because the text before it may quote the caller.
+    /// The index after the last occurrence of `label`.
+    ///
+    /// Earlier ones may be quoted from the caller's request.
     private static func end(of label: String, in text: [UInt8]) -> Int? {
         let label = Array(label.utf8)
         let start = text.indices.last { text[$0] == label[0] && text[$0...].starts(with: label) }

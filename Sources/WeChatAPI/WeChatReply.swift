@@ -2,9 +2,9 @@ import Basics
 package import CurlClient
 package import KeeperCore
 
-/// WeChat's JSON in a response, and the errcode in it.
+/// The JSON body of a response from WeChat, with its errcode.
 ///
-/// WeChat sends its errors with HTTP 200 and under several content types, so only the body tells them from a success.
+/// WeChat sends errors with HTTP 200 and various content types, so only the body distinguishes them from a success.
 package struct WeChatReply {
     /// The token is invalid or not the latest (40001), malformed (40014), or expired (42001).
     private static let tokenErrcodes = [40001, 40014, 42001]
@@ -27,30 +27,32 @@ package struct WeChatReply {
         }
     }
 
-    /// Reads the response to a call that the gateway has passed on.
+    /// Parses the response to a call that the gateway has relayed.
     ///
-    /// It also returns nil for a file, because any WeChat user can upload one that looks like an error.
+    /// This also returns nil for a file, because any WeChat user can upload one that looks like an error.
     package init?(relayed response: CurlResponse) {
         guard !response.isFile else { return nil }
         self.init(response)
     }
 
-    /// Whether the call's token is invalid or expired; WeChat checks that before it does anything.
+    /// Whether the call's token is invalid or expired.
+    ///
+    /// WeChat checks the token before it does anything else.
     package var refusesToken: Bool { Self.tokenErrcodes.contains(errcode) }
 
     /// Whether our IP address is missing from the account's allow-list.
     package var refusesAddress: Bool { ErrorTable.entry(for: errcode, isWeCom: false).kind.rejectsAddress }
 
-    /// Whether WeChat has a passing fault of its own.
+    /// Whether WeChat has a temporary internal error.
     var isBusy: Bool { ErrorTable.entry(for: errcode, isWeCom: false).kind == .busy }
 
-    /// Explains the errcode of a call that was made with `token`, or with the app's secret if that is nil.
+    /// Interprets the errcode of a call that was made with `token`, or with the app's secret if `token` is nil.
     ///
-    /// The result is safe to log and to send as an alarm: it has neither the token nor the secret.
+    /// The result contains neither the token nor the secret, so it is safe to log and to send in an alarm.
     package func refusal(for app: App, token: Token?) -> Refusal {
         let entry: ErrorTable.Entry
         if token != nil, refusesToken {
-            // The table would read 40001 as a wrong secret, but this call had none.
+            // The table would treat 40001 as a wrong secret, but this call did not send one.
             entry = ErrorTable.Entry(.tokenRejected, .backOff)
         } else {
             entry = ErrorTable.entry(for: errcode, isWeCom: app.tokenType == .wecom)
@@ -64,7 +66,7 @@ package struct WeChatReply {
         if refusesAddress {
             error.address = text.address
         } else if entry.kind == .other {
-            // We have no words of our own for this errcode.
+            // We have no message of our own for this errcode.
             error.detail = text.plainWords
         }
         return Refusal(failure: FetchFailure(refusedWith: error), reaction: entry.reaction)
@@ -74,9 +76,10 @@ package struct WeChatReply {
 extension CurlResponse {
     private static let replyTypes = ["application/json", "text/json", "text/plain", "text/html"]
 
-    /// WeChat and WeCom send a file with `Content-Disposition`, and label their own replies as JSON or text.
+    /// Whether the response is a file.
     ///
-    /// See https://developer.work.weixin.qq.com/document/path/90254. The type alone is not enough: a file may be text.
+    /// WeChat and WeCom send files with `Content-Disposition`, and label their own replies as JSON or text. The type
+    /// alone is not enough, because a file may be text. See https://developer.work.weixin.qq.com/document/path/90254.
     fileprivate var isFile: Bool {
         if header("Content-Disposition") != nil { return true }
 

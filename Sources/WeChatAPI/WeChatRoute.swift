@@ -3,7 +3,7 @@ package import CurlClient
 package import KeeperCore
 import Synchronization
 
-/// The way to WeChat and WeCom: their domains, the proxy, and which domain to try first.
+/// How to reach WeChat and WeCom: their domains, the proxy, and which domain to try first.
 package final class WeChatRoute: Sendable {
     /// Whose servers a call goes to.
     package enum Destination: Hashable, Sendable {
@@ -56,11 +56,11 @@ package final class WeChatRoute: Sendable {
         self.node = node
     }
 
-    /// Sends one request, which `make` builds from a base URL, and lets `finish` read the response.
+    /// Sends one request, which `make` builds from a base URL, and reads the response with `finish`.
     ///
-    /// The request reaches WeChat at most once: this call moves on to the next domain only if no byte has left. If a
-    /// domain gives no answer or an error page, later calls start with the next one. Set `isRelayed` for a request
-    /// that a caller wrote, because a status below 500 may then be that caller's doing.
+    /// The request reaches WeChat at most once, because the next domain is tried only if no byte has been sent. If a
+    /// domain does not respond or returns an error page, later calls start with the next one. Set `isRelayed` for a
+    /// request that comes from a caller, because that caller may then be the cause of a status below 500.
     package func call(
         to destination: Destination,
         with client: CurlClient,
@@ -94,9 +94,9 @@ package final class WeChatRoute: Sendable {
         }
     }
 
-    /// The base URLs in the order in which to try them; never empty.
+    /// The base URLs in the order in which to try them, which is never empty.
     ///
-    /// An app with a server of its own never falls back to WeChat's.
+    /// An app with a custom server never falls back to WeChat's.
     private func servers(of destination: Destination) throws(CurlError) -> [HTTPURL] {
         switch destination {
         case .weChat:
@@ -110,7 +110,7 @@ package final class WeChatRoute: Sendable {
         }
     }
 
-    /// Adds what the route decides: whom to trust, which proxy to use, and how long to wait for a connection.
+    /// Applies the route's settings to a request: the trusted certificates, the proxy and the connect timeout.
     private func prepare(
         _ request: inout CurlRequest,
         for server: HTTPURL,
@@ -120,13 +120,13 @@ package final class WeChatRoute: Sendable {
         request.caFile = caFile
 
         if case .own = destination, server.address.isPrivate {
-            // The proxy leads out of the network, and it would see the secret in a request without TLS.
+            // Bypass the proxy: it leads out of the private network, and would see the secret if there is no TLS.
             request.proxy = nil
         } else {
             request.proxy = proxy
         }
 
-        // A third of the time leaves enough for the response and for other domains. A second allows for a lost packet.
+        // A third of the time leaves enough for the response and other domains. One second allows for a lost packet.
         let timeToConnect = max((deadline - .now) / 3, .seconds(1))
         request.connectTimeout = min(request.connectTimeout, timeToConnect)
 
@@ -135,9 +135,9 @@ package final class WeChatRoute: Sendable {
         }
     }
 
-    /// Makes later calls start with the domain after `server`, until that one fails in turn.
+    /// Makes later calls start with the domain after `server`, until that one fails too.
     ///
-    /// It does nothing unless `server` is the preferred domain, so calls that fail together move on by only one.
+    /// This does nothing unless `server` is the preferred domain, so concurrent failures advance it only once.
     private func avoid(_ server: HTTPURL) {
         preferredIndex.withLock { index in
             if domains[index] == server {
