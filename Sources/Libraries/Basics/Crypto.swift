@@ -19,7 +19,7 @@ package enum Crypto {
 
     /// Returns the 20 bytes of SHA-1.
     ///
-    /// Use it only where a protocol demands it, as JS-SDK signatures and Redis do.
+    /// Use it only where a protocol requires it, as JS-SDK signatures and Redis do.
     package static func sha1(_ message: some Sequence<UInt8>) -> [UInt8] {
         unsafe hash(Array(message), with: sha1Algorithm, size: sha1Size)
     }
@@ -53,7 +53,7 @@ package enum Crypto {
         return hmac(Array(purpose.utf8) + [blockNumber], key: extractedKey)
     }
 
-    /// Returns random bytes that are fit for keys.
+    /// Returns cryptographically secure random bytes.
     package static func randomBytes(_ count: Int) -> [UInt8] {
         var bytes = [UInt8](repeating: 0, count: count)
         // SAFETY: The array has room for `count` bytes.
@@ -61,7 +61,7 @@ package enum Crypto {
         return bytes
     }
 
-    /// Compares two secrets in a time that depends only on their lengths.
+    /// Compares two secrets in constant time, revealing only whether their lengths differ.
     package static func isEqual(_ left: some Sequence<UInt8>, _ right: some Sequence<UInt8>) -> Bool {
         let left = Array(left)
         let right = Array(right)
@@ -79,7 +79,9 @@ package enum Crypto {
         return digest
     }
 
-    /// Stops the process after a failure that no input can cause; carrying on with a buffer of zeros would be worse.
+    /// Stops the process after a failure that no input can cause.
+    ///
+    /// Continuing with a buffer of zeros would be worse.
     private static func require(_ succeeded: Bool) {
         guard succeeded else {
             fatalError("libcrypto failed: it is out of memory, or openssl.cnf disables the algorithm")
@@ -121,7 +123,7 @@ extension Crypto {
         require(unsafe EVP_CipherFinal_ex(cipher, &ciphertext, &written) == 1)
         require(unsafe EVP_CIPHER_CTX_ctrl(cipher, EVP_CTRL_GCM_GET_TAG, Int32(tagSize), &tag) == 1)
 
-        // A message may have megabytes, and each `+` would copy it.
+        // A message can be megabytes long, and each `+` would copy it.
         var sealed = nonce
         sealed.reserveCapacity(nonceSize + ciphertext.count + tagSize)
         sealed += ciphertext
@@ -129,7 +131,7 @@ extension Crypto {
         return sealed
     }
 
-    /// Undoes `seal`, or returns nil if the key, the context or any byte differs.
+    /// Decrypts the output of `seal`, or returns nil if the key or the context is wrong or any byte has changed.
     package static func open(_ sealed: some Collection<UInt8>, key: [UInt8], context: String) -> [UInt8]? {
         guard sealed.count >= nonceSize + tagSize else { return nil }
         let nonce = Array(sealed.prefix(nonceSize))
@@ -148,7 +150,9 @@ extension Crypto {
         return isAuthentic ? plaintext : nil
     }
 
-    /// Returns a cipher that is ready for the message; the caller must free it.
+    /// Returns a cipher that is ready for the message.
+    ///
+    /// The caller must free it.
     private static func makeCipher(
         to direction: Direction,
         key: [UInt8],
@@ -175,14 +179,14 @@ extension Crypto {
     /// The size of an AES block, and so of an initialization vector.
     package static let blockSize = 16
 
-    /// Encrypts whole blocks with AES-256-CBC, and adds no padding.
+    /// Encrypts whole blocks with AES-256-CBC, without padding.
     ///
-    /// CBC does not notice changes to the ciphertext, so use it only where a protocol demands it.
+    /// CBC does not detect tampering with the ciphertext, so use it only where a protocol requires it.
     package static func encryptCBC(_ blocks: [UInt8], key: [UInt8], iv: [UInt8]) -> [UInt8] {
         runCBC(to: .encrypt, blocks, key: key, iv: iv)
     }
 
-    /// Undoes `encryptCBC`, or returns nil if the ciphertext is not made of whole blocks.
+    /// Decrypts the output of `encryptCBC`, or returns nil if the ciphertext does not consist of whole blocks.
     package static func decryptCBC(_ ciphertext: [UInt8], key: [UInt8], iv: [UInt8]) -> [UInt8]? {
         guard ciphertext.count.isMultiple(of: blockSize) else { return nil }
         return runCBC(to: .decrypt, ciphertext, key: key, iv: iv)

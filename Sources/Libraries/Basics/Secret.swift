@@ -1,4 +1,4 @@
-/// A password or a key, which prints as `<redacted>` so that it cannot reach a log by accident.
+/// A password or a key, which prints as `<redacted>` so that it cannot end up in a log by accident.
 package struct Secret: Hashable, Sendable, CustomStringConvertible, CustomReflectable {
     private let text: String
 

@@ -3,7 +3,7 @@ import Glibc
 
 /// Runs blocking work on a new, detached thread.
 ///
-/// - Returns: false if the system refuses to start a thread, as it does at the limit on processes.
+/// - Returns: false if the thread could not be started, for example because the process limit has been reached.
 package func startThread(_ body: @escaping @Sendable () -> Void) -> Bool {
     // SAFETY: The work item carries the closure through C as a retained pointer. That reference is released exactly
     // once: by the new thread, or below if there is none.

@@ -29,21 +29,21 @@ static inline CURLcode ccurl_set_socket_callback(CURL *handle, curl_sockopt_call
     return curl_easy_setopt(handle, CURLOPT_SOCKOPTFUNCTION, callback);
 }
 
-/// The status of the latest response; 0 before its first line.
+/// The status of the latest response, or 0 before its first line.
 static inline long ccurl_status(CURL *handle) {
     long status = 0;
     curl_easy_getinfo(handle, CURLINFO_RESPONSE_CODE, &status);
     return status;
 }
 
-/// The length of the body that libcurl expects; -1 if the head does not tell.
+/// The length of the body that libcurl expects, or -1 if the head does not specify it.
 static inline long ccurl_content_length(CURL *handle) {
     curl_off_t length = -1;
     curl_easy_getinfo(handle, CURLINFO_CONTENT_LENGTH_DOWNLOAD_T, &length);
     return length;
 }
 
-/// The header of the final response after `previous`, or the first; valid until the next call.
+/// The final response's header after `previous`, or its first header. The result is valid until the next call.
 static inline struct curl_header *ccurl_next_header(CURL *handle, struct curl_header *previous) {
     return curl_easy_nextheader(handle, CURLH_HEADER, -1, previous);
 }

@@ -1,7 +1,7 @@
 #pragma once
 #include <hiredis/hiredis.h>
 
-// `chiredis_reader_create` returns a reader that refuses huge arrays. hiredis allocates room for as many elements as a
+// `chiredis_reader_create` returns a reader that rejects huge arrays. hiredis allocates room for as many elements as a
 // reply announces, before any of them has arrived. How to set a limit depends on the version of hiredis.
 
 /// The limit on the elements of one array. Our replies have a few hundred.
@@ -25,7 +25,7 @@ static inline void *chiredis_string(const redisReadTask *task, char *bytes, size
     return chiredis_original(task)->createString(task, bytes, length);
 }
 
-/// hiredis takes NULL to mean that memory has run out, and reports that as an error of the reader.
+/// hiredis treats NULL as out of memory, and reports that as an error of the reader.
 static inline void *chiredis_array(const redisReadTask *task, int count) {
     if (count > chiredis_max_array_length) return NULL;
     return chiredis_original(task)->createArray(task, count);

@@ -5,7 +5,7 @@ import NIOSSL
 package struct PrivateKey: Hashable, Sendable {
     private let pem: Secret
 
-    /// Reads the first key in PEM text; nil if there is none, or if it needs a password.
+    /// Parses the first key in PEM text, or returns nil if there is none or it needs a password.
     package init?(pem text: String) {
         pem = Secret(text)
         guard (try? makeNIOSSLKey()) != nil else { return nil }

@@ -2,13 +2,15 @@ import FoundationEssentials
 import NIOCore
 package import NIOSSL
 
-/// Makes the TLS handlers for connections to servers.
+/// Creates the TLS handlers for client connections.
 package struct TLSClientContext: Sendable {
     private let context: NIOSSLContext
 
-    /// Makes a context, which is worth keeping: it may have to read all the authorities of the system.
+    /// Creates a context.
     ///
-    /// - Throws: `TLSFailure.other` if the system's authorities are needed and cannot be read.
+    /// Reuse it, because creating one may read all of the system's CA certificates.
+    ///
+    /// - Throws: `TLSFailure.other` if the system's CA certificates are needed and cannot be read.
     package init(_ settings: TLSClientSettings) throws {
         var configuration = TLSConfiguration.makeClientConfiguration()
         configuration.applyPolicy()
@@ -37,12 +39,12 @@ package struct TLSClientContext: Sendable {
         }
     }
 
-    /// Makes the handler for one connection to `host`, which is a name or an IP address without brackets.
+    /// Creates the handler for one connection to `host`, which is a name or an IP address without brackets.
     ///
-    /// The handler sends no data until the server has shown a trusted certificate for exactly that host. We do not use
-    /// NIOSSL's check of the host, for two reasons. For a name, it also accepts a certificate for the address that the
-    /// name led to, which whoever controls DNS can choose. And it refuses names with an underscore, which containers
-    /// often have.
+    /// The handler sends no data until the server has presented a trusted certificate for exactly that host. We do not
+    /// use NIOSSL's hostname verification, for two reasons. First, for a name it also accepts a certificate for the
+    /// address that the name resolved to, which an attacker who controls DNS can choose. Second, it rejects names with
+    /// an underscore, which containers often have.
     package func makeHandler(host: String) throws -> NIOSSLClientHandler {
         let server = Server(host: host)
 
@@ -58,9 +60,10 @@ package struct TLSClientContext: Sendable {
         }
     }
 
-    /// The files that replace the system's authorities; like OpenSSL, it skips those that do not exist.
+    /// The CA files that `SSL_CERT_FILE` and `SSL_CERT_DIR` select instead of the system's.
     ///
-    /// NIOSSL knows where distributions keep their authorities, but not the variables with which OpenSSL overrides that.
+    /// NIOSSL knows where distributions keep their CA certificates, but ignores these OpenSSL variables. As in OpenSSL,
+    /// files that do not exist are skipped.
     private static func authorityPaths(in environment: [String: String]) -> [String] {
         let file = environment["SSL_CERT_FILE", default: ""]
         let folders = environment["SSL_CERT_DIR", default: ""].split(separator: ":").map(String.init)
@@ -76,7 +79,7 @@ package struct TLSClientContext: Sendable {
     }
 }
 
-/// The server that a client means to reach.
+/// The server that a client intends to connect to.
 private enum Server {
     case address(String)
     case name(String)
@@ -86,7 +89,7 @@ private enum Server {
         if isAddress {
             self = .address(host)
         } else if host.hasSuffix(".") {
-            // Neither SNI nor certificates have the final dot of a fully qualified name.
+            // Neither SNI nor certificates include the trailing dot of a fully qualified name.
             self = .name(String(host.dropLast()))
         } else {
             self = .name(host)

@@ -1,6 +1,6 @@
-/// What a client trusts and what it shows, as a plain value.
+/// The certificates that a client trusts and presents, as a plain value.
 package struct TLSClientSettings: Hashable, Sendable {
-    /// The authorities that may sign a server's certificate; nil means those of the system.
+    /// The CAs that may sign a server's certificate, or nil for the system's.
     package var authorities: [X509Certificate]?
     /// Our own certificate, for servers that ask for one.
     package var identity: TLSIdentity?

@@ -9,11 +9,11 @@ extension TLSConfiguration {
         .rsaPkcs1Sha256, .rsaPkcs1Sha384, .rsaPkcs1Sha512,
     ]
 
-    /// Sets what servers and clients have in common, and leaves the ciphers at NIOSSL's defaults.
+    /// Applies the settings that servers and clients share, and leaves the ciphers at NIOSSL's defaults.
     mutating func applyPolicy() {
         minimumTLSVersion = .tlsv12
 
-        // A stranger chooses among these before showing any key, so each must be cheap to compute (CVE-2002-20001).
+        // An unauthenticated peer chooses among these, so each must be cheap to compute (CVE-2002-20001).
         curves = [.x25519, .secp256r1, .secp384r1]
 
         signingSignatureAlgorithms = Self.signatureAlgorithms

@@ -4,24 +4,24 @@ import NIOSSL
 
 /// Why a client's TLS connection failed, with one case for each thing that an operator can do about it.
 package enum TLSFailure: Error, Equatable {
-    /// The port speaks no TLS, or only a version below 1.2.
+    /// The port does not speak TLS, or only a version below 1.2.
     case unsupportedVersion
-    /// The server wants a certificate from us, and ours is missing, expired or not trusted.
+    /// The server requires a client certificate, and ours is missing, expired or not trusted.
     case clientCertificateRejected
     /// The server's certificate is for another name or address.
     case wrongHost
     /// The server's certificate has expired or is not valid yet.
     case outOfDate
-    /// No authority that we trust has signed the server's certificate.
+    /// The server's certificate is not signed by a CA that we trust.
     case unknownAuthority
     /// The server closed the connection without saying why.
     case closed
-    /// Anything else, mostly by BoringSSL's name for it.
+    /// Any other failure, usually with BoringSSL's name for it.
     case other(String)
 
-    /// Explains an error that `pipeline` has caught; nil if TLS is not its cause.
+    /// Classifies an error that `pipeline` has caught, or returns nil if it is not a TLS error.
     ///
-    /// Call it on the event loop.
+    /// Call this on the event loop.
     package init?(_ error: any Error, in pipeline: ChannelPipeline) {
         switch error {
         case let failure as TLSFailure:
@@ -42,19 +42,19 @@ package enum TLSFailure: Error, Equatable {
             return
         }
 
-        // The last entry of the stack is the most general; those before it are details from deeper inside.
+        // The last entry of the stack is the most general. The earlier ones are lower-level details.
         let reason = stack.last.map(Self.reason) ?? "UNKNOWN"
         switch reason {
         case "WRONG_VERSION_NUMBER", "UNSUPPORTED_PROTOCOL", "TLSV1_ALERT_PROTOCOL_VERSION":
             self = .unsupportedVersion
 
-        // An alert is the server's verdict on us. TLS 1.2 has no alert of its own for a missing certificate.
+        // An alert means that the server rejected us. TLS 1.2 has no specific alert for a missing certificate.
         case "TLSV1_ALERT_CERTIFICATE_REQUIRED", "TLSV1_ALERT_UNKNOWN_CA", "SSLV3_ALERT_BAD_CERTIFICATE",
             "SSLV3_ALERT_CERTIFICATE_EXPIRED", "SSLV3_ALERT_CERTIFICATE_REVOKED", "SSLV3_ALERT_CERTIFICATE_UNKNOWN",
             "SSLV3_ALERT_HANDSHAKE_FAILURE", "HANDSHAKE_FAILURE_ON_CLIENT_HELLO":
             self = .clientCertificateRejected
 
-        // NIOSSL does not say why a chain was refused, so the dates are checked once more here.
+        // NIOSSL does not say why a chain was rejected, so check the dates again here.
         case "CERTIFICATE_VERIFY_FAILED":
             if let serverCertificate, serverCertificate.isOutOfDate {
                 self = .outOfDate
@@ -67,7 +67,9 @@ package enum TLSFailure: Error, Equatable {
         }
     }
 
-    /// BoringSSL's name for an error, which NIOSSL offers only inside a description such as this one:
+    /// Extracts BoringSSL's name for an error.
+    ///
+    /// NIOSSL exposes it only inside a description such as this one:
     /// `Error: 268435703 error:100000f7:SSL routines:OPENSSL_internal:WRONG_VERSION_NUMBER at tls_record.cc:127`.
     private static func reason(for error: BoringSSLInternalError) -> String {
         let words = error.description.split(separator: " ")

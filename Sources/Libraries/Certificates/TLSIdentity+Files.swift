@@ -1,7 +1,7 @@
 import FoundationEssentials
 
 extension TLSIdentity {
-    /// Reads both files, for callers that need not explain to an operator what is wrong with them.
+    /// Reads both files, for callers that do not need to explain errors to an operator.
     ///
     /// - Throws: A `CocoaError` if a file cannot be read or holds no usable key, and otherwise a `Mistake`.
     package init(reading files: Files) throws {

@@ -1,12 +1,12 @@
 package import NIOSSL
 
-/// What one side shows in a handshake: a certificate, its chain and its key, checked to work together.
+/// What one side presents in a handshake: a certificate, its chain and its key, validated to work together.
 package struct TLSIdentity: Hashable, Sendable {
     /// Why a chain and a key cannot be used.
     package enum Mistake: Error {
         /// The key does not belong to the first certificate of the chain.
         case keyOfAnotherCertificate
-        /// A certificate has less than 2048 bits of RSA, or is signed with SHA-1 or MD5.
+        /// A certificate has an RSA key of less than 2048 bits, or is signed with SHA-1 or MD5.
         case weakCertificate
         /// The chain is empty, or BoringSSL does not support the type of its first key.
         case unsupportedCertificate
@@ -23,14 +23,18 @@ package struct TLSIdentity: Hashable, Sendable {
         }
     }
 
-    /// Our own certificate, then those of its issuers; never empty.
+    /// Our own certificate, followed by those of its issuers.
+    ///
+    /// It is never empty.
     package let chain: [X509Certificate]
     /// Where the chain and the key were read from.
     package let files: Files
 
     let key: PrivateKey
 
-    /// The Unix second of the earliest expiry in the chain; an issuer's certificate may end before our own.
+    /// The earliest expiry in the chain, in Unix seconds.
+    ///
+    /// An issuer's certificate can expire before our own.
     package var expiry: Int { chain.map(\.expiry).reduce(.max, min) }
 
     /// Checks that `key` belongs to the first certificate of `chain`, and that no certificate is weak.
@@ -40,7 +44,7 @@ package struct TLSIdentity: Hashable, Sendable {
         self.key = key
         self.files = files
 
-        // NIOSSL compares a key with its certificate only when it makes a context of them.
+        // NIOSSL checks a key against its certificate only when it creates a context.
         do {
             _ = try makeServerContext()
         } catch NIOSSLError.failedToLoadPrivateKey {
@@ -58,10 +62,10 @@ package struct TLSIdentity: Hashable, Sendable {
         return (chain + authorities).contains { own.isIssued(by: $0) }
     }
 
-    /// Makes the context for `NIOSSLServerHandler`.
+    /// Creates the context for `NIOSSLServerHandler`.
     ///
-    /// Share the context among connections: a session can be resumed only with the context in which it began.
-    /// The initializer has made one already, so no error is to be expected.
+    /// Share the context between connections, because a session can be resumed only with the context that created it.
+    /// The initializer has already created one successfully, so this is not expected to throw.
     package func makeServerContext() throws -> NIOSSLContext {
         var configuration = try TLSConfiguration.makeServerConfiguration(
             certificateChain: makeCertificateSources(),

@@ -3,19 +3,19 @@ import NIOSSL
 
 /// One certificate, as a plain value.
 ///
-/// NIOSSL reads it. The system's libcrypto answers the questions for which NIOSSL has no API.
+/// NIOSSL parses it. The system's libcrypto provides the checks for which NIOSSL has no API.
 package struct X509Certificate: Hashable, Sendable {
     /// The strength of 2048-bit RSA, and the least that NIST SP 800-57 accepts.
     private static let minSecurityBits: CInt = 112
 
-    /// The Unix second at which the certificate expires.
+    /// When the certificate expires, in Unix seconds.
     package let expiry: Int
 
     private let der: [UInt8]
 
-    /// Reads the certificates in PEM text, in their order, and skips other blocks such as keys.
+    /// Parses the certificates in PEM text in order, and skips other blocks such as keys.
     ///
-    /// - Returns: An empty array if there is no certificate, or if one of them is damaged.
+    /// - Returns: An empty array if there is no certificate, or if one of them is malformed.
     package static func all(inPEM text: String) -> [X509Certificate] {
         do {
             return try NIOSSLCertificate.fromPEMBytes(Array(text.utf8)).map(X509Certificate.init)
@@ -43,7 +43,7 @@ package struct X509Certificate: Hashable, Sendable {
     var isStrong: Bool {
         guard let parsed = Parsed(der) else { return false }
 
-        // A self-signed certificate is trusted for being known, so nobody relies on its signature.
+        // A self-signed certificate is trusted because it is configured, so its signature does not matter.
         let isSelfSigned = parsed.namesAsIssuer(parsed)
         let hasStrongSignature = isSelfSigned || parsed.signatureSecurityBits >= Self.minSecurityBits
         let hasStrongKey = parsed.keySecurityBits >= Self.minSecurityBits
@@ -55,18 +55,18 @@ package struct X509Certificate: Hashable, Sendable {
         Parsed(der)?.lists(address: address) ?? false
     }
 
-    /// Whether the certificate was issued for this host name, in full or by a wildcard for its first label.
+    /// Whether the certificate was issued for this host name, exactly or through a wildcard for its first label.
     func isValid(forName name: String) -> Bool {
-        // To libcrypto, a leading dot means any host below that domain.
+        // libcrypto would treat a leading dot as matching any host in that domain.
         guard !name.isEmpty, !name.hasPrefix(".") else { return false }
         return Parsed(der)?.lists(name: name) ?? false
     }
 }
 
-/// A certificate as libcrypto has parsed it.
+/// A certificate parsed by libcrypto.
 @safe private final class Parsed {
-    // SAFETY: This holds for every use of `handle` below. The object owns it until `deinit`. What libcrypto's getters
-    // return points into it, and no such pointer outlives the method that asked for it.
+    // SAFETY: This applies to every use of `handle` below. The object owns it until `deinit`. libcrypto's getters
+    // return pointers into it, and no such pointer outlives the method that obtained it.
     private let handle: OpaquePointer
 
     init?(_ der: [UInt8]) {

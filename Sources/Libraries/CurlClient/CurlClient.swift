@@ -4,17 +4,17 @@ import CCurl
 /// An HTTP/1.1 client that sends each request at most once, and never after its deadline.
 ///
 /// It always verifies certificates, and ignores redirects, cookies, `.netrc` and proxies in the environment. Each
-/// client runs libcurl on a thread of its own, which is also the actor's executor.
+/// client runs libcurl on its own thread, which is also the actor's executor.
 package actor CurlClient {
     private struct KnownHost {
         let addresses: [String]
         var expiry: ContinuousClock.Instant
     }
 
-    /// A client for requests that need neither kept connections nor a thread to themselves.
+    /// A client for requests that need neither keep-alive connections nor a dedicated thread.
     package static let shared = CurlClient()
 
-    /// How long a client with kept connections uses the addresses of a host before it looks them up again.
+    /// How long a client with keep-alive connections caches the addresses of a host.
     private static let addressLifetime = Duration.seconds(10)
 
     private let thread: CurlThread
@@ -27,13 +27,13 @@ package actor CurlClient {
     private var inFlight: [EasyHandle.ID: Transfer] = [:]
     private var knownHosts: [String: KnownHost] = [:]
 
-    /// Starts a client that refuses further requests while `limit` of them are in flight.
+    /// Starts a client that rejects further requests while `limit` of them are in flight.
     ///
-    /// It never has more than `limit` connections, including idle ones. A connection takes one descriptor, or two while
-    /// libcurl tries IPv6 and IPv4 at once.
+    /// It never has more than `limit` connections, including idle ones. A connection uses one file descriptor, or two
+    /// while libcurl tries IPv6 and IPv4 at once.
     ///
-    /// A kept connection can die unnoticed, which leaves the outcome of the next request unknown. So do not keep
-    /// connections for requests whose response must not get lost.
+    /// A keep-alive connection can die unnoticed, which leaves the outcome of the next request unknown. Do not set
+    /// `keepsConnections` for requests whose response must not be lost.
     package init(limit: Int = 1024, keepsConnections: Bool = false, hostNames: HostNames = .shared) {
         self.hostNames = hostNames
         self.maxInFlight = limit
@@ -45,7 +45,7 @@ package actor CurlClient {
     }
 
     deinit {
-        // The thread must not stop any earlier: a job that comes after its executor has stopped crashes the process.
+        // The thread must not stop earlier, because enqueuing a job on a stopped executor crashes the process.
         thread.stop()
     }
 
@@ -56,14 +56,14 @@ package actor CurlClient {
 
     /// Returns the response if all of it arrives within `timeout`.
     ///
-    /// Cancelling the task ends the request at once.
+    /// Cancelling the task aborts the request immediately.
     package nonisolated func send(_ request: CurlRequest, timeout: Duration) async throws(CurlError) -> CurlResponse {
         try await send(request, before: .now + timeout)
     }
 
     /// Returns the response if all of it arrives before `deadline`.
     ///
-    /// Cancelling the task ends the request at once.
+    /// Cancelling the task aborts the request immediately.
     package func send(
         _ request: CurlRequest,
         before deadline: ContinuousClock.Instant
@@ -72,11 +72,10 @@ package actor CurlClient {
         return try await stream.readAll(limit: request.responseLimit)
     }
 
-    /// Returns a stream once the request has begun to leave.
+    /// Starts a request, and returns a stream once sending has begun.
     ///
-    /// An error here means that nothing was sent.
-    ///
-    /// The deadline applies to the whole exchange, including what is later written to and read from the stream.
+    /// If this throws, nothing was sent. The deadline applies to the whole exchange, including later writes to and
+    /// reads from the stream.
     package func open(
         _ request: CurlRequest,
         before deadline: ContinuousClock.Instant
@@ -93,7 +92,7 @@ package actor CurlClient {
         await wait(for: .sendingBegun, on: transfer)
 
         if transfer.error == CurlError.staleConnection {
-            // Each attempt uses up one kept connection, so this ends with a new connection at the latest.
+            // Each attempt discards one stale connection, so the retries end with a new connection at the latest.
             return try await open(request, before: deadline)
         }
         if let error = transfer.error, !error.wasSent {
@@ -102,10 +101,10 @@ package actor CurlClient {
         return CurlStream(client: self, transfer: transfer)
     }
 
-    /// Looks up the host of the server or the proxy; the result is empty if there is nothing to look up.
+    /// Resolves the host of the server or the proxy, or returns an empty list if no lookup is needed.
     ///
-    /// libcurl's resolver would forget an answer that comes after its timeout. It also takes a thread and three
-    /// descriptors for each request, and holds them after the request has ended for as long as DNS is silent.
+    /// We do not use libcurl's resolver, because it discards an answer that arrives after its timeout. It also uses a
+    /// thread and three descriptors per request, and holds them until DNS responds, even after the request has ended.
     private func addresses(
         for request: CurlRequest,
         before deadline: ContinuousClock.Instant
@@ -114,21 +113,21 @@ package actor CurlClient {
         let host = firstHop.host
         guard IPAddress(host) == nil, !firstHop.isLoopback else { return [] }
 
-        // A kept connection should not wait for DNS. So when the addresses expire, only this request looks them up,
-        // and the others go on using the old ones meanwhile.
+        // A request on a keep-alive connection should not wait for DNS. So when the addresses expire, only this request
+        // looks them up, and the others keep using the old ones in the meantime.
         if let known = knownHosts[host], .now < known.expiry {
             return known.addresses
         }
         knownHosts[host]?.expiry = .now + Self.addressLifetime
 
-        // After half of the time, the previous answer is good enough. Without one, we wait for the other half too.
+        // After half the time, fall back to the previous answer. If there is none, wait for the other half too.
         let halfTime = request.connectTimeout / 2
         var answer = (try? await lookUp(host, within: min(halfTime, deadline - .now))) ?? []
         if answer.isEmpty {
             answer = try await lookUp(host, within: min(halfTime, deadline - .now))
         }
 
-        // libcurl does not take an IPv6 address with a zone.
+        // libcurl does not accept an IPv6 address with a zone.
         let addresses = answer.filter { IPAddress($0) != nil }
         if keepsConnections {
             knownHosts[host] = KnownHost(addresses: addresses, expiry: .now + Self.addressLifetime)
@@ -164,7 +163,7 @@ package actor CurlClient {
 
     // MARK: Driving libcurl
 
-    /// Waits until the transfer gets that far or ends.
+    /// Waits until the transfer reaches `milestone` or ends.
     ///
     /// Cancelling the task ends the transfer.
     private func wait(for milestone: Transfer.Milestone, on transfer: Transfer) async {
@@ -175,7 +174,7 @@ package actor CurlClient {
                 // Without `self` in it, this closure would run outside the actor.
                 self.preconditionIsolated()
 
-                // The task may have been suspended on its way here, and a round may have run meanwhile.
+                // Check again, because the task may have been suspended on its way here while a round ran.
                 if transfer.hasEnded || transfer.hasReached(milestone) {
                     continuation.resume()
                 } else {
@@ -187,9 +186,10 @@ package actor CurlClient {
         }
     }
 
-    /// Lets libcurl move bytes, and resumes the tasks that can go on.
+    /// Lets libcurl do its I/O, and resumes the tasks that can continue.
     ///
-    /// - Returns: When the next timeout is due. We watch those ourselves, because libcurl's are coarse and can get lost.
+    /// - Returns: When the next timeout is due. We track timeouts ourselves, because libcurl's are coarse and
+    ///   can get lost.
     private func performRound() -> ContinuousClock.Instant? {
         thread.moveBytes()
 

@@ -1,6 +1,6 @@
-/// Says why a request got no response.
+/// Why a request got no response.
 ///
-/// It quotes no secret, so it is safe to log.
+/// It contains no secrets, so it is safe to log.
 package struct CurlError: Error, Equatable, CustomStringConvertible {
     package enum Cause: Sendable {
         /// The name of the host or the proxy could not be resolved.
@@ -24,11 +24,11 @@ package struct CurlError: Error, Equatable, CustomStringConvertible {
 
     package let cause: Cause
     package let description: String
-    /// If false, no byte of the request has left and it is safe to repeat.
+    /// Whether the server may have received the request.
     ///
-    /// If true, the server may have acted on it.
+    /// If this is false, no byte was sent and the request is safe to retry.
     package var wasSent: Bool
-    /// Whether the process stalled while sending, so that the request may have left after its deadline.
+    /// Whether the process stalled while sending, so that the request may have been sent after its deadline.
     package var mayHaveLeftLate = false
 
     package init(_ cause: Cause, _ description: String, wasSent: Bool = false) {
@@ -43,6 +43,6 @@ extension CurlError {
     static let outOfMemory = CurlError(.request, "out of memory")
     static let timedOutBeforeSending = CurlError(.deadline, "timed out before sending")
 
-    /// Nothing was sent, and libcurl has dropped that connection, so the client tries again.
+    /// Nothing was sent, and libcurl has dropped that connection, so the client retries.
     static let staleConnection = CurlError(.connection, "the server has closed a kept connection")
 }

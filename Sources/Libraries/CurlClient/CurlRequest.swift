@@ -27,17 +27,17 @@ package struct CurlRequest: Sendable, CustomStringConvertible, CustomReflectable
     package var proxy: Secret?
     /// The largest response body that `CurlClient.send` accepts, in bytes.
     package var responseLimit = 64 << 20
-    /// The time for TCP and TLS together.
+    /// The timeout for the TCP and TLS handshakes together.
     ///
-    /// Looking up the name may add half as much.
+    /// The DNS lookup can add half as much again.
     package var connectTimeout = Duration.seconds(5)
-    /// The request fails if the server neither takes nor sends a byte for this long, unless it is waiting for us.
+    /// The request fails if the server neither reads nor sends a byte for this long, unless it is waiting for us.
     package var idleTimeout: Duration?
-    /// Whether a response without a length is complete as soon as it forms one small JSON object, if it arrives while
-    /// the request's body is still being sent.
+    /// Whether to treat a small JSON object that arrives during the upload as the complete response.
     ///
-    /// libcurl does not report the end of a chunked response while it is sending. Set this for a server that refuses
-    /// an upload with such an object and then stops reading.
+    /// This applies only to a response without a length, because libcurl does not report the end of a chunked
+    /// response while it is still sending. Set it for a server that rejects an upload with such an object and then
+    /// stops reading.
     package var endsAtEarlyJSON = false
 
     package init(

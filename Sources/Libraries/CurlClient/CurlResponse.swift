@@ -5,21 +5,23 @@ import Basics
 /// It prints without headers and body, which may hold secrets.
 package struct CurlResponse: Sendable, CustomStringConvertible, CustomReflectable {
     package struct Header: Sendable {
-        /// The name as the server spelled it, which is always visible ASCII.
+        /// The name as the server sent it, which is always visible ASCII.
         package let name: String
-        /// The value is not always UTF-8: the name of a file may be in GBK.
+        /// The raw value, which is not always UTF-8.
+        ///
+        /// For example, a file name may be in GBK.
         package var value: [UInt8]
     }
 
     /// The status code, from 200 to 999.
     package var status = 0
-    /// The words after the status code, such as `OK`.
+    /// The reason phrase after the status code, such as `OK`.
     ///
-    /// They are printable ASCII, and may be empty.
+    /// It is printable ASCII, and may be empty.
     package var reason = ""
-    /// The headers in the order in which they came.
+    /// The headers in the order in which they were received.
     package var headers: [Header] = []
-    /// The length of the whole body in bytes, or nil if the head does not tell.
+    /// The length of the whole body in bytes, or nil if the head does not specify it.
     package var contentLength: Int?
     package var body: [UInt8] = []
     /// This is false while `CurlStream.read` has more of the body to return.
@@ -28,9 +30,9 @@ package struct CurlResponse: Sendable, CustomStringConvertible, CustomReflectabl
     /// The body, read as UTF-8.
     package var text: String { String(utf8: body) }
 
-    /// Returns the value of the first header with this name, in any case.
+    /// Returns the value of the first header with this name, ignoring case.
     ///
-    /// The value has `?` for all but printable ASCII, so it is safe to compare and to log.
+    /// Bytes that are not printable ASCII are replaced with `?`, so the value is safe to compare and to log.
     package func header(_ name: String) -> String? {
         guard let header = headers.first(where: { $0.name.equalsIgnoringCase(name) }) else { return nil }
         return String(utf8: header.value).printable(limit: .max)

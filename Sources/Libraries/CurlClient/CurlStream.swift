@@ -25,9 +25,9 @@ package final class CurlStream: Sendable {
         }
     }
 
-    /// Waits until the previous bytes have left, and then queues these.
+    /// Waits until the previous bytes have been sent, and then queues these.
     ///
-    /// - Returns: false if the request has ended or the server is answering already, so that it is time to `read`.
+    /// - Returns: false if the request has ended or the server is already responding, in which case you should `read`.
     package func write(_ bytes: [UInt8], isLast: Bool) async -> Bool {
         await client.write(bytes, isLast: isLast, to: transfer)
     }

@@ -3,12 +3,10 @@ import CCurl
 import Glibc
 import Synchronization
 
-/// The thread of one `CurlClient`.
+/// The thread of one `CurlClient`, which owns libcurl's multi handle and is the actor's executor.
 ///
-/// It owns libcurl's multi handle and is the actor's executor.
-///
-/// It runs the actor's jobs and libcurl in turns, and sleeps in libcurl's `poll`. So a job never runs inside one of
-/// libcurl's callbacks, and is free to add, pause and remove handles.
+/// The thread alternates between the actor's jobs and libcurl, and sleeps in libcurl's `poll`. A job therefore never
+/// runs inside one of libcurl's callbacks, and can safely add, pause and remove handles.
 @safe final class CurlThread: SerialExecutor {
     /// libcurl's report that it is done with a transfer.
     struct Completion {
@@ -34,9 +32,9 @@ import Synchronization
     nonisolated(unsafe) private let multi: OpaquePointer
     private let state = Mutex(State())
     private let threadID = Atomic<pthread_t>(0)
-    /// Every descriptor that libcurl has had as a socket.
+    /// Every descriptor that libcurl has used as a socket.
     ///
-    /// Some of them are closed or reused by now.
+    /// Some of them may have been closed or reused since.
     private let sockets = Mutex<Set<CInt>>([])
 
     /// - Parameter maxConnections: counts busy and idle connections together.
@@ -70,9 +68,9 @@ import Synchronization
         while !state.withLock({ $0.isStopped }) {
             runJobs()
             let nextRound = performRound()
-            // These are the tasks that the round has resumed. If one of them adds or unpauses a transfer, libcurl cuts
-            // the sleep short by itself, and the next round works out a new deadline. Otherwise they can only end a
-            // transfer, which makes no deadline earlier.
+            // Run the tasks that the round has resumed. If one of them adds or unpauses a transfer, libcurl ends the
+            // sleep early by itself, and the next round computes a new deadline. Otherwise they can only end a
+            // transfer, which never makes a deadline earlier.
             runJobs()
             sleep(until: nextRound)
         }
@@ -170,15 +168,15 @@ import Synchronization
         return unsafe Completion(id: Int(bitPattern: message.easy_handle), code: message.data.result)
     }
 
-    // MARK: Kept connections
+    // MARK: Keep-alive connections
 
     func noteOpened(socket: CInt) {
         sockets.withLock { _ = $0.insert(socket) }
     }
 
-    /// Whether the server has hung up on a connection.
+    /// Whether the server has closed a connection.
     ///
-    /// libcurl tells us only its port, so we search for its socket.
+    /// Because libcurl tells us only the connection's port, we have to search for its socket.
     func hasPeerClosed(localPort: CInt) -> Bool {
         var entries = sockets.withLock { sockets in
             sockets.map { pollfd(fd: $0, events: Self.peerClosedEvent, revents: 0) }

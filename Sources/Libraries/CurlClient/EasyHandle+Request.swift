@@ -5,9 +5,9 @@ extension EasyHandle {
     /// We drop an idle connection before a server or a NAT is likely to, which is usually after a minute.
     private static let maxIdleSeconds = 25
     private static let systemCACacheSeconds = 300
-    /// Short enough that a renewed file of authorities applies within a minute.
+    /// Short enough that a renewed CA file takes effect within a minute.
     private static let ownCACacheSeconds = 30
-    /// A far deadline is cut to this, so that it fits into libcurl's count of milliseconds.
+    /// Longer timeouts are capped at this, so that they fit into libcurl's millisecond count.
     private static let maxTimeout = Duration.seconds(86_400)
 
     /// Sets all options for a request, apart from the callbacks.
@@ -48,7 +48,7 @@ extension EasyHandle {
         // Empty strings override `http_proxy` and `no_proxy` in the environment.
         try set(CURLOPT_PROXY, to: request.proxy?.reveal() ?? "")
         try set(CURLOPT_NOPROXY, to: "")
-        // The proxy's answer to CONNECT must not be taken for the head of the response.
+        // The proxy's response to CONNECT must not be mistaken for the head of the real response.
         try set(CURLOPT_SUPPRESS_CONNECT_HEADERS, to: true)
     }
 
@@ -61,7 +61,7 @@ extension EasyHandle {
 
     private func setTLS(caFile: String?, keepsConnection: Bool) throws(CurlError) {
         try set(CURLOPT_SSLVERSION, to: CURL_SSLVERSION_TLSv1_2)
-        // Before it has shown a certificate, a server could otherwise make us compute a key in ffdhe8192.
+        // Otherwise an unauthenticated server could make us compute an expensive ffdhe8192 key.
         try set(CURLOPT_SSL_EC_CURVES, to: "X25519:P-256:P-384")
 
         guard let trustedFile = caFile ?? Self.defaultCAFile else { return }
@@ -69,8 +69,8 @@ extension EasyHandle {
         // With a directory as well, libcurl would trust both, and parse the whole file for every connection.
         try clear(CURLOPT_CAPATH)
 
-        // The system's file is too large to parse for each connection. The caller's own is read anew where connections
-        // are not kept, so that a change to it applies at once.
+        // The system's file is too large to parse for each connection. Without keep-alive, a custom file is reread
+        // every time, so that a change to it takes effect immediately.
         if caFile == nil {
             try set(CURLOPT_CA_CACHE_TIMEOUT, to: Self.systemCACacheSeconds)
         } else {
@@ -81,7 +81,7 @@ extension EasyHandle {
     private func setRequestLine(of request: CurlRequest) throws(CurlError) {
         try set(CURLOPT_CUSTOMREQUEST, to: request.method)
         try set(CURLOPT_URL, to: request.url.text)
-        // Otherwise libcurl would resolve `..`, and send another path than the caller has checked.
+        // Otherwise libcurl would resolve `..`, and send a different path from the one that the caller has checked.
         try set(CURLOPT_PATH_AS_IS, to: true)
     }
 
@@ -106,7 +106,7 @@ extension EasyHandle {
     }
 
     private func setHeaders(_ headers: [String: String]) throws(CurlError) {
-        // This removes `Expect: 100-continue`, with which libcurl would wait a second, and send again after a 417.
+        // Remove `Expect: 100-continue`, which would make libcurl wait a second, and resend after a 417.
         var lines = ["Expect:"]
 
         for (name, value) in headers {

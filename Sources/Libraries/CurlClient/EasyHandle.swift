@@ -2,12 +2,12 @@ import Basics
 import CCurl
 import Glibc
 
-/// libcurl's easy handle, which stands for one request, together with the memory that the handle points to.
+/// A libcurl easy handle, which represents one request, together with the memory that the handle points to.
 ///
 /// SAFETY: The handle, its error buffer and its lists live until `deinit`, which frees the handle first. libcurl copies
 /// the strings that it is given, and we copy those that it returns. Each setter must be used with options of its type.
 @safe final class EasyHandle {
-    /// The address of the handle, by which libcurl reports on it.
+    /// The address of the handle, which identifies it in libcurl's messages.
     typealias ID = Int
 
     /// The file of trusted certificates that libcurl was built to use.
@@ -34,9 +34,7 @@ import Glibc
 
     var id: ID { unsafe Int(bitPattern: pointer) }
 
-    /// Lets both directions go on.
-    ///
-    /// libcurl may call the callbacks before this returns.
+    /// Resumes both sending and receiving, which may run the callbacks before this returns.
     func unpause() -> CURLcode {
         unsafe curl_easy_pause(pointer, CURLPAUSE_CONT)
     }
@@ -70,7 +68,7 @@ import Glibc
         try check(unsafe ccurl_set_pointer(pointer, option, nil))
     }
 
-    /// Throws if libcurl has refused an option.
+    /// Throws if libcurl has rejected an option.
     func check(_ code: CURLcode) throws(CurlError) {
         guard code == CURLE_OK else { throw CurlError(.request, Self.summary(of: code)) }
     }
@@ -80,13 +78,13 @@ import Glibc
     /// The status code of the latest response, or 0 before its first line.
     var status: Int { unsafe ccurl_status(pointer) }
 
-    /// The length of the body that libcurl expects, or nil if the head does not tell.
+    /// The length of the body that libcurl expects, or nil if the head does not specify it.
     var contentLength: Int? {
         let length = unsafe ccurl_content_length(pointer)
         return length >= 0 ? length : nil
     }
 
-    /// The headers of the final response, without those whose name no header can have.
+    /// The headers of the final response, except those with an invalid name.
     var responseHeaders: [CurlResponse.Header] {
         var headers: [CurlResponse.Header] = []
         var next = unsafe ccurl_next_header(pointer, nil)
@@ -104,12 +102,12 @@ import Glibc
         return headers
     }
 
-    /// libcurl's own words about a failure, or empty.
+    /// libcurl's detailed error message, or an empty string.
     ///
-    /// They can quote the proxy's URL and what the server sent.
+    /// It can quote the proxy's URL and data from the server.
     var errorDetails: String { unsafe String(cString: errorBuffer) }
 
-    /// Returns libcurl's fixed sentence for a code, which quotes nothing.
+    /// Returns libcurl's fixed message for a code, which contains no request or response data.
     static func summary(of code: CURLcode) -> String {
         unsafe String(cString: curl_easy_strerror(code))
     }

@@ -1,9 +1,9 @@
 import Basics
 
-/// Follows the head of a response as libcurl reads it, and then asks libcurl what it said.
+/// Tracks the head of a response while libcurl reads it, and then gets the parsed result from libcurl.
 ///
-/// A second parser could disagree with libcurl about a status, a header or a length. So the lines are only counted
-/// here, apart from the two things that libcurl does not tell: that the head has ended, and the reason phrase.
+/// A second parser could disagree with libcurl about a status, a header or a length. So this type only counts the
+/// lines, and extracts the two things that libcurl does not report: the end of the head, and the reason phrase.
 struct HeadReader {
     private static let maxBytes = 16 << 10
     /// libcurl's list of headers takes quadratic time to walk.
@@ -17,7 +17,7 @@ struct HeadReader {
     private var byteCount = 0
     private var lineCount = 0
 
-    /// Takes a line from libcurl's header callback, which also delivers trailers, and throws if there are too many.
+    /// Handles a line from libcurl's header callback, which also delivers trailers, and throws if there are too many.
     mutating func add(_ line: some Collection<UInt8>, of handle: EasyHandle) throws(CurlError) {
         byteCount += line.count
         lineCount += 1
@@ -26,7 +26,7 @@ struct HeadReader {
         }
         guard !hasEnded else { return }
 
-        // Judge by the first byte alone, as libcurl does.
+        // Check only the first byte, as libcurl does.
         let isEmptyLine = line.first == UInt8(ascii: "\r") || line.first == UInt8(ascii: "\n")
         if isEmptyLine {
             endHead(status: handle.status)
@@ -45,7 +45,7 @@ struct HeadReader {
         response.headers = handle.responseHeaders
         response.contentLength = handle.contentLength
 
-        // libcurl would believe the last of several lengths.
+        // libcurl would use the last of several lengths.
         if response.contentLength != nil, Self.hasConflictingLengths(response.headers) {
             throw CurlError(.response, "the response has conflicting lengths")
         }

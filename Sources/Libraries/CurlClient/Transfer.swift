@@ -1,20 +1,20 @@
 import Basics
 import CCurl
 
-/// One request on its way through libcurl: what is left to send, what has arrived, and how it ended.
+/// The state of one request in libcurl: what is left to send, what has arrived, and how it ended.
 ///
-/// libcurl changes a transfer through its callbacks, and after each round the client resumes the task that waits for
-/// it.
+/// The transfer is updated by libcurl's callbacks. After each round, the client resumes the task that is
+/// waiting for it.
 ///
 /// SAFETY: A `CurlStream` carries the reference between threads, but only hands it back to its client. So all use is on
-/// libcurl's thread. Only `deinit` may run elsewhere, when libcurl has already let go of the handle.
+/// libcurl's thread. Only `deinit` may run elsewhere, after libcurl has released the handle.
 final class Transfer: @unchecked Sendable {
     /// What a task can wait for.
     ///
     /// The end of the transfer ends every wait.
     enum Milestone {
         case sendingBegun
-        /// libcurl has taken all that was written, or the response has to be read first.
+        /// libcurl has consumed everything that was written, or the response has to be read first.
         case readyToWrite
         case bodyReceived(atLeast: Int)
     }
@@ -26,7 +26,7 @@ final class Transfer: @unchecked Sendable {
 
     /// How long after the deadline we end a transfer that libcurl has not ended.
     ///
-    /// libcurl comes first, because its error says in which step the time ran out.
+    /// We let libcurl time out first, because its error says in which step the time ran out.
     private static let deadlineGrace = Duration.milliseconds(100)
 
     private let handle: EasyHandle
@@ -40,9 +40,9 @@ final class Transfer: @unchecked Sendable {
     ///
     /// It then takes precedence over libcurl's error code.
     private(set) var error: CurlError?
-    /// Whether a callback has told libcurl to wait for the task, to write more or to read what has arrived.
+    /// Whether a callback has paused libcurl until the task writes more or reads what has arrived.
     private var isPaused = false
-    /// When the server last took or sent bytes, or we stopped keeping it waiting.
+    /// When the server last read or sent bytes, or when we last unpaused the transfer.
     private var lastProgress = ContinuousClock.now
 
     // The request.
@@ -51,9 +51,9 @@ final class Transfer: @unchecked Sendable {
     ///
     /// From then on, the server may have acted on the request.
     private var wasSent = false
-    /// Whether the request is known to have left before its deadline.
+    /// Whether the request is known to have been sent before its deadline.
     private var hasLeftInTime = false
-    /// The part of the body that the task has written and libcurl has not taken yet.
+    /// The part of the body that the task has written and libcurl has not consumed yet.
     private var unsent: ArraySlice<UInt8>
     private var expectsMoreBody: Bool
 
@@ -61,7 +61,7 @@ final class Transfer: @unchecked Sendable {
     private var head = HeadReader()
     /// Whether `response` has been filled in from `head`.
     private var hasHead = false
-    /// The head, and the part of the body that the task has not taken yet.
+    /// The head, and the part of the body that the task has not read yet.
     private var response = CurlResponse()
     /// libcurl is paused while `response.body` holds this many bytes or more.
     private var bufferLimit = CurlStream.chunkSize
@@ -93,7 +93,7 @@ final class Transfer: @unchecked Sendable {
     /// silent, nothing else would wake the thread.
     private var hardDeadline: ContinuousClock.Instant { deadline + Self.deadlineGrace }
 
-    /// When the idle timeout ends the request unless bytes move; nil while it is not the server that keeps us waiting.
+    /// When the idle timeout expires unless there is progress, or nil while we are not waiting for the server.
     private var idleDeadline: ContinuousClock.Instant? {
         let isWaitingForServer = wasSent && !isPaused && !hasEnded
         guard isWaitingForServer, let timeout = request.idleTimeout else { return nil }
@@ -130,7 +130,7 @@ final class Transfer: @unchecked Sendable {
         }
     }
 
-    /// Queues the next part of the body, or returns false if the transfer has ended or the last part has not left.
+    /// Queues the next part of the body, or returns false if the transfer has ended or still has unsent bytes.
     func enqueue(_ bytes: [UInt8], isLast: Bool) -> Bool {
         guard !hasEnded, unsent.isEmpty else { return false }
         unsent = bytes[...]
@@ -139,7 +139,7 @@ final class Transfer: @unchecked Sendable {
         return true
     }
 
-    /// Lets the response arrive until `count` bytes of its body are waiting to be taken.
+    /// Lets libcurl receive until `count` bytes of the body are buffered.
     func receive(upTo count: Int) {
         bufferLimit = count
         if !isBufferFull {
@@ -161,7 +161,7 @@ final class Transfer: @unchecked Sendable {
         end(with: CurlError.cancelled)
     }
 
-    /// Lets both directions go on.
+    /// Resumes both sending and receiving.
     ///
     /// A callback that is still not ready pauses its own direction again.
     private func unpause() {
@@ -179,8 +179,8 @@ final class Transfer: @unchecked Sendable {
 
     /// Does what must not be done inside a callback: ends the transfer if it is over, and resumes the waiting task.
     func roundEnded(at now: ContinuousClock.Instant) {
-        // A body that fits into one write has left once libcurl has taken it and returned. Of a longer one, the last
-        // part may still be in libcurl's buffer, so `mayHaveLeftLate` is only good for short requests.
+        // A body that fits into one write has been sent once libcurl has consumed it and returned. The end of a longer
+        // body may still be in libcurl's buffer, so `mayHaveLeftLate` is only reliable for short requests.
         if wasSent, unsent.isEmpty, now < deadline {
             hasLeftInTime = true
         }
@@ -195,7 +195,7 @@ final class Transfer: @unchecked Sendable {
             end(with: CurlError(.deadline, "silent for \(timeout.text)"))
         }
 
-        // A server that refuses an upload may answer early and stop reading, and libcurl would go on trying to send.
+        // A server that rejects an upload may respond early and stop reading, while libcurl would keep trying to send.
         if hasWholeBody, isSending {
             finish(CURLE_OK)
         }
@@ -209,7 +209,7 @@ final class Transfer: @unchecked Sendable {
         }
     }
 
-    /// Ends the transfer with libcurl's result, unless we know better.
+    /// Ends the transfer with libcurl's result, unless we have detected an error ourselves.
     func finish(_ code: CURLcode) {
         adoptHead()
 
@@ -218,7 +218,7 @@ final class Transfer: @unchecked Sendable {
         } else if code != CURLE_OK {
             end(with: CurlError(cause(of: code), describe(code)))
         } else if .now >= deadline {
-            // libcurl's clock stands still while the machine is suspended.
+            // libcurl's clock does not advance while the machine is suspended.
             end(with: CurlError(.deadline, "the response came too late"))
         } else if !hasHead {
             // libcurl 7.88 reports success if the connection closes within the headers.
@@ -228,9 +228,9 @@ final class Transfer: @unchecked Sendable {
         }
     }
 
-    /// Takes the transfer away from libcurl and records its outcome.
+    /// Removes the transfer from libcurl and records its outcome.
     ///
-    /// Only the first call counts.
+    /// Calls after the first have no effect.
     private func end(with failure: CurlError?) {
         guard !hasEnded else { return }
         thread.remove(handle)
@@ -266,7 +266,7 @@ final class Transfer: @unchecked Sendable {
         }
         switch code {
         case CURLE_OPERATION_TIMEDOUT:
-            // Before the deadline, it is the timeout for connecting that has passed.
+            // A timeout before the deadline must be the connect timeout.
             return .now >= deadline ? .deadline : .connection
         case CURLE_COULDNT_RESOLVE_HOST, CURLE_COULDNT_RESOLVE_PROXY:
             return .name
@@ -281,11 +281,10 @@ final class Transfer: @unchecked Sendable {
 
     /// Describes a failure in as much detail as is safe to log.
     private func describe(_ code: CURLcode) -> String {
-        // libcurl fails to rewind the body when it wants to send it again, because the connection closed without a
-        // word.
+        // libcurl reports a failed rewind when the connection closed without a response and it wants to resend.
         let summary = EasyHandle.summary(of: code == CURLE_SEND_FAIL_REWIND ? CURLE_GOT_NOTHING : code)
 
-        // Once the server has seen our secrets, the details could quote its echo of them.
+        // Once the server has seen our secrets, it could echo them, and the details could quote that.
         guard !wasSent else { return summary }
 
         // The details can also quote the proxy's URL, whose password comes before the last `@`.
@@ -299,22 +298,23 @@ final class Transfer: @unchecked Sendable {
 // MARK: libcurl's callbacks
 
 extension Transfer {
-    /// A data callback makes libcurl fail the transfer by taking fewer bytes than it was given.
+    /// A data callback aborts the transfer by consuming fewer bytes than it was given.
     private static let abort = 0
     /// An object that counts for `CurlRequest.endsAtEarlyJSON` is shorter than this, in bytes.
     private static let maxEarlyJSONSize = 1024
 
-    /// Runs between connecting and sending, which is the last moment at which "not sent" is certain.
+    /// Decides whether libcurl may send the request on the connection that it has just set up or reused.
     ///
-    /// libcurl calls it before every attempt, so this is what keeps a request from being sent twice or too late.
+    /// This is the last point at which we know that nothing was sent. libcurl calls it before every attempt, so it is
+    /// what keeps a request from being sent twice or too late.
     private func maySend(from port: CInt) -> Bool {
         if wasSent {
-            // When a kept connection dies without a response, libcurl silently starts over on a new one.
+            // When a keep-alive connection dies without a response, libcurl silently retries on a new one.
             error = CurlError(.response, "the connection closed without a response")
         } else if .now >= deadline {
             error = CurlError.timedOutBeforeSending
         } else if !isConnectionNew, thread.hasPeerClosed(localPort: port) {
-            // libcurl 7.88 takes an unread TLS close alert for a sign of life.
+            // libcurl 7.88 mistakes a connection with an unread TLS close alert for a live one.
             error = CurlError.staleConnection
         } else {
             wasSent = true
@@ -328,7 +328,9 @@ extension Transfer {
         thread.noteOpened(socket: socket)
     }
 
-    /// Copies the next bytes of the request's body into libcurl's buffer, and returns their number; 0 ends the body.
+    /// Copies the next bytes of the request's body into libcurl's buffer, and returns their count.
+    ///
+    /// Zero ends the body.
     private func provideBody(into buffer: UnsafeMutableRawBufferPointer) -> Int {
         if unsent.isEmpty, expectsMoreBody {
             isPaused = true

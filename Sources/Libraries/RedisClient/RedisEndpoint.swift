@@ -7,7 +7,7 @@ package struct RedisEndpoint: Sendable, Hashable {
     /// A name or an IP address, without brackets.
     package var host: String
     package var port: Int
-    /// The ACL user; nil means `default`.
+    /// The ACL user, or nil for `default`.
     package var user: String?
     /// Nil means that no `AUTH` is sent.
     package var password: Secret?

@@ -1,9 +1,9 @@
 package import Certificates
 import Threads
 
-/// The entry point of this library: the server that a route leads to, followed through failovers and changes in DNS.
+/// The entry point of this library, which follows a route's master through failovers and DNS changes.
 ///
-/// Nothing connects until a link is asked for its connection.
+/// No connection is opened until a link is asked for one.
 package struct RedisMaster: Sendable {
     private static let sentinelPollPeriod = Duration.milliseconds(250)
 
@@ -16,7 +16,7 @@ package struct RedisMaster: Sendable {
 
     /// - Parameters:
     ///   - route: How to find the server.
-    ///   - probeKey: A key that nobody uses. Side links delete it to find out whether they have reached a replica.
+    ///   - probeKey: An unused key. Side links delete it to find out whether they have reached a replica.
     ///   - lookup: Resolves host names.
     ///   - onOutOfMemory: Called whenever the server rejects a command of any link with `OOM`.
     package init(
@@ -41,28 +41,28 @@ package struct RedisMaster: Sendable {
 
     package var hasSentinels: Bool { sentinels != nil }
 
-    /// Makes another link, for commands that block or take long, which always leads to the same server as `mainLink`.
+    /// Creates another link to the same server as `mainLink`, for slow or blocking commands.
     ///
-    /// Like every link, it reconnects after errors such as `READONLY`, and it also leaves a replica that answers its
-    /// reads. So ask it for its connection before each command. The caller must close it.
+    /// Like every link, it reconnects after errors such as `READONLY`. It also reconnects if it finds that it is
+    /// reading from a replica. So get its connection anew before each command. The caller must close the link.
     package func makeSideLink() -> RedisLink {
         RedisLink(to: .sameServer(as: mainLink, probeKey: probeKey), connector: connector)
     }
 
-    /// Uses these certificates from the next connection on, to the server and to every sentinel.
+    /// Uses these certificates for new connections to the server and to every sentinel.
     ///
-    /// A route without TLS stays without it.
+    /// A route without TLS does not switch to it.
     package func renewTLS(_ settings: TLSClientSettings) throws {
         try connector.renewTLS(settings)
     }
 
-    /// Retires the main connection whenever the master has moved, until the task is cancelled.
+    /// Retires the main connection whenever the master moves, until the task is cancelled.
     ///
-    /// An old master may go on answering, so no error would tell us of that.
+    /// An old master may keep responding, so errors alone would not reveal the move.
     ///
     /// - Parameters:
-    ///   - lookupPeriod: How often the server's host name is looked up again.
-    ///   - onFailover: Called when the sentinels name another master than the one that we are connected to.
+    ///   - lookupPeriod: How often the server's host name is resolved again.
+    ///   - onFailover: Called when the sentinels name a different master from the one that we are connected to.
     package func follow(lookupPeriod: Duration, onFailover: @escaping @Sendable () -> Void) async {
         await withDiscardingTaskGroup { group in
             group.addTask(executorPreference: RedisActor.thread) { await followHostName(every: lookupPeriod) }
@@ -70,7 +70,7 @@ package struct RedisMaster: Sendable {
         }
     }
 
-    /// Closes the main link and the connections to the sentinels for good.
+    /// Permanently closes the main link and the connections to the sentinels.
     @RedisActor package func close() {
         mainLink.close()
         sentinels?.close()
@@ -90,7 +90,9 @@ package struct RedisMaster: Sendable {
         }
     }
 
-    /// Keeps the connection as long as the name lists its address, in whatever order, or cannot be looked up.
+    /// Retires the connection once the host name no longer resolves to its address.
+    ///
+    /// A failed lookup changes nothing.
     @RedisActor private func followHostName(every period: Duration) async {
         while await Task.pause(for: period) {
             guard let connection = mainLink.current, connection.endpoint.hasHostName else { continue }

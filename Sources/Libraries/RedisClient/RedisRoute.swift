@@ -2,11 +2,12 @@ package import Certificates
 
 /// How to find the Redis that accepts writes.
 package enum RedisRoute: Equatable, Sendable, CustomStringConvertible {
-    /// One server, or whatever answers behind one address.
+    /// A fixed address, which can be a server or a proxy.
     case address(RedisEndpoint)
-    /// The master that the sentinels name. `server` says how to log in there.
+    /// The master that the sentinels name, with the login settings from `server`.
     ///
-    /// Nothing connects to the host and port of `server`. But `endpoints` lists them, so repeat a sentinel's there.
+    /// The host and port of `server` are never connected to. However, `endpoints` lists them, so set them to those
+    /// of a sentinel.
     case sentinel(master: String, sentinels: [RedisEndpoint], server: RedisEndpoint)
 
     /// The server, followed by any sentinels.
@@ -17,7 +18,7 @@ package enum RedisRoute: Equatable, Sendable, CustomStringConvertible {
         }
     }
 
-    /// The certificates for the server and for all sentinels; nil means plain TCP.
+    /// The certificates for the server and for all sentinels, or nil for plain TCP.
     package var tls: TLSClientSettings? {
         switch self {
         case .address(let server), .sentinel(_, _, let server): server.tls

@@ -3,7 +3,9 @@
     /// What one sentinel says.
     private struct Answer: Equatable {
         var master: RedisEndpoint
-        /// The `config-epoch`, which counts failovers, so a sentinel that names a lower one is behind.
+        /// The `config-epoch`, which counts failovers.
+        ///
+        /// A sentinel that reports a lower one is out of date.
         var epoch: Int
     }
 
@@ -12,7 +14,7 @@
         var lastError = RedisError.timedOut
     }
 
-    /// How long we keep to a master that none of the answering sentinels names.
+    /// How long we stay with a master that none of the responding sentinels names.
     private static let catchUpTime = Duration.seconds(3)
 
     private let masterName: String
@@ -21,7 +23,7 @@
     private let links: [RedisLink]
     /// The answer that we follow.
     private var accepted: Answer?
-    /// Since when no sentinel has given the accepted answer; nil while one does.
+    /// Since when no sentinel has confirmed the accepted answer, or nil while one does.
     private var disputedSince: ContinuousClock.Instant?
 
     nonisolated init(
@@ -37,9 +39,9 @@
 
     /// The master of the latest failover that any sentinel has reported.
     ///
-    /// A higher epoch wins at once. A lower one usually comes from a sentinel that has yet to hear of a failover, and
-    /// must not lead us back to the old master. But sentinels that were set up anew count from zero again, so a lower
-    /// epoch does win once no sentinel has confirmed ours for `catchUpTime`.
+    /// A higher epoch wins immediately. A lower one usually comes from a sentinel that has not heard of a failover yet,
+    /// and must not send us back to the old master. However, sentinels that were reinstalled count from zero again, so
+    /// a lower epoch does win once no sentinel has confirmed ours for `catchUpTime`.
     func master() async throws(RedisError) -> RedisEndpoint {
         let poll = await pollMajority()
         guard let latest = poll.answers.max(by: { $0.epoch < $1.epoch }) else {
@@ -69,9 +71,9 @@
         }
     }
 
-    /// Asks all sentinels, and returns as soon as a majority has answered or all have finished.
+    /// Asks all sentinels, and returns as soon as a majority has responded or all have finished.
     private func pollMajority() async -> Poll {
-        // A task group would wait for a silent sentinel. These tasks end by themselves, as each step has a time limit.
+        // A task group would wait for an unresponsive sentinel. These tasks end by themselves, as each step times out.
         let (results, continuation) = AsyncStream.makeStream(of: Result<Answer, RedisError>.self)
         for link in links {
             Task {
@@ -108,7 +110,9 @@
         return Answer(master: master, epoch: epoch)
     }
 
-    /// Reads a host and a port; a sentinel that does not know the master sends null instead.
+    /// Parses a host and a port.
+    ///
+    /// A sentinel that does not know the master sends null instead.
     private func endpoint(fromAddress reply: RedisReply) throws(RedisError) -> RedisEndpoint {
         let host = reply[0].text
         guard host.isPlainWord, let port = UInt16(reply[1].text) else { throw .unknownMaster(name: masterName) }
@@ -119,7 +123,7 @@
         return master
     }
 
-    /// Finds the epoch in a list in which names and values alternate; zero if it is missing.
+    /// Finds the epoch in a list of alternating names and values, or returns zero if it is missing.
     private static func epoch(fromState reply: RedisReply) -> Int {
         guard let nameIndex = reply.elements.firstIndex(of: .string("config-epoch")) else { return 0 }
         return Int(reply[nameIndex + 1].text) ?? 0

@@ -3,8 +3,8 @@ package import NIOCore
 extension EventLoopFuture where Value: Sendable {
     /// Waits for the future to succeed, and returns nil if it has not by the deadline.
     ///
-    /// The work behind the future goes on, so several callers can wait for it, each with a deadline of its own. The
-    /// timer runs on the future's event loop, where a busy cooperative pool cannot delay it. Cancellation is ignored.
+    /// The work behind the future continues, so several callers can wait for it with different deadlines. The timer
+    /// runs on the future's event loop, where a busy cooperative pool cannot delay it. Cancellation is ignored.
     package func value(before deadline: ContinuousClock.Instant) async -> Value? {
         await withCheckedContinuation { continuation in
             // A promise keeps its first value, so the future and the timer can race for it.

@@ -1,6 +1,6 @@
-/// An `http` or `https` URL, checked so strictly that libcurl cannot read it differently.
+/// An `http` or `https` URL, validated so strictly that libcurl cannot parse it differently.
 ///
-/// A query may hold secrets, so the URL prints without it. Use `text` for the whole URL.
+/// The query may contain secrets, so the URL prints without it. Use `text` for the whole URL.
 package struct HTTPURL: Hashable, Sendable, CustomStringConvertible, CustomReflectable {
     /// Says what is wrong with a URL, without quoting any part of it.
     package struct Invalid: Error, CustomStringConvertible {

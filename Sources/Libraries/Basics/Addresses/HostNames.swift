@@ -2,16 +2,16 @@ import Dispatch
 import Glibc
 import Synchronization
 
-/// Looks up host names for connections that cannot wait long.
+/// Resolves host names for connections with short timeouts.
 ///
-/// If a name server is silent, the C library tries the next one after 5 s, which is longer than our timeouts. So a
-/// lookup carries on after its callers have given up, and the last answer is used for as long as no name server
-/// replies.
+/// If a name server does not respond, the C library tries the next one after 5 s, which is longer than our
+/// timeouts. So a lookup continues after its callers have timed out, and the last answer is used for as long as no
+/// name server replies.
 package final class HostNames: Sendable {
     package enum Failure: Error {
         /// A name server said that the host has no address.
         case unknown
-        /// No name server has replied, neither now nor earlier.
+        /// No name server has replied to this lookup or to an earlier one.
         case noAnswer
 
         package var reason: String {
@@ -24,9 +24,9 @@ package final class HostNames: Sendable {
 
     package typealias Answer = Result<[String], Failure>
 
-    /// A caller waits for the end of an empty stream.
+    /// Resumes a waiting caller by finishing an empty stream.
     ///
-    /// Unlike a continuation, a stream may be finished twice, by the lookup and by the timeout, and it ends by itself
+    /// Unlike a continuation, a stream can be finished twice (by the lookup and by the timeout), and it ends by itself
     /// when the caller is cancelled.
     private typealias Waiter = AsyncStream<Never>.Continuation
 
@@ -40,20 +40,22 @@ package final class HostNames: Sendable {
     /// Uses the system's resolver, including `/etc/hosts`.
     package static let shared = HostNames()
 
-    /// A Redis Sentinel can name any number of hosts, so old answers are forgotten when there are this many.
+    /// A Redis Sentinel can name any number of hosts, so the cached answers are dropped when there are this many.
     private static let maxEntries = 100
-    /// A lookup that takes longer than this is taken to hang, and the next caller starts another.
+    /// A lookup that takes longer than this is considered stuck, and the next caller starts a new one.
     private static let maxLookupTime = Duration.seconds(60)
 
     private let entries = Mutex<[String: Entry]>([:])
     private let resolve: @Sendable (String) -> Answer
 
-    /// Uses the system's resolver, with a cache of its own.
+    /// Creates a separate cache in front of the system's resolver.
     package convenience init() {
         self.init(resolve: Self.resolveWithSystem)
     }
 
-    /// Takes a function that resolves a name; it runs on a thread of its own and may block.
+    /// Creates a cache in front of a custom resolver.
+    ///
+    /// `resolve` runs on its own thread and may block.
     package init(resolve: @escaping @Sendable (String) -> Answer) {
         self.resolve = resolve
     }
@@ -125,7 +127,7 @@ extension HostNames {
     private static let noDataStatus: Int32 = -5
 
     private static func resolveWithSystem(_ host: String) -> Answer {
-        // SAFETY: The list belongs to us until `freeaddrinfo`, and only copies of its addresses leave this function.
+        // SAFETY: We own the list until `freeaddrinfo`, and only copies of its addresses leave this function.
         var hints = unsafe addrinfo()
         unsafe hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
         var list: UnsafeMutablePointer<addrinfo>?

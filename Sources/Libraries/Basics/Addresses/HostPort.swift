@@ -12,9 +12,9 @@ package struct HostPort: Hashable, Sendable, CustomStringConvertible {
         self.port = port
     }
 
-    /// Reads a host and a port from 1 to 65535.
+    /// Parses a host and a port from 1 to 65535.
     ///
-    /// The port may be left out if there is a default.
+    /// The port is optional if there is a default.
     package init?(_ text: some StringProtocol, defaultPort: Int? = nil) {
         var hostText = String(text)
         var port = defaultPort
@@ -46,10 +46,12 @@ package struct HostPort: Hashable, Sendable, CustomStringConvertible {
 
     package var description: String { "\(bracketedHost):\(port)" }
 
-    /// The host as a URL spells it, with brackets around an IPv6 address.
+    /// The host as it is written in a URL, with brackets around an IPv6 address.
     var bracketedHost: String { host.utf8.contains(UInt8(ascii: ":")) ? "[\(host)]" : host }
 
-    /// Whether the host is this machine, judging by its spelling alone.
+    /// Whether the host is `localhost` or a loopback address.
+    ///
+    /// Names are not resolved.
     package var isLoopback: Bool {
         guard let address = IPAddress(host) else { return host == "localhost" }
         return address.isLoopback
@@ -57,7 +59,7 @@ package struct HostPort: Hashable, Sendable, CustomStringConvertible {
 
     /// Whether the host is this machine or a private address.
     ///
-    /// Any other name may point anywhere, so it is not private.
+    /// Any other name could resolve to any address, so it does not count as private.
     package var isPrivate: Bool {
         guard let address = IPAddress(host) else { return isLoopback }
         return Network.allPrivate.contains { $0.contains(address) }

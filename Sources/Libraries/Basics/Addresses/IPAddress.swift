@@ -1,11 +1,13 @@
 import Glibc
 
-/// An IPv4 or IPv6 address; `10.0.0.1` and `::ffff:10.0.0.1` are the same one.
+/// An IPv4 or IPv6 address.
+///
+/// `10.0.0.1` and `::ffff:10.0.0.1` are equal.
 package struct IPAddress: Hashable, Sendable {
     /// The upper 96 bits of an IPv4-mapped address (RFC 4291, 2.5.5.2).
     private static let ipv4Prefix: UInt128 = 0xFFFF_0000_0000
 
-    /// The address `::`, which stands for a peer that is unknown.
+    /// The address `::`, which stands for an unknown peer.
     package static let unspecified = IPAddress(bits: 0)
 
     /// The address as an IPv6 number.
@@ -25,7 +27,7 @@ package struct IPAddress: Hashable, Sendable {
 }
 
 extension IPAddress {
-    /// Reads an address without brackets, zone or port.
+    /// Parses an address without brackets, zone or port.
     package init?(_ text: some StringProtocol) {
         let text = String(text)
         // The C library would stop reading at a zero byte, and accept whatever follows it.

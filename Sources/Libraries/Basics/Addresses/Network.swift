@@ -2,7 +2,7 @@
 package struct Network: Hashable, Sendable, CustomStringConvertible {
     /// Loopback and the private ranges of RFC 1918 and RFC 4193.
     ///
-    /// 100.64.0.0/10 is not among them, because carriers and clouds share it among their customers.
+    /// The range 100.64.0.0/10 is not included, because carriers and cloud providers share it among their customers.
     package static let allPrivate = ["127.0.0.0/8", "::1", "10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "fc00::/7"]
         .compactMap { Network($0) }
 
@@ -12,9 +12,9 @@ package struct Network: Hashable, Sendable, CustomStringConvertible {
     /// Unlike the length of the prefix, it is the same in IPv4 and IPv6 notation.
     private let hostBitCount: Int
 
-    /// Reads CIDR notation or a single address.
+    /// Parses CIDR notation or a single address.
     ///
-    /// It also returns nil if bits are set after the prefix, as in `10.1.2.3/16`, which is probably a mistake.
+    /// This also returns nil if bits are set after the prefix, as in `10.1.2.3/16`, which is probably a mistake.
     package init?(_ text: String) {
         let parts = text.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
         guard let address = IPAddress(parts[0]) else { return nil }

@@ -1,6 +1,6 @@
-/// A URL of any scheme, cut into `scheme://userInfo@hosts/path?query#fragment`.
+/// A URL of any scheme, split into `scheme://userInfo@hosts/path?query#fragment`.
 ///
-/// Nothing is checked or decoded.
+/// Nothing is validated or decoded.
 package struct URLParts: Sendable {
     /// The scheme, in lower case.
     package var scheme: String
@@ -14,7 +14,7 @@ package struct URLParts: Sendable {
     package var query: String?
     package var fragment: String?
 
-    /// Cuts the text into its parts, or returns nil if it does not begin with a scheme and `://`.
+    /// Splits the text into its parts, or returns nil if it does not begin with a scheme and `://`.
     package init?(_ text: String) {
         let bytes = Array(text.utf8)
         let separator = "://".utf8
@@ -30,7 +30,7 @@ package struct URLParts: Sendable {
         query = Self.removeSuffix(after: "?", from: &rest)
         path = Self.removeSuffix(after: "/", from: &rest).map { "/" + $0 } ?? ""
 
-        // The last `@` counts, since a password may contain one.
+        // Split at the last `@`, since a password may contain one.
         if let atSign = rest.lastIndex(of: UInt8(ascii: "@")) {
             userInfo = String(utf8: rest[..<atSign])
             rest = rest[(atSign + 1)...]
@@ -38,7 +38,7 @@ package struct URLParts: Sendable {
         hosts = String(utf8: rest)
     }
 
-    /// Cuts `bytes` off at the first delimiter and returns what followed it, or nil if there is no delimiter.
+    /// Truncates `bytes` at the first delimiter and returns what followed it, or nil if there is no delimiter.
     private static func removeSuffix(after delimiter: Unicode.Scalar, from bytes: inout ArraySlice<UInt8>) -> String? {
         guard let index = bytes.firstIndex(of: UInt8(ascii: delimiter)) else { return nil }
         let suffix = String(utf8: bytes[(index + 1)...])

@@ -1,7 +1,7 @@
 extension JSON {
-    /// The top level of an object from outside.
+    /// The top level of an untrusted JSON object.
     ///
-    /// It is read in linear time, and its names are compared as bytes.
+    /// It is parsed in linear time, and member names are compared as bytes.
     package struct Object {
         struct Member {
             let name: String
@@ -12,12 +12,12 @@ extension JSON {
             var isNull: Bool { !isString && value.hasSameBytes(as: "null") }
         }
 
-        /// The members in their order and with duplicates, apart from those that are null.
+        /// The members in their original order, including duplicates but not nulls.
         private(set) var members: [Member] = []
 
-        /// Reads an object, or returns nil if the bytes are not one.
+        /// Parses an object, or returns nil if the bytes are not one.
         ///
-        /// What follows the first `limit` members is not read, so an object that long may be cut off or malformed there.
+        /// Parsing stops after `limit` members, so anything after them may be truncated or malformed.
         package init?(_ bytes: some Sequence<UInt8>, limit: Int = 32) {
             var scanner = JSONScanner(Array(bytes))
             guard scanner.skip("{") else { return nil }
@@ -42,13 +42,13 @@ extension JSON {
 
         /// Returns the member if it is a string.
         ///
-        /// It is still text from outside, so bound it and compare its bytes.
+        /// The string is still untrusted, so limit its length and compare it as bytes.
         package func string(_ name: String) -> String? {
             guard let member = member(named: name), member.isString else { return nil }
             return member.value
         }
 
-        /// Returns the member if it is a whole number of at most 32 bits, with or without quotation marks.
+        /// Returns the member if it is an integer of at most 32 bits, with or without quotation marks.
         package func integer(_ name: String) -> Int? {
             guard let member = member(named: name), let number = Int32(member.value) else { return nil }
             return Int(number)

@@ -2,12 +2,15 @@ import FoundationEssentials
 
 /// Reads and writes JSON as UTF-8 bytes, in such a way that no input can crash or stall the process.
 package enum JSON {
-    /// Foundation hashes keys as characters, in a time that is quadratic in a run of combining marks.
+    /// The longest key in bytes.
+    ///
+    /// Foundation hashes keys as characters, which takes quadratic time on a run of combining marks.
     private static let maxKeyLength = 256
 
-    /// Decodes a value; with `snakeCase`, `expires_in` is read into `expiresIn`.
+    /// Decodes a value.
     ///
-    /// For what others send, prefer `JSON.Object`, which is faster and does not look into nested values.
+    /// With `snakeCase`, `expires_in` is decoded into `expiresIn`. For untrusted input, prefer `JSON.Object`, which is
+    /// faster and does not parse nested values.
     /// - Throws: A `DecodingError`, which may quote the input. A key of more than 256 bytes is an error too.
     package static func decode<Value: Decodable>(
         _ type: Value.Type = Value.self,
@@ -15,14 +18,14 @@ package enum JSON {
         snakeCase: Bool = false
     ) throws -> Value {
         let bytes = Array(bytes)
-        // Foundation would take zero bytes for UTF-16 or UTF-32, where the two precautions below do not work.
+        // Foundation would treat input with zero bytes as UTF-16 or UTF-32, which defeats the two checks below.
         guard !bytes.contains(0) else {
             throw DecodingError.dataCorrupted(.init(codingPath: [], debugDescription: "not UTF-8"))
         }
         guard lengthOfLongestKey(in: bytes) <= maxKeyLength else {
             throw DecodingError.dataCorrupted(.init(codingPath: [], debugDescription: "a key is too long"))
         }
-        // Foundation 6.3 traps if it finds a mistake just past the last byte, so give it one byte more.
+        // Foundation 6.3 traps if it finds a syntax error just past the last byte, so append a space.
         let paddedData = Data(bytes) + [UInt8(ascii: " ")]
 
         let decoder = JSONDecoder()
@@ -34,7 +37,7 @@ package enum JSON {
 
     /// Encodes a value with sorted keys.
     ///
-    /// The result is `null` if that is impossible, as for an infinite number.
+    /// The result is `null` if the value cannot be encoded, such as an infinite number.
     package static func encode(_ value: some Encodable, snakeCase: Bool = false) -> [UInt8] {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
@@ -47,11 +50,11 @@ package enum JSON {
 
     /// Returns the text as a JSON string, with its quotation marks.
     package static func quoted(_ text: String) -> String {
-        // Nearly all text is spared the cost of an encoder.
+        // Fast path: almost all text needs no escaping, and so no encoder.
         needsEscapes(text) ? String(utf8: encode(text)) : "\"" + text + "\""
     }
 
-    /// Whether the text has a character that cannot stand in a JSON string as it is (RFC 8259, 7).
+    /// Whether the text has a character that must be escaped in a JSON string (RFC 8259, 7).
     package static func needsEscapes(_ text: String) -> Bool {
         let bytes = text.utf8.span
         return bytes.indices.contains { index in
@@ -60,18 +63,16 @@ package enum JSON {
         }
     }
 
-    /// Returns the first `limit` members of an object, or nil if the bytes are not an object.
+    /// Returns the first `limit` members of an object in linear time, or nil if the bytes are not an object.
     ///
-    /// It takes linear time.
-    ///
-    /// Strings are unescaped, nulls are left out, and other values come as they are written, unchecked.
+    /// Strings are unescaped, nulls are omitted, and other values are returned verbatim without validation.
     package static func fields(_ bytes: some Sequence<UInt8>, limit: Int = 32) -> [(name: String, value: String)]? {
         Object(bytes, limit: limit)?.members.map { (name: $0.name, value: $0.value) }
     }
 
-    /// Returns the length of the longest string that a colon follows, at any depth.
+    /// Returns the length of the longest string that is followed by a colon, at any depth.
     ///
-    /// An escape such as `\n` counts as one.
+    /// An escape such as `\n` counts as one byte.
     private static func lengthOfLongestKey(in bytes: [UInt8]) -> Int {
         var longestKey = 0
         var latestString = 0

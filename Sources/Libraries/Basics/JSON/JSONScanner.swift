@@ -1,6 +1,6 @@
-/// Walks over the members of a JSON object.
+/// Scans the members of a JSON object.
 ///
-/// It finds where each value ends, but does not check what is inside it.
+/// It finds where each value ends, but does not validate its contents.
 struct JSONScanner {
     private let bytes: [UInt8]
     private var index = 0
@@ -33,7 +33,7 @@ struct JSONScanner {
 
     /// Reads up to the next delimiter outside strings and brackets.
     ///
-    /// Returns nil if there is none, or nothing before it.
+    /// Returns nil if there is no delimiter, or nothing before it.
     private mutating func readRawValue() -> ArraySlice<UInt8>? {
         let start = index
         var depth = 0

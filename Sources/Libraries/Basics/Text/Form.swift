@@ -1,10 +1,8 @@
 /// Reads and writes query strings and `application/x-www-form-urlencoded` bodies.
 package enum Form {
-    /// Returns the first `limit` fields, decoded, in their order and with duplicates.
+    /// Decodes the first `limit` fields in linear time, keeping their order and any duplicates.
     ///
-    /// It takes linear time.
-    ///
-    /// With `plusIsSpace` off, a `+` in a value stays, for callers that send Base64 without encoding it.
+    /// If `plusIsSpace` is false, a `+` in a value is kept, for callers that send Base64 without percent-encoding it.
     package static func fields(
         _ bytes: ArraySlice<UInt8>,
         limit: Int = 64,

@@ -30,7 +30,7 @@ extension Sequence<UInt8> {
 }
 
 extension [UInt8] {
-    /// Reads pairs of hexadecimal digits in either case, or returns nil if the text holds anything else.
+    /// Parses pairs of hexadecimal digits in either case, or returns nil if the text contains anything else.
     package init?(hex: some StringProtocol) {
         let digits = [UInt8](hex.utf8)
         guard digits.count.isMultiple(of: 2) else { return nil }

@@ -1,5 +1,5 @@
-// Use these for text from outside. Swift's own operations work on characters: they take seconds on a few thousand
-// combining marks, and find strings equal whose bytes differ. These work on bytes, in linear time.
+// Use these for untrusted text. Swift's own operations work on characters, so they take seconds on a few thousand
+// combining marks, and treat some strings with different bytes as equal. These work on bytes, in linear time.
 //
 // They are inlinable because a generic function that is not specialised for its caller is many times slower.
 
@@ -14,12 +14,14 @@ extension String {
 }
 
 extension StringProtocol {
-    /// Whether both texts consist of the same bytes; `==` would also take the Kelvin sign for a K.
+    /// Whether both strings consist of the same bytes.
+    ///
+    /// In contrast, `==` treats the Kelvin sign as equal to K.
     @inlinable package func hasSameBytes(as other: some StringProtocol) -> Bool {
         utf8.count == other.utf8.count && utf8.elementsEqual(other.utf8)
     }
 
-    /// Whether both texts consist of the same bytes, apart from the case of ASCII letters.
+    /// Whether both strings consist of the same bytes, ignoring the case of ASCII letters.
     @inlinable package func equalsIgnoringCase(_ other: some StringProtocol) -> Bool {
         guard utf8.count == other.utf8.count else { return false }
         return utf8.elementsEqual(other.utf8) { $0.asciiLowercased == $1.asciiLowercased }

@@ -6,9 +6,9 @@ extension StringProtocol {
         String(percentEncoding: Array(utf8)) { $0.isUnreserved || kept.utf8.contains($0) }
     }
 
-    /// The text with its `%XX` escapes resolved.
+    /// The text with its `%XX` escapes decoded.
     ///
-    /// A `+` and a malformed escape stay as they are.
+    /// A `+` and a malformed escape are left unchanged.
     package var percentDecoded: String {
         String(percentEncoded: Array(utf8)[...], plusIsSpace: false)
     }
@@ -60,7 +60,7 @@ extension String {
         self.init(utf8: decoded)
     }
 
-    /// Returns the byte for which `%XX` stands, if such an escape begins at this index.
+    /// Decodes the `%XX` escape at this index, or returns nil if there is none.
     private static func escapedByte(at index: Int, in bytes: ArraySlice<UInt8>) -> UInt8? {
         guard bytes[index] == UInt8(ascii: "%"), index + 2 < bytes.endIndex else { return nil }
         return UInt8(hexDigits: bytes[index + 1], bytes[index + 2])

@@ -1,5 +1,7 @@
 extension StringProtocol {
-    /// Makes text from outside fit to quote: cuts it after `limit` bytes, and puts `?` for all but printable ASCII.
+    /// Makes untrusted text safe to quote.
+    ///
+    /// The text is truncated to `limit` bytes, and every byte that is not printable ASCII is replaced with `?`.
     package func printable(limit: Int = 80) -> String {
         let bytes = String(self).utf8
         let printableBytes = bytes.prefix(limit).map { byte in
@@ -12,7 +14,7 @@ extension StringProtocol {
 
     /// Replaces each secret with `<redacted>`.
     ///
-    /// A message may quote just a part of a secret, so any six bytes in a row of one are replaced too.
+    /// A message may quote only part of a secret, so any six consecutive bytes of one are replaced too.
     package func redacting(_ secrets: [String]) -> String {
         let text = Array(utf8)
         var hiddenIndices = Set<Int>()
@@ -25,7 +27,7 @@ extension StringProtocol {
             if !hiddenIndices.contains(index) {
                 redacted.append(text[index])
             } else if !hiddenIndices.contains(index - 1) {
-                // One mark stands for a whole run of hidden bytes.
+                // One marker replaces a whole run of hidden bytes.
                 redacted.append(contentsOf: "<redacted>".utf8)
             }
         }
@@ -34,7 +36,9 @@ extension StringProtocol {
 }
 
 extension String {
-    /// Puts spaces for control and direction characters, which could forge a line in a log, a terminal or a chat.
+    /// Replaces control and bidirectional formatting characters with spaces.
+    ///
+    /// They could be used to forge a line in a log, a terminal or a chat.
     package func withoutControls(except kept: Unicode.Scalar? = nil) -> String {
         let scalars = unicodeScalars.map { scalar -> Unicode.Scalar in
             let isReplaced = scalar.controlsLayout && scalar != kept
@@ -49,13 +53,13 @@ extension Unicode.Scalar {
         switch value {
         case 0...0x1F, 0x7F...0x9F: true  // Control characters
         case 0x2028, 0x2029: true  // Line and paragraph separators
-        case 0x202A...0x202E, 0x2066...0x2069: true  // Changes of the writing direction
+        case 0x202A...0x202E, 0x2066...0x2069: true  // Bidirectional formatting characters
         default: false
         }
     }
 }
 
-/// Returns the indices in `text` that belong to six bytes in a row of the secret, or to all of a shorter secret.
+/// Returns the indices in `text` that match six consecutive bytes of the secret, or all of a shorter secret.
 private func indicesOfFragments(of secret: [UInt8], in text: [UInt8]) -> Set<Int> {
     let length = min(6, secret.count)
     let fragmentStarts = secret.indices.dropLast(length - 1)

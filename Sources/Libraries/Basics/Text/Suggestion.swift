@@ -1,12 +1,11 @@
-/// Guesses which word was meant by a misspelt one.
+/// Suggests the intended word for a misspelt one.
 package enum Suggestion {
-    /// Comparing takes quadratic time, so a word of more bytes than this gets no suggestion.
+    /// The comparison takes quadratic time, so a word with more bytes than this gets no suggestion.
     private static let maxWordLength = 40
 
     /// Returns the known word that is closest to `word`, ignoring case and the difference between `_` and `-`.
     ///
-    /// It may be two edits away, or fewer if the words are short. Of equally close words, the first in the alphabet
-    /// wins.
+    /// The match can be up to two edits away, or fewer if the words are short. Ties are broken alphabetically.
     package static func closest(to word: String, among known: some Sequence<String>) -> String? {
         guard word.utf8.count <= maxWordLength else { return nil }
 

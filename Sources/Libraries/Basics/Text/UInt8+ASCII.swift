@@ -16,7 +16,7 @@ extension UInt8 {
     /// Whether the byte is a space or one of the ASCII control characters below it, such as a tab or a line end.
     @inlinable package var isSpaceOrControl: Bool { self <= UInt8(ascii: " ") }
 
-    /// Whether a URL can hold the byte anywhere without encoding it (RFC 3986, 2.3).
+    /// Whether the byte can appear anywhere in a URL without percent-encoding (RFC 3986, 2.3).
     @inlinable package var isUnreserved: Bool {
         switch self {
         case UInt8(ascii: "-"), UInt8(ascii: "."), UInt8(ascii: "_"), UInt8(ascii: "~"): true
@@ -24,7 +24,7 @@ extension UInt8 {
         }
     }
 
-    /// The lower-case letter for an upper-case ASCII letter, and any other byte as it is.
+    /// The byte converted to lower case if it is an ASCII letter, and unchanged otherwise.
     @inlinable package var asciiLowercased: UInt8 {
         let isUppercase = self >= UInt8(ascii: "A") && self <= UInt8(ascii: "Z")
         return isUppercase ? self - UInt8(ascii: "A") + UInt8(ascii: "a") : self

@@ -2,10 +2,10 @@ import Basics
 import Certificates
 import NIOCore
 
-/// The end of a connection's pipeline: the queue of requests that wait for replies.
+/// The last handler in a connection's pipeline, which queues the requests that are waiting for replies.
 ///
-/// Redis answers in order, and a reply does not name its command. So a request stays in the queue until its reply
-/// comes, even if its caller has given up, and an overdue reply ends the connection.
+/// Redis replies in order, and a reply does not identify its command. So a request stays in the queue until its reply
+/// arrives, even if its caller has timed out, and an overdue reply closes the connection.
 final class RedisChannelHandler: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
     typealias OutboundOut = ByteBuffer
@@ -27,19 +27,21 @@ final class RedisChannelHandler: ChannelInboundHandler {
     }
 
     private static let maxRequests = 4096
-    /// How long the server may take to answer, however near the deadline is.
+    /// The minimum time that the server gets to reply, however close the deadline is.
     ///
     /// A command may have spent most of its time waiting for this connection, which is no reason to close it.
     private static let minReplyTime = Duration.milliseconds(500)
 
-    /// Called for each published message; set it before sending `SUBSCRIBE`.
+    /// Called for each published message.
+    ///
+    /// Set it before sending `SUBSCRIBE`.
     var onMessage: (() -> Void)?
-    /// Why the connection has ended; nil while it is open.
+    /// Why the connection was closed, or nil while it is open.
     private(set) var closeReason: RedisError?
 
     private let decoder = RedisReplyDecoder()
     private var requests = CircularBuffer<Request>()
-    /// Nil once the connection has ended.
+    /// Nil once the connection is closed.
     private var context: ChannelHandlerContext?
 
     /// Writes one or more commands, or throws without having written any.
@@ -69,9 +71,9 @@ final class RedisChannelHandler: ChannelInboundHandler {
         return promise.futureResult
     }
 
-    /// Ends the connection; the first reason counts.
+    /// Closes the connection, unless it is already closed.
     ///
-    /// Commands that were sent may still run, so they fail with `timedOut` whatever the reason is.
+    /// Commands that were sent may still run, so they fail with `timedOut` regardless of `reason`.
     func close(because reason: RedisError) {
         guard let context else { return }
         self.context = nil
@@ -83,7 +85,7 @@ final class RedisChannelHandler: ChannelInboundHandler {
         context.close(promise: nil)
     }
 
-    // MARK: Events of the channel
+    // MARK: Channel events
 
     func handlerAdded(context: ChannelHandlerContext) {
         self.context = context
@@ -134,15 +136,15 @@ final class RedisChannelHandler: ChannelInboundHandler {
         requests[oldest].replies.append(reply)
         guard requests[oldest].replies.count == requests[oldest].commandCount else { return }
 
-        // NIO's timers stand still while the machine is suspended, and the deadline's clock does not. So replies can be
-        // late although no timer has fired.
+        // Unlike the deadline's clock, NIO's timers do not advance while the machine is suspended. So a reply can be
+        // late even though no timer has fired.
         let request = requests.removeFirst()
         let isInTime = ContinuousClock.now < request.deadline
         request.finish(with: isInTime ? .success(request.replies) : .failure(.timedOut))
     }
 
     private func close(afterUnsolicited reply: RedisReply) {
-        // A Redis that has too many clients, or is in protected mode, says so without being asked.
+        // Redis sends an unsolicited error if it has too many clients or is in protected mode.
         if case .error(let text) = reply {
             close(because: .errorReply(Secret(text)))
         } else {

@@ -4,26 +4,27 @@ import Threads
 
 /// One connection to one server.
 ///
-/// It never reconnects and never repeats a command, so each command runs at most once.
+/// It never reconnects and never retries a command, so each command runs at most once.
 @RedisActor package final class RedisConnection {
-    /// The time limit of each step of connecting, and of commands that are given no deadline.
+    /// The timeout of each step of connecting, and of commands that are given no deadline.
     package nonisolated static let timeout = Duration.seconds(1)
 
-    /// While every connection gets the same error, each is used for this long, so that we do not open one per command.
+    /// The minimum time before a connection is replaced after an error, so that a persistent error does not open a new
+    /// connection for every command.
     private static let minLifetime = Duration.milliseconds(250)
     private static let probePeriod = Duration.seconds(2)
 
-    /// A random number that tells this connection from all others.
+    /// A random number that identifies this connection.
     package nonisolated let id = UInt64.random(in: 0 ... .max)
     package nonisolated let endpoint: RedisEndpoint
-    /// The IP address that the endpoint's host led to.
+    /// The IP address that the endpoint's host resolved to.
     package nonisolated let ipAddress: String
 
     private let handler: NIOLoopBound<RedisChannelHandler>
     private let onOutOfMemory: @Sendable () -> Void
     private let openedAt = ContinuousClock.now
     private var nextProbeAt = ContinuousClock.now
-    /// Whether a reply has shown that this connection leads to the wrong server, or has lost its login.
+    /// Whether a reply has shown that this connection goes to the wrong server, or is no longer authenticated.
     private var needsReconnect = false
     private var isRetired = false
     private var isSubscribed = false
@@ -80,7 +81,7 @@ import Threads
         return replies
     }
 
-    /// Subscribes to a channel; doing so again only checks that the connection still works.
+    /// Subscribes to a channel or, if already subscribed, checks that the connection still works.
     ///
     /// `onMessage` is called for each message, without its content. It is also called when the subscription begins,
     /// because messages may have been missed until then.
@@ -94,7 +95,7 @@ import Threads
         }
     }
 
-    /// Marks the connection as unusable, and closes it once the commands under way have had time to finish.
+    /// Marks the connection as unusable, and closes it once the commands in flight have had time to finish.
     package func retire() {
         isRetired = true
         RedisActor.thread.loop.scheduleTask(in: TimeAmount(Self.timeout)) { [handler] in
@@ -102,15 +103,17 @@ import Threads
         }
     }
 
-    /// Closes the connection at once; commands under way fail with `timedOut`.
+    /// Closes the connection immediately.
+    ///
+    /// Commands in flight fail with `timedOut`.
     package func close() {
         handler.value.close(because: .closed)
     }
 
-    /// Finds out whether the server is a replica, unless that was done within `probePeriod`.
+    /// Checks whether the server is a replica, at most once per `probePeriod`.
     ///
-    /// A replica answers reads and subscriptions without an error, so we send a write that changes nothing. `ROLE` and
-    /// `INFO` would tell too, but are often denied. A subscribed connection accepts no write, and is not probed again.
+    /// A replica serves reads and subscriptions without an error, so we send a write that changes nothing. `ROLE` and
+    /// `INFO` would work too, but are often denied. A subscribed connection accepts no writes, and is not probed again.
     func probeIfDue(deleting unusedKey: String, before deadline: ContinuousClock.Instant) async throws(RedisError) {
         guard !isSubscribed, .now >= nextProbeAt else { return }
         nextProbeAt = .now + Self.probePeriod
@@ -125,7 +128,7 @@ import Threads
                 try await send(["SELECT", "\(endpoint.database)"])
             }
         } catch {
-            // If the connection has ended, the command says only `timedOut`, while the handler knows why.
+            // If the connection was closed, the command only reports `timedOut`, but the handler has the real cause.
             let cause = handler.value.closeReason ?? error
             close()
 
@@ -134,8 +137,10 @@ import Threads
         }
     }
 
-    /// The first command, which is needed even without a password: only a reply shows that the server accepts our
-    /// side of a TLS handshake.
+    /// The first command on a connection.
+    ///
+    /// One is needed even without a password, because only a reply proves that the server accepted our side of the
+    /// TLS handshake.
     private var greeting: RedisCommand {
         guard let password = endpoint.password?.reveal() else { return ["PING"] }
         guard let user = endpoint.user else { return ["AUTH", password] }

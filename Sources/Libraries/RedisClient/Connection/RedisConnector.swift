@@ -7,16 +7,16 @@ import NIOSSL
 import Synchronization
 import Threads
 
-/// Opens connections, all with the same TLS context, so that new certificates reach the server and every sentinel.
+/// Opens connections with one shared TLS context, so that new certificates apply to the server and every sentinel.
 package final class RedisConnector: Sendable {
     /// Finds the IP addresses of a host name.
     package typealias Lookup = @Sendable (String) async throws -> [String]
 
     private struct TLS {
         let settings: TLSClientSettings
-        /// Made ahead of time, because that may read the disk, which must not hold up the commands.
+        /// The context is created in advance, because that may read the disk and must not delay commands.
         ///
-        /// Nil if that failed at the start: each connection then tries again, and reports the failure.
+        /// It is nil if that failed at startup. Each connection then tries again, and reports the failure.
         var context: TLSClientContext?
     }
 
@@ -25,14 +25,14 @@ package final class RedisConnector: Sendable {
         try await HostNames.shared.addresses(of: host, within: RedisConnection.timeout / 2)
     }
 
-    /// Firewalls forget an idle connection after minutes, and Linux would send its first probe after two hours.
+    /// Firewalls drop idle connections after minutes, and Linux would send its first probe only after two hours.
     private static let keepAliveSeconds: SocketOptionValue = 60
 
     let lookup: Lookup
     private let onOutOfMemory: @Sendable () -> Void
     private let tls: Mutex<TLS?>
 
-    /// Makes a connector that uses plain TCP if `tls` is nil.
+    /// Creates a connector, which uses plain TCP if `tls` is nil.
     ///
     /// `onOutOfMemory` is called whenever one of its connections gets an `OOM` error.
     package init(
@@ -45,9 +45,11 @@ package final class RedisConnector: Sendable {
         tls = Mutex(settings.map { TLS(settings: $0, context: try? TLSClientContext($0)) })
     }
 
-    /// Uses these certificates from the next connection on; a connector that was made without TLS stays without it.
+    /// Uses these certificates for new connections.
     ///
-    /// - Throws: If they cannot be used; the previous ones then stay.
+    /// A connector that was created without TLS does not switch to it.
+    ///
+    /// - Throws: If the certificates are unusable. The previous ones then stay in use.
     package func renewTLS(_ settings: TLSClientSettings) throws {
         let context = try TLSClientContext(settings)
         tls.withLock { tls in
@@ -56,9 +58,9 @@ package final class RedisConnector: Sendable {
         }
     }
 
-    /// Connects to the endpoint's host, or to `ipAddress` under that host's name, and logs in.
+    /// Connects to the endpoint's host, or to `ipAddress` under that host's name, and authenticates.
     ///
-    /// - Throws: `errorReply` if the server refuses the login, and `cannotConnect` for anything else.
+    /// - Throws: `errorReply` if the server rejects the login, and `cannotConnect` for any other error.
     @RedisActor package func connect(
         to endpoint: RedisEndpoint,
         at ipAddress: String? = nil
@@ -118,13 +120,13 @@ package final class RedisConnector: Sendable {
     }
 }
 
-/// A connection that has not logged in yet.
+/// A connection that has not authenticated yet.
 private struct Socket: Sendable {
     let channel: any Channel
     let handler: NIOLoopBound<RedisChannelHandler>
 }
 
-/// Hands NIO addresses that were already looked up, so that it tries them side by side (RFC 8305).
+/// Gives NIO addresses that are already resolved, so that it can race them with Happy Eyeballs (RFC 8305).
 private struct KnownAddresses: Resolver, Sendable {
     private let addresses: [SocketAddress]
 

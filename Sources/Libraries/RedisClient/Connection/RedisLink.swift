@@ -1,15 +1,16 @@
 import NIOCore
 import Threads
 
-/// A connection that is opened on demand, and again after it has ended or is no longer usable.
+/// A connection that is opened on demand, and reopened when it is closed or no longer usable.
 @RedisActor package final class RedisLink {
     enum Destination {
         case server(RedisEndpoint)
         /// The master that the sentinels name at the time of connecting.
         case master(of: Sentinels)
-        /// The same IP address as another link, whose every new connection replaces ours too.
+        /// The same IP address as another link.
         ///
-        /// A proxy at that address may still lead us to a replica, so the connection is probed with this key.
+        /// This link reconnects whenever that one does. A proxy at that address could still route us to a replica, so
+        /// the connection is probed with this key.
         case sameServer(as: RedisLink, probeKey: String)
     }
 
@@ -23,14 +24,14 @@ import Threads
     /// After a failed attempt, callers get its error for this long.
     private static let retryPause = Duration.milliseconds(100)
 
-    /// The last connection that was opened; it may have ended since.
+    /// The last connection that was opened, which may have been closed since.
     package private(set) var current: RedisConnection?
 
     private let destination: Destination
     private let connector: RedisConnector
     /// The `id` of the parent's connection at the time when `current` was opened.
     private var parentConnectionID: UInt64?
-    /// The attempt to connect that is under way.
+    /// The connection attempt in progress.
     private var attempt: EventLoopFuture<Outcome>?
     /// Nil unless the last attempt has failed.
     private var lastFailure: Failure?
@@ -41,19 +42,19 @@ import Threads
         self.connector = connector
     }
 
-    /// Returns a usable connection, after opening one if need be.
+    /// Returns a usable connection, opening one if necessary.
     package func connection(
         before deadline: ContinuousClock.Instant = .now + RedisConnection.timeout
     ) async throws(RedisError) -> RedisConnection {
         let connection = try await openConnection(before: deadline)
-        // If the probe finds a replica, the next call replaces the connection. This one may still use it for a read.
+        // If the probe finds a replica, the next call replaces the connection. This caller can still read from it.
         if case .sameServer(_, let probeKey) = destination {
             try await connection.probeIfDue(deleting: probeKey, before: deadline)
         }
         return connection
     }
 
-    /// Closes the link for good.
+    /// Closes the link permanently.
     package func close() {
         isClosed = true
         current?.close()
@@ -69,7 +70,7 @@ import Threads
 
         let attempt = attempt ?? startAttempt()
         guard let outcome = await attempt.value(before: deadline) else {
-            // The attempt goes on. If the one before it failed, its error says more than a timeout does.
+            // The attempt continues. If the previous one failed, its error is more useful than a timeout.
             throw lastFailure?.error ?? .noAnswer
         }
         return try outcome.get()
@@ -81,10 +82,10 @@ import Threads
         return parent
     }
 
-    /// Starts the attempt that all callers share.
+    /// Starts the connection attempt that all callers share.
     ///
-    /// It has a task of its own because it must outlive their deadlines, or a distant server would never be reached.
-    /// Each of its steps has a time limit, so the task ends by itself.
+    /// It runs in its own task because it must outlive their deadlines, or a slow server could never be reached. Each
+    /// step has a timeout, so the task ends by itself.
     private func startAttempt() -> EventLoopFuture<Outcome> {
         let promise = RedisActor.thread.loop.makePromise(of: Outcome.self)
         attempt = promise.futureResult

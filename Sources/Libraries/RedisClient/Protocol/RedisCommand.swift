@@ -6,7 +6,7 @@ import NIOCore
 package typealias RedisCommand = [String]
 
 extension ByteBuffer {
-    /// Writes a command as RESP wants it: an array of bulk strings.
+    /// Writes a command in RESP, as an array of bulk strings.
     mutating func writeCommand(_ command: RedisCommand) {
         writeString("*\(command.count)\r\n")
         for argument in command {

@@ -2,13 +2,13 @@ import Basics
 
 /// The error replies that concern a whole connection or server, and not just one command.
 extension RedisReply {
-    /// The server is a replica, has been cut off from its replicas, is restarting, or wants a login.
+    /// The server is a replica, has lost its replicas, is restarting, or requires authentication.
     private static let reconnectCodes = ["READONLY", "MASTERDOWN", "NOREPLICAS", "UNBLOCKED", "LOADING", "NOAUTH"]
     /// The same conditions, in errors that have no code of their own.
     private static let reconnectPhrases = ["WAIT cannot be used with", "unauthenticated"]
     private static let maxErrorBytes = 400
 
-    /// Whether a new connection may succeed where this one has failed: it logs in again, and may reach the new master.
+    /// Whether a new connection might succeed, because it authenticates again and may reach the new master.
     var callsForReconnect: Bool {
         guard let errorText else { return false }
         let hasCode = Self.reconnectCodes.contains { Self.error(errorText, hasCode: $0) }
@@ -26,7 +26,7 @@ extension RedisReply {
         return text.printable(limit: Self.maxErrorBytes)
     }
 
-    /// Before Redis 7, the code of an error inside a script is in the middle of the text, behind a dash.
+    /// Before Redis 7, the code of an error inside a script appears in the middle of the text, after a dash.
     private static func error(_ text: String, hasCode code: String) -> Bool {
         text.hasPrefix("\(code) ") || text.contains("-\(code) ")
     }

@@ -2,8 +2,8 @@ import Basics
 
 /// A reply in RESP2.
 ///
-/// Its texts are ASCII, so comparing and hashing them is cheap and exact: the decoder puts U+001A (substitute) for every
-/// other byte. Binary values must therefore be stored in an encoding such as base64.
+/// Its strings are always ASCII, so comparing and hashing them is cheap and exact. The decoder replaces every other
+/// byte with U+001A (substitute), so binary values must be stored in an encoding such as base64.
 package enum RedisReply: Sendable, Equatable {
     case string(String)
     case error(String)
@@ -11,25 +11,25 @@ package enum RedisReply: Sendable, Equatable {
     case array([RedisReply])
     case null
 
-    /// The text of a string; empty for a reply of another type.
+    /// The text of a string, or an empty string for any other type of reply.
     package var text: String {
         guard case .string(let text) = self else { return "" }
         return text
     }
 
-    /// The value of an integer; nil for a reply of another type.
+    /// The value of an integer, or nil for any other type of reply.
     package var integer: Int64? {
         guard case .integer(let value) = self else { return nil }
         return value
     }
 
-    /// The elements of an array; empty for a reply of another type.
+    /// The elements of an array, or an empty array for any other type of reply.
     package var elements: [RedisReply] {
         guard case .array(let elements) = self else { return [] }
         return elements
     }
 
-    /// An element of an array; null if there is none at this index.
+    /// An element of an array, or null if there is none at this index.
     package subscript(index: Int) -> RedisReply {
         elements.indices.contains(index) ? elements[index] : .null
     }
@@ -45,7 +45,7 @@ package enum RedisReply: Sendable, Equatable {
 }
 
 extension StringProtocol {
-    /// Whether text from a server could be a host, a version or a setting, and so may be logged.
+    /// Whether text from a server looks like a host, a version or a setting, and so is safe to log.
     package var isPlainWord: Bool {
         let maxHostNameBytes = 253
         guard (1...maxHostNameBytes).contains(utf8.count) else { return false }

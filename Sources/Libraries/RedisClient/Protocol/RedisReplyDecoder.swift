@@ -1,9 +1,9 @@
 import CHiredis
 import NIOCore
 
-/// Turns bytes from the server into replies, with hiredis's reader.
+/// Decodes bytes from the server into replies, using hiredis's reader.
 ///
-/// Its only error is `protocolViolation`, from which it does not recover, so the connection must then be closed. It is
+/// Its only error is `protocolViolation`, which is unrecoverable, so the connection must then be closed. The decoder is
 /// not thread-safe and belongs to one event loop.
 @safe final class RedisReplyDecoder {
     private static let maxReplyBytes = 16 << 20
@@ -57,7 +57,9 @@ import NIOCore
         return unsafe Self.copy(pointer.assumingMemoryBound(to: redisReply.self), depth: 0)
     }
 
-    /// Copies a reply out of hiredis's memory; an array that is nested too deeply becomes null.
+    /// Copies a reply out of hiredis's memory.
+    ///
+    /// An array that is nested too deeply becomes null.
     @unsafe private static func copy(_ pointer: UnsafePointer<redisReply>, depth: Int) -> RedisReply {
         // SAFETY: `type` says which of the fields are valid. In an array, `element` points to `elements` replies.
         let reply = unsafe pointer.pointee
