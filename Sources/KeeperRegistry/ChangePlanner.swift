@@ -2,11 +2,13 @@ import Basics
 import KeeperConfiguration
 import KeeperCore
 
-/// Decides whether a request is allowed, and which entries carry it out; it has no clock and does no I/O.
+/// Decides whether a request is allowed, and which entries implement it.
+///
+/// It has no clock and does no I/O.
 struct ChangePlanner {
-    /// Every pass is checked against each key of its client.
+    /// The number of keys is limited because every pass is checked against each key of its client.
     static let maxKeysPerClient = 16
-    /// The end of a revoked key; it is in the past on every clock, however wrong.
+    /// The expiry time of a revoked key, which is in the past even on a badly wrong clock.
     private static let revoked = 0
 
     let request: ChangeRequest
@@ -14,9 +16,9 @@ struct ChangePlanner {
     /// What `registry.makeDirectory()` returns.
     let directory: Directory
     let unixMilliseconds: Int
-    /// Random.
+    /// A random number for `RegistryEntry.Version.id`.
     let versionID: UInt32
-    /// Used if the change needs a key.
+    /// The key to issue if the change needs one.
     let newKey: Secret
 
     func plan() throws(ChangeRefusal) -> Change {
@@ -30,7 +32,10 @@ struct ChangePlanner {
         }
     }
 
-    /// Otherwise a thief could begin a request, wait for the revocation, and only then send the body.
+    /// Checks again that the author is an admin with a valid key.
+    ///
+    /// Otherwise an attacker with a stolen key could start a request, wait for the revocation, and only then
+    /// send the body.
     private func checkAuthor() throws(ChangeRefusal) {
         guard let author = directory.client(id: request.author), author.can(.admin),
             author.keys.contains(where: { $0.digest == request.authorKey && $0.works(at: now) })
@@ -66,7 +71,7 @@ struct ChangePlanner {
         let hasRoom = workingKeys.count < Self.maxKeysPerClient
         guard hasRoom || grace == .zero else { throw .tooManyKeys(workingKeys.count) }
 
-        // The part of the current second that has passed must not shorten the grace.
+        // Round up to a whole second, so that the grace period is never shortened.
         let end = grace == .zero ? Self.revoked : (unixMilliseconds + Int(grace.milliseconds) + 999) / 1000
         let endings = workingKeys.map { ending(ofKey: $0.digest, at: end) }
         return Change(
@@ -76,7 +81,9 @@ struct ChangePlanner {
         )
     }
 
-    /// The keys get entries of their own, so they stay dead even if the client's removal loses to another change.
+    /// Revokes a client's keys and removes its entry.
+    ///
+    /// Each key gets its own entry, so it stays revoked even if a conflicting change overrides the client's removal.
     private func revokeClient(_ id: String) throws(ChangeRefusal) -> Change {
         let previous = registry.entry(defining: .client(id))?.stored
         let fromFile = registry.file.client(id: id)
@@ -92,13 +99,13 @@ struct ChangePlanner {
         return Change(summary: .revokedClient(id), entries: entries)
     }
 
-    /// A `from` that shuts the caller out takes its power away as surely as the loss of the right.
+    /// Whether the edited client has the `admin` permission and a `from` that does not lock the caller out.
     private func staysAdmin(_ edited: Client?) -> Bool {
         guard let edited else { return false }
         return edited.can(.admin) && edited.mayConnect(from: request.authorAddress)
     }
 
-    /// Throws if this client is an admin now, and no other is one with a key that works.
+    /// Throws if this client is currently an admin, and there is no other admin with a valid key.
     private func requireAnotherAdmin(than id: String) throws(ChangeRefusal) {
         guard !request.isForced, directory.client(id: id)?.can(.admin) == true else { return }
 
@@ -127,7 +134,9 @@ struct ChangePlanner {
         return Change(summary: summary, entries: [definition(settings)])
     }
 
-    /// If the file has the app too, only the entry goes, which ends the conflict.
+    /// Removes an app's entry.
+    ///
+    /// If the file defines the app too, the app stays and the conflict is resolved.
     private func removeApp(_ id: AppID) throws(ChangeRefusal) -> Change {
         try checkPrecondition()
         guard registry.entry(defining: .app(id)) != nil else {
@@ -136,9 +145,11 @@ struct ChangePlanner {
         return Change(summary: .removedApp(id), entries: [removal])
     }
 
-    // MARK: What is there
+    // MARK: Existing entries
 
-    /// The item's entry, or nil if it is new; throws if it is in the file or the precondition fails.
+    /// The item's entry, or nil if the item is new.
+    ///
+    /// Throws if the item is defined in the file or the precondition fails.
     private func entryToEdit() throws(ChangeRefusal) -> RegistryEntry.Stored? {
         guard !registry.file.contains(request.item) else { throw .definedInFile }
         try checkPrecondition()

@@ -2,21 +2,23 @@ package import Basics
 package import KeeperConfiguration
 package import KeeperCore
 
-/// What an administrator asks for.
+/// An administrator's request to change an app or a client.
 package struct ChangeRequest: Sendable {
     package enum Action: Sendable {
         /// Adds a client with a new key, or patches the settings of one that exists.
         case putClient(String, Setting)
-        /// Gives a client a new key; its other keys work for `grace` at most.
+        /// Gives a client a new key.
+        ///
+        /// Its other keys stay valid for at most `grace`.
         case rotateKey(ofClient: String, grace: Duration)
-        /// Ends a client's keys for good, and removes it unless it is in the file.
+        /// Permanently revokes a client's keys, and removes the client unless it is defined in the file.
         case revokeClient(String)
         /// Adds an app, or patches the settings of one that exists.
         case putApp(AppID, Setting)
         case removeApp(AppID)
     }
 
-    /// What must be true of the app or client, as `If-Match` and `If-None-Match` say it.
+    /// A condition on the app or client, from `If-Match` or `If-None-Match`.
     package enum Precondition: Equatable, Sendable {
         case exists
         case isNew
@@ -24,13 +26,13 @@ package struct ChangeRequest: Sendable {
     }
 
     package let action: Action
-    /// The id of the client that asks.
+    /// The id of the requesting client.
     package let author: String
-    /// The digest of the key that it has shown.
+    /// The digest of the key that the client authenticated with.
     package let authorKey: [UInt8]
     package var authorAddress: IPAddress?
     package var precondition: Precondition?
-    /// Whether to go ahead although no admin would be left, or WeChat cannot be asked about a new secret.
+    /// Whether to proceed even if no admin would be left, or a new secret cannot be verified with WeChat.
     package var isForced = false
 
     package init(_ action: Action, by author: String, holding authorKey: [UInt8]) {
@@ -39,7 +41,7 @@ package struct ChangeRequest: Sendable {
         self.authorKey = authorKey
     }
 
-    /// The app or client that it is about.
+    /// The app or client to change.
     package var item: Inventory.Item {
         switch action {
         case .putClient(let id, _), .rotateKey(let id, _), .revokeClient(let id): .client(id)
@@ -48,43 +50,47 @@ package struct ChangeRequest: Sendable {
     }
 }
 
-/// A request that has been accepted, as the entries that carry it out.
+/// An accepted request, as the entries that implement it.
 package struct Change: Sendable {
-    /// For the history.
+    /// The description for the history.
     package let summary: DirectoryChange
-    /// Never empty; they reach the store in one step.
+    /// At least one entry.
+    ///
+    /// They are written to the store atomically.
     package let entries: [RegistryEntry]
-    /// The key that the change has made, which exists nowhere else.
+    /// The newly generated key, which is not stored anywhere.
     package var key: Secret?
 
-    /// The app as the change defines it; nil unless it adds or edits one.
+    /// The app as the change defines it, or nil if the change does not add or edit an app.
     package var app: App? {
         guard case .app(let app) = entries.last?.content else { return nil }
         return app
     }
 }
 
-/// Why a request was not carried out; unless the case says otherwise, nothing has changed.
+/// Why a request was rejected or failed.
+///
+/// Nothing has changed, unless the case says otherwise.
 package enum ChangeRefusal: Error, Sendable {
-    /// Since the request arrived, its key has ended or has lost the right `admin`.
+    /// Since the request arrived, its key has expired, been revoked or lost the `admin` permission.
     case authorRevoked
     case mistakes([Problem])
     case notFound
     case definedInFile
     case preconditionFailed
-    /// No client with the right `admin` and a key would be left.
+    /// No client with the `admin` permission and a valid key would be left.
     case lastAdmin
-    /// The client has this many keys that still work.
+    /// The client already has this many valid keys.
     case tooManyKeys(Int)
-    /// There are this many apps, or clients, already.
+    /// The limit of this many apps or clients has been reached.
     case full(Int)
 
     case secretRefused(FetchFailure)
-    /// WeChat has not said whether the secret is right.
+    /// WeChat did not confirm whether the secret is correct.
     case secretUnchecked(FetchFailure)
 
     case storeUnavailable(StoreError)
     case diskUnavailable(StoreError)
-    /// The change may be in force, or come into force, although it is not known to be both in the store and on disk.
+    /// The change is not known to be both in the store and on disk, but it may have taken effect or may still do so.
     case unconfirmed(DirectoryChange)
 }

@@ -1,29 +1,29 @@
 import KeeperCore
 import KeeperStore
 
-/// Keeps a registry and the `RegistryLog` in step: merges what the log has, and writes back what it lacks.
+/// Keeps a registry in sync with the `RegistryLog`: merges the log's entries, and writes back those that it lacks.
 struct LogFollower: Sendable {
-    /// How long a node follows the log before it builds a change on what it has read.
+    /// How long a node follows the log before it bases a change on what it has read.
     ///
-    /// A node that has just started may have missed a change that Redis has lost since. Every node that has the change
-    /// writes it back within a `Registrar.pollPeriod`, and is listed as living again within a tick.
+    /// A node that has just started may have missed a change that Redis has since lost. Every node that has the change
+    /// writes it back within `Registrar.pollPeriod`, and is listed as alive again within a tick.
     private static let settlingTime = Duration.milliseconds(750)
-    /// After a longer pause, a node may have missed a change as if it had not been running.
+    /// After a longer pause, a node may have missed a change, just as if it had been down.
     private static let maxPause = Duration.seconds(2)
-    /// Damage to a record does not show at the end of the list, so the whole list is read again this often.
+    /// A corrupt record cannot be detected from the end of the list, so the whole list is reread this often.
     private static let sweepPeriod = Duration.seconds(60)
-    /// How many more records than entries the log may have before it is written afresh.
+    /// The log is rewritten when its records exceed twice the number of entries by more than this.
     private static let maxSurplus = 1000
     private static let maxBatchCount = 200
     private static let maxBatchBytes = 1 << 20
-    /// Bounds a synchronization that somebody disturbs again and again.
+    /// Bounds a synchronization that is repeatedly disrupted by changes to the log.
     private static let timeout = Duration.seconds(20)
 
     private let log: RegistryLog
     private var position = RegistryLog.Position.start
-    /// The entries whose latest version the log has not shown up to `position`.
+    /// The entries whose latest version is not in the log up to `position`.
     private var lacking: Set<RegistryEntry.Name> = []
-    /// The records up to `position` that are entries, superseded ones included.
+    /// The number of valid records up to `position`, including superseded ones.
     private var recordCount = 0
     private var hasPreviouslySealedRecords = false
 
@@ -37,7 +37,7 @@ struct LogFollower: Sendable {
         self.log = log
     }
 
-    /// Whether the registry can be taken to have every change that any node has confirmed.
+    /// Whether we can assume that the registry has every change that any node has confirmed.
     var isSettled: Bool {
         guard let steadySince else { return false }
         return steadySince.duration(to: .now) >= Self.settlingTime
@@ -45,7 +45,7 @@ struct LogFollower: Sendable {
 
     // MARK: Reading
 
-    /// Merges the records that are new to us, and adds the names of those that count to `changed`.
+    /// Merges the new records, and adds the names of the entries that they changed to `changed`.
     mutating func pull(into registry: inout Registry, changed: inout Set<RegistryEntry.Name>) async throws(StoreError) {
         let deadline = ContinuousClock.now + Self.timeout
         if let lastSuccess, lastSuccess.duration(to: .now) > Self.maxPause {
@@ -56,7 +56,7 @@ struct LogFollower: Sendable {
             position = .start
         }
 
-        // Most records of a whole list are entries that we have, and recognizing them saves decoding them.
+        // When rereading the whole list, most records are entries that we have, and need not be decoded again.
         var knownEntries: [[UInt8]: RegistryEntry] = [:]
         var hasMore = true
         while hasMore {
@@ -71,7 +71,7 @@ struct LogFollower: Sendable {
                 guard let entry = knownEntries[json] ?? RegistryEntry(json: json) else { continue }
                 take(entry, into: &registry, changed: &changed)
             }
-            // Somebody else may know the previous secret, so it is trusted only while the node starts.
+            // The previous secret may be compromised, so trust it only during startup.
             if lastSuccess == nil {
                 takePreviouslySealed(page.previouslySealedRecords, into: &registry, changed: &changed)
             }
@@ -124,7 +124,7 @@ struct LogFollower: Sendable {
     ///
     /// - Returns: True if there was nothing to write. Otherwise, pull and push again.
     mutating func push(from registry: Registry) async throws(StoreError) -> Bool {
-        // A change that could not be saved here, and that Redis has lost at once, is gone.
+        // Forget a change that could not be saved here and that Redis lost immediately.
         lacking = lacking.filter { registry.entries[$0] != nil }
 
         let isBloated = recordCount > 2 * registry.entries.count + Self.maxSurplus
@@ -144,12 +144,14 @@ struct LogFollower: Sendable {
     /// Adds the entries of a change, unless the log has changed since the last `pull`.
     mutating func append(_ entries: [RegistryEntry]) async throws(StoreError) -> Bool {
         guard try await log.append(entries.map(\.json), at: position) else { return false }
-        // They count as stored only once a `pull` has seen them, for Redis may go back to just before them.
+        // They count as stored only once a `pull` has seen them, because Redis may roll back to just before them.
         lacking.formUnion(entries.map(\.header.name))
         return true
     }
 
-    /// The ends of keys go first, so that a node that reads half a log takes no ended key for a good one.
+    /// The first batch of entries to write.
+    ///
+    /// Key expiries and revocations go first, so that a node that reads a partial log does not accept a revoked key.
     private static func firstBatch(of names: Set<RegistryEntry.Name>, in registry: Registry) -> [[UInt8]] {
         let keys = names.filter(\.isKey)
         var batch: [[UInt8]] = []

@@ -4,9 +4,9 @@ package import KeeperStore
 import Synchronization
 import Threads
 
-/// Keeps a node's `Registry`: takes changes, follows those of other nodes, and says when the directory has changed.
+/// Manages a node's `Registry`: commits changes, follows those of other nodes, and reports each new directory.
 ///
-/// It does one thing at a time, in the order of arrival. Requests for tokens never wait for it.
+/// It runs one job at a time, in order of arrival. Token requests never wait for it.
 package final class Registrar: Sendable {
     package struct State: Sendable {
         package internal(set) var registry: Registry
@@ -16,7 +16,7 @@ package final class Registrar: Sendable {
         package private(set) var entryFailures: [RegistryFailure]
         /// Why the last exchange with the store failed.
         package internal(set) var storeError: StoreError?
-        /// Why the last attempt to write in `node.state` failed.
+        /// Why the last attempt to write to `node.state` failed.
         package internal(set) var diskError: StoreError?
 
         package init(registry: Registry) {
@@ -36,20 +36,20 @@ package final class Registrar: Sendable {
 
     package struct Update: Sendable {
         package let directory: Directory
-        /// The apps that were added, edited or removed; nil after a reload, which may have changed any.
+        /// The apps that were added, edited or removed, or nil after a reload, which may have changed any app.
         package let changedApps: Set<AppID>?
     }
 
-    /// A change that is in the store, on this node's disk, and in force here.
+    /// A change that is in the store, on this node's disk, and in effect on this node.
     package struct Commit: Sendable {
         package let change: Change
-        /// As it was right after the change.
+        /// The state right after the change.
         package let state: State
     }
 
     private typealias Job = @Sendable (inout Replica) async -> Void
 
-    /// How soon a node notices a change that it was not told of, or a loss of data.
+    /// How often the store is polled, and so how soon a node notices data loss or a change that it was not notified of.
     static let pollPeriod = Duration.milliseconds(250)
     /// How long a change may wait for its turn, and for the store to settle.
     private static let commitTimeout = Duration.seconds(8)
@@ -60,26 +60,26 @@ package final class Registrar: Sendable {
     /// `run` moves the replica out of here.
     private let unstartedReplica: Mutex<Replica?>
     private let latestState: Mutex<State>
-    /// The server bounds this queue, because it admits only so many changes at a time.
+    /// This queue is bounded by the server, which limits the number of concurrent changes.
     private let jobs = AsyncStream<Job>.makeStream()
 
-    /// Reads the node's copy and merges what the store has, or goes on without that if the store fails.
+    /// Reads the node's local copy and merges the store's entries, continuing without them if the store fails.
     ///
     /// - Parameters:
     ///   - file: The node's configuration.
     ///   - copy: Where the node keeps its entries.
-    ///   - log: Nil for a single node.
+    ///   - log: The cluster's log, or nil for a single node.
     package init(file: Configuration, copy: RegistryFile, log: RegistryLog?) async throws(RegistryFile.Unusable) {
         var replica = try Replica(file: file, copy: copy, log: log)
         await replica.synchronize()
-        // A busy machine can fail to connect or to read in time, and would then accept a revoked key for a moment.
+        // Retry, because a busy machine can time out here, and the node would then briefly accept a revoked key.
         for _ in 0..<Self.retriesAtStart {
             if replica.state.storeError == nil { break }
             // Right after a failure, the link would only repeat its error.
             _ = await Task.pause(for: Self.pollPeriod)
             await replica.synchronize()
         }
-        // The operator should learn of a folder that is not writable before the night when a key has to be revoked.
+        // Report a folder that is not writable now, not when the operator urgently needs to revoke a key.
         if replica.state.directory.configuration.clients.contains(where: { $0.can(.admin) }) {
             try? await replica.checkDisk()
         }
@@ -90,9 +90,11 @@ package final class Registrar: Sendable {
 
     package var state: State { latestState.withLock { $0 } }
 
-    /// Runs until the task is cancelled; call it once.
+    /// Runs until the task is cancelled.
     ///
-    /// A change is in force when `apply` returns.
+    /// Call this only once.
+    ///
+    /// A change has taken effect when `apply` returns.
     package func run(apply: @escaping @Sendable (Update) async -> Void) async {
         guard var replica = unstartedReplica.withLock({ $0.take() }) else { return }
         replica.apply = apply
@@ -109,7 +111,7 @@ package final class Registrar: Sendable {
         }
     }
 
-    /// Takes over the changes that the store has by now.
+    /// Applies the changes that are currently in the store.
     package func synchronize() async {
         await inTurn { await $0.synchronize() }
     }
@@ -119,12 +121,12 @@ package final class Registrar: Sendable {
         await inTurn { await $0.reload(file) }
     }
 
-    /// What `commit` would do now.
+    /// Returns the change that `commit` would make now, without making it.
     package func preview(_ request: ChangeRequest) async throws(ChangeRefusal) -> Change {
         try await retrying { replica throws(ChangeRefusal) in try await replica.plan(request) }
     }
 
-    /// Makes a change, or finds out within about ten seconds why it cannot.
+    /// Makes a change, or throws within about ten seconds.
     package func commit(_ request: ChangeRequest) async throws(ChangeRefusal) -> Commit {
         try await retrying { replica throws(ChangeRefusal) -> Commit? in
             guard let change = try await replica.commit(request) else { return nil }
@@ -132,7 +134,7 @@ package final class Registrar: Sendable {
         }
     }
 
-    /// Returns whether this node has applied another node's entry, after looking for it for up to two seconds.
+    /// Waits up to two seconds for this node to apply another node's entry, and returns whether it did.
     package func catchUp(with header: RegistryEntry.Header) async -> Bool {
         let deadline = ContinuousClock.now + Self.catchUpTimeout
         repeat {
@@ -147,9 +149,9 @@ package final class Registrar: Sendable {
         return false
     }
 
-    // MARK: Taking turns
+    // MARK: The job queue
 
-    /// Repeats the work while it returns nil, for `commitTimeout` at most.
+    /// Retries the work while it returns nil, for at most `commitTimeout`.
     private func retrying<Value: Sendable>(
         _ work: @escaping @Sendable (inout Replica) async throws(ChangeRefusal) -> Value?
     ) async throws(ChangeRefusal) -> Value {
@@ -160,7 +162,7 @@ package final class Registrar: Sendable {
         throw .storeUnavailable(.timedOut)
     }
 
-    /// Does the work unless the deadline has passed when its turn comes.
+    /// Queues the work, and skips it if the deadline has passed by the time its turn comes.
     private func inTurn<Value: Sendable>(
         before deadline: ContinuousClock.Instant,
         _ work: @escaping @Sendable (inout Replica) async throws(ChangeRefusal) -> Value
@@ -177,7 +179,9 @@ package final class Registrar: Sendable {
         return try result.get()
     }
 
-    /// Nil if the registrar has stopped; cancellation is ignored, so that a change is never made without a record.
+    /// Queues the work and returns its result, or nil if the registrar has stopped.
+    ///
+    /// Cancellation is ignored, so that a change is never made without being recorded.
     @discardableResult
     private func inTurn<Value: Sendable>(_ work: @escaping @Sendable (inout Replica) async -> Value) async -> Value? {
         await withCheckedContinuation { continuation in

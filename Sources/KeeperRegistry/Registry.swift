@@ -2,13 +2,12 @@ import Basics
 package import KeeperConfiguration
 package import KeeperCore
 
-/// The apps and clients that were added at run time and the keys that were ended, on top of one node's file.
+/// The apps and clients added at run time, and the keys rotated or revoked, on top of one node's file.
 ///
-/// It is a map in which the later version of each entry wins, and from which nothing is ever deleted. So nodes that
-/// have seen the same entries agree, in whatever order and however often they saw them, and an old entry that
-/// somebody puts back changes nothing.
+/// The registry is a last-writer-wins map from which nothing is ever deleted. Nodes that have seen the same entries
+/// therefore agree, regardless of order and duplicates, and replaying an old entry changes nothing.
 package struct Registry: Sendable {
-    /// Where an app or a client is defined, and so where it is changed.
+    /// Where an app or a client is defined, and therefore where it has to be changed.
     package enum Source: String, Codable, Sendable {
         case file
         case api
@@ -22,7 +21,7 @@ package struct Registry: Sendable {
         self.file = Directory(file)
     }
 
-    /// Takes an entry unless a later one is known, and returns whether it did.
+    /// Adds an entry unless a newer one is known, and returns whether it was added.
     @discardableResult
     mutating func merge(_ entry: RegistryEntry) -> Bool {
         if let known = entries[entry.header.name], !entry.supersedes(known) { return false }
@@ -42,7 +41,7 @@ package struct Registry: Sendable {
         return entry(defining: item) == nil ? nil : .api
     }
 
-    /// The version and the author of an app or a client; nil unless its source is the API.
+    /// The version and the author of an app or a client, or nil if it was not added through the API.
     package func header(of item: Inventory.Item) -> RegistryEntry.Header? {
         file.contains(item) ? nil : entry(defining: item)?.header
     }
@@ -55,7 +54,9 @@ package struct Registry: Sendable {
 
     // MARK: The directory
 
-    /// All that the node serves; where the file and an entry have the same name or mirror, the file counts.
+    /// Builds the directory of everything that the node serves.
+    ///
+    /// If the file and an entry use the same name or mirror key, the file wins.
     package func makeDirectory() -> Directory {
         var configuration = file.configuration
         let fileMirrors = configuration.mirrorNames
@@ -74,7 +75,9 @@ package struct Registry: Sendable {
         return Directory(configuration)
     }
 
-    /// A key that has ended stays with its client, so that the gateway still recognizes it in a query.
+    /// Applies the registry's expiry times to a client's keys.
+    ///
+    /// An expired or revoked key stays with its client, so that the gateway still recognizes it in a query.
     private func endingKeys(of client: Client) -> Client {
         var client = client
         for (index, key) in client.keys.enumerated() {
@@ -85,21 +88,21 @@ package struct Registry: Sendable {
         return client
     }
 
-    /// Whether neither a rotation nor a revocation has ended the key by this Unix second.
+    /// Whether the key has been neither revoked nor rotated out by `time`, in Unix seconds.
     func works(key digest: String, at time: Int) -> Bool {
         guard let end = end(ofKey: digest) else { return true }
         return time < end
     }
 
-    /// The Unix second at which a rotation or a revocation ends the key; nil if there has been neither.
+    /// When a rotation or a revocation makes the key expire, in Unix seconds, or nil if there has been neither.
     func end(ofKey digest: String) -> Int? {
         guard case .keyEnd(let end) = entries[.key(digest: digest)]?.content else { return nil }
         return end
     }
 
-    // MARK: What an operator must know
+    // MARK: Conflicts and failures
 
-    /// The entries whose name is in a configuration too, or whose mirror would overwrite one of its mirrors; sorted.
+    /// The sorted entries that have the same name as an item of `configuration`, or would overwrite one of its mirrors.
     package func conflicts(with configuration: Configuration) -> [Inventory.Item] {
         let fileItems =
             configuration.apps.map { Inventory.Item.app($0.id) } + configuration.clients.map { .client($0.id) }
@@ -114,7 +117,7 @@ package struct Registry: Sendable {
         return conflicts.sorted()
     }
 
-    /// The conflicts that a reload of this configuration would add to those that there are.
+    /// The conflicts that reloading with this configuration would add to the existing ones.
     package func newConflicts(with configuration: Configuration) -> [Inventory.Item] {
         let known = Set(conflicts(with: file.configuration))
         return conflicts(with: configuration).filter { !known.contains($0) }

@@ -2,7 +2,7 @@ import Basics
 import KeeperConfiguration
 package import KeeperCore
 
-/// The latest word on one app, one client or one key.
+/// The latest state of one app, one client or one key.
 package struct RegistryEntry: Sendable, CustomReflectable {
     /// What an entry is about.
     package enum Name: Hashable, Codable, Sendable {
@@ -13,11 +13,11 @@ package struct RegistryEntry: Sendable, CustomReflectable {
 
     /// Orders the entries of one name.
     package struct Version: Comparable, Codable, Sendable, CustomStringConvertible {
-        /// Above that of the entry that it replaces, and at least the Unix time in milliseconds.
+        /// Higher than the counter of the entry that it replaces, and at least the Unix time in milliseconds.
         ///
-        /// So if two nodes change an entry without knowing of each other, the later change wins.
+        /// If two nodes change an entry independently, the later change therefore wins.
         let counter: Int
-        /// Random; it settles a tie, and in the same way at every node.
+        /// A random number that breaks ties in the same way on every node.
         let id: UInt32
 
         package static func < (left: Version, right: Version) -> Bool {
@@ -39,7 +39,7 @@ package struct RegistryEntry: Sendable, CustomReflectable {
         package let changedAt: Int
     }
 
-    /// A key that the API has made.
+    /// A key that the API has generated.
     struct IssuedKey: Codable {
         /// Its SHA-256 in hexadecimal.
         let digest: String
@@ -47,16 +47,18 @@ package struct RegistryEntry: Sendable, CustomReflectable {
         let createdAt: Int
     }
 
-    /// An entry as it is stored; one with nothing but a header is a removal.
+    /// The stored form of an entry.
+    ///
+    /// An entry with only a header is a removal.
     ///
     /// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
     struct Stored: Codable {
         let header: Header
-        /// For an app or a client, the keys that it would have in the file.
+        /// For an app or a client, its settings as they would appear in the file.
         var settings: Setting?
-        /// For a client, newest first.
+        /// For a client, its keys, newest first.
         var keys: [IssuedKey]?
-        /// For a key, the Unix second from which it is refused.
+        /// For a key, its expiry time in Unix seconds.
         var end: Int?
     }
 
@@ -71,7 +73,9 @@ package struct RegistryEntry: Sendable, CustomReflectable {
 
     package let header: Header
     let content: Content
-    /// The entry as its author encoded it, which is what we pass on; so nothing is lost that a later version has added.
+    /// The entry's original encoding.
+    ///
+    /// We pass on these bytes unchanged, so that fields added by a later version are preserved.
     let json: [UInt8]
 
     package var customMirror: Mirror { Mirror(self, children: ["header": header]) }
@@ -93,7 +97,9 @@ package struct RegistryEntry: Sendable, CustomReflectable {
         self.json = json
     }
 
-    /// Decoded anew each time, because only a change needs it and there may be thousands of entries.
+    /// The entry, decoded on every access.
+    ///
+    /// It is not cached, because only a change needs it and there may be thousands of entries.
     var stored: Stored {
         (try? JSON.decode(Stored.self, from: json)) ?? Stored(header: header)
     }
@@ -103,9 +109,10 @@ package struct RegistryEntry: Sendable, CustomReflectable {
         return true
     }
 
-    /// Whether this entry replaces another of the same name; the answer is the same at every node.
+    /// Whether this entry replaces another of the same name.
     ///
-    /// The earlier end of a key always wins, so no change and no accident can prolong a key's life.
+    /// The result is the same on every node. For a key, the earlier expiry always wins, so nothing can extend a
+    /// key's lifetime.
     func supersedes(_ other: RegistryEntry) -> Bool {
         if case .keyEnd(let end) = content, case .keyEnd(let otherEnd) = other.content, end != otherEnd {
             return end < otherEnd

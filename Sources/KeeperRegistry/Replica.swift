@@ -4,16 +4,16 @@ import KeeperConfiguration
 import KeeperCore
 import KeeperStore
 
-/// One node's registry, with its copy on disk and, in a cluster, its link to the others.
+/// One node's registry, with its copy on disk and, in a cluster, its link to the other nodes.
 ///
-/// Its methods must not overlap; the `Registrar` sees to that.
+/// Calls to its methods must not overlap, which the `Registrar` ensures.
 struct Replica: Sendable {
-    /// How often a disk that has failed is tried again.
+    /// How often a failed disk is retried.
     private static let diskRetryPause = Duration.seconds(5)
     /// Enough to write back the largest registry, while other nodes do the same.
     private static let maxPushes = 1000
 
-    /// Puts a new directory into force.
+    /// Makes a new directory take effect.
     var apply: @Sendable (Registrar.Update) async -> Void = { _ in }
     private(set) var state: Registrar.State
 
@@ -38,7 +38,9 @@ struct Replica: Sendable {
 
     // MARK: Following
 
-    /// Exchanges entries with the store, applies those that are new, and saves them; `state` tells what has failed.
+    /// Exchanges entries with the store, and applies and saves the new ones.
+    ///
+    /// Errors are recorded in `state`.
     mutating func synchronize() async {
         do {
             try await exchangeEntries()
@@ -58,7 +60,7 @@ struct Replica: Sendable {
         await publish(changedApps: nil)
     }
 
-    /// Saves what is unsaved, or else tries whether that would work.
+    /// Saves any unsaved entries, or else checks that the disk is writable.
     mutating func checkDisk() async throws(StoreError) {
         if isSaved {
             try await useDisk { copy throws(StoreError) in try await copy.checkWritable() }
@@ -76,7 +78,7 @@ struct Replica: Sendable {
             do {
                 try await follower.pull(into: &state.registry, changed: &changed)
             } catch {
-                // A revocation counts even if the pages after it could not be read.
+                // Apply what was read, so that a revocation takes effect even if later pages could not be read.
                 await noteChanges(in: changed)
                 throw error
             }
@@ -96,7 +98,9 @@ struct Replica: Sendable {
 
     // MARK: Changing
 
-    /// Plans a change on the latest entries, without making it; nil while other nodes may still bring later ones.
+    /// Plans a change against the latest entries, without making it.
+    ///
+    /// Returns nil while other nodes may still write back newer entries.
     mutating func plan(_ request: ChangeRequest) async throws(ChangeRefusal) -> Change? {
         await synchronize()
         if let error = state.storeError { throw .storeUnavailable(error) }
@@ -113,7 +117,9 @@ struct Replica: Sendable {
         return try planner.plan()
     }
 
-    /// Makes a change; nil means that nothing was done, and that another attempt may succeed in a moment.
+    /// Makes a change.
+    ///
+    /// Returns nil if nothing was done and a retry may succeed shortly.
     mutating func commit(_ request: ChangeRequest) async throws(ChangeRefusal) -> Change? {
         guard let change = try await plan(request) else { return nil }
 
@@ -128,7 +134,7 @@ struct Replica: Sendable {
         return change
     }
 
-    /// Returns false if another node's change has come first.
+    /// Writes the change to the log and the disk, or returns false if another node's change came first.
     private mutating func store(_ change: Change, leadingTo next: Registry) async throws(ChangeRefusal) -> Bool {
         do {
             try await checkDisk()
@@ -139,12 +145,12 @@ struct Replica: Sendable {
         do {
             if try await follower?.append(change.entries) == false { return false }
         } catch {
-            // Only a store that has said no has surely written nothing.
+            // Only an error reply from the store proves that nothing was written.
             throw error.refusal == nil ? .unconfirmed(change.summary) : .storeUnavailable(error)
         }
 
         do {
-            // If this fails in a cluster, the change is in the log, and comes back to us like anybody else's.
+            // If this fails in a cluster, the change is already in the log, and we read it back like any other node's.
             try await save(next)
             return true
         } catch {
@@ -164,7 +170,7 @@ struct Replica: Sendable {
         isSaved = true
     }
 
-    /// Does the work, and notes in `state` how it went.
+    /// Runs a disk operation, and records its outcome in `state`.
     private mutating func useDisk(_ work: (RegistryFile) async throws(StoreError) -> Void) async throws(StoreError) {
         do {
             try await work(copy)
