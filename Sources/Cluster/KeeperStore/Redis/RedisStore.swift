@@ -6,10 +6,10 @@ package import RedisClient
 package import Storage
 import Threads
 
-/// The store of a cluster: `scripts.lua` in one Redis, behind an address or found through Sentinel.
+/// The store of a cluster, which runs `scripts.lua` on one Redis server at a fixed address or found through Sentinel.
 ///
 /// `ScriptRunner` carries out the commands. This type turns their errors into `StoreError`s, which are safe to show,
-/// and does the background work.
+/// the background work.
 package final class RedisStore: Store {
     /// What `INFO` said on one connection.
     private struct Review {
@@ -30,10 +30,10 @@ package final class RedisStore: Store {
     let runner: ScriptRunner
     private let hintContinuation: AsyncStream<Void>.Continuation
     private let logger: TopicLogger
-    /// How often the server's settings and its host name are looked at again.
+    /// How often the server's settings are reread and its host name is resolved again.
     private let reviewPeriod: Duration
 
-    /// Makes a store that connects with its first command.
+    /// Creates a store that connects on its first command.
     ///
     /// Its keys begin with `wxkeeper:{cluster}:`.
     /// `budgetBytes` is the upper limit of its session's budget.
@@ -82,9 +82,9 @@ package final class RedisStore: Store {
     /// While `run()` runs, it follows the master, and its budget follows `maxmemory` within a second or two.
     package var session: RedisSession { runner.session }
 
-    /// Uses these certificates from the next connection on, to the server and to every sentinel.
+    /// Uses these certificates for new connections to the server and to every sentinel.
     ///
-    /// A store that was made without TLS stays without it.
+    /// A store that was created without TLS does not switch to it.
     package func renewTLS(_ settings: TLSClientSettings) throws {
         try runner.master.renewTLS(settings)
     }
@@ -136,7 +136,7 @@ package final class RedisStore: Store {
 
     // MARK: Background work
 
-    /// Listens for hints, follows the master, keeps the budget, and warns of risky settings.
+    /// Listens for hints, follows the master, enforces the budget, and warns about risky settings.
     package func run() async {
         await withDiscardingTaskGroup { group in
             group.addTask(executorPreference: RedisActor.thread) { await self.keepSubscribed() }
@@ -144,26 +144,28 @@ package final class RedisStore: Store {
             group.addTask(executorPreference: RedisActor.thread) { await self.reviewServer() }
             group.addTask(executorPreference: RedisActor.thread) { await self.keepBudget() }
 
-            // Commands ignore cancellation, so closing their connections is what lets the tasks above end at once.
+            // Commands ignore cancellation, so close their connections to make the tasks above end immediately.
             await Task.waitForCancellation()
             await close()
         }
     }
 
-    /// Closes all connections for good; only needed if `run()` is never called.
+    /// Closes all connections permanently.
+    ///
+    /// You only need to call this if you never call `run()`.
     package func close() async {
         await runner.close()
         hintContinuation.finish()
     }
 
-    /// Subscribes again and again, which renews a lost subscription and detects a connection that has gone silent.
+    /// Resubscribes periodically, which restores a lost subscription and detects a dead connection.
     private func keepSubscribed() async {
         repeat {
             do {
                 try await runner.subscribeToHints { [hintContinuation] in hintContinuation.yield() }
                 logger.log(nil, on: .subscription)
             } catch {
-                // Any other error also hits the node's ticks, and is reported there.
+                // Any other error also affects the node's ticks, and is reported there.
                 if error.isDenial {
                     logger.log(.redisWithoutSubscribe, on: .subscription)
                 }
@@ -171,7 +173,7 @@ package final class RedisStore: Store {
         } while await Task.pause(for: Self.checkPeriod)
     }
 
-    /// A failover counts as a hint, so that the node looks at the new master without waiting for its next tick.
+    /// Follows the master, and yields a hint after a failover so that the node does not wait for its next tick.
     private func followMaster() async {
         await runner.master.follow(lookupPeriod: reviewPeriod) { [hintContinuation] in hintContinuation.yield() }
     }
@@ -188,7 +190,7 @@ package final class RedisStore: Store {
                 review = Review(info: info, connectionID: connection.id, expiry: .now + reviewPeriod)
             }
 
-            // The first mirror can make the same settings risky, so they are judged in every round.
+            // Evaluate the settings in every round, because adding the first mirror can make them risky.
             logger.log(review?.info.warning(hasMirrors: runner.hasMirrors), on: .settings)
         } while await Task.pause(for: min(reviewPeriod, Self.checkPeriod))
     }

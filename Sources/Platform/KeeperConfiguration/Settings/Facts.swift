@@ -1,9 +1,9 @@
 import Basics
 import KeeperCore
 
-// Nodes of different versions compare the hashes of the texts in this file. If you reword one, they will report a
-// difference for as long as an upgrade takes. A property of an app or a client that is not among the facts below is
-// never compared, so a test counts the properties.
+// Nodes of different versions compare the hashes of the strings in this file. If you change one, nodes will report a
+// difference during a rolling upgrade. A property of an app or a client that is missing from the facts below is never
+// compared, so a test counts the properties.
 
 extension App {
     /// One line for each setting that changes what the app does, apart from its secret. Some contain other secrets.

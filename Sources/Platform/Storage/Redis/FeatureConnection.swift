@@ -1,7 +1,7 @@
 package import KeeperCore
 package import RedisClient
 
-/// An optional feature's own connection to the cluster's Redis, so that a slow script cannot delay the lease's replies.
+/// A separate Redis connection for an optional feature, so that its slow scripts do not delay the lease's replies.
 ///
 /// It connects on demand, and follows the same server as the session that made it.
 package struct FeatureConnection: Sendable {
@@ -9,7 +9,7 @@ package struct FeatureConnection: Sendable {
 
     /// Runs a script at most once.
     ///
-    /// After `timedOut` it may have run.
+    /// After `timedOut`, the script may or may not have run.
     package func run(
         _ script: LuaScript,
         keys: [String],
@@ -32,7 +32,7 @@ package struct FeatureConnection: Sendable {
         }
     }
 
-    /// Closes the connection for good.
+    /// Closes the connection permanently.
     package func close() async {
         await link.close()
     }

@@ -4,7 +4,7 @@ package import KeeperCore
 package import RedisClient
 
 extension StoreError {
-    /// Translates an error of the Redis client, and leaves out any text that Redis wrote.
+    /// Converts an error of the Redis client, dropping any text that came from Redis.
     ///
     /// - Parameter script: The script that may have failed, so that the error can name the command that was denied.
     package init(_ error: RedisError, script: LuaScript?) {
@@ -45,7 +45,7 @@ extension ConnectionFailure {
 }
 
 extension RedisError {
-    /// What Redis objects to; nil if it has not answered.
+    /// Why Redis rejected the command, or nil if it did not reply.
     package var refusalReason: StoreRefusal.RedisReason? {
         StoreError(self, script: nil).refusal?.redisReason
     }

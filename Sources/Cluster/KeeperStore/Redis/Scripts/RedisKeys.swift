@@ -1,6 +1,8 @@
 import KeeperCore
 
-/// The names of a cluster's keys; `docs/redis.md` says what each holds.
+/// The names of a cluster's keys.
+///
+/// `docs/redis.md` describes their contents.
 struct RedisKeys: Sendable {
     let prefix: String
 
