@@ -8,13 +8,13 @@ package import KeeperTraffic
 import Logging
 package import WeChatAPI
 
-/// WeChat's API through this node, so that no program needs a secret or a place on WeChat's allow-list.
+/// Proxies WeChat's API, so that programs need neither an AppSecret nor an entry on WeChat's IP allow-list.
 ///
-/// `WeChatPath` says what a call needs: the app's token (`TokenCalls`), its AppSecret (`Logins`) or nothing
-/// (`KeylessCalls`). The gateway shares no thread, connection or limit with the fetching of tokens.
+/// `WeChatPath` decides what a call needs: the app's token (`TokenCalls`), its AppSecret (`Logins`) or nothing
+/// (`KeylessCalls`). The gateway shares no threads, connections or limits with token fetches.
 package final class Gateway: Sendable {
     private let clientSlots: Slots
-    /// Apart from those of clients, so that calls without a key cannot crowd them out.
+    /// Separate from `clientSlots`, so that keyless calls cannot starve clients.
     private let keylessSlots: Slots
 
     private let upstream: Upstream
@@ -26,7 +26,8 @@ package final class Gateway: Sendable {
     private let log: RequestLog
     private let recorder: TrafficRecorder
 
-    /// - Parameter timeout: how long WeChat may be silent during a call.
+    /// Creates a gateway whose concurrency limits come from `budget`.
+    /// - Parameter timeout: How long WeChat may stay silent during a call.
     package init(
         route: WeChatRoute,
         timeout: Duration,
@@ -50,16 +51,16 @@ package final class Gateway: Sendable {
         self.recorder = recorder
     }
 
-    /// Calls that have been accepted, and whose response has not left yet.
+    /// The number of accepted calls whose response has not been sent yet.
     package var callsInFlight: Int { clientSlots.count + keylessSlots.count }
 
-    /// How many calls were sent since the start, repeats included.
+    /// The number of calls since the node started, including retries.
     package var callCounts: [CallCounter.Series: Int] { upstream.counter.counts }
 
-    /// Passes a request on or refuses it; nil if it is not meant for WeChat.
+    /// Forwards a request to WeChat or rejects it, and returns nil if the request is not meant for WeChat.
     ///
-    /// Refusals come as WeChat's errors do, with HTTP 200. But a call that may have reached WeChat and got no answer
-    /// gets HTTP 504, and never errcode -1, which SDKs would repeat.
+    /// Rejections look like WeChat's own errors, with HTTP 200 and an errcode. The exception is a call that may have
+    /// reached WeChat but got no response. It gets HTTP 504 and never errcode -1, which would make SDKs retry it.
     package func respond(to request: Request, query: RequestParameters, from requester: Requester) async -> Response? {
         let start = ContinuousClock.now
         let path = WeChatPath(request.uri.path)
@@ -70,7 +71,8 @@ package final class Gateway: Sendable {
             response = try await dispatch(request, to: path, query: query, from: requester)
         } catch {
             let mayHaveBeenDone = error.status == .gatewayTimeout
-            // A revocation cuts the body short. It must not hide a call that was sent, or an SDK might repeat that.
+            // A revocation aborts the request body, so report it as the cause. But if the call was already sent, keep
+            // the 504, or an SDK might send the call again.
             let revocation = mayHaveBeenDone ? nil : requester.revocation
             let cause = revocation ?? error
             log.note(cause, from: requester.address, isThrottled: !deservesOwnLine(cause, requester.directory))
@@ -118,13 +120,13 @@ package final class Gateway: Sendable {
         case .keyless(let right, let server):
             return try await keylessCalls.passOn(request, to: path, at: server, needing: right, from: requester)
         case .refused(let reason):
-            // No key would help, so the answer is the same without one.
+            // No key would help, so the response is the same with or without one.
             let client = (try? callers.caller(of: request, to: path, query: query, from: requester))?.client.id
             throw Failure(.forbidden, reason.message(path: path.pattern ?? "", client: client), client: client)
         }
     }
 
-    /// Each forbidden call of a client gets a line in the log, until they are so many that they would fill it.
+    /// Whether to log a forbidden call individually, which we do until its client exceeds a rate limit.
     private func deservesOwnLine(_ failure: Failure, _ directory: Directory) -> Bool {
         guard failure.status == .forbidden, let id = failure.client, let client = directory.client(id: id) else {
             return false
@@ -132,7 +134,9 @@ package final class Gateway: Sendable {
         return limiter.tryToAdmit(client, .loggedRefusals) == .admitted
     }
 
-    /// A refusal costs the caller nothing, so one in a loop could push everybody's failures out of the call log.
+    /// Whether a rejected call gets an entry in the call log.
+    ///
+    /// Rejections cost the caller nothing, so one client in a loop could push all other failures out of the log.
     private func refusalDeservesEntry(ofClient id: String, _ directory: Directory) -> Bool {
         guard let client = directory.client(id: id) else { return true }
         return limiter.tryToAdmit(client, .recordedRefusals) == .admitted
@@ -140,8 +144,8 @@ package final class Gateway: Sendable {
 }
 
 extension Requester {
-    /// Takes a slot for a call, and keeps the connection open until its response has been sent.
-    /// - Throws: 429 with errcode -1 if none is left, since nothing has been sent.
+    /// Takes a slot for a call, and keeps the connection open until the response has been sent.
+    /// - Throws: 429 if no slot is free. The errcode is -1, because nothing was sent and a retry is safe.
     func beginCall(in slots: Slots, as holder: String) throws(Failure) -> Slots.Slot {
         guard let slot = slots.take(for: holder) else { throw Failure(.tooManyRequests, .gatewayBusy, errcode: -1) }
         try connection.keepOpen(holding: slot)

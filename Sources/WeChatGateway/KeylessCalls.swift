@@ -5,12 +5,12 @@ import KeeperConfiguration
 import KeeperHTTP
 import KeeperMessages
 
-/// Calls that name no client: those with a user's token, and those to a group robot.
+/// Handles calls that carry no client key: those with a user's token, and those to a group robot.
 ///
-/// An SDK whose host was changed sends them here too. We are no open relay, so only the addresses of clients get them
-/// passed on. Everybody else is sent to WeChat, where these calls need nothing of ours.
+/// An SDK that points at this node sends these calls here too. To avoid being an open relay, we forward them only from
+/// the addresses of known clients. Other callers are redirected to WeChat, since these calls need nothing from us.
 struct KeylessCalls: Sendable {
-    /// One web server sends these for all its users, so the limit for each address only stops a runaway loop.
+    /// The limit per address, which only stops runaway loops: one web server sends these calls for all of its users.
     static let maxCallsPerSecond = 10_000
     private static let rateWindow = Duration.seconds(1)
 
@@ -30,7 +30,7 @@ struct KeylessCalls: Sendable {
         guard let queryFields = Call.fields(of: request, to: path, knownTo: directory) else {
             throw Failure(.forbidden, .malformedCall(client: nil))
         }
-        // SDKs post the parameters of `/sns/` as a form, with the key as `secret`. Only a robot takes a real body.
+        // SDKs post the parameters of `/sns/` as a form, with the key as `secret`. Only robot calls have a real body.
         let isForm = request.method == .post && server == .weChat
         let formFields = isForm ? try await fields(inBodyOf: request) : []
         let safeFormFields = formFields.safeForWeChat(client: nil, directory: directory, log: log)
@@ -44,7 +44,7 @@ struct KeylessCalls: Sendable {
         guard isOwnRequest(request, of: requester), directory.hasClient(at: address, with: right) else {
             let message = Message.keylessRedirected(address: address, right: right.rawValue)
             log.warn(message)
-            // After a 307 the caller would send its body to WeChat, key included. After a 303 it sends a bare GET.
+            // After a 307 the caller would resend its body to WeChat, key included. After a 303 it sends a bare GET.
             let hasKeyInForm = safeFormFields.count < formFields.count
             let isGetWithBody = request.method == .get && request.announcesBody
             let status: HTTPResponse.Status = hasKeyInForm || isGetWithBody ? .seeOther : .temporaryRedirect
@@ -72,13 +72,15 @@ struct KeylessCalls: Sendable {
         return parameters.pairs.map { QueryField(name: $0.name, value: $0.value) }
     }
 
-    /// A proxy or a browser inside the network lends its address to strangers, so their requests do not count.
+    /// Whether the request originates at its address, rather than being relayed from elsewhere.
+    ///
+    /// A proxy or a browser inside the network would otherwise let outsiders use a client's address.
     private func isOwnRequest(_ request: Request, of requester: Requester) -> Bool {
         let headers = request.headers
-        // We take the caller's address only from X-Forwarded-For.
+        // We read the caller's address only from X-Forwarded-For.
         let hasOtherProxyHeader = headers.contains(.forwarded) || headers.contains(.xRealIP)
         let hasUnreadOrigin = hasOtherProxyHeader && !headers.contains(.xForwardedFor)
-        // The supplied load balancers say so when they overwrite another proxy's X-Forwarded-For.
+        // Our load balancer configurations set this when they overwrite another proxy's X-Forwarded-For.
         let hasLostOrigin = headers[.forwarded] == "for=unknown"
         let isProxied = requester.origin.isUntrustedProxy || hasUnreadOrigin || hasLostOrigin
         return !isProxied && request.initiator != .otherSite

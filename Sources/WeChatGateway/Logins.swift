@@ -7,9 +7,10 @@ import KeeperCore
 import KeeperHTTP
 import KeeperMessages
 
-/// User login: a program exchanges a user's code with its key as the secret, and we put the AppSecret in its place.
+/// Handles user logins, in which a program exchanges a user's code and sends its key as the secret.
 ///
-/// A code is good once, so the call is never repeated. It needs neither a token, a leader nor Redis.
+/// We replace the key with the AppSecret. A code is valid only once, so the call is never retried. Logins work without
+/// a token, a leader or Redis.
 struct Logins: Sendable {
     let upstream: Upstream
     let slots: Slots
@@ -22,7 +23,7 @@ struct Logins: Sendable {
         query: RequestParameters,
         from requester: Requester
     ) async throws(Failure) -> Response {
-        // A HEAD would use the code up and never show the answer.
+        // A HEAD request would consume the code without returning the result.
         guard request.method != .head else { throw .weChat(43_001, .wrongMethod(allowed: "GET, POST")) }
         let body = try await request.collectUnauthenticatedBody()
         let parameters = try RequestParameters(query: query, method: request.method, body: body)
@@ -37,7 +38,9 @@ struct Logins: Sendable {
         return response(from: answer.start, hiding: app.secret, to: request, from: requester)
     }
 
-    /// Who may log users in to which app; a key learns nothing about apps that are not its own.
+    /// Authenticates the client and checks that it may log users in to the app.
+    ///
+    /// The errors reveal nothing about apps that the client may not use.
     private func identify(_ parameters: RequestParameters, from requester: Requester) throws(Failure) -> (Client, App) {
         let appid = try parameters.require("appid", errcode: 41_002)
         let secret = try parameters.require("secret", errcode: 41_004)
@@ -56,10 +59,11 @@ struct Logins: Sendable {
         return (client, app)
     }
 
-    /// The query with the AppSecret in place of the key; throws 403 if a parameter is repeated, or for too many.
+    /// Builds the query for WeChat, with the AppSecret in place of the key.
     ///
-    /// The code comes from an end user, and some SDKs paste it into the query unescaped. So it may bring a second
-    /// `appid` or code along, and WeChat might read another one than we did.
+    /// The code comes from an end user, and some SDKs paste it into the query unescaped. It could therefore inject a
+    /// second `appid` or code, and WeChat might read a different one than we checked.
+    /// - Throws: 403 if a parameter is repeated or there are too many.
     private func fields(
         forWeChat parameters: RequestParameters,
         of client: Client,
@@ -82,9 +86,10 @@ struct Logins: Sendable {
         return account + others.safeForWeChat(client: client.id, directory: directory, log: log)
     }
 
-    /// WeChat's JSON and its type, and nothing else of the response.
+    /// Builds a response from WeChat's JSON body and content type, and drops everything else.
     ///
-    /// An error page or a redirect may quote our URL anywhere and in any encoding, so none is passed on.
+    /// Error pages and redirects are never relayed, because they may quote our URL, which contains the AppSecret,
+    /// anywhere and in any encoding.
     private func response(
         from answer: CurlResponse,
         hiding secret: Secret,
@@ -95,7 +100,7 @@ struct Logins: Sendable {
         let body = mask.applied(to: answer.body)
         let members = answer.status == 200 && answer.isComplete ? JSON.fields(body) : nil
         guard let members, !members.contains(where: { mask.findsEscapedQuotation(in: $0.value) }) else {
-            // A thrown failure would become errcode -1, and the SDK would repeat a code that has been used up.
+            // A thrown failure would become errcode -1, and the SDK would retry with a code that is already used.
             let failure = Failure(.badGateway, .loginAnswerUnexpected(status: answer.status))
             requester.attribution.note { facts in
                 facts.errcode = failure.status.code

@@ -8,7 +8,7 @@ import KeeperMessages
 import NIOCore
 import WeChatAPI
 
-/// Calls in which the caller shows a pass or its key, and we put the app's token in its place.
+/// Handles calls that carry a pass or a key, which we replace with the app's token.
 struct TokenCalls: Sendable {
     let upstream: Upstream
     let tokens: any TokenSource
@@ -39,9 +39,9 @@ struct TokenCalls: Sendable {
         return Response(relaying: answer, on: requester.connection, holding: slot)
     }
 
-    /// Repeats the call only if WeChat refused the token, only with a different one, and only once.
+    /// Sends the call, and retries it once if WeChat rejects the token and a different token is available.
     ///
-    /// WeChat checks the token before it does anything, so such a call has had no effect.
+    /// The retry is safe because WeChat checks the token first, so the rejected call had no effect.
     private func send(
         _ call: Call,
         _ upload: Upload,
@@ -54,7 +54,7 @@ struct TokenCalls: Sendable {
             credential = try await currentCredential(of: app)
         } catch {
             upstream.counter.count(call, as: .notSent)
-            // Without the errcode of the failed fetch, the caller gets -1: nothing was sent.
+            // Drop the errcode of the failed fetch. The caller then gets -1 and may retry, since nothing was sent.
             throw Failure(.serviceUnavailable, error.message, retryAfter: error.retryAfter)
         }
 
@@ -63,17 +63,17 @@ struct TokenCalls: Sendable {
         guard let token = await tokens.replacement(for: credential, of: app, client: client, from: requester) else {
             return first
         }
-        // The replacement may be another account's, because a reload can come while we wait for it.
+        // The configuration may have been reloaded while we waited, so the replacement could belong to another account.
         guard let current = try? await currentCredential(of: app), current.token == token else { return first }
         guard upload.isRepeatable, requester.connection.channel.isActive else { return first }
         upload.rewind()
         return try await upstream.send(call, upload, token: token)
     }
 
-    /// The app's token; throws if there is none, or if a reload has pointed the appid at another account meanwhile.
+    /// Returns the app's token, or throws if there is none or a reload has pointed the appid at another account.
     ///
-    /// `app`, and with it the server, dates from the arrival of the request, while tokens are looked up by appid alone.
-    /// Without this check, the new account's token would go to the old account's server.
+    /// `app`, which determines the server, was looked up when the request arrived, but tokens are looked up by appid
+    /// alone. Without this check, the new account's token could be sent to the old account's server.
     private func currentCredential(of app: App) async throws(Failure) -> Credential {
         let credential = try await tokens.token(of: app)
         let account = app.account { tokens.fingerprint(of: $0) }
@@ -83,7 +83,8 @@ struct TokenCalls: Sendable {
         return credential
     }
 
-    /// The app that the call is for, and the fields that WeChat may see; throws 403 if the client may not send it.
+    /// Authorizes a call, and returns its app and the query fields to forward.
+    /// - Throws: 403 if the call is malformed or the client may not send it.
     private func check(
         _ request: Request,
         to path: WeChatPath,
@@ -102,7 +103,7 @@ struct TokenCalls: Sendable {
             throw client.refusal(.pathNotNamed(client: client.id, path: path.recorded(knownTo: directory)))
         }
 
-        // WeChat might read a second token, or one that is spelled differently, in place of ours.
+        // Reject duplicates and other spellings of our parameters, because WeChat might read one instead of our token.
         let ownFields = fields.filter(\.isMeantForUs)
         let spelledRight = QueryField.ownNames.filter { name in ownFields.contains { $0.name.hasSameBytes(as: name) } }
         guard spelledRight.count == ownFields.count else {

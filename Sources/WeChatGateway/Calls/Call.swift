@@ -8,18 +8,18 @@ import KeeperHTTP
 import Logging
 import WeChatAPI
 
-/// A request that may go to WeChat, rebuilt from the parts that we have checked.
+/// A request to WeChat, rebuilt from the validated parts of the caller's request.
 struct Call {
-    /// What the call shows to WeChat, and on whose behalf.
+    /// Which credential the call sends to WeChat, and for which client.
     enum Kind {
         case token(App, client: Client)
         case login(App, client: Client)
         case keyless(WeChatPath.Server)
     }
 
-    /// Not `Accept-Encoding`, or we could not read errcodes.
+    /// `Accept-Encoding` is left out, because we could not read the errcode of a compressed response.
     private static let passedHeaders: Set = ["content-type", "content-encoding", "accept", "range", "user-agent"]
-    /// The Mini Program API signs its calls in headers that begin like this.
+    /// The prefix of the headers that carry the signature of a Mini Program API call.
     private static let passedHeaderPrefix = "wechatmp-"
 
     let kind: Kind
@@ -29,7 +29,7 @@ struct Call {
     private let query: [QueryField]
     private var headers: [String: String] = [:]
 
-    /// A call with the request's method, and with those of its headers that are meant for WeChat.
+    /// Creates a call with the request's method and the headers that are meant for WeChat.
     init(_ request: Request, to path: WeChatPath, query: [QueryField], as kind: Kind, from requester: Requester) {
         self.requester = requester
         self.kind = kind
@@ -44,7 +44,7 @@ struct Call {
         }
     }
 
-    /// A GET without headers, for the paths whose parameters we also take from a body.
+    /// Creates a GET without headers, for paths whose parameters may also arrive in a body.
     init(getting path: WeChatPath, query: [QueryField], as kind: Kind, from requester: Requester) {
         self.requester = requester
         self.kind = kind
@@ -53,7 +53,7 @@ struct Call {
         method = .get
     }
 
-    /// The query of a request; nil if the request has a form that we do not pass on.
+    /// Returns the query fields of a request, or nil if its method, path or number of fields rules out forwarding.
     static func fields(of request: Request, to path: WeChatPath, knownTo directory: Directory) -> [QueryField]? {
         guard path.isPlain, request.method == .get || request.method == .post else { return nil }
         guard !path.holdsCredential(knownTo: directory) else { return nil }
@@ -87,10 +87,10 @@ struct Call {
         }
     }
 
-    /// The path without what might be secret.
+    /// The path with any possible secrets masked.
     var recordedPath: String { path.recorded(knownTo: requester.directory) }
 
-    /// What the log may say about the call; never its query.
+    /// The log metadata for the call, which never includes its query.
     var metadata: Logger.Metadata {
         var metadata: Logger.Metadata = ["path": "\(recordedPath)"]
         if let app, let client {
@@ -101,7 +101,7 @@ struct Call {
         return metadata
     }
 
-    /// The path and query at this server; only a call of the kind `token` has a token.
+    /// Builds the call's URL on `server`, with `token` set only for a call of the kind `token`.
     func url(at server: HTTPURL, token: Token?) -> HTTPURL {
         var fields = query.map(\.encoded)
         if let token {

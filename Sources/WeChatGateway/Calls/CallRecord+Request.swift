@@ -8,8 +8,10 @@ import KeeperMessages
 import KeeperTraffic
 
 extension CallRecord {
-    /// The entry for a call that is being answered; nil for a stranger's, since strangers must not fill the log.
-    /// - Parameter failure: why the response is ours and not WeChat's, in the form in which the caller gets it.
+    /// Creates the call log entry for a response, or returns nil if the caller is unauthenticated.
+    ///
+    /// Unauthenticated callers must not be able to fill the log.
+    /// - Parameter failure: The error as the caller receives it, if the response is ours rather than WeChat's.
     init?(
         to path: WeChatPath,
         query: RequestParameters,
@@ -20,7 +22,7 @@ extension CallRecord {
     ) {
         let facts = requester.attribution.facts
         let directory = requester.directory
-        // An expired pass is never accepted, but its client is known.
+        // An expired pass is never accepted, but the failure still identifies its client.
         guard let client = facts.client ?? failure?.client else { return nil }
         let app = facts.app ?? Self.app(meantBy: client, query: query, in: directory)
 
@@ -37,7 +39,7 @@ extension CallRecord {
         }
     }
 
-    /// The app of a call that was refused before anybody looked that up, if the client may use it.
+    /// Finds the app of a call that was rejected before the app lookup, provided that the client may use it.
     private static func app(meantBy client: String, query: RequestParameters, in directory: Directory) -> AppID? {
         guard let client = directory.client(id: client) else { return nil }
         return try? directory.app(id: query["from_appid"] ?? query["appid"], for: client).id

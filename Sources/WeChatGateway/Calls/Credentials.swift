@@ -4,19 +4,22 @@ import KeeperConfiguration
 import KeeperHTTP
 import KeeperMessages
 
-// Keys and passes must not reach WeChat. `QueryField` keeps them out of a query, and this file out of the rest.
+// Keys and passes must not reach WeChat. `QueryField` removes them from the query. This file covers the path and the
+// body.
 
 extension Directory {
-    /// Whether the whole text is a client's key or a pass.
+    /// Whether the entire text is a client key or a pass.
     func isCredential(_ text: String) -> Bool {
-        // A key from `keygen` may already work at another node, before this one has been reloaded.
+        // A key from `keygen` may already be valid on another node before this node has reloaded.
         let isKey = knows(key: text) || GeneratedKey.resembles(text)
         return isKey || Pass(unverified: text) != nil
     }
 }
 
 extension WeChatPath {
-    /// Whether a segment is a key or a pass; call it only for a plain path.
+    /// Whether any segment is a key or a pass.
+    ///
+    /// The path must be plain (see `isPlain`).
     func holdsCredential(knownTo directory: Directory) -> Bool {
         let segments = Array(text.utf8).split(separator: UInt8(ascii: "/"))
         return segments.contains { $0.count >= Self.minKeyBytes && directory.isCredential(String(utf8: $0)) }
@@ -24,11 +27,11 @@ extension WeChatPath {
 }
 
 extension [UInt8] {
-    /// The same body, with an empty value for each field that is a key or a pass.
+    /// Returns the body with every key or pass replaced by an empty value.
     ///
-    /// Some SDKs repeat `access_token` or `secret` in a form or in JSON. Only a small body that mentions one of the
-    /// two is parsed, so that ordinary calls and uploads cost nothing more and keep their bytes.
-    /// - Throws: 403 if one is escaped in a way that we do not recognize.
+    /// Some SDKs repeat `access_token` or `secret` in a form or JSON body. Only small bodies that mention one of these
+    /// names are parsed, so ordinary calls and uploads pass through unchanged and at no extra cost.
+    /// - Throws: 403 if a key or pass is escaped in a way that we do not recognize.
     func withoutCredentials(knownTo directory: Directory) throws(Failure) -> [UInt8] {
         guard count <= RequestParameters.maxBodyBytes else { return self }
         guard mentions("access_token") || mentions("secret") else { return self }

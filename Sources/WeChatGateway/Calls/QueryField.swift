@@ -3,20 +3,20 @@ import KeeperConfiguration
 import KeeperHTTP
 import KeeperMessages
 
-/// One `name=value` of a caller's query, on its way to WeChat.
+/// One `name=value` pair of a caller's query, to be forwarded to WeChat.
 struct QueryField {
-    /// The parameters that are meant for us, in their only valid spelling.
+    /// The parameters that the gateway itself consumes, in their only valid spelling.
     static let ownNames = ["access_token", "from_appid"]
     private static let foldedOwnNames = ownNames.map(fold)
-    /// The configuration accepts no shorter key; see `Value.minSecretLength` there.
+    /// The shortest key that the configuration accepts (see `Value.minSecretLength`).
     private static let minKeyBytes = 16
     private static let maxPhrases = 8
 
     let name: String
     let value: String
-    /// The name's letters and digits in lower case, since nobody knows which spellings WeChat takes for the same name.
+    /// The name's letters and digits in lowercase, because we cannot know which spellings WeChat treats as equal.
     let foldedName: String
-    /// As WeChat will get it.
+    /// The field as it is sent to WeChat.
     let encoded: String
 
     init(name: String, value: String) {
@@ -26,7 +26,7 @@ struct QueryField {
         encoded = Form.encode([(name, value)])
     }
 
-    /// Keeps the caller's spelling, except for `;`, which some servers take for `&`.
+    /// Keeps the caller's encoding, but escapes `;`, which some servers treat as `&`.
     private init(asSent bytes: ArraySlice<UInt8>) {
         let decoded = Form.fields(bytes, plusIsSpace: false)[0]
         name = decoded.name
@@ -35,25 +35,26 @@ struct QueryField {
         encoded = String(utf8: bytes).percentEncoded(keeping: "%=+,/:?@!$'()*[]|")
     }
 
-    /// The fields of a query; nil if there are too many.
+    /// Parses a query into fields, or returns nil if there are too many.
     static func all(in query: String?) -> [QueryField]? {
         let parts = Array((query ?? "").utf8).split(separator: UInt8(ascii: "&"))
         guard parts.count <= RequestParameters.maxCount else { return nil }
         return parts.map { QueryField(asSent: $0) }
     }
 
-    /// Whether it is one of `ownNames`, in any spelling.
+    /// Whether the name is one of `ownNames`, in any spelling.
     var isMeantForUs: Bool { Self.foldedOwnNames.contains(foldedName) }
 
-    /// With `debug`, WeCom shows our request, token included, to whoever has the hint in its answer.
+    /// Whether this is WeCom's `debug` flag, which exposes our request and its token.
     ///
-    /// A server may also take `debug[0]` for it, which is folded to `debug0`.
+    /// With that flag, anyone who has the hint from the response can look up the request. A server may also read
+    /// `debug[0]` as the flag, and that name folds to `debug0`.
     fileprivate var isDebugFlag: Bool {
         let nameWithoutIndex = foldedName.utf8.prefix { !$0.isDigit }
         return nameWithoutIndex.elementsEqual("debug".utf8)
     }
 
-    /// Whether the name or the value has a client's key or a pass in it.
+    /// Whether the name or the value contains a client key or a pass.
     fileprivate func holdsCredential(knownTo directory: Directory) -> Bool {
         let candidates = Self.possibleCredentials(in: name) + Self.possibleCredentials(in: value)
         return candidates.contains(where: directory.isCredential)
@@ -63,23 +64,25 @@ struct QueryField {
         String(utf8: name.utf8.filter(\.isAlphanumeric).map(\.asciiLowercased))
     }
 
-    /// Keys are known only by their hashes, so we cannot search for one, and must guess where it begins and ends.
+    /// Returns the substrings of `text` that could be a key.
+    ///
+    /// We only have the hashes of keys, so we cannot search for one and have to guess where it starts and ends.
     private static func possibleCredentials(in text: String) -> [String] {
-        // A URL inside the value has been encoded once more.
+        // A URL nested in the value is percent-encoded twice.
         let bytes = Array(text.percentDecoded.utf8)
-        // This finds the KEY of `https://host/?k=KEY`.
+        // Finds KEY in `https://host/?k=KEY`.
         let words = bytes.split { !$0.isAlphanumeric && !"_-".utf8.contains($0) }.filter { $0.count >= minKeyBytes }
-        // A key of somebody's own choosing may have punctuation; this finds it in `Bearer a+key/`.
+        // A user-chosen key may contain punctuation, as in `Bearer a+key/`.
         let phrases = bytes.split(maxSplits: maxPhrases) { " \"'&;".utf8.contains($0) }
         return [text.trimmed] + (words + phrases).map { String(utf8: $0) }
     }
 }
 
 extension [QueryField] {
-    /// The fields that WeChat may see; the log says if there were others.
+    /// Returns the fields that are safe to send to WeChat, and logs a warning if any were dropped.
     ///
-    /// SDKs send what they take for the secret or the token under many names and to paths that do not need it, so such
-    /// a field is dropped and the call goes on.
+    /// SDKs send their secret or token (in fact a key or a pass) under many names, even to paths that do not need it.
+    /// So we drop such a field instead of rejecting the call.
     func safeForWeChat(client: String?, directory: Directory, log: RequestLog) -> [QueryField] {
         let safe = filter { !$0.isDebugFlag && !$0.holdsCredential(knownTo: directory) }
         if safe.count < count {

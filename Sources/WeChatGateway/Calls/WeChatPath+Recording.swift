@@ -4,13 +4,13 @@ import KeeperConfiguration
 extension WeChatPath {
     private static let maxRecordedBytes = 100
     private static let maxWordBytes = 48
-    /// No key is shorter; see `Value.minSecretLength`.
+    /// The shortest key that the configuration accepts (see `Value.minSecretLength`).
     static let minKeyBytes = 16
 
-    /// The path for the call log, the usage and the metrics, with `*` for each segment that is not a word.
+    /// Returns the path for the call log, usage and metrics, with `*` in place of each segment that is not a word.
     ///
-    /// WeChat's paths are made of words. Anything else was put there by mistake, and may be a key, a pass, an openid
-    /// or a query without its `?`.
+    /// WeChat's paths consist of words. Any other segment is a caller's error, and may be a key, a pass, an openid or a
+    /// query that lacks its `?`.
     func recorded(knownTo directory: Directory) -> String {
         var recorded: [UInt8] = []
         recorded.reserveCapacity(Self.maxRecordedBytes)
@@ -24,7 +24,7 @@ extension WeChatPath {
         return recorded.isEmpty ? "/" : String(utf8: recorded)
     }
 
-    /// Whether it looks like `cgi-bin`, `jscode2session` or `getVideo`.
+    /// Whether the segment looks like `cgi-bin`, `jscode2session` or `getVideo`.
     private static func isWord(_ segment: ArraySlice<UInt8>) -> Bool {
         guard segment.count <= maxWordBytes else { return false }
         var digitsAndCapitals = 0
@@ -39,7 +39,7 @@ extension WeChatPath {
         return digitsAndCapitals <= 3
     }
 
-    /// A key of somebody's own choosing may look like a word.
+    /// Catches user-chosen keys, which may look like words.
     private static func isKey(_ segment: ArraySlice<UInt8>, knownTo directory: Directory) -> Bool {
         segment.count >= minKeyBytes && directory.knows(key: String(utf8: segment))
     }

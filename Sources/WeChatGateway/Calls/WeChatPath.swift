@@ -2,21 +2,23 @@ import Basics
 import KeeperConfiguration
 import KeeperMessages
 
-/// One of WeChat's paths, and what the gateway does with it.
+/// A path of WeChat's API, and how the gateway handles it.
 ///
-/// The path is rebuilt from its segments, so WeChat reads exactly what we have looked up.
+/// The path is rebuilt from its segments, so WeChat receives exactly the path that we looked up.
 struct WeChatPath {
-    /// What we put into a call, or why we refuse it.
+    /// Which credential the gateway adds to a call, or why it rejects the call.
     enum Treatment {
-        /// The app's token, for a client that can `call`.
+        /// Adds the app's token, for a client with the `call` permission.
         case token
-        /// The app's token, if the client's `calls` list the whole path.
+        /// Adds the app's token only if the client's `calls` setting lists this exact path.
         ///
-        /// The answer holds a credential that would outlive the client's key.
+        /// The response contains a credential that would stay valid after the client's key is revoked.
         case tokenIfNamed
-        /// The AppSecret, for a client that can `login`.
+        /// Adds the AppSecret, for a client with the `login` permission.
         case appSecret
-        /// Nothing. The request has no key, so it must come from the address of a client with this right.
+        /// Adds nothing.
+        ///
+        /// The request carries no key, so it must come from the address of a client that has this permission.
         case keyless(Client.Right, to: Server)
         case refused(Refusal)
     }
@@ -26,7 +28,7 @@ struct WeChatPath {
         case weCom
     }
 
-    /// Why a path is never passed on.
+    /// Why a path is never forwarded.
     enum Refusal {
         case takesSecret
         case resetsQuota
@@ -41,12 +43,12 @@ struct WeChatPath {
         }
     }
 
-    /// The first row that matches decides; a path without a row gets the token.
+    /// The first matching row wins, and a path that matches no row gets the token.
     private static let table = [
         Row("/sns/jscode2session", .appSecret),
         Row("/sns/oauth2/access_token", .appSecret),
 
-        // The token in these is a user's, and a group robot has a key of its own.
+        // These carry a user's token or a group robot's own key.
         Row("/sns/userinfo", .keyless(.login, to: .weChat)),
         Row("/sns/auth", .keyless(.login, to: .weChat)),
         Row("/sns/oauth2/refresh_token", .keyless(.login, to: .weChat)),
@@ -59,19 +61,19 @@ struct WeChatPath {
         Row("/cgi-bin/openhw/get_", .refused(.takesSecret)),
         Row("/cgi-bin/clear_quota", .refused(.resetsQuota)),
         Row("/cgi-bin/openapi/quota/clear", .refused(.resetsQuota)),
-        // The drop-in routes answer the usual spellings of the next five.
+        // The drop-in routes serve the usual spellings of the next five paths.
         Row("/cgi-bin/token", .refused(.revealsToken)),
         Row("/cgi-bin/stable_token", .refused(.revealsToken)),
         Row("/cgi-bin/gettoken", .refused(.revealsToken)),
         Row("/cgi-bin/ticket/", .refused(.revealsToken)),
         Row("/cgi-bin/get_jsapi_ticket", .refused(.revealsToken)),
         Row("/cgi-bin/corpgroup/corp/gettoken", .refused(.revealsToken)),
-        Row("/cgi-bin/openapi/rid/", .refused(.revealsToken)),  // The URL of an earlier request, token included.
+        Row("/cgi-bin/openapi/rid/", .refused(.revealsToken)),  // Returns an earlier request's URL and token.
 
         Row("/tcb/getqcloudtoken", .tokenIfNamed),  // Keys for Tencent Cloud.
-        Row("/tcb/getcodesecret", .tokenIfNamed),  // The key that protects the code of cloud functions.
-        Row("/tcb/getfuncconfig", .tokenIfNamed),  // Their environment variables.
-        Row("/tcb/getuploadsignature", .tokenIfNamed),  // This and the next four: the right to write to cloud storage.
+        Row("/tcb/getcodesecret", .tokenIfNamed),  // The key that protects cloud function code.
+        Row("/tcb/getfuncconfig", .tokenIfNamed),  // The environment variables of cloud functions.
+        Row("/tcb/getuploadsignature", .tokenIfNamed),  // This and the next four grant write access to cloud storage.
         Row("/tcb/uploadfile", .tokenIfNamed),
         Row("/tcb/describeextensionuploadinfo", .tokenIfNamed),
         Row("/componenttcb/uploadfile", .tokenIfNamed),
@@ -82,21 +84,21 @@ struct WeChatPath {
         Row("/wxa/security/getorderpathinfo", .tokenIfNamed),  // The password of a test account.
     ]
 
-    /// The beginnings of the paths that return a file which a user may have made, in lower case.
+    /// The lowercase prefixes of paths that return a file, which may be user-supplied.
     private static let downloads = ["/cgi-bin/media/get", "/cgi-bin/material/get_material"]
     private static let maxPlainBytes = 200
     private static let slash = UInt8(ascii: "/")
 
-    /// The path with exactly one slash before each segment, and none at the end.
+    /// The path with exactly one slash before each segment and no trailing slash.
     let text: String
-    /// Whether the path is short, and has nothing that a server might decode or resolve, such as `%2f` or `..`.
+    /// Whether the path is short and contains nothing that a server might decode or resolve, such as `%2f` or `..`.
     let isPlain: Bool
     let segmentCount: Int
     let treatment: Treatment
-    /// The path of the row that matched, which a message can quote even if a stranger sent the request.
+    /// The path of the matching row, which is safe to quote in a message even for an unauthenticated request.
     let pattern: String?
 
-    /// The bytes of `text` in lower case, with a final slash so that `/sns` begins like `/sns/`.
+    /// The bytes of `text` in lowercase, plus a trailing slash so that `/sns` matches the prefix `/sns/`.
     private let folded: [UInt8]
 
     init(_ path: String) {
@@ -112,8 +114,8 @@ struct WeChatPath {
         var folded = bytes.map { $0.asciiLowercased }
         folded.append(Self.slash)
 
-        // Nobody knows which spellings WeChat takes for the same path. So a row that restricts matches all that begins
-        // like it, in any case, and a row that permits matches only a plain path that is spelled exactly like it.
+        // We cannot know which spellings WeChat treats as the same path, so err on the safe side. A restrictive row
+        // matches by prefix and ignores case. A permissive row matches only a plain path with the exact spelling.
         let row = Self.table.first { row in
             if row.restricts {
                 return folded.starts(with: row.bytes)
@@ -129,7 +131,7 @@ struct WeChatPath {
         self.folded = folded
     }
 
-    /// Whether the response may be a user's file, whatever its headers say.
+    /// Whether the response may be a user-supplied file, regardless of its headers.
     var isDownload: Bool { Self.downloads.contains { folded.starts(with: $0.utf8) } }
 
     func hasPrefix(_ prefix: String) -> Bool { text.utf8.starts(with: prefix.utf8) }
@@ -139,7 +141,7 @@ struct WeChatPath {
     }
 
     private struct Row {
-        /// The path in lower case; one that ends in a slash stands for all paths below it.
+        /// The path in lowercase, where a trailing slash matches every path below it.
         let path: String
         let bytes: [UInt8]
         let treatment: Treatment
@@ -150,7 +152,7 @@ struct WeChatPath {
             self.treatment = treatment
         }
 
-        /// False if the row sends the AppSecret, or lets a call without a key through.
+        /// False if the row sends the AppSecret or allows calls without a key.
         var restricts: Bool {
             switch treatment {
             case .token, .tokenIfNamed, .refused: true
@@ -168,14 +170,14 @@ struct WeChatPath {
 // MARK: Wrong base URLs
 
 extension WeChatPath {
-    /// What an SDK asks for first, and so where a wrong base URL shows.
+    /// The paths that SDKs request first, which is where a wrong base URL shows up.
     private static let firstCalls = [
         "/cgi-bin/token", "/cgi-bin/stable_token", "/cgi-bin/gettoken", "/cgi-bin/ticket/getticket",
         "/cgi-bin/ticket/get", "/cgi-bin/get_jsapi_ticket", "/cgi-bin/webhook/send", "/sns/jscode2session",
         "/sns/oauth2/access_token",
     ]
 
-    /// The first calls, by what arrives if the base URL lacks their first segment or the slash after it.
+    /// Maps a broken path to its first call, for base URLs that lack the first segment or the slash after it.
     private static let firstCallsByMisspelling: [String: String] = {
         var calls: [String: String] = [:]
         for call in firstCalls {
@@ -189,9 +191,9 @@ extension WeChatPath {
         return calls
     }()
 
-    /// The path that was probably meant, if the base URL lacks a segment or a slash, or has an extra segment.
+    /// The path that the caller probably meant, if its base URL lacks a segment or a slash, or has an extra segment.
     var likelyMeant: String? {
-        // Only a plain path is sure to be cheap to hash, and every misspelling is plain.
+        // Only a plain path is guaranteed to be cheap to hash, and every known misspelling is plain.
         if isPlain, let call = Self.firstCallsByMisspelling[text] {
             return call
         }

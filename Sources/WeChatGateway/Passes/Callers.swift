@@ -6,27 +6,28 @@ package import KeeperCore
 package import KeeperHTTP
 import KeeperMessages
 
-/// Who sends a call that needs the app's token.
+/// The sender of a call that needs the app's token.
 package struct Caller {
     package let client: Client
-    /// The app of its pass; nil if it showed its key.
+    /// The app that the caller's pass was issued for, or nil if the caller sent its key.
     package var passApp: App?
 }
 
-/// Finds out whose pass or key a call carries.
+/// Authenticates gateway calls by their pass or key.
 package struct Callers: Sendable {
     private let passes: PassIssuer
     private let reservedPrefixes: [String]
     /// Counts requests with an `access_token` that is neither a key nor a pass.
     private let realTokens = AddressLimiter(3, per: .seconds(60))
 
-    /// - Parameter reservedPrefixes: paths under which WeChat has nothing, so that a request there is no call.
+    /// Creates an authenticator that verifies passes with `passes`.
+    /// - Parameter reservedPrefixes: Path prefixes that WeChat does not use. Requests under them are never calls.
     package init(passes: PassIssuer, reservedPrefixes: [String]) {
         self.passes = passes
         self.reservedPrefixes = reservedPrefixes
     }
 
-    /// The client whose key or pass stands in place of a token.
+    /// Identifies the client by the key or pass that it sent in place of a token.
     package func caller(showing credential: String, from requester: Requester) throws(Failure) -> Caller {
         let directory = requester.directory
         if let holder = requester.holder(ofKey: credential) {
@@ -41,14 +42,16 @@ package struct Callers: Sendable {
             return Caller(client: holder.client, passApp: app)
         }
 
-        // A program that had a real token in its cache recovers on 40001. One that fetches its tokens from WeChat
-        // would bring another, without end, and use up the account's quota.
+        // A program that had a real token cached recovers when it gets 40001. But a program that fetches its tokens
+        // from WeChat would keep fetching new ones and exhaust the account's quota, so limit how often we send that
+        // code.
         let address = requester.address
         guard realTokens.admits(address) else { throw Failure(.forbidden, .realTokenAgain(address: address)) }
         throw Failure(.unauthorized, .realToken, errcode: 40_001)
     }
 
-    /// Who sends a request that has no route; nil if it is no call to WeChat, and gets the server's own 401 or 404.
+    /// Identifies the sender of a request that matches no route.
+    /// - Returns: Nil if the request is not a call to WeChat. The server then sends its own 401 or 404.
     func caller(
         of request: Request,
         to path: WeChatPath,
@@ -62,12 +65,12 @@ package struct Callers: Sendable {
         if let client = try client(inHeaderOf: request, to: path, from: requester) {
             return Caller(client: client)
         }
-        // SDKs append `access_token` last, so it may be among the parameters that have not been parsed.
+        // SDKs append `access_token` last, so it may be among the parameters beyond the parsing limit.
         guard !query.areTooMany else { throw Failure(.forbidden, .malformedCall(client: nil)) }
         return nil
     }
 
-    /// The client whose key is in `Authorization`; nil without one, or if it has probably misspelled a path of ours.
+    /// Returns the client whose key is in `Authorization`, or nil if there is none or the path is probably a typo.
     private func client(
         inHeaderOf request: Request,
         to path: WeChatPath,
@@ -86,16 +89,16 @@ package struct Callers: Sendable {
     }
 
     private func isMeantForWeChat(_ path: WeChatPath, by client: Client) -> Bool {
-        // All of WeChat's paths have two segments or more; `/tokn` deserves our own 404.
+        // All of WeChat's paths have at least two segments. A typo like `/tokn` should get our own 404.
         guard path.segmentCount >= 2 else { return false }
-        // A client that cannot call is told so only where it surely meant WeChat.
+        // A client without the `call` permission gets a permission error only if the path is clearly WeChat's.
         return client.can(.call) || path.hasPrefix("/cgi-bin/")
     }
 
-    /// Whether a browser may have added the Basic credentials by itself.
+    /// Whether a browser may have added the Basic credentials automatically.
     ///
-    /// Once an operator has logged in to the status page, it adds them to requests from any site, and over plain HTTP
-    /// nothing says where such a request comes from. A browser also keeps a password that the page has refused.
+    /// Once an operator has logged in to the console, the browser adds them to requests from any site, and over plain
+    /// HTTP no header reliably identifies that site. Browsers also keep a password that the console has rejected.
     private func mayBeBrowser(_ request: Request, of client: Client) -> Bool {
         let mayUseStatusPage = client.can(.observe) || client.can(.operate)
         let hasBrowserName = request.headers[.userAgent]?.hasPrefix("Mozilla/") == true
@@ -104,7 +107,8 @@ package struct Callers: Sendable {
 }
 
 extension Directory {
-    /// The app that a call is for: the one with this id, or else the client's only one; every refusal is a 403.
+    /// Returns the app with this id, or the client's only app if `id` is nil.
+    /// - Throws: 403 if the app is ambiguous, unknown or not allowed for the client.
     package func app(id: String?, calledBy client: Client) throws(Failure) -> App {
         do {
             return try app(id: id, for: client)

@@ -1,9 +1,11 @@
 import Basics
 
-/// What a client that can `call` gets instead of a token: `wxp_`, then a signature and its claims in hexadecimal.
+/// The stand-in for a token that clients with the `call` permission receive.
+///
+/// Its text is `wxp_` followed by the signature and the claims in hexadecimal.
 package struct Pass {
     package static let prefix = "wxp_"
-    /// Of the HMAC-SHA256 that signs it.
+    /// The length of the signature, which is a truncated HMAC-SHA256.
     static let signatureBytes = 16
     private static let maxTextBytes = 1024
 
@@ -12,7 +14,7 @@ package struct Pass {
     /// In Unix seconds.
     let expiry: Int
 
-    /// What is signed.
+    /// The bytes that the pass carries after its signature.
     var claims: [UInt8] { Array("\(app) \(client) \(expiry)".utf8) }
 
     func text(withSignature signature: [UInt8]) -> String {
@@ -21,7 +23,7 @@ package struct Pass {
 }
 
 extension Pass {
-    /// Reads the claims of whatever has the form of a pass.
+    /// Parses the claims of a pass without checking its signature.
     init?(unverified text: String) {
         guard text.utf8.count <= Self.maxTextBytes, text.utf8.starts(with: Self.prefix.utf8) else { return nil }
         let digits = String(utf8: text.utf8.dropFirst(Self.prefix.utf8.count))

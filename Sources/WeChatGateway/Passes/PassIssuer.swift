@@ -6,23 +6,25 @@ package import KeeperCore
 import KeeperHTTP
 import KeeperMessages
 
-/// Signs and verifies passes; every node can verify those of every other, and nothing is stored.
+/// Signs and verifies passes.
 ///
-/// The signature also covers the client key that fetched the pass, so removing a key ends its passes.
+/// Passes are not stored, and any node can verify a pass from any other. The signature also covers the client key that
+/// fetched the pass, so revoking a key invalidates its passes.
 package struct PassIssuer: Sendable {
-    /// What we announce as `expires_in`, like WeChat for its tokens.
+    /// The `expires_in` that we report, which matches that of WeChat's tokens.
     package static let announcedSeconds = 7200
-    /// Five minutes more, for clocks that differ between nodes.
+    /// The real lifetime, which allows five more minutes for clock skew between nodes.
     static let lifetimeSeconds = announcedSeconds + 300
 
     private let signingKey: [UInt8]
     private let formerSigningKey: [UInt8]?
-    /// No pass from before this process started expires later; in Unix seconds.
+    /// The latest possible expiry of a pass issued before this process started, in Unix seconds.
     ///
-    /// We do not know when the node joined its cluster, so each restart accepts the former key for another lifetime.
+    /// We do not know when the node joined its cluster, so each restart accepts the former key for one more lifetime.
     private let lastFormerExpiry = Self.now + lifetimeSeconds
 
-    /// - Parameter formerSigningKey: what this node signed with before it joined a cluster.
+    /// Creates an issuer that signs with `signingKey`.
+    /// - Parameter formerSigningKey: The key that this node signed with before it joined a cluster.
     package init(signingKey: [UInt8], formerSigningKey: [UInt8]?) {
         self.signingKey = signingKey
         self.formerSigningKey = formerSigningKey
@@ -35,8 +37,9 @@ package struct PassIssuer: Sendable {
         return Self.sign(pass, clientKey: holder.key, app: app, with: signingKey)
     }
 
-    /// The claims of a pass that holds under the current configuration, and the key that fetched it.
-    /// - Throws: 42001 also if it cannot be verified, because some programs fetch another on no other code.
+    /// Verifies a pass against the current configuration, and returns its claims and the key that fetched it.
+    /// - Throws: Errcode 42001 (expired) even for an invalid pass, because some programs fetch a new token only when
+    ///   they see that code.
     func verify(_ text: String, from requester: Requester) throws(Failure) -> (Pass, Directory.KeyHolder) {
         let directory = requester.directory
         guard let pass = Pass(unverified: text), let client = directory.client(id: pass.client), client.can(.call)
@@ -47,7 +50,7 @@ package struct PassIssuer: Sendable {
         guard let key = client.keys.first(where: { isGenuine(text, claiming: pass, clientKey: $0, app: app) }) else {
             throw Failure(.unauthorized, .badPass, errcode: 42_001)
         }
-        // Whoever has a pass of an ended key is a stranger, and cannot raise alarms in the client's name.
+        // Treat a pass from an expired key as unauthenticated, so that it cannot raise alarms in the client's name.
         guard !requester.refusesAsEnded(key) else { throw Failure(.unauthorized, .expiredPass, errcode: 42_001) }
         guard Self.now < pass.expiry else {
             throw Failure(.unauthorized, .expiredPass, client: client.id, errcode: 42_001)
@@ -55,10 +58,12 @@ package struct PassIssuer: Sendable {
         return (pass, Directory.KeyHolder(client: client, key: key))
     }
 
-    /// The pass as text; `app` is nil if the configuration no longer has it.
+    /// Returns the signed text of a pass.
     ///
-    /// The app's corporation and server are signed too, so that the pass ends when its name comes to mean another
-    /// account. Its secret is not: programs keep their passes for hours, and a reset should not stop them.
+    /// The signature covers the app's corporation and server, so the pass becomes invalid if the app is pointed at a
+    /// different account. It does not cover the AppSecret, because programs cache passes for hours and resetting the
+    /// secret should not break them.
+    /// - Parameter app: Nil if the app is no longer in the configuration.
     static func sign(_ pass: Pass, clientKey: Client.Key, app: App?, with signingKey: [UInt8]) -> String {
         let account = [app?.corporation, app?.baseURL].compactMap(\.self).joined(separator: " ")
         let signed = clientKey.digest + Crypto.sha256(account.utf8) + pass.claims

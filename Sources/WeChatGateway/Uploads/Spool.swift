@@ -5,17 +5,17 @@ import NIOCore
 import NIOPosix
 import Synchronization
 
-/// The room on disk for the copies of all uploads in flight.
+/// Manages the disk space for the copies of all uploads in flight.
 ///
-/// The disk often holds the node's state too, and a node that cannot write that stops renewing tokens. So the copies
-/// have one limit together, and never take the last of the free space.
+/// The same disk often holds the node's state, and a node that cannot write its state stops renewing tokens. So the
+/// copies share one size limit and always leave some space free.
 final class Spool: Sendable {
-    /// This holds several of WeChat's largest files.
+    /// Enough for several of the largest files that WeChat accepts.
     private static let maxBytes = 100 << 20
-    /// This is enough to rewrite the state of the largest installation.
+    /// Enough to rewrite the state of the largest installation.
     private static let minFreeBytes = 64 << 20
 
-    /// The default is not `/tmp`, because that is often in memory.
+    /// The default is not `/tmp`, which is often kept in memory.
     private let folder = ProcessInfo.processInfo.environment["TMPDIR"] ?? "/var/tmp"
     private let usedBytes = Mutex(0)
 
@@ -36,15 +36,15 @@ final class Spool: Sendable {
 }
 
 extension Spool {
-    /// The copy of one upload, in a file without a name; releasing it gives the room back.
+    /// The copy of one upload, in an unlinked file whose space is freed when this object is released.
     ///
-    /// Only one task may use it. The system calls run on NIO's thread pool, since a disk may block.
+    /// Only one task may use it. The system calls run on NIO's thread pool, because disk I/O can block.
     final class File: Sendable {
         private let spool: Spool
         private let descriptor: CInt
         private let reservedBytes = Atomic(0)
 
-        /// Throws if no file can be created in the spool's folder.
+        /// Creates an empty file in the spool's folder, or throws if that fails.
         init(in spool: Spool) async throws(Message) {
             let descriptor = try? await NIOThreadPool.singleton.runIfActive { Self.openNamelessFile(in: spool.folder) }
             guard let descriptor else { throw spool.diskFailure }
@@ -60,7 +60,7 @@ extension Spool {
             }
         }
 
-        /// Throws if the spool or the disk has no room; the copy is useless afterwards.
+        /// Appends bytes, or throws if the spool or the disk is full, which leaves the copy unusable.
         func append(_ bytes: [UInt8]) async throws(Message) {
             try spool.reserve(bytes.count)
             reservedBytes.add(bytes.count, ordering: .relaxed)
@@ -74,7 +74,7 @@ extension Spool {
             guard isWritten == true else { throw spool.diskFailure }
         }
 
-        /// Returns exactly `count` of the bytes that were appended, or throws if the disk fails.
+        /// Reads exactly `count` of the appended bytes, or throws on a disk error.
         func read(_ count: Int, at offset: Int) async throws -> [UInt8] {
             try await NIOThreadPool.singleton.runIfActive { [descriptor] in
                 var bytes = [UInt8](repeating: 0, count: count)
@@ -85,7 +85,7 @@ extension Spool {
             }
         }
 
-        /// The name is removed at once, so the file goes with its descriptor even if the process is killed.
+        /// Creates a file and unlinks it immediately, so that it disappears even if the process is killed.
         private static func openNamelessFile(in folder: String) -> CInt? {
             // SAFETY: `path` ends in a null byte. `mkstemp` only replaces the Xs, and neither call keeps a pointer.
             var path = Array("\(folder)/wxkeeper-XXXXXX".utf8CString)
@@ -100,7 +100,7 @@ extension Spool {
             // SAFETY: `fstatvfs` fills the struct, and keeps no pointer to it.
             guard unsafe fstatvfs(descriptor, &disk) == 0 else { return false }
 
-            // A file system may report any figures, and a product of integers would trap if it overflowed.
+            // A file system can report arbitrary values, and an integer multiplication would trap on overflow.
             let freeBytes = Double(disk.f_bavail) * Double(disk.f_frsize)
             return freeBytes >= Double(Spool.minFreeBytes + byteCount)
         }

@@ -5,46 +5,47 @@ import KeeperHTTP
 import KeeperMessages
 import NIOCore
 
-/// A request's body on its way to WeChat, with a copy so that the call can be repeated.
+/// Streams a request body to WeChat, and keeps a copy so that the call can be retried.
 ///
-/// The copy is in memory up to 256 KB and in the `Spool` beyond that. A body that is too large, or for which the spool
-/// has no room, still goes through, but only once.
+/// The copy stays in memory up to 256 KB and moves to the `Spool` beyond that. A body that is too large or does not fit
+/// in the spool is still forwarded, but cannot be retried.
 final class Upload {
-    /// All bytes that have been received so far.
+    /// The bytes received so far.
     private enum Copy {
         case inMemory([UInt8])
         case onDisk(Spool.File)
     }
 
-    /// WeChat's largest file, and room for the multipart framing.
+    /// The largest file that WeChat accepts, plus room for the multipart framing.
     private static let maxCopyBytes = (20 << 20) + (64 << 10)
     private static let maxMemoryBytes = 256 << 10
-    /// After this time a slow caller's bytes go on as they are, or the call would look stalled.
+    /// How long to wait for a slow caller before forwarding a partial chunk, so that the call does not look stalled.
     private static let maxTimeToFillChunk = Duration.seconds(1)
 
-    /// Why the spool did not take the copy.
+    /// Why the spool could not store the copy.
     private(set) var spoolWarning: Message?
 
-    /// The length that the caller has announced; nil for a body in chunks.
+    /// The caller's `Content-Length`, or nil for a chunked body.
     private let contentLength: Int?
     private let spool: Spool?
-    /// The rest of the body; nil once the caller has sent all of it.
+    /// The rest of the body, or nil once all of it has been received.
     private var source: RequestBody.AsyncIterator?
-    /// Nil if no copy is wanted, or if it had to be given up.
+    /// Nil if no copy is needed or the copy had to be discarded.
     private var copy: Copy?
     private var receivedBytes = 0
-    /// Where in the body `next` continues; it is behind `receivedBytes` only after `rewind`.
+    /// The offset at which `next` continues, which is less than `receivedBytes` only after `rewind`.
     private var position = 0
 
-    /// An empty body.
+    /// Creates an upload with an empty body.
     init() {
         contentLength = 0
         spool = nil
     }
 
-    /// Invites the caller to send the request's body; without a `spool`, no copy is kept.
+    /// Prepares to read the request's body, and sends `100 Continue` if the caller expects it.
     ///
-    /// Only a POST has a body for WeChat. Some clients repeat a GET's parameters in its body, key included.
+    /// Only the body of a POST is forwarded, because some clients repeat the parameters of a GET in its body, key
+    /// included. If `spool` is nil, no copy is kept.
     init(of request: Request, on connection: Connection, copyingTo spool: Spool?) {
         self.spool = spool
         self.copy = spool == nil ? nil : .inMemory([])
@@ -60,10 +61,10 @@ final class Upload {
         }
     }
 
-    /// Whether there is a copy of all that has been received.
+    /// Whether everything received so far can be sent again.
     var isRepeatable: Bool { copy != nil }
 
-    /// What `next` has not returned yet.
+    /// How much of the body `next` has not returned yet.
     var remainder: CurlRequest.Remainder {
         let isAtEnd = source == nil && position == receivedBytes
         if isAtEnd { return .nothing }
@@ -72,13 +73,13 @@ final class Upload {
         return .bytes(contentLength - position)
     }
 
-    /// Makes `next` start over with the copy, and then go on with what the caller has not sent yet.
+    /// Makes `next` replay the copy, and then continue with the part of the body that has not arrived yet.
     func rewind() {
         precondition(isRepeatable, "an upload without a copy cannot be repeated")
         position = 0
     }
 
-    /// Returns the next chunk, or nil if the caller has broken off or the copy cannot be read.
+    /// Returns the next chunk, or nil if the caller aborted the upload or the copy cannot be read.
     func next() async -> [UInt8]? {
         do {
             let chunk: [UInt8]
@@ -97,11 +98,11 @@ final class Upload {
 
     // MARK: Receiving
 
-    /// Gathers the caller's buffers into one chunk, because each chunk costs a trip to libcurl's thread.
+    /// Combines the caller's buffers into one chunk, because each chunk costs a hop to libcurl's thread.
     private func receiveChunk() async throws -> [UInt8] {
         let deadline = ContinuousClock.now + Self.maxTimeToFillChunk
         var chunk: [UInt8] = []
-        // The last buffer may take the chunk well beyond its size.
+        // The last buffer can push the chunk well past `chunkSize`.
         chunk.reserveCapacity(min(contentLength ?? 0, CurlStream.chunkSize * 2))
 
         while needsMore(chunk, before: deadline) {
@@ -116,9 +117,9 @@ final class Upload {
     }
 
     private func needsMore(_ chunk: [UInt8], before deadline: ContinuousClock.Instant) -> Bool {
-        // One more read finds the end of the body, so that `remainder` can say that this chunk is the last.
+        // Read once more to reach the end of the body, so that `remainder` reports this chunk as the last.
         let hasLastByte = receivedBytes + chunk.count == contentLength
-        // A small body must come in one chunk however slow it is, so that keys can be removed from it.
+        // A small body must end up in one chunk, however slowly it arrives, so that we can strip keys from it.
         let mayBeSmallBody = receivedBytes == 0 && chunk.count <= RequestParameters.maxBodyBytes
         if chunk.isEmpty || hasLastByte || mayBeSmallBody { return true }
 
@@ -127,7 +128,9 @@ final class Upload {
 
     // MARK: The copy
 
-    /// Gives the copy up if the chunk does not fit; that frees its room at once, though the call may go on for minutes.
+    /// Appends a chunk to the copy, or discards the copy if the chunk does not fit.
+    ///
+    /// Discarding frees the space right away, even though the call may continue for minutes.
     private func addToCopy(_ chunk: [UInt8]) async {
         guard let copy, let spool else { return }
         let bodyBytes = contentLength ?? receivedBytes
@@ -149,7 +152,7 @@ final class Upload {
             }
         } catch {
             self.copy = nil
-            // A cancelled call fails here too, and that says nothing about the disk.
+            // A canceled call also ends up here, which does not indicate a disk problem.
             if !Task.isCancelled {
                 spoolWarning = error
             }

@@ -2,9 +2,9 @@ import KeeperConfiguration
 import KeeperCore
 import Synchronization
 
-/// Counts calls for the metrics, in a bounded number of series although callers choose the paths.
+/// Counts calls for the metrics, and caps the number of series because callers choose the paths.
 package final class CallCounter: Sendable {
-    /// The labels of one counter; `client` and `app` are empty for calls without a key.
+    /// The labels of one counter, with `client` and `app` empty for keyless calls.
     package struct Series: Hashable, Sendable {
         package let client: String
         package let app: String
@@ -30,10 +30,10 @@ package final class CallCounter: Sendable {
 
     private struct State {
         var counts: [Series: Int] = [:]
-        /// Under nil are the paths of calls without a key.
+        /// Keyless calls are stored under nil.
         var pathsByClient: [String?: Set<String>] = [:]
 
-        /// A client that has used up its share of paths is counted under `other`.
+        /// Returns the path, or `other` for a new path once the client has reached `maxPathsPerClient`.
         mutating func label(forPath path: String, of client: String?) -> String {
             if pathsByClient[client, default: []].count < maxPathsPerClient {
                 pathsByClient[client, default: []].insert(path)
@@ -48,7 +48,7 @@ package final class CallCounter: Sendable {
 
     private static let maxPathsPerClient = 100
     private static let maxSeries = 2000
-    /// Beyond `maxSeries`, new series keep only their errcode.
+    /// The number of extra series beyond `maxSeries`, which keep only the errcode label.
     private static let maxOverflowSeries = 200
 
     private let state = Mutex(State())

@@ -6,22 +6,24 @@ import KeeperHTTP
 import NIOCore
 
 extension Response {
-    /// These describe WeChat's connection or domain, or we set them ourselves.
+    /// Headers that describe WeChat's connection or domain, or that we set ourselves.
     private static let droppedHeaders: Set = [
         "connection", "keep-alive", "proxy-connection", "transfer-encoding", "trailer", "upgrade", "content-length",
         "set-cookie", "alt-svc", "strict-transport-security", "access-control-allow-origin",
         "date", "cache-control", "x-content-type-options", "x-wxkeeper-node",
     ]
 
-    /// WeChat's response, as fast as the caller reads it; if WeChat breaks off, so does the caller's connection.
+    /// Streams WeChat's response at the pace at which the caller reads it.
+    ///
+    /// If WeChat aborts the response, the caller's connection is aborted too.
     init(relaying answer: Upstream.Answer, on connection: Connection, holding slot: Slots.Slot) {
-        // A file that somebody uploaded must not run as a script beside the status page.
+        // An uploaded file must not be able to run scripts on the console's origin.
         var headers: HTTPFields = [.contentSecurityPolicy: "sandbox"]
         for header in answer.start.headers {
             guard let name = HTTPField.Name(header.name), !Self.droppedHeaders.contains(name.canonicalName) else {
                 continue
             }
-            // NIO sends headers as UTF-8, but a file's name may be in GBK. Escaping loses none of its bytes.
+            // NIO sends headers as UTF-8, but a file name may be in GBK. Percent-encoding preserves its bytes.
             let value = String(validating: header.value, as: UTF8.self) ?? header.value.percentEncodingNonASCII
             headers.append(HTTPField(name: name, value: value))
         }
@@ -45,7 +47,8 @@ extension Response {
             try await writer.write(start)
             var isComplete = false
             while !isComplete {
-                // `write` only queues for the event loop, so a busy loop would let the whole file pile up.
+                // `write` only queues work for the event loop. Wait for the loop, or the whole file could pile up in
+                // memory while it is busy.
                 try await loop.submit {}.get()
                 let part = try await rest.read()
                 isComplete = part.isComplete

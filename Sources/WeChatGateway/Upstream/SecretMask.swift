@@ -1,15 +1,16 @@
 import Basics
 
-/// Hides an AppSecret in WeChat's answer to a login: any part of it, plain or as in a URL, in any case.
+/// Masks any part of an AppSecret in WeChat's response to a login, whether plain or percent-encoded, ignoring case.
 ///
-/// An AppSecret is short and never expires, so every part of it counts, and a login's answer is small enough for such
-/// a search. `String.redacting` hides even shorter runs, because it serves the log, where a false match does no harm;
-/// here one would spoil a user's openid or session key. `TokenMask` says why a token needs less.
+/// An AppSecret is short and never expires, so even a fragment is sensitive, and a login response is small enough to
+/// search for all fragments. `String.redacting` masks even shorter runs, but it is used for logs, where a false match
+/// is harmless. Here a false match would corrupt a user's openid or session key. See `TokenMask` for why tokens need
+/// less.
 struct SecretMask {
-    /// Short enough to catch a quotation that was cut, and too long to occur in an openid by chance.
+    /// Short enough to catch a truncated secret, and too long to appear in an openid by chance.
     private static let runLength = 8
 
-    /// Every run of that many bytes in the secret, in lower case.
+    /// Every substring of the secret that has `runLength` bytes, in lowercase.
     private let runs: Set<ArraySlice<UInt8>>
 
     init(_ secret: Secret) {
@@ -17,7 +18,7 @@ struct SecretMask {
         runs = Set(spellings.flatMap { Self.runs(in: Array($0.utf8)) })
     }
 
-    /// The bytes with a `*` for each one that belongs to a quotation.
+    /// Returns the bytes with every fragment of the secret overwritten by `*`.
     func applied(to bytes: [UInt8]) -> [UInt8] {
         var masked = bytes
         for run in Self.runs(in: bytes) where runs.contains(run) {
@@ -26,7 +27,7 @@ struct SecretMask {
         return masked
     }
 
-    /// Whether a string, once it is percent-decoded, shows a part of the secret.
+    /// Whether the text contains a fragment of the secret after percent-decoding.
     func findsEscapedQuotation(in text: String) -> Bool {
         Self.runs(in: Array(text.percentDecoded.utf8)).contains(where: runs.contains)
     }

@@ -2,13 +2,13 @@ import Basics
 import CurlClient
 import KeeperCore
 
-/// Hides the token where an error page or a redirect quotes our URL, or the start of it.
+/// Masks the token where an error page or a redirect quotes all or the start of our URL.
 ///
-/// The rule is narrower than that of `SecretMask`, because it runs over the start of every response, files included,
-/// and must be cheap and leave those intact. It is enough because a token is useless without its start, expires in
-/// two hours, and has no character that a URL would encode.
+/// This matches less than `SecretMask`, because it runs on the start of every response, including files, so it must be
+/// cheap and must not corrupt them. That is enough: a token is useless without its first bytes, expires in two hours,
+/// and contains no characters that need percent-encoding.
 struct TokenMask {
-    /// A shorter start of the token gives nothing away, and might occur in a file by chance.
+    /// A shorter prefix of the token reveals nothing, and could appear in a file by chance.
     private static let minQuotationBytes = 16
 
     private let secret: [UInt8]
@@ -17,7 +17,7 @@ struct TokenMask {
         secret = Array(token.secret.utf8)
     }
 
-    /// The body keeps its length.
+    /// Masks the reason phrase, the headers and the body, without changing the body's length.
     func applied(to response: CurlResponse) -> CurlResponse {
         var masked = response
         masked.reason = String(utf8: applied(to: Array(response.reason.utf8)))

@@ -7,20 +7,20 @@ import Logging
 import Synchronization
 import WeChatAPI
 
-/// Sends calls to WeChat, each at most once, and notes what came of them.
+/// Sends calls to WeChat, each at most once, and records the outcome.
 final class Upstream: Sendable {
-    /// The beginning of WeChat's response, and the way to the rest.
+    /// The start of WeChat's response, and a stream for the rest.
     struct Answer {
-        /// The head and the first of the body, with the token masked.
+        /// The head and the first part of the body, with the token masked.
         let start: CurlResponse
         let rest: CurlStream
-        /// Nil if the response is a file, or anything else that has no errcode.
+        /// Nil if the response is a file or otherwise has no errcode.
         let reply: WeChatReply?
     }
 
-    /// How much of a response is read before the caller gets any; WeChat's errors are far shorter.
+    /// How much of a response is buffered before relaying starts, which is far more than any of WeChat's errors.
     private static let peekBytes = 64 << 10
-    /// How much longer than `timeout` a call may take whose bytes keep moving, however slowly.
+    /// The time beyond `timeout` that a call may take as long as data keeps flowing.
     private static let maxTransferTime = Duration.seconds(600)
 
     let counter = CallCounter()
@@ -29,7 +29,7 @@ final class Upstream: Sendable {
     private let curl: CurlClient
     private let tokens: any TokenSource
     private let log: RequestLog
-    /// The apps whose latest alarm about our address was raised by a login, so that a login that works may end it.
+    /// The apps whose latest IP address alarm was raised by a login, and so can be cleared by a successful login.
     private let alarmsRaisedByLogin = Mutex<Set<AppID>>([])
 
     init(route: WeChatRoute, timeout: Duration, maxCalls: Int, tokens: any TokenSource, log: RequestLog) {
@@ -40,8 +40,9 @@ final class Upstream: Sendable {
         curl = CurlClient(limit: maxCalls, keepsConnections: true)
     }
 
-    /// - Throws: 503 if nothing was sent, and 504 if WeChat may have carried the call out. If the client
-    ///   has lost its access meanwhile, nothing is sent and that is the error.
+    /// Sends a call, and returns once the start of WeChat's response has arrived.
+    /// - Throws: 503 if nothing was sent, or 504 if WeChat may have executed the call. If the client has lost access
+    ///   since its request arrived, nothing is sent and the revocation is thrown.
     func send(_ call: Call, _ upload: Upload, token: Token?) async throws(Failure) -> Answer {
         try call.requester.confirmAccess()
         guard var body = await upload.next() else {
@@ -112,9 +113,10 @@ final class Upstream: Sendable {
         return Failure(error.wasSent ? .gatewayTimeout : .serviceUnavailable, message)
     }
 
-    /// Raises the alarm if WeChat has refused this node's address, and ends it after a call that was accepted.
+    /// Raises the alarm if WeChat rejected this node's IP address, and clears it after a successful call.
     private func updateAddressAlarm(after call: Call, _ reply: WeChatReply, token: Token?) {
-        // The alarm tells operators which address to allow, so a user's file must never raise it. Other calls will.
+        // The alarm tells operators which address to allow, so a user-supplied file must never be able to raise it. If
+        // the problem is real, other calls will raise it.
         guard let app = call.app, !call.path.isDownload else { return }
 
         if reply.refusesAddress {
@@ -127,7 +129,7 @@ final class Upstream: Sendable {
             }
             tokens.noteAddressRefusal(reply.refusal(for: app, token: token).failure, of: app.id)
         } else if reply.errcode == 0 {
-            // The allow-list may spare logins, so a login that works says nothing about other calls.
+            // Logins may be exempt from the allow-list, so a successful login proves nothing about other calls.
             let endsAlarm = !call.isLogin || alarmsRaisedByLogin.withLock { $0.contains(app.id) }
             if endsAlarm {
                 tokens.noteAddressRefusal(nil, of: app.id)
