@@ -5,36 +5,37 @@ import KeeperMessages
 import NIOHTTP1
 import NIOHTTPTypesHTTP1
 
-/// The head of a request, after the checks that NIO's decoder leaves to us.
+/// A request head that has passed the checks that NIO's decoder does not perform.
 struct CheckedHead {
     static let maxTargetBytes = 4096
-    /// Of all names and values together.
+    /// The limit on all header names and values combined.
     static let maxHeaderBytes = 8192
     static let maxHeaderCount = 100
-    /// The methods that reach the router; others get 501.
+    /// The methods that reach the router, while any other gets 501.
     static let methods: [HTTPRequest.Method] = [.get, .head, .post, .put, .patch, .delete, .options]
     private static let nonASCIIPlaceholder = "?"
     private static let browserHeaderNames = HTTPField.Name.browserHeaders.map(\.canonicalName)
 
-    /// The target is a path with its query, all header values are ASCII, and `Cookie` has only our session.
+    /// The sanitized head: the target is a path and query, header values are ASCII, and `Cookie` has only our session.
     ///
-    /// So later code may compare these strings freely: Swift takes seconds for a few thousand combining marks.
+    /// Later code can therefore compare these strings safely. On arbitrary text, Swift can take seconds to compare a
+    /// few thousand combining marks.
     private(set) var head: HTTPRequestHead
     private(set) var contentLength = 0
     private(set) var isChunked = false
     private(set) var expectsContinue = false
     private(set) var offersUpgrade = false
-    /// False if the decoder or Hummingbird will stop after this request; each has its own way to read `Connection`.
+    /// False if the decoder or Hummingbird will stop after this request (they interpret `Connection` differently).
     private(set) var isKeepAlive: Bool
 
-    // The `ReadResponder` needs these, and would otherwise look through the headers again.
+    // The `ReadResponder` needs the next four values. Storing them saves a second pass over the headers.
     private(set) var authorization: String?
-    /// All `X-Forwarded-For` headers as one list.
+    /// All `X-Forwarded-For` headers, joined into one list.
     private(set) var forwardedFor: String?
     private(set) var hasContentEncoding = false
     private(set) var hasBrowserHeader = false
 
-    /// Throws if the head is too large, asks for what we do not support, or is ambiguous (RFC 9112).
+    /// Validates a head, and throws if it is too large, uses an unsupported feature or is ambiguous (RFC 9112).
     init(_ head: HTTPRequestHead) throws(Failure) {
         self.head = head
         isKeepAlive = head.isKeepAlive
@@ -48,7 +49,7 @@ struct CheckedHead {
         }
     }
 
-    /// Looks at each header once, since every read of a token pays for it.
+    /// Checks the headers in a single pass, because this runs for every token read.
     private mutating func checkHeaders() throws(Failure) {
         var byteCount = 0
         var hostCount = 0
@@ -97,7 +98,9 @@ struct CheckedHead {
         }
     }
 
-    /// Drops all cookies but ours, because Hummingbird takes milliseconds to parse a header with thousands.
+    /// Replaces a non-ASCII value, and drops all cookies except ours.
+    ///
+    /// Hummingbird takes milliseconds to parse a header with thousands of cookies.
     private static func cleaned(_ header: (name: String, value: String)) -> (String, String)? {
         guard header.name.equalsIgnoringCase("cookie") else {
             return (header.name, header.value.isASCII ? header.value : nonASCIIPlaceholder)
@@ -105,10 +108,10 @@ struct CheckedHead {
         return Sessions.cookie(in: header.value).map { (header.name, $0) }
     }
 
-    /// Accepts only what llhttp, the parser in NIO's decoder, also takes for chunked.
+    /// Accepts only values that llhttp, the parser in NIO's decoder, also treats as chunked.
     ///
-    /// It skips spaces after the word, but takes a tab for a part of it. If such a request also offers an upgrade, it
-    /// ends at its head without an error, and the call would reach WeChat with an empty body.
+    /// llhttp skips spaces after `chunked`, but treats a tab as part of the word. If such a request also offers an
+    /// upgrade, llhttp ends it after the head without an error, and the call would reach WeChat with an empty body.
     private mutating func noteTransferEncoding(_ value: String) throws(Failure) {
         let hasTab = value.utf8.contains(UInt8(ascii: "\t"))
         let saysChunked = value.trimmed.equalsIgnoringCase("chunked") && !hasTab
@@ -125,7 +128,7 @@ struct CheckedHead {
         expectsContinue = head.version == .http1_1
     }
 
-    /// A program that takes us for its proxy sends the whole URL (RFC 9112, 3.2.2).
+    /// Extracts the path and query from the full URL that a client sends when it uses us as a proxy (RFC 9112, 3.2.2).
     private static func pathAndQuery(ofAbsoluteTarget target: String) throws(Failure) -> String {
         for scheme in ["http://", "https://"] where target.utf8.starts(with: scheme.utf8) {
             let rest = target.utf8.dropFirst(scheme.utf8.count).drop { !"/?".utf8.contains($0) }

@@ -1,37 +1,42 @@
 package import KeeperHTTP
 import NIOCore
 
-/// How many connections a node keeps, and how long it waits for them.
+/// The connection limit and the timeouts of one port.
 package struct ConnectionLimits: Sendable {
     private static let maxAcceptsPerTurn = 128
 
     /// The caps of all features.
     let budget: ResourceBudget
-    /// The most connections at a time.
+    /// The maximum number of open connections.
     var count: Int
-    /// Longer than the 600 s of cloud load balancers, so that they never reuse a connection that we are closing.
+    /// The idle timeout.
+    ///
+    /// It exceeds the 600 s of cloud load balancers, so that they never reuse a connection that we are closing.
     var idle = TimeAmount.seconds(620)
-    /// For a TLS handshake, and for the head of a request from its first byte.
+    /// The timeout for a TLS handshake, and for a request head, measured from its first byte.
     var head = TimeAmount.seconds(10)
-    /// For a small body or one of our own responses as a whole, and for any progress of a download or a refused upload.
+    /// The timeout for other transfers.
+    ///
+    /// A small body or one of our own responses must complete in this time. A download or a rejected upload only has to
+    /// make progress.
     var transfer = TimeAmount.seconds(30)
-    /// For any progress of an upload to WeChat.
+    /// How long an upload to WeChat may stall.
     var upload = TimeAmount.seconds(30)
 
-    /// How many connections the listener accepts in one turn of its event loop.
+    /// How many connections the listener accepts per event loop tick.
     ///
-    /// With thousands of busy connections a turn is long, and at NIO's default of 4 a health check would wait in the
-    /// backlog for seconds. One turn can exceed `count` by this many, which the budget allows for.
+    /// With thousands of busy connections a tick is long, and with NIO's default of 4 a health check would wait in the
+    /// backlog for seconds. One tick can overshoot `count` by this many connections, which the budget allows for.
     var acceptsPerTurn: Int { max(1, min(count / 16, Self.maxAcceptsPerTurn)) }
 
-    /// The limits at `node.public`.
+    /// The limits for `node.public`.
     var forPublicPort: ConnectionLimits {
         var limits = self
         limits.count = budget.publicConnections
         return limits
     }
 
-    /// The limits at `node.listen`.
+    /// Creates the limits for `node.listen`.
     package init(_ budget: ResourceBudget = ResourceBudget()) {
         self.budget = budget
         count = budget.connections

@@ -2,51 +2,52 @@ import KeeperHTTP
 import NIOCore
 import NIOHTTP1
 
-/// Where a connection stands between requests and responses, and what follows from that.
+/// The state machine of one HTTP connection.
 ///
-/// It only decides. The `ExchangeHandler` tells it what happens and when, and carries out what it returns.
+/// It does no I/O. The `ExchangeHandler` feeds it events with their times, and acts on the results.
 ///
-/// The usual way of a connection is:
+/// A connection normally goes through these phases:
 ///
 ///     handshaking → new → readingHead → readingBody → responding → sending → idle → readingHead → …
 ///
-/// These are all the edges, except that any phase goes to `closed` on a timeout, an error or a shutdown:
+/// This table lists all transitions, except that any phase can move to `closed` on a timeout, an error or a shutdown:
 ///
 ///     from                 to            when
-///     handshaking          new           TLS is set up; without TLS, a connection begins as new
+///     handshaking          new           the TLS handshake completes (without TLS, a connection starts as new)
 ///     new, idle            readingHead   the first bytes of a request arrive
 ///     readingHead          readingBody   the head is complete, even if no body follows
-///     idle                 readingBody   a whole head came in the same read as the request before it
+///     idle                 readingBody   a complete head arrived in the same read as the previous request
 ///     readingBody          responding    the request is complete
-///     new … readingBody    responding    we refuse a request that breaks the rules of HTTP (*)
+///     new … readingBody    responding    we reject a request that violates HTTP (*)
 ///     responding           sending       the end of the response is written
-///     readingBody          sending       the same, if the router has answered before the end of the body (*)
-///     sending              idle          the kernel has taken the response, and the exchange is not the last
-///     sending              lingering     the same, after one of the edges with (*), or after pipelined input
-///     sending              finished      the same, if the exchange is the last and nothing is left to wait for
+///     readingBody          sending       likewise, if the router responded before the end of the body (*)
+///     sending              idle          the response is fully written to the socket, and the connection stays open
+///     sending              lingering     likewise, after a transition marked (*) or after pipelined input
+///     sending              finished      likewise, if this was the last response and there is no need to linger
 struct ConnectionState {
     enum Phase {
         case handshaking
-        /// No request has begun yet.
+        /// No request has started yet.
         case new
         /// Between two requests.
         case idle
         case readingHead
-        /// The response may begin in this phase already, if it is a refusal.
+        /// A rejection may be sent in this phase, before the body is complete.
         case readingBody
-        /// The request is complete, and the response is being made or streamed.
+        /// The request is complete, and the response is being produced or streamed.
         case responding
-        /// The response is complete, but the kernel has not taken all of it.
+        /// The response is complete, but not all of it has been written to the socket.
         case sending
-        /// The last response is out, but the caller may still be sending. Closing now would reset the connection, and
-        /// the caller would see a broken pipe instead of the response.
+        /// The last response has been sent, but the caller may still be sending.
+        ///
+        /// Closing now would reset the connection, and the caller would see a broken pipe instead of the response.
         case lingering
-        /// The last response is out, and the handler is about to close the connection.
+        /// The last response has been sent, and the handler is about to close the connection.
         case finished
         case closed
     }
 
-    /// What the next bytes from the caller are.
+    /// How to treat the next bytes from the caller.
     enum Input {
         case head
         case body
@@ -61,16 +62,16 @@ struct ConnectionState {
 
     /// How long a new connection may take to send its first request during a shutdown.
     ///
-    /// That request is probably on its way, and nginx would not send it to another node.
+    /// That request is probably already in flight, and nginx would not retry it on another node.
     private static let quiescingGrace = TimeAmount.seconds(1)
 
     private(set) var phase: Phase
     /// When the phase began or last made progress.
     private var since: NIODeadline
-    /// The current request and its response; a new one takes its place on the way to `idle`.
+    /// The current request and its response, which is replaced when the connection returns to `idle`.
     private var exchange = Exchange()
 
-    // These come from the socket and the server, and can change in any phase.
+    // The socket and the server can change these in any phase.
     private var isInputClosed = false
     private var isQuiescing = false
     private var isWritable = true
@@ -80,7 +81,7 @@ struct ConnectionState {
         since = now
     }
 
-    /// Whether a request is wanted, or the rest of one.
+    /// Whether the connection is waiting for a request or for the rest of one.
     var isReading: Bool {
         switch phase {
         case .handshaking, .new, .idle, .readingHead, .readingBody: true
@@ -88,29 +89,30 @@ struct ConnectionState {
         }
     }
 
-    /// Whether the socket may be read.
+    /// Whether to read from the socket.
     ///
-    /// While a response is being streamed, the caller may have all of it before we know that it has ended, and then
-    /// its next request must wait in the kernel. Once it has ended, input can only be pipelined. That is read and
-    /// dropped, or each caller that never reads would leave 128 KB in the kernel's receive buffer.
+    /// While a response is streaming, the caller may receive all of it before we learn that it has ended. Its next
+    /// request is then legitimate and must wait in the kernel, so we do not read. Once the response has ended
+    /// (`sending`), any input is pipelined. We read and discard that input, or each caller that never reads its
+    /// response would leave 128 KB in the kernel's receive buffer.
     var allowsReads: Bool { isReading || phase == .sending }
 
-    /// Whether input is read only to be dropped: a caller may send its whole upload before it looks for the response.
+    /// Whether input is read and discarded, because a caller may send its whole upload before it reads the response.
     var isDiscardingInput: Bool { exchange.ending == .linger && !isReading }
 
-    /// False if the router answers a request that has been refused or has timed out meanwhile.
+    /// False if the request was rejected or timed out before the router responded.
     var acceptsResponse: Bool { phase == .readingBody || phase == .responding }
 
-    /// Whether a caller whose connection ended now would take a part of the response for all of it.
+    /// Whether closing the connection now would make a truncated response look complete to the caller.
     var wouldHideTruncation: Bool { exchange.isDelimitedByClose && (acceptsResponse || phase == .sending) }
 
-    /// True from the head of an accepted request to its end.
+    /// True from the head of an accepted request until its end.
     var isBodyIncomplete: Bool { exchange.isBodyIncomplete }
 
     /// Whether the head of the response has been written.
     var hasResponded: Bool { exchange.hasResponded }
 
-    /// False for a response to HEAD, and for a status that has no body.
+    /// False for a response to HEAD, and for a status that does not allow a body.
     var sendsBody: Bool { exchange.sendsBody }
 
     // MARK: The request
@@ -120,11 +122,11 @@ struct ConnectionState {
         enter(.new, at: now)
     }
 
-    /// Notes bytes that have not been decoded yet; throws if they would make a head too large.
+    /// Records bytes before they are decoded, and throws if the head grows too large.
     mutating func receive(_ bytes: ByteBuffer, at now: NIODeadline) throws(Failure) -> Input {
         switch phase {
         case .handshaking, .new, .idle:
-            // Some programs send a line end after a body. It begins no request.
+            // Some programs send a line break after a body. It does not start a new request.
             let isStrayLineEnd = bytes.readableBytesView.allSatisfy { "\r\n".utf8.contains($0) }
             if isStrayLineEnd { return .head }
             enter(.readingHead, at: now)
@@ -140,7 +142,8 @@ struct ConnectionState {
             ignoreRemainingInput()
             return .unwanted
         case .lingering:
-            // A refused upload may take as long as it likes, unless the router waits for it and may hold a slot.
+            // A rejected upload may take any time as long as it makes progress. The exception is a body that the router
+            // is still waiting for, because the handler may be holding a slot.
             if !exchange.isBodyAbandoned {
                 since = now
             }
@@ -150,7 +153,7 @@ struct ConnectionState {
         }
     }
 
-    /// Throws if the request must be refused for its head.
+    /// Starts an exchange, and throws if the head is invalid.
     mutating func headArrived(
         _ head: HTTPRequestHead,
         isOwnPath: (String) -> Bool,
@@ -160,17 +163,17 @@ struct ConnectionState {
         return try exchange.begin(with: head, isOwnPath: isOwnPath)
     }
 
-    /// Returns true once, if the caller is waiting for `100 Continue` before it sends the body.
+    /// Returns true, at most once, if the caller is waiting for `100 Continue` before it sends the body.
     mutating func inviteBody() -> Bool {
         exchange.inviteBody()
     }
 
-    /// Notes a decoded piece of the body; throws if a small body has too many chunks.
+    /// Records a decoded chunk of the body, and throws if a small body has too many chunks.
     mutating func bodyArrived(byteCount: Int) throws(Failure) {
         try exchange.countChunk(byteCount)
     }
 
-    /// Gives an upload to WeChat more time; other bodies have a time for the whole.
+    /// Restarts the timeout of an upload to WeChat, whereas other bodies have a single deadline.
     mutating func uploadProgressed(at now: NIODeadline) {
         since = now
     }
@@ -180,14 +183,14 @@ struct ConnectionState {
         enter(.responding, at: now)
     }
 
-    /// Makes way for our own response to a request that breaks the rules of HTTP.
+    /// Prepares to send our own error response to a request that violates HTTP.
     mutating func refuseRequest() {
         exchange.abandonBody()
         ignoreRemainingInput()
         phase = .responding
     }
 
-    /// Drops all further input, and makes the current response the last one.
+    /// Discards all further input, and makes the current response the last one.
     mutating func ignoreRemainingInput() {
         exchange.ignoreRemainingInput()
     }
@@ -213,7 +216,7 @@ struct ConnectionState {
         enter(.sending, at: now)
     }
 
-    /// The kernel has taken the last byte of the response.
+    /// Records that the last byte of the response has been written to the socket, and returns what to do next.
     mutating func responseSent(at now: NIODeadline) -> AfterResponse {
         guard phase == .sending else { return .close }
         let mayStayOpen = !isInputClosed && !isQuiescing
@@ -232,10 +235,10 @@ struct ConnectionState {
         }
     }
 
-    // MARK: Time and closing
+    // MARK: Timeouts and closing
 
-    /// When to give up on the connection if nothing happens.
-    /// - Parameter isKeptOpen: see `Connection.keepOpen`; it takes a lock, so it is evaluated only where it matters.
+    /// Returns the time at which to close the connection if nothing else happens.
+    /// - Parameter isKeptOpen: See `Connection.keepOpen`. Reading it takes a lock, so it is evaluated only when needed.
     func deadline(under limits: ConnectionLimits, isKeptOpen: @autoclosure () -> Bool) -> NIODeadline {
         switch phase {
         case .handshaking, .readingHead:
@@ -245,7 +248,8 @@ struct ConnectionState {
         case .readingBody:
             return since + (isKeptOpen() ? limits.upload : limits.transfer)
         case .responding where isWritable:
-            // We wait for the router. A call has timeouts of its own, and no other response takes this long.
+            // We are waiting for the router. Gateway calls have their own timeouts, and no other response takes as long
+            // as the idle timeout.
             return isKeptOpen() ? .distantFuture : since + limits.idle
         case .responding, .sending, .lingering, .finished:
             return since + limits.transfer
@@ -254,15 +258,15 @@ struct ConnectionState {
         }
     }
 
-    /// Notes that the server shuts down, and returns whether to close at once.
+    /// Records that the server is shutting down, and returns whether to close immediately.
     mutating func quiesce() -> Bool {
         isQuiescing = true
         return phase == .idle || phase == .lingering
     }
 
-    /// Notes that the caller has closed its side, and returns whether to close at once.
+    /// Records that the caller has half-closed the connection, and returns whether to close immediately.
     ///
-    /// A caller may do that as soon as it has sent the request, and still wait for the response.
+    /// A caller may half-close right after sending its request and still wait for the response.
     mutating func inputClosed() -> Bool {
         isInputClosed = true
         let owesResponse = phase == .responding || phase == .sending

@@ -3,13 +3,13 @@ import KeeperHTTP
 import NIOCore
 import Synchronization
 
-/// Open connections; when there are too many, it closes some of whoever has the most.
+/// Tracks the open connections, and evicts those of the heaviest users when there are too many.
 ///
-/// Nobody is limited while there is room, so one large farm of PHP workers may use it all. Once the table is full,
-/// every client is entitled to an equal share, and so are all strangers together. Among themselves, strangers share
+/// There are no quotas until the table is full, so one large farm of PHP workers may use all of it. Once it is full,
+/// each client is entitled to an equal share. All unauthenticated callers together get one such share, which is divided
 /// by address.
 final class ConnectionTable: Sendable {
-    /// A connection with its usage at one moment; the live one could change in the middle of a sort.
+    /// A connection with a snapshot of its usage, because the live value could change during a sort.
     private struct Candidate {
         let connection: Connection
         let usage: Connection.Usage
@@ -24,14 +24,14 @@ final class ConnectionTable: Sendable {
 
     var count: Int { connections.withLock { $0.count } }
 
-    /// Nil once the channel has been closed.
+    /// Returns the channel's connection, or nil once the channel has closed.
     func connection(of channel: any Channel) -> Connection? {
         connections.withLock { $0[ObjectIdentifier(channel)] }
     }
 
-    /// Adds a connection until it closes, and returns how many others were closed to make room for it.
+    /// Tracks a connection until it closes, and returns how many others were evicted to make room for it.
     ///
-    /// Adding it again does nothing.
+    /// Adding the same connection again has no effect.
     func add(_ connection: Connection) -> Int {
         let id = ObjectIdentifier(connection.channel)
         guard self.connection(of: connection.channel) == nil else { return 0 }
@@ -49,7 +49,7 @@ final class ConnectionTable: Sendable {
         return evicted.count
     }
 
-    /// Frees a sixteenth of the table, so that a flood of new connections seldom pays for the sorting.
+    /// Frees a sixteenth of the table at once, so that a flood of new connections rarely triggers a sort.
     private func makeRoom(in connections: inout [ObjectIdentifier: Connection]) -> [Connection] {
         let goal = limit * 15 / 16
         var evicted: [Connection] = []
@@ -62,7 +62,7 @@ final class ConnectionTable: Sendable {
         return evicted
     }
 
-    /// Sorts connections from the one that is most entitled to stay to the one that should go first.
+    /// Sorts connections so that the first one to evict comes last.
     private static func byEntitlement(_ connections: [Connection]) -> [Connection] {
         let candidates = connections.map { Candidate(connection: $0, usage: $0.usage) }
         var ofClients: [String: [Candidate]] = [:]
@@ -78,9 +78,10 @@ final class ConnectionTable: Sendable {
         return takingTurns(Array(ofClients.values) + [strangers]).map(\.connection)
     }
 
-    /// The first of every queue, then the second of every queue, and so on; the longest queue's surplus comes last.
+    /// Interleaves the queues round-robin, so that the surplus of the longest queue comes last.
     ///
-    /// Within a turn the most recent comes first, so a flood from many addresses cannot hit a newcomer by chance.
+    /// Each round is ordered by most recent use, so a flood from many addresses cannot evict a new connection by
+    /// chance.
     private static func takingTurns(_ queues: [[Candidate]]) -> [Candidate] {
         let numbered = queues.flatMap { $0.enumerated() }
         let sorted = numbered.sorted { first, second in

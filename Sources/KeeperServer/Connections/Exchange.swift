@@ -3,53 +3,53 @@ import KeeperHTTP
 import KeeperMessages
 import NIOHTTP1
 
-/// One request and its response: what the request allows the response to be, and how much framing it has used.
+/// The state of one request and its response, including their framing.
 struct Exchange {
-    /// What becomes of the connection after the response; it only ever moves down this list.
+    /// What happens to the connection after the response, which can only change to a later case.
     enum Ending {
         case keepAlive
         case close
-        /// The caller has sent, or may still send, bytes that we will never look at.
+        /// The caller has sent, or may still send, bytes that we will discard.
         case linger
     }
 
     private enum RequestBody {
-        /// The request has not been accepted, or it has arrived in full.
+        /// No request has been accepted yet, or the request is complete.
         case notExpected
         case awaitingContinue
         case arriving
-        /// We have refused the request in the middle of its body, and the router still waits for the rest.
+        /// We rejected the request partway through its body, and the router is still waiting for the rest.
         case abandoned
     }
 
-    /// For all of a request that is not its body: the largest head, with its separators.
+    /// The budget for everything in a request except the body, which is the largest head plus its separators.
     ///
-    /// The decoder's own limits overlook white space and chunk extensions.
+    /// The decoder's own limits do not count whitespace or chunk extensions.
     private static let maxFramingBytes = CheckedHead.maxTargetBytes + CheckedHead.maxHeaderBytes + 512
-    /// Every chunk costs time, and our own paths take small bodies, some of them without a key.
+    /// Every chunk costs CPU time, and our own paths only take small bodies, some of them without authentication.
     private static let maxChunksOfSmallBody = 256
 
     private(set) var ending = Ending.keepAlive
     /// Whether the head of the response has been written.
     private(set) var hasResponded = false
-    /// False for a response to HEAD, and for a status that has no body.
+    /// False for a response to HEAD, and for a status that does not allow a body.
     private(set) var sendsBody = true
-    /// Whether only the end of the connection tells the caller where the response ends.
+    /// Whether the end of the response is signaled only by closing the connection.
     private(set) var isDelimitedByClose = false
 
     private var requestBody = RequestBody.notExpected
     private var mayRespondInChunks = true
     private var framingBytes = 0
-    /// Set only for a body in chunks to one of our own paths; one that may go to WeChat can be of any size.
+    /// Set only for a chunked body sent to one of our own paths, since a body for WeChat can be of any size.
     private var chunksLeft: Int?
 
-    /// True from the head of an accepted request to its end.
+    /// True from the head of an accepted request until its end.
     var isBodyIncomplete: Bool { requestBody != .notExpected }
     var isBodyAbandoned: Bool { requestBody == .abandoned }
 
     // MARK: The request
 
-    /// Checks the head of the request, and notes what it means for the body and the response.
+    /// Validates the request head, and records what it implies for the body and the response.
     mutating func begin(with head: HTTPRequestHead, isOwnPath: (String) -> Bool) throws(Failure) -> CheckedHead {
         sendsBody = head.method != .HEAD
         let request = try CheckedHead(head)
@@ -61,7 +61,8 @@ struct Exchange {
         }
 
         let isHTTP11 = head.version == .http1_1
-        // Even a response to HEAD would get a last chunk, which the caller would take for the next response.
+        // The encoder would add a final chunk even to a HEAD response, and the caller would read it as the start of the
+        // next response.
         mayRespondInChunks = isHTTP11 && sendsBody
         // NIO's decoder stops after a request that offers an upgrade, as Java's HttpClient does by default.
         let mayKeepAlive = isHTTP11 && request.isKeepAlive && !request.offersUpgrade
@@ -71,16 +72,16 @@ struct Exchange {
         return request
     }
 
-    /// Returns true once, if the caller is waiting for `100 Continue` before it sends the body.
+    /// Returns true, at most once, if the caller is waiting for `100 Continue` before it sends the body.
     mutating func inviteBody() -> Bool {
         guard requestBody == .awaitingContinue, !hasResponded else { return false }
         requestBody = .arriving
         return true
     }
 
-    /// Counts bytes that are about to be decoded as framing, until `countChunk` finds them to be body.
+    /// Charges undecoded bytes to the framing budget, until `countChunk` identifies them as body.
     ///
-    /// The newest bytes may be nearly all body, so they count only against the next read.
+    /// The newest bytes may be almost all body, so the budget is checked before they are added.
     mutating func countInput(_ byteCount: Int) throws(Failure) {
         guard framingBytes <= Self.maxFramingBytes else {
             throw Failure(.requestHeaderFieldsTooLarge, .headTooLarge)
@@ -88,16 +89,16 @@ struct Exchange {
         framingBytes += byteCount
     }
 
-    /// Notes that so many of the bytes from `countInput` were body.
+    /// Records that `byteCount` of the bytes passed to `countInput` were body.
     mutating func countChunk(_ byteCount: Int) throws(Failure) {
         guard let left = chunksLeft else {
-            // Each piece of an upload earns the framing of the next.
+            // For an upload, reset the framing budget after each chunk.
             framingBytes = 0
             return
         }
         guard left > 0 else { throw Failure(.badRequest, .unsupportedHTTP(name: "chunk count")) }
         chunksLeft = left - 1
-        // A small body earns nothing: all its chunks share one allowance with the head.
+        // For a small body, the head and all chunks share a single framing budget.
         framingBytes -= byteCount
     }
 
@@ -105,7 +106,7 @@ struct Exchange {
         requestBody = .notExpected
     }
 
-    /// Notes that the rest of the body, if there is any, will never be decoded.
+    /// Records that any remaining body will never be decoded.
     mutating func abandonBody() {
         guard isBodyIncomplete else { return }
         requestBody = .abandoned
@@ -113,25 +114,25 @@ struct Exchange {
 
     // MARK: The response
 
-    /// Ends the connection after this response.
+    /// Closes the connection after this response.
     mutating func makeLast() {
         guard ending == .keepAlive else { return }
         ending = .close
     }
 
-    /// Like `makeLast`, for a caller that may still be sending by then.
+    /// Like `makeLast`, but for a caller that may still be sending when the response ends.
     mutating func ignoreRemainingInput() {
         ending = .linger
     }
 
-    /// Makes the head say where the response ends, and whether the connection ends with it.
+    /// Adjusts the response head to say how the body is delimited and whether the connection will close.
     mutating func respond(with head: inout HTTPResponseHead) {
         hasResponded = true
         if !head.status.mayHaveResponseBody {
             sendsBody = false
         }
         if !mayRespondInChunks, !head.headers.contains(name: "Content-Length") {
-            // The encoder sends a body of unknown length in chunks, unless the response says HTTP/1.0.
+            // The encoder uses chunked encoding for a body of unknown length, unless the response is HTTP/1.0.
             head.version = .http1_0
             isDelimitedByClose = true
             makeLast()

@@ -7,34 +7,34 @@ import NIOHTTP1
 import NIOSSL
 import NIOTLS
 
-/// Lets one request at a time through a connection, and ends the connection when its `ConnectionState` says so.
+/// Allows one request at a time on a connection, and closes the connection when its `ConnectionState` says so.
 ///
-/// It stands behind NIO's decoder and encoder, so it sees the responses of the `ReadHandler` as well as the router's.
-/// No request is decoded between the end of another and the moment when the kernel has taken its response. A caller
-/// that never reads therefore holds one response at most.
+/// The handler sits behind NIO's decoder and encoder, so it sees the responses of both the `ReadHandler` and the
+/// router. After a request ends, no other request is decoded until the response has been written to the socket. A
+/// caller that never reads can therefore tie up at most one response.
 ///
-/// A caller that pipelines a request behind one that is still being answered gets that first response, and then the
-/// connection closes. NIO's `HTTPServerPipelineHandler` would queue all such requests in memory.
+/// If a caller pipelines a request behind one that is still in progress, it gets the first response and the connection
+/// closes. NIO's `HTTPServerPipelineHandler` would instead queue all such requests in memory.
 final class ExchangeHandler: ChannelDuplexHandler {
     typealias InboundIn = HTTPServerRequestPart
     typealias InboundOut = RequestPart
     typealias OutboundIn = HTTPServerResponsePart
     typealias OutboundOut = HTTPServerResponsePart
 
-    /// A part of a request that has passed the checks.
+    /// A request part that has passed validation.
     enum RequestPart {
         case head(CheckedHead)
         case body(ByteBuffer)
         case end
     }
 
-    /// What is the same for all connections of a server.
+    /// The settings that all connections of a server share.
     struct Settings: Sendable {
         var limits: ConnectionLimits
         let standardHeaders: StandardHeaders
-        /// Whether a target is one of our own paths, and so never has an upload for WeChat.
+        /// Whether a target is one of our own paths, which never carry an upload for WeChat.
         let isOwnPath: @Sendable (_ target: String) -> Bool
-        /// Whether the node is about to stop, so that callers should connect to another.
+        /// Whether the node is about to stop, in which case callers should reconnect to another node.
         let isDraining: @Sendable () -> Bool
     }
 
@@ -50,7 +50,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
 
     private var state: ConnectionState
     private var timer: Timer?
-    /// The pieces of body from one read, joined so that tiny chunks do not each wake the router.
+    /// The body chunks from one read, joined so that tiny chunks do not each wake the router.
     private var pendingBody: ByteBuffer?
     private var hasPendingRead = false
 
@@ -76,7 +76,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
 
     // MARK: The request
 
-    /// Notes bytes that have not been decoded yet; the `InputFilter` calls this.
+    /// Records bytes before they are decoded, and tells the `InputFilter` how to treat them.
     func classifyInput(_ bytes: ByteBuffer) -> ConnectionState.Input {
         do {
             return try state.receive(bytes, at: loop.now)
@@ -123,7 +123,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
 
     private func beginRequest(_ head: HTTPRequestHead, _ context: ChannelHandlerContext) throws(Failure) {
         let request = try state.headArrived(head, isOwnPath: settings.isOwnPath, at: loop.now)
-        // A large body is invited only when its handler is ready for it.
+        // For a large body, `100 Continue` is sent only when the route's handler is ready for it.
         if request.contentLength <= RequestParameters.maxBodyBytes {
             inviteBody(context)
         }
@@ -148,10 +148,10 @@ final class ExchangeHandler: ChannelDuplexHandler {
         context.read()
     }
 
-    /// Asks for the input that the router no longer asks for.
+    /// Keeps reading, in order to discard input, after the router has stopped asking for it.
     ///
-    /// NIOSSL tells us nothing of a read that brings only part of a record. It asks for the rest by itself, but only
-    /// if `autoRead` is off.
+    /// NIOSSL does not notify us of a read that delivers only part of a TLS record. It requests the rest itself, but
+    /// only if `autoRead` is off.
     private func discardUnwantedInput(_ context: ChannelHandlerContext) {
         guard state.isDiscardingInput else { return }
         try? context.channel.syncOptions?.setOption(.autoRead, value: false)
@@ -199,7 +199,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
         context.fireChannelWritabilityChanged()
     }
 
-    /// Answers a request that breaks the rules of HTTP; nothing that follows it can be trusted.
+    /// Sends an error response to a request that violates HTTP, and ignores all input after it.
     private func refuse(_ failure: Failure) {
         guard let context else { return }
         guard !state.hasResponded else { return close() }
@@ -234,15 +234,16 @@ final class ExchangeHandler: ChannelDuplexHandler {
         updateTimer()
     }
 
-    // MARK: Time
+    // MARK: Timeouts
 
     private var deadline: NIODeadline {
         state.deadline(under: settings.limits, isKeptOpen: connection.isKeptOpen)
     }
 
-    /// The timer only ever moves to an earlier time; if it fires too early, it sets itself again.
+    /// Reschedules the timer only if the deadline has moved earlier.
     ///
-    /// So a busy connection never touches the event loop's queue of timers.
+    /// A timer that fires too early reschedules itself. This way, a busy connection does not touch the event loop's
+    /// timer queue for each request.
     private func updateTimer() {
         let deadline = deadline
         let scheduledDeadline = timer?.deadline ?? .distantFuture
@@ -274,7 +275,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
             connection.noteInputClosed()
             if state.inputClosed() { close() }
         case ChannelEvent.outputClosed:
-            // If the router knew, a late response would make it close a connection that has to linger.
+            // Hide this from the router. Otherwise a late response would make it close a connection that must linger.
             break
         default:
             context.fireUserInboundEventTriggered(event)
@@ -289,7 +290,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
         case is HTTPParserError:
             state.ignoreRemainingInput()
         case NIOSSLError.uncleanShutdown:
-            // Many programs close without ending TLS first. The event `inputClosed` follows.
+            // Many programs close the socket without a TLS shutdown. An `inputClosed` event follows.
             break
         default:
             close()
@@ -301,17 +302,19 @@ final class ExchangeHandler: ChannelDuplexHandler {
         context.fireChannelInactive()
     }
 
-    /// Hummingbird closes only the input when it is canceled, which NIOSSL does not support.
+    /// Always closes both directions.
+    ///
+    /// When it is canceled, Hummingbird closes only the input, which NIOSSL does not support.
     func close(context: ChannelHandlerContext, mode: CloseMode, promise: EventLoopPromise<Void>?) {
         close()
         promise?.succeed()
     }
 
-    /// Ends the connection so that neither side takes the part of a body that it has received for all of it.
+    /// Closes the connection, making sure that neither the caller nor the router takes a truncated body as complete.
     private func close() {
         guard let context, state.phase != .closed else { return }
         if state.wouldHideTruncation {
-            // With no time to linger, the kernel sends a reset instead of the usual end.
+            // With a linger time of zero, the kernel sends RST instead of FIN.
             let socket = context.channel as? any SocketOptionProvider
             _ = socket?.setSoLinger(linger(l_onoff: 1, l_linger: 0))
         }

@@ -1,10 +1,10 @@
 import Basics
 import NIOCore
 
-/// Stands in front of NIO's decoder, for the few things that must be done to bytes before they are parsed.
+/// Processes raw input before it reaches NIO's decoder.
 ///
-/// It tells the `ExchangeHandler` that bytes have arrived, which starts the time for a head and bounds its size. Once
-/// no more requests will be served, it drops the input, so that a refused upload costs next to nothing.
+/// It tells the `ExchangeHandler` when bytes arrive, which starts the timeout for the head and limits its size. Once
+/// the connection will serve no more requests, it discards the input, so a rejected upload costs almost nothing.
 final class InputFilter: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
     typealias InboundOut = ByteBuffer
@@ -24,10 +24,11 @@ final class InputFilter: ChannelInboundHandler {
         }
     }
 
-    /// PHP's curl sends Chinese in a query as it is, and NIO's decoder refuses a target that is not ASCII.
+    /// Percent-encodes non-ASCII bytes in the request line.
     ///
-    /// Only the bytes before the first line feed change. A head ends with a line feed, so they cannot be part of a
-    /// body, whose length must stay as announced.
+    /// PHP's curl sends Chinese text in a query unescaped, and NIO's decoder rejects a target that is not ASCII. Only
+    /// the bytes before the first line feed are changed. A head ends with a line feed, so those bytes cannot belong to
+    /// a body, whose length must not change.
     private static func escapingFirstLine(of buffer: ByteBuffer) -> ByteBuffer {
         let bytes = buffer.readableBytesView
         let line = bytes.prefix(upTo: bytes.firstIndex(of: UInt8(ascii: "\n")) ?? bytes.endIndex)

@@ -6,24 +6,26 @@ import NIOCore
 import NIOHTTP1
 import NIOSSL
 
-/// The pipeline of a caller's connection, for Hummingbird's server.
+/// The channel pipeline that Hummingbird's server uses for each incoming connection.
 ///
 ///     ProtocolCheck → NIOSSL → RecordSplitter → InputFilter → NIOHTTP1
 ///         → ExchangeHandler → ReadHandler → RouterHandover → router
 ///
-/// Unlike Hummingbird's own `HTTP1Channel`, it answers reads on the event loop, at less than half the cost of a route.
+/// Unlike Hummingbird's own `HTTP1Channel`, it serves reads on the event loop, at less than half the cost of a route.
 ///
-/// The handlers call `wrapInboundOut` and its relatives on `self`. Called on `Self`, as NIO's examples do, they are not
-/// specialized, and every part of every request goes through several dynamic casts.
+/// The handlers call `wrapInboundOut` and similar methods on `self`. If you call them on `Self`, as NIO's examples do,
+/// they are not specialized, and every part of every request goes through several dynamic casts.
 struct KeeperChannel: HTTPChannelHandler {
     struct Value: ServerChildChannelValue {
         let channel: any Channel
-        /// Nil if the connection ends without having needed the router.
+        /// Resolves to nil if the connection closes without ever needing the router.
         let routed: EventLoopFuture<RouterHandover.RoutedChannel?>
     }
 
-    /// Small, because every connection keeps its buffer, and because one read is all that a caller may make us parse
-    /// before the others have their turn.
+    /// The size of one socket read.
+    ///
+    /// It is small because every connection retains its buffer, and because it limits how much one caller can make us
+    /// parse before other connections get a turn.
     private static let readSize = 4096
 
     let responder: Responder
@@ -65,7 +67,7 @@ struct KeeperChannel: HTTPChannelHandler {
         await handleHTTP(asyncChannel: routed, logger: logger)
     }
 
-    /// Sets up all that comes before the router.
+    /// Adds all handlers that come before the router.
     func addHandlers(for connection: Connection) throws {
         let pipeline = connection.channel.pipeline.syncOperations
         try pipeline.addHandler(ProtocolCheck(expectsTLS: tls != nil, log: log))

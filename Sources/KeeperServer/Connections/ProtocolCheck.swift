@@ -2,15 +2,15 @@ import KeeperHTTP
 import KeeperMessages
 import NIOCore
 
-/// Recognizes by its first bytes a caller that speaks the wrong protocol, and tells the log what to change.
+/// Detects from the first bytes that a caller uses the wrong protocol, and logs how to fix it.
 ///
-/// The caller itself only sees a closed connection, and neither NIOSSL nor the HTTP decoder could name the cause.
+/// The caller only sees a closed connection, and neither NIOSSL nor the HTTP decoder would report the real cause.
 final class ProtocolCheck: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
 
     /// The type of the record that opens a TLS connection (RFC 8446, 5.1).
     private static let tlsHandshake: UInt8 = 22
-    /// The beginnings of versions 1 and 2 of HAProxy's PROXY protocol.
+    /// The signatures of versions 1 and 2 of HAProxy's PROXY protocol.
     private static let proxySignatures = ["PROXY ", "\r\n\r\n\0\r\nQUIT"]
 
     private let expectsTLS: Bool

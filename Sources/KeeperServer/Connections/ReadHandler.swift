@@ -3,19 +3,19 @@ import KeeperHTTP
 import NIOCore
 import NIOHTTP1
 
-/// Answers reads of tokens and tickets on the event loop, and passes every other request on to the router.
+/// Serves token and ticket reads on the event loop, and forwards every other request to the router.
 ///
-/// A read needs nothing but memory, so the router's task and its two changes of thread would be most of its cost. The
-/// `ReadResponder` runs the same functions as the routes do, so it does not matter to a caller who answers.
+/// A read is served from memory, so the router's task and its two thread hops would be most of the cost. The
+/// `ReadResponder` calls the same functions as the routes, so callers get the same response either way.
 final class ReadHandler: ChannelInboundHandler {
     typealias InboundIn = ExchangeHandler.RequestPart
     typealias InboundOut = HTTPServerRequestPart
     typealias OutboundOut = HTTPServerResponsePart
 
     private let connection: Connection
-    /// Nil at a port that serves no tokens.
+    /// Nil on a port that does not serve tokens.
     private let reads: ReadResponder?
-    /// The current request if it is a read, which is held back from the router.
+    /// The current request, if it is a read that we are holding back from the router.
     private var pending: ReadResponder.PendingRead?
 
     init(for connection: Connection, reads: ReadResponder?) {
@@ -57,7 +57,7 @@ final class ReadHandler: ChannelInboundHandler {
 }
 
 extension JSONResponse {
-    /// Hands over the response in the three parts that NIO's encoder takes.
+    /// Passes the response to `writer` as the three parts that NIO's encoder expects.
     func write(to writer: (HTTPServerResponsePart) -> Void) {
         let framing = [("Content-Type", Self.contentType), ("Content-Length", String(body.readableBytes))]
         let head = HTTPResponseHead(

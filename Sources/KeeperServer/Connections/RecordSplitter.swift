@@ -1,14 +1,14 @@
 import NIOCore
 
-/// Hands NIOSSL a large body one TLS record at a time.
+/// Feeds a large body to NIOSSL one TLS record at a time.
 ///
-/// NIOSSL encrypts all that is flushed together into one buffer, and keeps that buffer for as long as the connection
-/// lives. Otherwise every idle connection that had once fetched a large status page would hold megabytes.
+/// NIOSSL encrypts everything in one flush into a single buffer, and keeps that buffer for the life of the connection.
+/// Without this handler, every idle connection that once loaded a large console page would hold megabytes.
 final class RecordSplitter: ChannelOutboundHandler {
     typealias OutboundIn = ByteBuffer
     typealias OutboundOut = ByteBuffer
 
-    /// With the overhead of its record, a piece still fits into a buffer of 16 KB.
+    /// Small enough that a piece and its record overhead fit in a 16 KB buffer.
     private static let maxPieceBytes = 16_000
 
     func write(context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?) {

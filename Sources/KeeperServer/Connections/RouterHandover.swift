@@ -4,9 +4,9 @@ import NIOHTTP1
 import NIOHTTPTypes
 import NIOHTTPTypesHTTP1
 
-/// Sets up Hummingbird's end of the pipeline when the first request needs the router.
+/// Sets up Hummingbird's end of the pipeline the first time a request needs the router.
 ///
-/// A connection that only reads tokens never does, and PHP opens a new one for every read.
+/// Connections that only read tokens never need it, which matters because PHP opens a new connection for every read.
 final class RouterHandover: ChannelInboundHandler {
     typealias InboundIn = HTTPServerRequestPart
     typealias RoutedChannel = NIOAsyncChannel<HTTPRequestPart, HTTPResponsePart>
@@ -14,7 +14,7 @@ final class RouterHandover: ChannelInboundHandler {
     /// Nil once it has been fulfilled.
     private var promise: EventLoopPromise<RoutedChannel?>?
 
-    /// - Parameter promise: gets nil if the connection ends without having needed the router.
+    /// Creates a handler that fulfills `promise` with the router's channel, or with nil if no request ever needs it.
     init(fulfilling promise: EventLoopPromise<RoutedChannel?>) {
         self.promise = promise
     }
@@ -37,7 +37,7 @@ final class RouterHandover: ChannelInboundHandler {
             wrappingChannelSynchronously: channel,
             configuration: .init(backPressureStrategy: .init(lowWatermark: 2, highWatermark: 4))
         )
-        // A connection that is accepted during a shutdown is never handled, and NIO traps if it is released while open.
+        // A connection accepted during a shutdown is never handled, and NIO traps if it is released while still open.
         channel.closeFuture.whenComplete { _ in withExtendedLifetime(routed) {} }
         return routed
     }

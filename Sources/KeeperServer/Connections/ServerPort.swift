@@ -6,30 +6,31 @@ import KeeperHTTP
 import Logging
 import NIOCore
 
-/// One address at which the server listens, with the connections that arrive there.
+/// One address that the server listens on, and the connections that it accepts there.
 struct ServerPort: Sendable {
-    /// How much of a response the kernel takes from us while the caller does not read; by default it takes megabytes.
+    /// How much unsent data the kernel buffers for a caller that is not reading, instead of the default of megabytes.
     private static let maxUnsentBytes: SocketOptionValue = 16 << 10
-    /// How far beyond the limit the listener goes on accepting; without any, a full table would never see a newcomer.
+    /// How many connections the listener accepts beyond the limit, so that a full table still sees new connections.
     static let connectionSlack = 8
 
     let address: HostPort
     let tls: ServerTLS?
     let settings: ExchangeHandler.Settings
-    /// Nil where no tokens are served.
+    /// Nil on a port that does not serve tokens.
     let reads: ReadResponder?
-    /// Answers what `reads` does not; it has the table of this port's connections.
+    /// Handles the requests that `reads` does not, and owns this port's connection table.
     let root: RootResponder
     let logger: Logger
 
-    /// Serves until it is canceled or shut down gracefully, which finishes the requests in progress.
-    /// - Throws: NIO's `IOError` if the address cannot be bound; otherwise `onListening` gets the port.
+    /// Serves requests until it is canceled or shut down gracefully, in which case requests in progress are finished.
+    /// - Parameter onListening: Called with the port number once the address is bound.
+    /// - Throws: NIO's `IOError` if the address cannot be bound.
     func run(on eventLoops: any EventLoopGroup, onListening: @escaping @Sendable (Int) async -> Void) async throws {
         var quietLogger = logger
         quietLogger.logLevel = .error
         let limits = settings.limits
-        // The `ConnectionTable` enforces the limit, by closing other connections when a new one arrives. Closing takes
-        // a moment, so the listener pauses if it gets too far ahead.
+        // The `ConnectionTable` enforces the limit by evicting other connections when a new one arrives. Closing them
+        // takes a moment, so the listener pauses if it gets too far ahead.
         let brake = MaximumAvailableConnections(limits.count + Self.connectionSlack, logger: logger)
         let application = Application(
             responder: root,
@@ -40,7 +41,7 @@ struct ServerPort: Sendable {
                 availableConnectionsDelegate: brake
             ),
             onServerRunning: { listener in
-                // Accepted connections inherit this option, but not the next.
+                // Accepted connections inherit this option. The one after it applies only to the listener.
                 let option = ChannelOptions.tcpOption(.init(rawValue: TCP_NOTSENT_LOWAT))
                 try? await listener.setOption(option, value: Self.maxUnsentBytes).get()
                 try? await listener.setOption(.maxMessagesPerRead, value: UInt(limits.acceptsPerTurn)).get()

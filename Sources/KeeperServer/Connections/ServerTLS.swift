@@ -2,7 +2,7 @@ import Certificates
 import NIOSSL
 import Synchronization
 
-/// The certificate that new connections get.
+/// The TLS certificate that is presented to new connections.
 final class ServerTLS: Sendable {
     private struct Current {
         let identity: TLSIdentity
@@ -18,7 +18,7 @@ final class ServerTLS: Sendable {
     var identity: TLSIdentity { current.withLock { $0.identity } }
     var context: NIOSSLContext { current.withLock { $0.context } }
 
-    /// Keeps the context if nothing has changed, because callers cannot resume their sessions with a new one.
+    /// Switches to a new identity, but keeps the context if it is unchanged so that callers can resume their sessions.
     func renew(_ next: TLSIdentity) throws {
         guard next != identity else { return }
         let context = try next.makeServerContext()

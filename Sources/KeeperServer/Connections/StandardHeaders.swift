@@ -4,7 +4,7 @@ import KeeperCore
 import NIOHTTP1
 import Synchronization
 
-/// The headers that every response gets, whoever made it.
+/// The headers that are added to every response, whichever handler produced it.
 final class StandardHeaders: Sendable {
     private struct FormattedDate {
         let second: Int
@@ -20,7 +20,7 @@ final class StandardHeaders: Sendable {
 
     func add(to headers: inout HTTPHeaders) {
         headers.reserveCapacity(headers.count + 5)
-        // Hummingbird has already dated the responses of the router.
+        // Hummingbird has already set `Date` on responses from the router.
         if !headers.contains(name: "Date") {
             headers.add(name: "Date", value: date)
         }
