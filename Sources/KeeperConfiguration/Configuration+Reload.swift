@@ -4,10 +4,11 @@ import KeeperCore
 import RedisClient
 
 extension Configuration {
-    /// The names of the sections in which `next` differs by more than a reload can apply.
+    /// Returns the names of the sections in which `next` has changes that a reload cannot apply.
     ///
-    /// A reload applies apps, clients and renewed certificates. Each section is compared as a whole, so a new key needs
-    /// nothing here. The exception is `Schedule`, whose keys come from two sections and are listed one by one.
+    /// A reload applies apps, clients and renewed certificates. Each section is compared as a whole, so adding a key
+    /// requires no change here. The exception is `Schedule`, whose keys come from two sections and are listed
+    /// individually.
     package func sectionsNeedingRestart(for next: Configuration) -> [String] {
         var sections: [String] = []
         if !hasSameCluster(as: next) {
@@ -69,7 +70,7 @@ extension ClusterSettings {
 }
 
 extension RedisEndpoint {
-    /// The result still tells whether the endpoint uses TLS.
+    /// A copy without certificates, which still shows whether the endpoint uses TLS.
     fileprivate var withoutCertificates: RedisEndpoint {
         var copy = self
         copy.tls?.authorities = nil

@@ -1,24 +1,24 @@
 package import KeeperCore
 
-/// Everything that an operator decides about one node; `docs/keys.md` describes each key.
+/// The complete configuration of one node, whose keys are described in `docs/keys.md`.
 ///
-/// The plain values that other modules use are in the folder `Settings`. The folder `Sections` says how each of them
-/// is read from the file and the variables, with the tools in `Reading`.
+/// The `Settings` folder has the plain values that other modules use. The `Sections` folder reads each of them from the
+/// file and the environment, using the helpers in `Reading`.
 package struct Configuration: Sendable {
     /// Nil for a single node without Redis.
     package var cluster: ClusterSettings?
     package var node: NodeSettings
     package var wechat: WeChatSettings
-    /// The lease and the times of the `wechat` section.
+    /// The lease timing, and the durations from the `wechat` section.
     package var schedule: Schedule
     package var apps: [App]
-    /// May be empty; a single node then makes a key of its own.
+    /// May be empty, in which case a single node generates its own key.
     package var clients: [Client]
-    /// Nil if alarms only go to the log and the status page.
+    /// Nil if alarms go only to the log and the console.
     package var alarms: AlarmSettings?
-    /// What is allowed, but probably not intended.
+    /// Settings that are valid but probably unintended.
     package var warnings: [Problem] = []
 
-    /// The name in alarms and seals, which a single node has too.
+    /// The cluster name used in alarms and for encryption, which has a default on a single node.
     package var clusterName: String { cluster?.name ?? ClusterSettings.defaultName }
 }

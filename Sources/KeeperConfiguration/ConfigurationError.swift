@@ -1,10 +1,10 @@
 package import KeeperMessages
 
-/// Every mistake of a configuration, in the order of the file.
+/// All errors in a configuration, in file order.
 package struct ConfigurationError: Error, CustomStringConvertible {
     package let problems: [Problem]
 
-    /// One line for each mistake.
+    /// Formats the errors, one per line.
     package func text(in language: Language) -> String {
         problems.map { $0.text(in: language) }.joined(separator: "\n")
     }

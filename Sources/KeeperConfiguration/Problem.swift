@@ -1,12 +1,12 @@
 package import KeeperMessages
 
-/// A mistake or a warning; it never contains a secret, or the value that replaced a `${NAME}`.
+/// A configuration error or warning, which never contains a secret or the value of a `${NAME}` variable.
 package struct Problem: Error, Sendable, Hashable, CustomStringConvertible {
-    /// The path of the file, or the name of the variable; empty for what was sent to the API.
+    /// The file path or the variable name, or empty for settings sent to the API.
     package let source: String
-    /// Counts from 1; nil for a variable, and for a file that cannot be read.
+    /// The 1-based line number, or nil for a variable or an unreadable file.
     package let line: Int?
-    /// Such as `apps[1].secret`; empty for the file as a whole.
+    /// A path such as `apps[1].secret`, or empty for the file as a whole.
     package let keyPath: String
     package let explanation: ProblemText
 
@@ -17,12 +17,12 @@ package struct Problem: Error, Sendable, Hashable, CustomStringConvertible {
         self.keyPath = keyPath
     }
 
-    /// One line, such as `prod.yaml:14: apps[1].api: found "new"; allowed: stable, classic`.
+    /// Formats the problem as one line, such as `prod.yaml:14: apps[1].api: found "new"; allowed: stable, classic`.
     package func text(in language: Language) -> String {
         "\(place): \(explanation.text(in: language))"
     }
 
-    /// Where it is, in any language: `prod.yaml:14: apps[1].api`.
+    /// The location of the problem, such as `prod.yaml:14: apps[1].api`, which is the same in every language.
     package var place: String {
         var place = source
         if let line {

@@ -9,7 +9,7 @@ extension String {
         return utf8.allSatisfy { $0.isAlphanumeric || punctuation.utf8.contains($0) }
     }
 
-    /// Whether this begins as WeCom's ids do; older corporations have `wx…`, which cannot be told from an appid.
+    /// Whether this has the prefix of WeCom's ids (older corporations use `wx…`, which looks just like an appid).
     package var looksLikeCorpID: Bool {
         lowercased().utf8.starts(with: "ww".utf8)
     }

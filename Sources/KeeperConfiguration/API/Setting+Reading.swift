@@ -2,14 +2,15 @@ import Basics
 package import KeeperCore
 import KeeperMessages
 
-/// Settings from the API go through the same code as those in the file; `Reader.isFromAPI` marks where they differ.
+/// Validates settings from the API with the same code as those in the file (`Reader.isFromAPI` marks the differences).
 extension Setting {
     private static let allowedGrace = Duration.zero ... .seconds(30 * 86_400)
 
     // MARK: Checking a change
 
-    /// Throws every mistake in these settings, for an app that is to join or replace one of the directory's.
-    /// - Parameter patch: what has made these settings.
+    /// Validates these settings for an app that will be added to the directory or replace one in it.
+    /// - Parameter patch: The patch that produced these settings.
+    /// - Throws: All errors at once.
     package func check(asApp id: AppID, after patch: Setting, in directory: Directory) throws(ConfigurationError) {
         let section = section(named: id.rawValue, in: "appid")
         section.reader.subscriberNetworks = directory.configuration.node.subscriberNetworks
@@ -23,16 +24,18 @@ extension Setting {
         try Self.finish(section, after: patch)
     }
 
-    /// Throws every mistake in these settings, for a client that is to join or replace one of the directory's.
-    /// - Parameter patch: what has made these settings.
+    /// Validates these settings for a client that will be added to the directory or replace one in it.
+    /// - Parameter patch: The patch that produced these settings.
+    /// - Throws: All errors at once.
     package func check(asClient id: String, after patch: Setting, in directory: Directory) throws(ConfigurationError) {
-        // An app that has been removed may stay in the lists that already have it.
+        // A removed app may stay in the lists that already contain it.
         let listedBefore = directory.client(id: id)?.apps ?? []
 
         let section = section(named: id, in: "id")
         _ = Client(section) { directory.app(id: $0.rawValue) != nil || listedBefore.contains($0) }
 
-        // An id is shown everywhere, and is a segment of a path, from which browsers remove `.` and `..`.
+        // An id is displayed everywhere, so it must not be a key. It is also used as a path segment, and browsers strip
+        // `.` and `..` from paths.
         let isKey = GeneratedKey.resembles(id) || directory.knows(key: id)
         if isKey || [".", ".."].contains(id) {
             section.key("id").reject(allowed: .nameOfClient)
@@ -40,14 +43,14 @@ extension Setting {
         try Self.finish(section, after: patch)
     }
 
-    /// A misspelled key that was to be reset has left no trace in the settings, so the patch is checked too.
+    /// Also checks the patch for unknown keys, because resetting a misspelled key leaves no trace in the settings.
     private static func finish(_ section: Value, after patch: Setting) throws(ConfigurationError) {
         section.rejectUnknownKeys()
         Value(reader: section.reader, source: "", yaml: patch.resets.yaml).rejectUnknownKeys()
         try section.reader.finish()
     }
 
-    /// Reads the body of a rotation: how long the previous keys go on working, if it says so.
+    /// Reads the body of a key rotation, and returns how long the previous keys stay valid, if it specifies that.
     package func grace() throws(ConfigurationError) -> Duration? {
         let body = Value(reader: Reader.forAPI(), source: "", yaml: yaml)
         let grace = body.key("grace").duration(in: Self.allowedGrace)
@@ -56,10 +59,10 @@ extension Setting {
         return grace
     }
 
-    // MARK: Reading what was accepted
+    // MARK: Reading accepted settings
 
-    // These do not ask again whether the settings fit the rest of the directory, which may have changed since. They
-    // ignore keys that only a later version knows, and return nil for a value that only a later version allows.
+    // These functions do not check the settings against the rest of the directory, which may have changed since. They
+    // ignore keys added by a later version, and return nil for a value that only a later version allows.
 
     package func app(id: AppID) -> App? {
         let section = section(named: id.rawValue, in: "appid")
@@ -67,14 +70,14 @@ extension Setting {
         return section.reader.mistakes.isEmpty ? app : nil
     }
 
-    /// The client has no keys yet.
+    /// Builds the client that these settings describe, without any keys.
     package func client(id: String) -> Client? {
         let section = section(named: id, in: "id")
         let client = Client(section) { _ in true }
         return section.reader.mistakes.isEmpty ? client : nil
     }
 
-    /// The settings as an item of the file, which has its name under `key`.
+    /// Presents the settings as an item in the configuration file, with `name` stored under `key`.
     private func section(named name: String, in key: String) -> Value {
         let named = patched(with: .mapping([key: .text(name)]))
         let section = Value(reader: Reader.forAPI(), source: "", yaml: named.yaml)

@@ -1,7 +1,7 @@
 /// The settings of an app or a client as JSON, or any part of them.
 ///
-/// As in the file, a number or a Boolean is only text until a key reads it. It prints as nothing, because it may hold
-/// an AppSecret.
+/// As in the file, numbers and Booleans are kept as text until a key interprets them. Printing a value does not show
+/// its contents, because it may hold an AppSecret.
 package enum Setting: Equatable, Sendable, CustomReflectable {
     case null
     case text(String)
@@ -10,16 +10,16 @@ package enum Setting: Equatable, Sendable, CustomReflectable {
 
     package var customMirror: Mirror { Mirror(self, children: []) }
 
-    /// Empty unless this is a mapping.
+    /// The members of a mapping, or an empty dictionary for any other value.
     package var members: [String: Setting] {
         guard case .mapping(let members) = self else { return [:] }
         return members
     }
 
-    /// Applies a JSON merge patch (RFC 7396): keys that it leaves out keep their values, and null removes a key.
+    /// Applies a JSON merge patch (RFC 7396): omitted keys keep their values, and null removes a key.
     ///
-    /// A list replaces the previous one. But subscribers have secrets that nobody can read back, so a bare name in a
-    /// list stands for the previous item with that `id`.
+    /// A list replaces the previous list. But a subscriber's secrets cannot be read back and sent again, so a bare name
+    /// in a list refers to the previous item with that `id`.
     package func patched(with patch: Setting) -> Setting {
         if case .list(let items) = patch, case .list(let previousItems) = self {
             return .list(items.map { item in previousItems.first { $0.members["id"] == item } ?? item })
@@ -37,13 +37,13 @@ package enum Setting: Equatable, Sendable, CustomReflectable {
         return .mapping(members)
     }
 
-    /// Those parts of a patch that remove a key.
+    /// The parts of a patch that remove a key.
     var resets: Setting {
         let nested = members.mapValues { $0 == .null ? $0 : $0.resets }
         return .mapping(nested.filter { $0.value != .mapping([:]) })
     }
 
-    /// The same tree as the file's reader takes it.
+    /// The same tree in the form that the file reader expects.
     var yaml: YAML {
         switch self {
         case .null:
@@ -60,7 +60,7 @@ package enum Setting: Equatable, Sendable, CustomReflectable {
 }
 
 extension Setting: Codable {
-    /// No key needs more, even inside a stored entry.
+    /// Deep enough for every key, even when it is nested in a stored entry.
     private static let maxDepth = 8
 
     package init(from decoder: any Decoder) throws {

@@ -1,6 +1,6 @@
 import Synchronization
 
-/// The node's one directory of apps and clients; any thread may read it.
+/// A thread-safe holder for the node's current directory of apps and clients.
 package final class CurrentDirectory: Sendable {
     private let current: Mutex<Directory>
 
@@ -8,12 +8,14 @@ package final class CurrentDirectory: Sendable {
         current = Mutex(directory)
     }
 
-    /// A request takes this once, and so sees no change halfway.
+    /// The current snapshot, which each request reads once so that it sees a consistent view.
     package var value: Directory { current.withLock { $0 } }
 
-    /// Only the node's loop calls this, at the moment when its tokens fit the new apps.
+    /// Installs a new directory.
+    ///
+    /// Only the node's loop calls this, at the point where its tokens match the new apps.
     package func replace(with next: Directory) {
-        // The previous directory may be large, and is freed outside the lock.
+        // The previous directory may be large, so free it outside the lock.
         let previous = value
         current.withLock { $0 = next }
         extendLifetime(previous)

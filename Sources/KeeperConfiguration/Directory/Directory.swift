@@ -2,12 +2,12 @@ package import Basics
 import FoundationEssentials
 package import KeeperCore
 
-/// The clients and apps of one configuration, indexed for requests; any change replaces it as a whole.
+/// An immutable index of the clients and apps in one configuration.
 ///
-/// Callers without a key get this far, so every lookup bounds its input. Names that are not ASCII are turned away
-/// before they are hashed, which takes Swift seconds for a few thousand combining marks.
+/// Unauthenticated callers can reach these lookups, so each one bounds its input. Non-ASCII names are rejected before
+/// hashing, because Swift takes seconds to hash a few thousand combining marks.
 package final class Directory: Sendable {
-    /// A client, and the one of its keys that was shown.
+    /// A client, and which of its keys the request used.
     package struct KeyHolder: Sendable {
         package let client: Client
         package let key: Client.Key
@@ -18,20 +18,20 @@ package final class Directory: Sendable {
         }
     }
 
-    /// Why a client does not get the app that it means.
+    /// Why a client cannot use the app that it asked for.
     package enum AppRefusal: Error {
-        /// It may use several of the apps that it could mean.
+        /// The request matches more than one app that the client may use.
         case ambiguous
-        /// There is no such app; only a client of all apps is told so.
+        /// The app does not exist, which is revealed only to a client that may use all apps.
         case notKept
-        /// The app is not one of the client's, whether or not it exists.
+        /// The client may not use the app, whether or not it exists.
         case notAllowed
     }
 
     private static let maxKeyBytes = 2048
 
     package let configuration: Configuration
-    /// Those of all apps, in the order of the configuration.
+    /// The subscribers of all apps, in configuration order.
     package let subscribers: [Subscriber]
     private let holdersByDigest: [[UInt8]: KeyHolder]
     private let clientsByID: [String: Client]
@@ -48,7 +48,7 @@ package final class Directory: Sendable {
             for key in client.keys {
                 holdersByDigest[key.digest] = KeyHolder(client: client, key: key)
             }
-            // A revoked client's addresses are nobody's.
+            // The addresses of a revoked client no longer authorize keyless calls.
             if client.keys.allSatisfy(\.hasExpired) { continue }
             let networks = client.networks.isEmpty ? Network.allPrivate : client.networks
             for right in client.rights {
@@ -81,23 +81,24 @@ package final class Directory: Sendable {
         return configuration.apps[index]
     }
 
-    /// The WeCom applications with this `corpid`.
+    /// Returns the WeCom applications with this `corpid`.
     package func apps(ofCorporation id: String) -> [App] {
         guard id.isASCII, let indices = appIndicesByCorporation[id] else { return [] }
         return indices.map { configuration.apps[$0] }
     }
 
-    /// The app with this id if the client may use it; without an id, the client's only app.
+    /// Returns the app with this id if the client may use it, or the client's only app if `id` is nil.
     package func app(id: String?, for client: Client) throws(AppRefusal) -> App {
         guard let id = id ?? onlyApp(of: client)?.rawValue else { throw .ambiguous }
         let candidates = app(id: id).map { [$0] } ?? []
         return try app(among: candidates, for: client)
     }
 
-    /// The one of the candidates that the client may use.
+    /// Returns the only candidate that the client may use.
     ///
-    /// Every key and pass that gets a credential or sends a call is checked here. `observe` sees every app, whatever
-    /// the client's `apps`, and a ticket that is read with the app's real token needs no client.
+    /// Every key or pass that reads a credential or sends a call goes through this check. There are two exceptions:
+    /// `observe` sees every app regardless of the client's `apps`, and a ticket read that uses the app's real token has
+    /// no client.
     package func app(among candidates: [App], for client: Client) throws(AppRefusal) -> App {
         let mayUseAllApps = client.apps == nil
         if candidates.isEmpty, mayUseAllApps { throw .notKept }
@@ -124,34 +125,35 @@ package final class Directory: Sendable {
         id.isASCII ? clientsByID[id] : nil
     }
 
-    /// Whose key this is, unless it has expired.
+    /// Looks up the client that owns a key, or returns nil if the key is unknown or has expired.
     package func holder(ofKey key: String) -> KeyHolder? {
         guard let holder = holderEvenIfExpired(ofKey: key) else { return nil }
         return holder.key.hasExpired ? nil : holder
     }
 
-    /// Whose key this is or was; a key that was read from a file may end in a newline.
+    /// Looks up the client that owns a key, ignoring surrounding whitespace such as the newline in a key file.
     package func holderEvenIfExpired(ofKey key: String) -> KeyHolder? {
         let key = key.trimmed
         guard key.utf8.count <= Self.maxKeyBytes else { return nil }
         return holdersByDigest[Crypto.sha256(key.utf8)]
     }
 
-    /// Whether this is a client's key, even one that has expired.
+    /// Whether this is a client's key, including an expired one.
     package func knows(key: String) -> Bool {
         holderEvenIfExpired(ofKey: key) != nil
     }
 
-    /// Whether a client with this right has the address in its `from`, or has no `from` and the address is private.
+    /// Whether a client with this permission has the address in its `from`, or has no `from` and the address is
+    /// private.
     package func hasClient(at address: IPAddress, with right: Client.Right) -> Bool {
         networksByRight[right, default: []].contains { $0.contains(address) }
     }
 }
 
 extension Client.Key {
-    /// Whether its `until` has passed, or it has been revoked.
+    /// Whether the key is past its `until` date or has been revoked.
     package var hasExpired: Bool {
-        // Most keys have no end, and every read would pay for the clock.
+        // Most keys never expire, so avoid reading the clock on every request.
         expiry != nil && !works(at: Int(Date.now.timeIntervalSince1970))
     }
 }

@@ -1,7 +1,7 @@
 package import Basics
 
 extension HTTPURL {
-    /// The URL of a server, without a path; `address` must be a constant, or have been read by `HostPort`.
+    /// Creates a server URL without a path, from an `address` that is a constant or was parsed by `HostPort`.
     package init(isTLS: Bool, address: HostPort) {
         let scheme = isTLS ? "https" : "http"
         guard let url = try? HTTPURL("\(scheme)://\(address)") else {
@@ -10,7 +10,7 @@ extension HTTPURL {
         self = url
     }
 
-    /// Whether what is sent to this URL crosses the network unencrypted.
+    /// Whether requests to this URL cross the network unencrypted.
     var exposesPlaintext: Bool {
         !isTLS && !address.isLoopback
     }

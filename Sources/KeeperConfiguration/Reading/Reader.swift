@@ -1,7 +1,7 @@
 import Basics
 import KeeperMessages
 
-/// One pass over a configuration: its input, what has been asked for, and the problems found so far.
+/// The state of one pass over a configuration: its input, the keys that were read, and the problems found so far.
 final class Reader {
     /// A value that may appear only once in its group.
     struct UniqueValue: Hashable {
@@ -17,29 +17,29 @@ final class Reader {
 
     private static let maxFileBytes = 16 << 20
 
-    /// The path of the file; nil if there are only variables.
+    /// The file path, or nil if the configuration comes only from variables.
     let file: String?
     let environment: [String: String]
-    /// Who will run the node, if that is known to be somebody else.
+    /// The user that will run the node, if it is known and differs from the current user.
     let serviceUser: SystemUser?
     private let bytes: [UInt8]
-    /// Where relative paths start.
+    /// The base folder for relative paths.
     private let folder: String
 
-    /// Whether the values were sent to the API, and so must not be able to name a file or a variable.
+    /// Whether the values came from the API, in which case they must not refer to a file or a variable.
     var isFromAPI = false
-    /// Where the URLs of subscribers must lead; nil for anywhere.
+    /// The networks that subscriber URLs must point to, or nil for no restriction.
     var subscriberNetworks: [Network]?
 
     var mistakes: [Problem] = []
     var warnings: [Problem] = []
-    /// Whether every user may read the file, and no warning has said so yet.
+    /// Whether the file is world-readable and no warning has been issued for that yet.
     var owesPublicFileWarning = false
-    /// The keys that were asked for in each kind of section, such as `apps[]`, in the order in which to offer them.
+    /// The keys that were read in each kind of section, such as `apps[]`, in the order in which errors suggest them.
     var knownKeys: [String: [String]] = [:]
-    /// The variables that were asked for, whether they are set or not.
+    /// The variables that were read, whether or not they are set.
     var knownVariables: Set<String> = []
-    /// The key path at which each value that must be unique appeared last.
+    /// The key path at which each unique value was last seen.
     var uniqueValues: [UniqueValue: String] = [:]
 
     init(
@@ -86,7 +86,7 @@ final class Reader {
         }
     }
 
-    /// Returns the root of the document; with `only`, parsing stops once those sections have been seen.
+    /// Returns the root of the document, and stops parsing early once all sections in `only` have been seen.
     func parse(only sections: Set<String>? = nil) throws(ConfigurationError) -> Value {
         guard let file else { return Value(reader: self, source: "environment") }
         do {
@@ -105,13 +105,13 @@ final class Reader {
         guard mistakes.isEmpty else { throw makeError() }
     }
 
-    /// Lists each mistake once: those of the file by line, then those of the variables.
+    /// Collects the errors without duplicates: first those in the file, by line, and then those in variables.
     private func makeError() -> ConfigurationError {
-        // On a line with a full-width colon or the like, the other mistakes only follow from that character.
+        // If a line has a full-width colon or a similar character, its other errors are just consequences of that.
         var problems = Lookalikes.problems(in: bytes, file: file ?? "")
         let explainedLines = Set(problems.map(\.line))
 
-        // A section of the wrong type is rejected anew for each key that is asked of it.
+        // A section of the wrong type is rejected again for each key that is read from it.
         var seen: Set<Problem> = []
         for mistake in mistakes where !explainedLines.contains(mistake.line) {
             if seen.insert(mistake).inserted {
@@ -129,15 +129,15 @@ final class Reader {
 
     // MARK: Files
 
-    /// Lets a relative path start at the folder of the configuration file; nil for text that cannot be a path.
+    /// Resolves a path relative to the configuration file's folder, or returns nil if it is not a valid path.
     func resolve(_ path: String) -> String? {
         if path.isEmpty || path.utf8.contains(0) { return nil }
         return path.hasPrefix("/") ? path : "\(folder)/\(path)"
     }
 
-    /// What to tell root about a file that the node's own user cannot read; nil if it can, or if nobody knows.
+    /// Returns the error to show root if the service user cannot read a file, or nil if it can or that is unknown.
     func denial(ofReading path: String) -> ProblemText? {
-        // systemd reads these as root, and gives the service a copy.
+        // systemd reads these files as root and gives the service a copy.
         if let credentials = environment["CREDENTIALS_DIRECTORY"], path.hasPrefix(credentials + "/") { return nil }
 
         guard let serviceUser, serviceUser.isDenied(reading: path) else { return nil }

@@ -1,12 +1,12 @@
 import KeeperMessages
 
 extension Value {
-    /// Reads the path of a file, without opening it.
+    /// Reads a file path without opening the file.
     func filePath() -> String? {
         read(.readableFile, reader.resolve)
     }
 
-    /// Reads the file that this value names; if it `isSecret`, a file that every user can read earns a warning.
+    /// Reads the file that this value names, and warns if it holds a secret but is world-readable.
     func file(maxBytes: Int, isSecret: Bool) -> SmallFile? {
         guard let path = filePath() else { return nil }
 

@@ -1,7 +1,7 @@
 import KeeperMessages
 
 extension Value {
-    /// Records that this value is not what is `allowed`; without `found`, the message describes what is written.
+    /// Records that this value is not what is `allowed`, describing the actual value unless `found` is given.
     func reject(found: Found? = nil, allowed: Allowed) {
         let found = found ?? whatIsWritten
         guard !isGiven, let variableName else {
@@ -17,7 +17,7 @@ extension Value {
         }
     }
 
-    /// Records a mistake at this place.
+    /// Records an error at this key path.
     func reject(_ explanation: ProblemText) {
         reader.mistakes.append(Problem(explanation, source: source, line: line, keyPath: keyPath))
     }
@@ -26,13 +26,13 @@ extension Value {
         reader.warnings.append(Problem(explanation, source: source, line: line, keyPath: keyPath))
     }
 
-    /// Rejects this key, if it is given, because it only makes sense with another setting.
+    /// Rejects this key if it has a value, because it has no effect without `setting`.
     func forbid(without setting: String) {
         guard isGiven else { return }
         reject(found: .keyWithoutEffect, allowed: .only(with: setting))
     }
 
-    /// Rejects this key if it was sent to the API; returns the value, or one that is left out in that case.
+    /// The same value, except that a value from the API is rejected and treated as omitted.
     var onlyInFile: Value {
         guard reader.isFromAPI else { return self }
         if isGiven {
@@ -43,9 +43,9 @@ extension Value {
         return leftOut
     }
 
-    /// Rejects this value if `text` has appeared in its group before.
+    /// Rejects this value if `text` has already appeared in the group.
     func requireUnique(_ text: String, among group: Reader.UniqueValue.Group) {
-        // Empty text is the placeholder for a value that has been rejected already.
+        // Empty text is the placeholder for a value that has already been rejected.
         guard !text.isEmpty else { return }
 
         let value = Reader.UniqueValue(text: text, group: group)
@@ -55,10 +55,10 @@ extension Value {
         reader.uniqueValues[value] = keyPath
     }
 
-    /// Rejects repeated keys and those that nothing has asked for, here and below.
+    /// Recursively rejects duplicate keys and keys that were never read.
     ///
-    /// It does not enter a list or a mapping in which no key was ever asked for. Such a value has been rejected as a
-    /// whole, or a variable has replaced it.
+    /// It skips lists and mappings from which no key was ever read. Such a value has either been rejected as a whole or
+    /// been overridden by a variable.
     func rejectUnknownKeys() {
         if let items = yaml?.items, reader.knownKeys[pattern + "[]"] != nil {
             for (index, yaml) in items.enumerated() {
@@ -81,7 +81,7 @@ extension Value {
     }
 
     private func reject(unknown entry: YAML.Entry, knownKeys: [String]) {
-        // The key becomes part of the key path, so it must be neither a secret nor unprintable.
+        // The key is printed as part of the key path, so it must be printable and too short to be a secret.
         let isSafeToShow = entry.key.isName(limit: Self.minSecretLength - 1)
         let place = child(isSafeToShow ? entry.key : "…", entry.value)
         place.reject(found: .unknownKey(Self.quote(entry.key)), allowed: .oneOf(knownKeys, insteadOf: entry.key))
@@ -96,7 +96,7 @@ extension Value {
         }
     }
 
-    /// A secret can be pasted anywhere, so text is shown only if it is too short to be one, or is an appid.
+    /// Shows text only if it is an appid or too short to be a secret, because a secret can be pasted anywhere.
     private static func quote(_ text: String) -> Quotation {
         let length = text.unicodeScalars.count
         let isSafeToShow = length < minSecretLength || text.looksLikeAppID

@@ -6,7 +6,7 @@ extension Value {
     private static let maxRate = 1_000_000
     private static let maxTextBytesFromAPI = 1024
 
-    /// Replaces each `${NAME}` and converts the text; `convert` returns nil for text that is not `allowed`.
+    /// Substitutes each `${NAME}` and converts the text, rejecting it if `convert` returns nil.
     func read<Result>(_ allowed: @autoclosure () -> Allowed, _ convert: (String) -> Result?) -> Result? {
         guard isGiven || isRequired else { return nil }
 
@@ -60,7 +60,7 @@ extension Value {
         }
     }
 
-    /// Reads a number per second, such as `100/s`.
+    /// Reads a rate per second, such as `100/s`.
     func rate() -> Int? {
         read(.rate(max: Self.maxRate)) { text in
             guard text.hasSuffix("/s"), let count = Int(text.dropLast(2)) else { return nil }

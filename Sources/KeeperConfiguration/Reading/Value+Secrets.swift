@@ -1,17 +1,17 @@
 import Basics
 import KeeperMessages
 
-/// A secret is written as `{ file: … }`, `{ env: … }` or `{ value: … }`, and no part of it reaches a message.
+/// Reads secrets, which are written as `{ file: … }`, `{ env: … }` or `{ value: … }` and never appear in messages.
 extension Value {
-    /// Anything shorter can be guessed offline, for example from one message between two nodes.
+    /// A shorter secret could be brute-forced offline, for example from one message between two nodes.
     ///
-    /// The gateway's `QueryField.minKeyBytes` must not be higher, or short keys could be passed on to WeChat.
+    /// The gateway's `QueryField.minKeyBytes` must not exceed this, or short keys could be forwarded to WeChat.
     static let minSecretLength = 16
     private static let maxSecretLength = 512
     private static let maxSecretFileBytes = 4096
     private static let secretSources = ["file", "env", "value"]
 
-    /// Reads a secret; pass a lower `minLength` for a password that somebody else chooses.
+    /// Reads a secret, with a lower `minLength` for passwords that are chosen by another system.
     func secret(minLength: Int = minSecretLength) -> Secret? {
         guard isGiven || isRequired else { return nil }
         guard let text = secretText() else { return nil }
@@ -24,7 +24,7 @@ extension Value {
         return Secret(text)
     }
 
-    /// Reads a client key and returns its SHA-256; the file may also give just that, as `{ sha256: … }`.
+    /// Reads a client key and returns its SHA-256, which the file may also give directly as `{ sha256: … }`.
     func keyDigest() -> [UInt8]? {
         if !isFromVariable {
             guard let source = onlyKey(of: ["sha256"] + Self.secretSources) else { return nil }
@@ -36,7 +36,7 @@ extension Value {
         return Crypto.sha256(clientKey.reveal().utf8)
     }
 
-    /// Reads a URL that may hold a password, and so may be written plainly or like a secret.
+    /// Reads a URL that may contain a password, and so can be written either as plain text or as a secret.
     func plainOrSecretText(_ allowed: Allowed) -> String? {
         if isMapping { return secretText() }
 
@@ -46,7 +46,7 @@ extension Value {
         return text(allowed)
     }
 
-    /// Warns, once per file, if every user can read a secret that is written out and not taken from `${NAME}`.
+    /// Warns once per file if the file is world-readable and contains a literal secret rather than a `${NAME}`.
     private func warnIfPublic(_ writtenSecret: String?) {
         let isInFile = writtenSecret?.contains("${") == false
         if isInFile && reader.owesPublicFileWarning {
@@ -83,13 +83,13 @@ extension Value {
         }
     }
 
-    /// The one of `keys` that this mapping has; anything else is a mistake.
+    /// Returns which of `keys` this mapping has, and records an error unless there is exactly one.
     private func onlyKey(of keys: [String]) -> String? {
         let givenKeys = isMapping ? keys.filter { key($0).isGiven } : []
         if givenKeys.count == 1 { return givenKeys[0] }
 
         if written != nil {
-            // Text in this place is probably the secret itself, however short it is.
+            // Plain text here is probably the secret itself, so hide it even if it is short.
             reject(found: .hiddenValue, allowed: .exactlyOne(of: keys))
         } else {
             reject(allowed: .exactlyOne(of: keys))

@@ -12,9 +12,9 @@ extension Value {
 
     /// Reads a server's `certificate` and `key` in this section.
     ///
-    /// A certificate that one of `privateAuthorities` has issued needs no chain.
+    /// A certificate issued by one of `privateAuthorities` does not need a chain.
     func serverTLS(privateAuthorities: [X509Certificate]) -> TLSIdentity? {
-        // An empty `tls:` is a mistake, not plain HTTP.
+        // An empty `tls:` is an error. It does not mean plain HTTP.
         guard isPresent, let identity = identity() else { return nil }
 
         let expiry = Date(timeIntervalSince1970: Double(identity.expiry))
@@ -52,7 +52,7 @@ extension Value {
     }
 
     private func identity() -> TLSIdentity? {
-        // Both files are read before either is judged, so that one pass reports the mistakes of both.
+        // Read both files before checking either, so that one pass reports the errors in both.
         let chainFile = key("certificate").required.certificateFile()
         let keyValue = key("key").required
         guard let keyFile = keyValue.file(maxBytes: CertificateLimits.maxFileBytes, isSecret: true) else { return nil }

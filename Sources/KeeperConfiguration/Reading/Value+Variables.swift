@@ -4,10 +4,10 @@ import KeeperMessages
 extension Value {
     private static let maxTextBytes = 4096
 
-    /// Replaces each `${NAME}` by the value of that variable, and `$${` by `${`; nil after a mistake.
+    /// Replaces each `${NAME}` with that variable's value and `$${` with `${`, or returns nil on an error.
     ///
-    /// What a variable brings is data. It is not searched for further variables, and in the login or the query of a
-    /// URL it is percent-encoded, so that a password may contain `/`, `#` or `@`.
+    /// A variable's value is treated as data, so it is not expanded again. In the user info or query of a URL it is
+    /// percent-encoded, so that a password may contain `/`, `#` or `@`.
     func substitutingVariables(in text: String) -> String? {
         guard text.utf8.count <= Self.maxTextBytes else {
             reject(allowed: .text(maxBytes: Self.maxTextBytes))
@@ -48,17 +48,17 @@ extension Value {
         return result + rest
     }
 
-    /// The value of a variable that the file names; it is a mistake if that variable is not set.
+    /// Returns the value of a variable that the file refers to, and records an error if it is not set.
     func lookUpVariable(_ name: String) -> String? {
         if let text = reader.variable(name) { return text }
 
-        // Somebody may have written the secret where the name belongs.
+        // The operator may have written the secret itself in place of the name.
         let shownName = Self.looksLikeVariableName(name) ? name : "…"
         reject(found: .unsetVariable(shownName), allowed: .variableThatIsSet)
         return nil
     }
 
-    /// Whether this is upper-case words with underscores between them, each too short to be a secret.
+    /// Whether the text consists of uppercase words separated by underscores, each too short to be a secret.
     private static func looksLikeVariableName(_ text: String) -> Bool {
         guard text.isName(punctuation: "_"), text == text.uppercased() else { return false }
         return text.split(separator: "_").allSatisfy { $0.count < minSecretLength }

@@ -1,55 +1,55 @@
 import Basics
 import KeeperMessages
 
-/// A place in the configuration, such as `apps[1].api`, and whatever is written there.
+/// A location in the configuration, such as `apps[1].api`, and the value that is written there.
 ///
-/// This file leads from one place to the next, and the extensions beside it read what is there. They return nil if the
-/// value is left out or wrong, and record the mistake in the `Reader`.
+/// This file navigates between locations, and the extensions next to it read their values. Those return nil if a value
+/// is omitted or invalid, and record any error in the `Reader`.
 ///
-/// There is no list of the allowed keys: a key is known once `key(_:)` has asked for it, and all others are reported
-/// as unknown. So **ask for a key before you branch**, or on every branch. One that is only asked for behind a `guard`
-/// or an `&&` would be called unknown whenever that branch is not taken. Where a key does not apply, ask for it all the
-/// same and call `forbid`, which tells the operator what it needs.
+/// There is no schema. A key becomes known when `key(_:)` reads it, and all other keys are reported as unknown. So
+/// **read a key before you branch**, or on every branch. A key that is read only behind a `guard` or an `&&` would be
+/// reported as unknown whenever that branch is skipped. If a key does not apply, read it anyway and call `forbid`,
+/// which tells the operator what setting it depends on.
 ///
-/// | The key is    | `isPresent` | `isGiven` | A mistake after            |
+/// | The key is    | `isPresent` | `isGiven` | An error with              |
 /// |---------------|-------------|-----------|----------------------------|
-/// | left out      | no          | no        | `required`                 |
+/// | omitted       | no          | no        | `required`                 |
 /// | blank: `key:` | yes         | no        | `required` and `notBlank`  |
 /// | `key: value`  | yes         | yes       | `forbid`                   |
 struct Value {
     let reader: Reader
-    /// The path of the file, or the name of the variable, that the value comes from.
+    /// The path of the file or the name of the variable that the value comes from.
     var source: String
-    /// Nil if the key is left out.
+    /// Nil if the key is omitted.
     var yaml: YAML?
-    /// The line of the key or, if that is left out, of its section.
+    /// The line of the key, or of its section if the key is omitted.
     var line: Int?
-    /// Such as `apps[1].api`; empty for the root.
+    /// A path such as `apps[1].api`, or empty for the root.
     var keyPath = ""
     /// The key path without indices, such as `apps[].api`.
     var pattern = ""
-    /// Whether it is a mistake to leave this value out or blank.
+    /// Whether omitting this value or leaving it blank is an error.
     var isRequired = false
-    /// The variable that can stand in for this key.
+    /// The environment variable that can override this key.
     var variableName: String?
 
-    /// Whether the key is written, even with nothing after its colon.
+    /// Whether the key appears, even with nothing after its colon.
     var isPresent: Bool { yaml != nil }
-    /// Whether the key is written and has a value.
+    /// Whether the key appears and has a value.
     var isGiven: Bool { yaml?.isNull == false }
     var isList: Bool { yaml?.items != nil }
     var isMapping: Bool { yaml?.entries != nil }
-    /// Whether a variable has stood in for the key; only then is its name also the `source`.
+    /// Whether the value comes from the overriding variable, which is the only case where `source` is that name.
     var isFromVariable: Bool { source == variableName }
-    /// The text before `${NAME}` is replaced; nil for a list, a mapping or nothing.
+    /// The text before `${NAME}` substitution, or nil for a list, a mapping or a missing value.
     var written: String? { yaml?.text }
 
     // MARK: Required values
 
-    /// The same value, which must be given.
+    /// The same value, marked as required.
     var required: Value { required(if: true) }
 
-    /// The same value, which may be left out but not left blank: that would silently lift a restriction.
+    /// The same value, which may be omitted but not left blank, since that would silently lift a restriction.
     var notBlank: Value { required(if: isPresent) }
 
     func required(if condition: Bool) -> Value {
@@ -60,7 +60,7 @@ struct Value {
 
     // MARK: Keys
 
-    /// Makes a key known in this section, and returns its value; it is a mistake if the section is not a mapping.
+    /// Marks a key as known in this section and returns its value, recording an error if the section is not a mapping.
     func key(_ key: String) -> Value {
         if !reader.knownKeys[pattern, default: []].contains(key) {
             reader.knownKeys[pattern, default: []].append(key)
@@ -85,14 +85,14 @@ struct Value {
         return value
     }
 
-    /// The value of a variable, to be reported under this key path.
+    /// Reads an environment variable, whose problems are reported under this key path.
     func variable(_ name: String) -> Value {
         let text = reader.variable(name)?.trimmed ?? ""
         let yaml = text.isEmpty ? nil : YAML(content: .text(text))
         return Value(reader: reader, source: name, yaml: yaml, keyPath: keyPath, pattern: pattern, variableName: name)
     }
 
-    /// The place of a key in this section, without making the key known.
+    /// Returns the value for a key in this section, without marking the key as known.
     func child(_ key: String, _ yaml: YAML?) -> Value {
         let step = keyPath.isEmpty ? key : "." + key
         return Value(
@@ -107,9 +107,9 @@ struct Value {
 
     // MARK: Lists
 
-    /// The items of a list; none if it is left out or wrong.
+    /// Returns the items of a list, or no items if it is omitted or invalid.
     ///
-    /// Where leaving a list out means "any", pass `mayBeEmpty: false`: an empty or blank list would look like "none".
+    /// If omitting the list means "any", pass `mayBeEmpty: false`, because an empty or blank list would read as "none".
     func list(maxCount: Int = 100, mayBeEmpty: Bool = true) -> [Value] {
         let minCount = mayBeEmpty ? 0 : 1
         let allowedCount = minCount...maxCount
@@ -124,7 +124,7 @@ struct Value {
         return []
     }
 
-    /// The place of an item in this list; an item may not be blank.
+    /// Returns the value for an item in this list, which must not be blank.
     func item(at index: Int, _ yaml: YAML?) -> Value {
         Value(
             reader: reader,

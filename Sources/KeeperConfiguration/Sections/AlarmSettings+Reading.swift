@@ -2,10 +2,10 @@ import Basics
 import KeeperMessages
 
 extension AlarmSettings {
-    /// The link must leave room for the alarm in a message of 2 000 bytes.
+    /// The link must leave room for the alarm in a 2 000-byte message.
     private static let maxPageBytes = 300
 
-    /// Reads `alarms`; nil if the section is left out or blank, or if its webhook is wrong.
+    /// Reads `alarms`, or returns nil if the section is omitted or blank or its webhook is invalid.
     init?(_ section: Value) {
         guard section.isGiven else { return nil }
 

@@ -7,21 +7,21 @@ extension App {
     private static let maxNameLength = 64
     private static let appidPunctuation = "_-"
 
-    /// The words of `api`.
+    /// The values of `api`.
     private enum API: String, CaseIterable {
         case stable, classic
     }
 
     /// Reads `apps`.
     ///
-    /// The variables apply to one app: the one that `WXKEEPER_APPID` names, or without that variable the only one.
-    /// If the file has no such app, they add it.
+    /// The environment variables apply to one app: the one that `WXKEEPER_APPID` names, or the only app if that is not
+    /// set. If the file has no such app, the variables add it.
     static func all(in list: Value, hasRedis: Bool) -> [App] {
         var sections = list.list(maxCount: maxCount)
         var overriddenIndex = index(overriddenBy: list.variable("WXKEEPER_APPID"), in: sections)
 
         let variables = ["WXKEEPER_APPID", "WXKEEPER_APPSECRET", "WXKEEPER_API"].map(list.variable)
-        // If no app can come from elsewhere, one is added in any case, so that the mistakes name the missing variables.
+        // If there is no other source of apps, add one anyway, so that the errors name the missing variables.
         let hasOtherSource = list.reader.file != nil || list.variable("WXKEEPER_ADMIN_KEY").isGiven
         let usesVariables = variables.contains(where: \.isGiven) || !hasOtherSource
         if usesVariables && overriddenIndex == nil {
@@ -67,7 +67,8 @@ extension App {
             }
         }
 
-        // A server of the caller's choice could be sent the secret of an app that somebody else has added.
+        // Otherwise an API caller could have the secret of an app that another admin added sent to a server of their
+        // choice.
         baseURL = section.key("base-url").onlyInFile.wechatURL()?.text
         tickets = Self.tickets(in: section.key("tickets"), isWeCom: isWeCom)
         jsDomains = section.key("js-domains").list(mayBeEmpty: false).compactMap(Self.jsDomain)
@@ -80,14 +81,15 @@ extension App {
         value.text(.displayName(maxLength: maxNameLength), where: isDisplayName)
     }
 
-    /// A name appears in logs and chats, where an invisible character or a line break could forge other text.
+    /// Names appear in logs and chat messages, where an invisible character or a line break could be used to forge
+    /// text.
     private static func isDisplayName(_ text: String) -> Bool {
         let unprintable: [Unicode.GeneralCategory] = [.control, .format, .lineSeparator, .paragraphSeparator]
         let isPrintable = text.unicodeScalars.allSatisfy { !unprintable.contains($0.properties.generalCategory) }
         return isPrintable && (1...maxNameLength).contains(text.unicodeScalars.count)
     }
 
-    /// Returns each ticket once and in a fixed order, however the list is written.
+    /// Returns the tickets without duplicates and in a fixed order, regardless of how the list is written.
     private static func tickets(in list: Value, isWeCom: Bool) -> [TicketType] {
         let offered: [TicketType] = isWeCom ? [.jsapi, .agent] : [.jsapi, .card]
         let chosen = list.list().compactMap { $0.choice(of: offered) }

@@ -7,14 +7,14 @@ extension CallbackSettings {
     static let minTokenLength = 3
     private static let aesKeyLength = 43
 
-    /// The words of `mode`, as WeChat's console offers them; we read only the sealed part of a compatible push.
+    /// The values of `mode`, as in WeChat's console (in compatible mode we read only the encrypted part of a push).
     enum Mode: String, CaseIterable {
         case safe, compatible, plain
     }
 
-    /// Reads an app's `callback`; nil if it is left out or wrong.
+    /// Reads an app's `callback`, or returns nil if it is omitted or invalid.
     init?(_ section: Value, of app: App) {
-        // A blank `callback:` is a mistake, not a way to turn callbacks off.
+        // A blank `callback:` is an error. It does not turn callbacks off.
         let isOn = section.isPresent
         let token = section.key("token").required(if: isOn).secret(minLength: Self.minTokenLength)
 

@@ -8,8 +8,8 @@ extension Client {
 
     /// Reads `clients`.
     ///
-    /// `WXKEEPER_CLIENT_KEY` replaces the keys of the client `default`, or else adds that client. `WXKEEPER_ADMIN_KEY`
-    /// does the same for the client `admin`.
+    /// `WXKEEPER_CLIENT_KEY` replaces the keys of the client `default`, or adds that client if it does not exist.
+    /// `WXKEEPER_ADMIN_KEY` does the same for the client `admin`.
     static func all(in list: Value, knownApps: Set<AppID>) -> [Client] {
         let defaultKey = list.variable("WXKEEPER_CLIENT_KEY")
         let adminKey = list.variable("WXKEEPER_ADMIN_KEY")
@@ -29,12 +29,12 @@ extension Client {
         return clients
     }
 
-    /// Reads one client; one from the API has no keys here, because the node makes them.
+    /// Reads one client, which has no keys if it comes from the API, because the node generates those.
     ///
     /// - Parameters:
-    ///   - section: Its settings.
-    ///   - keyVariables: The variables that replace keys, by the id of their client.
-    ///   - isKnown: Whether an app may be listed.
+    ///   - section: The client's settings.
+    ///   - keyVariables: The variables that override keys, by client id.
+    ///   - isKnown: Whether an app may be listed in `apps`.
     init(_ section: Value, keyVariables: [String: Value] = [:], isKnown: (AppID) -> Bool) {
         id = section.key("id").required.name() ?? ""
         section.key("id").requireUnique(id, among: .clients)
@@ -58,7 +58,7 @@ extension Client {
         limits.calls = section.key("limits").key("calls").notBlank.rate()
     }
 
-    /// Where the client's keys are written: in the variable, in `keys` or in `key`.
+    /// Returns the values that hold the client's keys, from the variable, `keys` or `key`.
     private static func keyValues(in section: Value, replacedBy variable: Value?) -> [Value] {
         let single = section.key("key").onlyInFile
         let list = section.key("keys").onlyInFile
@@ -87,7 +87,7 @@ extension Client {
         }
         let allowed: Allowed = value.reader.isFromAPI ? .keptAppid : .listedAppid
         let appids = value.list(maxCount: App.maxCount).compactMap { item in
-            // Swift takes some non-ASCII characters as equal to ASCII ones, such as the Kelvin sign and K.
+            // Swift considers some non-ASCII characters equal to ASCII ones, such as the Kelvin sign and K.
             item.text(allowed) { $0.isName() && isKnown(AppID($0)) }
         }
         return Set(appids.map { AppID($0) })

@@ -4,12 +4,12 @@ import KeeperMessages
 import RedisClient
 
 extension ClusterSettings {
-    /// Reads `cluster`; nil for a single node.
+    /// Reads `cluster`, or returns nil for a single node.
     init?(_ section: Value, needsSecret: Bool = true) {
         let url = section.key("redis", or: "WXKEEPER_REDIS")
         let secret = section.key("secret", or: "WXKEEPER_CLUSTER_SECRET")
 
-        // An empty `cluster:` is a mistake, not a single node: single nodes would replace each other's tokens.
+        // An empty `cluster:` is an error. Running as single nodes instead would overwrite each other's tokens.
         guard section.isPresent || url.isGiven || secret.isGiven else { return nil }
 
         name = section.key("name").name() ?? Self.defaultName
@@ -26,9 +26,9 @@ extension ClusterSettings {
         previousSecret = needsSecret ? previous.secret() : nil
     }
 
-    /// Reads `cluster.redis` with the two sections that belong to it.
+    /// Reads `cluster.redis` along with `redis-tls` and `sentinel`.
     private static func route(url urlValue: Value, tls tlsSection: Value, sentinel: Value) -> RedisRoute? {
-        // Everything is read before the URL is judged, so that one pass reports all mistakes.
+        // Read everything before checking the URL, so that one pass reports all errors.
         let sentinelUser = sentinel.key("user").name()
         let sentinelPassword = sentinel.key("password").required(if: sentinel.isGiven).secret(minLength: 1)
         let url = redisURL(urlValue)

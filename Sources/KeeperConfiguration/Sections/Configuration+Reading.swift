@@ -1,23 +1,24 @@
 import KeeperCore
 import KeeperMessages
 
-/// Each section reads itself from a `Value`, and asking for a key is what makes it a known key.
+/// Reads the configuration section by section, where reading a key from a `Value` is what marks it as known.
 ///
-/// A wrong value is recorded and reads as nil, so that one pass finds every mistake. The section then goes on with a
-/// placeholder, such as an empty secret, which does no harm: a configuration with mistakes is never returned.
+/// An invalid value is recorded and read as nil, so that one pass finds every error. The section then continues with a
+/// placeholder, such as an empty secret. That is harmless, because a configuration with errors is never returned.
 extension Configuration {
-    /// Reads a file and the variables that override it, or the variables alone.
+    /// Reads a file and the variables that override it, or only the variables.
     ///
     /// - Parameters:
     ///   - file: The path of the YAML file, if there is one.
-    ///   - environment: The variables.
-    ///   - user: Who will run the node, if root reads on its behalf; what that user cannot open is a mistake.
-    /// - Throws: All mistakes at once.
+    ///   - environment: The environment variables.
+    ///   - user: The user that will run the node, if root is reading on its behalf. A file that this user cannot open
+    ///     is an error.
+    /// - Throws: All errors at once.
     package init(file: String?, environment: [String: String], for user: SystemUser? = nil) throws(ConfigurationError) {
         try self.init(Reader(file: file, environment: environment, serviceUser: user))
     }
 
-    /// Reads YAML text, in which relative paths start at `folder`.
+    /// Reads YAML text, resolving relative paths against `folder`.
     package init(yaml: String, environment: [String: String] = [:], folder: String = ".") throws(ConfigurationError) {
         try self.init(Reader(Array(yaml.utf8), file: "wxkeeper.yaml", folder: folder, environment: environment))
     }
@@ -36,7 +37,7 @@ extension Configuration {
         }
         alarms = AlarmSettings(root.key("alarms"))
 
-        // Only now has every known key and variable been asked for.
+        // This must come last, after every known key and variable has been read.
         root.rejectUnknownKeys()
         reader.warnOfUnknownVariables()
 
@@ -44,9 +45,9 @@ extension Configuration {
         warnings = reader.warnings
     }
 
-    /// Reads only what it takes to find this node's lease; nil for a single node.
+    /// Reads only the settings needed to find this node's lease, or returns nil for a single node.
     ///
-    /// Other sections may be wrong, and no secret file is opened for them. The cluster's `secret` is left empty.
+    /// Other sections may be invalid, and their secret files are not opened. The cluster's `secret` is left empty.
     package static func membership(
         file: String?,
         environment: [String: String]

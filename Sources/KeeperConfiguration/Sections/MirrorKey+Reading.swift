@@ -6,7 +6,7 @@ extension MirrorKey {
     private static let maxMirrorsPerApp = 16
     private static let maxNameLength = 256
 
-    /// The programs whose keys we know, so that a mirror for them is one word.
+    /// Programs whose Redis keys we know, so that a mirror for them can be configured by name.
     private enum Preset: String, CaseIterable {
         case seed
         case silenceper
@@ -14,7 +14,7 @@ extension MirrorKey {
         case wxJavaMiniProgram = "wxjava-ma"
         case wxJavaOfficialAccount = "wxjava-mp"
 
-        /// The keys under which that program looks for an app's token.
+        /// Returns the Redis keys in which the program looks for an app's token.
         func keys(of app: AppID) -> [MirrorKey] {
             switch self {
             case .seed:
@@ -34,7 +34,7 @@ extension MirrorKey {
         }
     }
 
-    /// The presets that an app publishes, followed by the names of its other keys.
+    /// Returns the presets that an app publishes, followed by the names of its other keys.
     package static func names(of app: App) -> [String] {
         let presets = Preset.allCases.filter { $0.keys(of: app.id).allSatisfy(app.mirrors.contains) }
         let keysOfPresets = presets.flatMap { $0.keys(of: app.id) }
@@ -60,7 +60,7 @@ extension MirrorKey {
     /// Reads one mirror: the name of a preset, or `{ key: …, expires-key: … }`.
     private static func keys(in mirror: Value, of app: AppID, isWeCom: Bool) -> [MirrorKey] {
         if mirror.isMapping {
-            // Otherwise an admin could overwrite any key in a Redis that other programs share.
+            // Custom keys are allowed only in the file, or an admin could overwrite any key in a shared Redis.
             guard mirror.onlyInFile.isGiven else { return [] }
             let token = key(mirror.key("key").required, holding: .token)
             let expiry = key(mirror.key("expires-key"), holding: .end(lessSeconds: 0))

@@ -9,7 +9,7 @@ extension NodeSettings {
     private static let hostName = ProcessInfo.processInfo.hostName
     private static let defaultInboxSize = 256 << 20
 
-    /// Reads `node`; `cluster` is nil for a single node.
+    /// Reads `node`, where `cluster` is nil for a single node.
     init(_ section: Value, cluster: ClusterSettings?) {
         let listenValue = section.key("listen", or: "WXKEEPER_LISTEN")
         let authorities = section.key("peers-ca").certificateFile()
@@ -43,7 +43,7 @@ extension NodeSettings {
         }
     }
 
-    /// Reads `node.id`, which may be left out if the host name will do as a name.
+    /// Reads `node.id`, which is optional if the host name is a valid name.
     static func id(in section: Value) -> NodeName {
         let value = section.key("id", or: "WXKEEPER_NODE_ID").required(if: !hostName.isName())
         return NodeName(value.name() ?? hostName)
@@ -72,7 +72,7 @@ extension NodeSettings {
         return url
     }
 
-    /// Reads `node.state`; the folder is checked only if it `isEssential`, for a node of a cluster serves without it.
+    /// Reads `node.state`, checking the folder only if it `isEssential`, since a cluster node can serve without it.
     private static func state(_ value: Value, isEssential: Bool) -> String {
         guard let folder = value.read(.writableFolder, value.reader.resolve) else {
             return defaultState(value.reader.environment)

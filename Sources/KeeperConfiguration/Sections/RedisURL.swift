@@ -3,7 +3,7 @@ import KeeperMessages
 
 /// The parts of `redis://[user:password@]host[:port][/db]` or `redis+sentinel://[user:password@]hosts/MASTER[/db]`.
 struct RedisURL {
-    /// Quotes nothing, because a stray character can shift the password into any part of the URL.
+    /// A parse error, which quotes nothing because a stray character can shift the password into any part of the URL.
     struct Mistake: Error {
         var found: Found
         var allowed: Allowed = .redisURL
@@ -14,9 +14,9 @@ struct RedisURL {
     private static let maxDatabase = 1023
 
     private(set) var isTLS: Bool
-    /// One server, or the sentinels; never empty.
+    /// One server or the list of Sentinels, which is never empty.
     private(set) var hosts: [HostPort]
-    /// The name by which the sentinels know the master; nil without sentinels.
+    /// The master's name in Sentinel, or nil without Sentinels.
     private(set) var master: String?
     private(set) var user: String?
     private(set) var password: Secret?
@@ -41,7 +41,7 @@ struct RedisURL {
     }
 
     private static func parts(of text: String) throws(Mistake) -> URLParts {
-        // Other programs accept these, so say that we do not rather than that the URL is malformed.
+        // Other programs accept these forms, so report them as unsupported rather than malformed.
         let scheme = text.prefix { $0 != ":" }
         let hasSocketScheme = scheme.hasSuffix("unix") || scheme.hasSuffix("socket")
         let isBarePath = text.hasPrefix("/") || text.contains(":///")
@@ -52,7 +52,7 @@ struct RedisURL {
             throw Mistake(found: .redisCluster)
         }
 
-        // Valkey's schemes mean the same as those of Redis.
+        // Valkey's URL schemes are equivalent to those of Redis.
         let redisText = text.hasPrefix("valkey") ? "redis" + text.dropFirst("valkey".count) : text
         guard let url = URLParts(redisText), schemes.contains(url.scheme) else {
             throw Mistake(found: .noRedisScheme)
@@ -64,7 +64,7 @@ struct RedisURL {
         return url
     }
 
-    /// Whether the login seems to have been percent-encoded where it had to be.
+    /// Whether the user name and password appear to be correctly percent-encoded.
     private static func hasEncodedLogin(_ url: URLParts) -> Bool {
         // A raw `#`, `/` or `?` in a password ends the host early, and pushes the `@` into a later part of the URL.
         let pathAndQuery = url.path + (url.query ?? "")
@@ -86,7 +86,7 @@ struct RedisURL {
         return hosts
     }
 
-    /// Reads `user:password` or `:password`; a colon alone means no login.
+    /// Reads `user:password` or `:password`, where a lone colon means no login.
     private mutating func readLogin(_ login: String) throws(Mistake) {
         // Clients disagree on whether a single word is the user or the password.
         let parts = login.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
@@ -100,7 +100,7 @@ struct RedisURL {
         }
     }
 
-    /// Reads the number of the database, which stands either in the path or in `?db=`.
+    /// Reads the database number from either the path or `?db=`.
     private static func database(path: [String], query: String) throws(Mistake) -> Int {
         let options = Form.fields(ArraySlice(query.utf8))
         guard options.allSatisfy({ $0.name == "db" }) else { throw Mistake(found: .unknownRedisOption) }

@@ -2,10 +2,10 @@ import KeeperCore
 import KeeperMessages
 
 extension Schedule {
-    /// Reads `cluster.lease` and the times in `wechat`.
+    /// Reads `cluster.lease` and the durations in `wechat`.
     ///
-    /// `wechat.timeout` limits our own calls, which fetch tokens. `wechat.call-timeout` is the gateway's, and is read
-    /// by `WeChatSettings`.
+    /// `wechat.timeout` applies to our own token fetches. `wechat.call-timeout` applies to the gateway, and is read by
+    /// `WeChatSettings`.
     init(lease: Value, wechat: Value) {
         let defaults = Schedule()
         let secondToHour = Duration.seconds(1) ... .seconds(3600)
@@ -16,7 +16,7 @@ extension Schedule {
             watch: wechat.key("watch").duration(in: secondToHour, orZero: true) ?? defaults.watch
         )
 
-        // If a leader dies during a call, the next one waits for the lease and for that call, then makes its own.
+        // If a leader dies during a call, the next leader waits out the lease and that call, and then makes its own.
         let repair = ttl + callWindow + callTimeout
         if overlap < repair {
             wechat.key("overlap").warn(.overlapTooShort(overlap, repair: repair))

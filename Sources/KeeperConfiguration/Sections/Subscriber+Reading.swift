@@ -5,7 +5,7 @@ import KeeperMessages
 extension Subscriber {
     private static let maxCount = 32
 
-    /// Reads an app's `callback.subscribers`; one without keys of its own gets those of `callback`.
+    /// Reads an app's `callback.subscribers`, which inherit the keys of `callback` unless they have their own.
     static func all(in list: Value, of app: App, inheriting callback: CallbackSettings) -> [Subscriber] {
         var subscribers: [Subscriber] = []
         var replyingKeyPath: String?
@@ -53,9 +53,10 @@ extension Subscriber {
         return .client(id)
     }
 
-    /// Whoever may use the API must not be able to have a node post to any place that it can reach.
+    /// Reads a subscriber's URL, which must be within `node.subscriber-networks` if it comes from the API.
     ///
-    /// A host name could lead elsewhere tomorrow, so only an address will do there.
+    /// An API caller must not be able to make a node post to any address that the node can reach. The API also requires
+    /// an IP address (or `localhost`), because a host name could later resolve to a different one.
     private static func url(_ value: Value) -> HTTPURL? {
         guard let url = value.read(.subscriberURL, { try? HTTPURL($0) }) else { return nil }
         guard let networks = value.reader.subscriberNetworks else { return url }

@@ -4,15 +4,15 @@ import KeeperMessages
 extension WeChatSettings {
     private static let weChatServer = HTTPURL(isTLS: true, address: HostPort(host: "api.weixin.qq.com", port: 443))
     private static let weComServer = HTTPURL(isTLS: true, address: HostPort(host: "qyapi.weixin.qq.com", port: 443))
-    /// Just below the 60 s after which many load balancers give up, so that the caller gets our 504.
+    /// Just under the 60 s timeout of many load balancers, so that the caller gets our 504.
     private static let defaultGatewayTimeout = Duration.seconds(55)
     private static let allowedGatewayTimeout = Duration.milliseconds(100) ... .seconds(600)
 
-    /// Reads `wechat`, except for the times that belong to the `Schedule`.
+    /// Reads `wechat`, except for the durations that belong to the `Schedule`.
     init(_ section: Value) {
         baseURL = section.key("base-url", or: "WXKEEPER_WECHAT_BASE_URL").wechatURL() ?? Self.weChatServer
 
-        // A server on this machine is taken for the simulator, which stands in for WeCom too.
+        // Assume that a server on this machine is the simulator, which also simulates WeCom.
         let defaultWeComURL = baseURL.address.isLoopback ? baseURL : Self.weComServer
         wecomURL = section.key("wecom-url").wechatURL() ?? defaultWeComURL
 
@@ -20,7 +20,7 @@ extension WeChatSettings {
         proxy = Self.proxy(section.key("proxy", or: "WXKEEPER_WECHAT_PROXY"))
         ca = section.key("ca").certificateFile()?.path
 
-        // To an operator, a "call" is what a client makes through the gateway.
+        // To an operator, a "call" is a client's request through the gateway.
         let timeout = section.key("call-timeout").duration(in: Self.allowedGatewayTimeout)
         gatewayTimeout = timeout ?? Self.defaultGatewayTimeout
     }
@@ -42,7 +42,7 @@ extension WeChatSettings {
 }
 
 extension Value {
-    /// Reads the URL of a server that will be sent AppSecrets and tokens.
+    /// Reads the URL of a server that will receive AppSecrets and tokens.
     func wechatURL() -> HTTPURL? {
         guard let url = baseURL(.wechatURL, where: { $0.isTLS || $0.address.isPrivate }) else { return nil }
         if url.exposesPlaintext {

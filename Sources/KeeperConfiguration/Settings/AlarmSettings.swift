@@ -1,9 +1,9 @@
 package import Basics
 package import KeeperMessages
 
-/// The section `alarms`: where alarms are sent.
+/// The `alarms` section, which says where alarms are sent.
 ///
-/// It prints without its fields, because an `HTTPURL` shows its path, where Feishu has the robot's key.
+/// Printing it omits the fields, because an `HTTPURL` prints its path, and Feishu puts the robot's key there.
 package struct AlarmSettings: Sendable, Equatable, CustomReflectable {
     package enum Format: String, Sendable, CaseIterable {
         case json, wecom, dingtalk, feishu
@@ -13,9 +13,9 @@ package struct AlarmSettings: Sendable, Equatable, CustomReflectable {
     package var webhook: HTTPURL
     package var format: Format
     package var language: Language
-    /// Signs the messages to a robot of DingTalk or Feishu.
+    /// The secret for signing messages to a DingTalk or Feishu robot.
     package var secret: Secret?
-    /// The status page that messages link to, without a trailing slash; nil means the node's own.
+    /// The console URL that messages link to, without a trailing slash, or nil for the node's own console.
     package var page: HTTPURL?
 
     package var customMirror: Mirror { Mirror(self, children: []) }

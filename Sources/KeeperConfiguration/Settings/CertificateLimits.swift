@@ -1,6 +1,6 @@
-/// What applies to certificate files, both when the configuration is read and when a running node reads them again.
+/// The limits for certificate files, both at startup and when a running node reloads them.
 package enum CertificateLimits {
     package static let maxFileBytes = 1 << 20
-    /// How long before a certificate expires the warnings and alarms begin.
+    /// How long before a certificate expires to start warnings and alarms.
     package static let expiryWarning = Duration.seconds(14 * 86_400)
 }

@@ -1,22 +1,22 @@
 package import Basics
 package import KeeperCore
 
-/// A program or an operator with a key, and what it may do.
+/// A program or an operator that has a key, along with its permissions.
 package struct Client: Sendable, Equatable {
-    /// The words of `can`, which `docs/keys.md` explains.
+    /// The permissions in `can`, which `docs/keys.md` explains.
     package enum Right: String, Sendable, CaseIterable {
         case read, refresh, login, call, listen, observe, operate
-        /// It includes all others, since an admin can give itself any.
+        /// Implies all other permissions, since an admin could grant them to itself.
         case admin
     }
 
-    /// A key, of which only the digest is kept.
+    /// A client key, of which only the digest is stored.
     package struct Key: Sendable, Equatable {
         /// SHA-256 of the key's bytes.
         package var digest: [UInt8]
-        /// The Unix second from which the key is refused.
+        /// When the key expires, in Unix seconds.
         package var expiry: Int?
-        /// The Unix second at which the API made it; nil for a key from the file.
+        /// When the API created the key, in Unix seconds, or nil for a key from the file.
         package var createdAt: Int?
 
         package init(digest: [UInt8], expiry: Int? = nil, createdAt: Int? = nil) {
@@ -25,7 +25,7 @@ package struct Client: Sendable, Equatable {
             self.createdAt = createdAt
         }
 
-        /// Whether it is accepted at this Unix second.
+        /// Whether the key is valid at `time`, in Unix seconds.
         package func works(at time: Int) -> Bool {
             guard let expiry else { return true }
             return time < expiry
@@ -38,28 +38,28 @@ package struct Client: Sendable, Equatable {
     static let adminID = "admin"
 
     package var id: String
-    /// One, or more while a key is being changed; some may have ended.
+    /// Usually one key, but more during a rotation, some of which may have expired.
     package var keys: [Key]
-    /// Nil means every app.
+    /// The apps that the client may use, or nil for all apps.
     package var apps: Set<AppID>?
     package var rights: Set<Right>
-    /// The path prefixes that it may call through the gateway; empty means all.
+    /// The path prefixes that the client may call through the gateway, or empty for all paths.
     package var calls: [String] = []
-    /// Where it may connect from; empty means anywhere.
+    /// The networks that the client may connect from, or empty for any address.
     package var networks: [Network] = []
     package var limits = Limits()
 
-    /// The client of `WXKEEPER_CLIENT_KEY`; it cannot `call`, so that the drop-in paths give it real tokens.
+    /// Creates the client for `WXKEEPER_CLIENT_KEY`, which lacks `call` so that the drop-in paths return real tokens.
     package init(defaultKey key: Secret) {
         self.init(id: Self.defaultID, key: key, apps: nil, rights: [.read, .refresh, .login, .observe, .operate])
     }
 
-    /// The client of `WXKEEPER_ADMIN_KEY`.
+    /// Creates the client for `WXKEEPER_ADMIN_KEY`.
     package init(adminKey key: Secret) {
         self.init(id: Self.adminID, key: key, apps: nil, rights: [.admin])
     }
 
-    /// A client that is not in the file: it has one key that never expires, no `from` and the default limits.
+    /// Creates a client that is not in the file, with one key that never expires, no `from` and the default limits.
     package init(id: String, key: Secret, apps: Set<AppID>?, rights: Set<Right>) {
         self.id = id
         keys = [Key(digest: Crypto.sha256(key.reveal().utf8))]
@@ -76,13 +76,15 @@ package struct Client: Sendable, Equatable {
         return apps.contains(app)
     }
 
-    /// Compares bytes, so the caller must already have refused dot segments and percent-encoding.
+    /// Whether the client may call this path through the gateway.
+    ///
+    /// This compares bytes, so paths with dot segments or percent-encoding must already have been rejected.
     package func mayCall(path: String) -> Bool {
         guard can(.call) else { return false }
         return calls.isEmpty || calls.contains { path.utf8.starts(with: $0.utf8) }
     }
 
-    /// An unknown address passes only if the client has no `from`.
+    /// Whether the client may connect from this address, where an unknown address is allowed only without `from`.
     package func mayConnect(from address: IPAddress?) -> Bool {
         if networks.isEmpty { return true }
         guard let address else { return false }

@@ -1,20 +1,20 @@
 package import Basics
 package import RedisClient
 
-/// The section `cluster`: what all nodes of a cluster share.
+/// The `cluster` section, which is the same on all nodes of a cluster.
 package struct ClusterSettings: Sendable, Equatable {
     static let defaultName = "default"
     static let defaultRedisBudget = 32 << 20
 
-    /// Redis keys begin with `wxkeeper:{name}:`.
+    /// The cluster's name, which prefixes its Redis keys as `wxkeeper:{name}:`.
     package var name: String
     package var redis: RedisRoute
-    /// The path of the authorities for Redis's certificate; nil means the system's.
+    /// The path of the CA file for verifying Redis, or nil for the system's trust store.
     package var redisCA: String?
-    /// How many bytes of Redis's memory the event queues and the call log may take together.
+    /// The bytes of Redis memory that the event queues and the call log may use in total.
     package var redisBudget: Int
-    /// Authenticates nodes to each other and seals the tokens in Redis.
+    /// Authenticates nodes to each other and encrypts the tokens in Redis.
     package var secret: Secret
-    /// Opens the apps and clients that were sealed before `secret` was changed.
+    /// Decrypts the apps and clients that were encrypted before `secret` was changed.
     package var previousSecret: Secret?
 }

@@ -1,6 +1,6 @@
 package import Basics
 
-/// The form of the keys that we generate: a prefix by which secret scanners recognize them, and 256 random bits.
+/// The format of generated keys: a prefix that secret scanners can recognize, followed by 256 random bits.
 package enum GeneratedKey {
     private static let prefix = "wxk_"
     private static let byteCount = make().reveal().utf8.count
@@ -9,7 +9,7 @@ package enum GeneratedKey {
         Secret(prefix + Crypto.randomBytes(32).base64URL)
     }
 
-    /// Whether the text has the prefix and the length of such a key.
+    /// Whether the text has the prefix and length of a generated key.
     package static func resembles(_ text: String) -> Bool {
         text.utf8.starts(with: prefix.utf8) && text.utf8.count == byteCount
     }

@@ -1,8 +1,8 @@
-/// How many requests a client may send to one node per second; nil means no limit.
+/// How many requests per second a client may send to one node, where nil means unlimited.
 package struct Limits: Sendable, Equatable {
     /// Requests that return a token, a ticket or a signature.
     package var reads: Int?
-    /// Reports of a refused token.
+    /// Reports that WeChat rejected a token.
     package var reports = 20
     /// Calls through the gateway.
     package var calls: Int?

@@ -1,8 +1,8 @@
 package import KeeperCore
 
-/// The cluster that a node belongs to, and the node's name there.
+/// The cluster that a node belongs to, and the node's name in it.
 package struct Membership: Sendable {
     package var node: NodeName
-    /// Its `secret` has not been read, and is empty.
+    /// The cluster's settings, with `secret` left unread and empty.
     package var cluster: ClusterSettings
 }

@@ -1,8 +1,8 @@
 import KeeperMessages
 
-/// Finds the characters that Chinese input methods and chat programs put in place of YAML's punctuation.
+/// Finds the characters that Chinese input methods and chat programs substitute for YAML's punctuation.
 ///
-/// To YAML they are ordinary text, so the mistakes that they cause say nothing of the real reason.
+/// YAML treats them as ordinary text, so the errors that they cause do not point to the real problem.
 enum Lookalikes {
     private static let asciiForms: [Unicode.Scalar: Character] = [
         "：": ":", "，": ",", "、": ",", "。": ".", "．": ".",
@@ -11,7 +11,7 @@ enum Lookalikes {
         "－": "-", "—": "-", "／": "/", "＃": "#", "＠": "@", "＄": "$",
     ]
 
-    /// One problem for each line that has such a character.
+    /// Returns one problem for each line that contains such a character.
     static func problems(in bytes: [UInt8], file: String) -> [Problem] {
         let lines = bytes.withoutByteOrderMark.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
         return lines.enumerated().compactMap { index, line in
@@ -20,7 +20,7 @@ enum Lookalikes {
         }
     }
 
-    /// Cuts off a comment or the name of an app, in which any character is welcome.
+    /// Strips a comment or an app's name, both of which may contain any character.
     private static func withoutFreeText(_ line: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
         let code = line.prefix { $0 != UInt8(ascii: "#") }
         guard let nameKey = code.firstRange(of: "name: ".utf8) else { return code }

@@ -1,10 +1,10 @@
-/// A part of a YAML document, with its line.
+/// A node of a YAML document, with its line number.
 struct YAML {
     enum Content {
         case null
         case text(String)
         case list([YAML])
-        /// The entries in the order of the file, repeated keys included.
+        /// The entries in file order, including duplicate keys.
         case mapping([Entry])
     }
 
@@ -14,7 +14,7 @@ struct YAML {
     }
 
     var content: Content
-    /// Counts from 1; the value of a key has the line of that key.
+    /// The 1-based line number, which for a mapping value is the line of its key.
     var line: Int?
 
     var isNull: Bool {

@@ -1,10 +1,10 @@
 import CLibYAML
 import KeeperMessages
 
-/// Builds a `YAML` tree from the events of libyaml.
+/// Builds a `YAML` tree from libyaml's events.
 ///
-/// Yams would do this too, but its tree has no bounds, its errors quote lines that may contain a secret, and it links
-/// 34 MB of locale data.
+/// We do not use Yams because it does not bound the size of its tree, its errors quote lines that may contain a secret,
+/// and it links 34 MB of locale data.
 @safe final class YAMLParser {
     struct Failure: Error {
         var line: Int?
@@ -25,8 +25,8 @@ import KeeperMessages
     private static let maxEvents = 2_000_000
     private static let spellingsOfNull = ["", "~", "null", "Null", "NULL"]
 
-    // SAFETY: libyaml keeps pointers to its parser and its input, so both are allocated where they do not move. They
-    // live from `init` to `deinit`, and no pointer into them leaves this class.
+    // SAFETY: libyaml keeps pointers to its parser and its input, so both are allocated at stable addresses. They live
+    // from `init` to `deinit`, and no pointer into them leaves this class.
     private let parser = UnsafeMutablePointer<yaml_parser_t>.allocate(capacity: 1)
     private let input: UnsafeMutableBufferPointer<UInt8>
 
@@ -34,9 +34,10 @@ import KeeperMessages
     private var line = 1
     private var eventCount = 0
 
-    /// Takes UTF-8, or UTF-16 with a byte order mark.
+    /// Creates a parser for UTF-8, or for UTF-16 with a byte order mark.
     init(_ bytes: [UInt8]) {
-        // SAFETY: libyaml is told of the initialized bytes only. The extra one gives an empty file an address too.
+        // SAFETY: libyaml is given only the initialized bytes. The extra byte ensures that an empty file has an
+        // address.
         unsafe input = .allocate(capacity: bytes.count + 1)
         _ = unsafe input.initialize(fromContentsOf: bytes)
         unsafe yaml_parser_initialize(parser)
@@ -50,7 +51,7 @@ import KeeperMessages
         unsafe input.deallocate()
     }
 
-    /// Parses the document, or only as much of it as contains all of the top-level `keys`.
+    /// Parses the document, stopping early once all of the top-level `keys` have been seen.
     func document(until keys: Set<String>? = nil) throws(Failure) -> YAML {
         guard let root = try nextValue(depth: 0, until: keys) else { return YAML(content: .null, line: 1) }
 
@@ -108,7 +109,7 @@ import KeeperMessages
 
     private func nextEvent() throws(Failure) -> Event {
         // SAFETY: An event owns its text until it is deleted, and the text is copied before that. Its `data` is a
-        // union, of which only the member that `type` names is read.
+        // union, and we read only the member that matches `type`.
         var event = unsafe yaml_event_t()
         guard unsafe yaml_parser_parse(parser, &event) == 1 else { throw syntaxError() }
         defer { unsafe yaml_event_delete(&event) }
@@ -127,7 +128,7 @@ import KeeperMessages
         case YAML_MAPPING_START_EVENT:
             return .mappingStart
         case YAML_ALIAS_EVENT:
-            // With aliases, a few lines can stand for billions of values.
+            // With aliases, a few lines can expand to billions of values.
             throw Failure(line: line, found: .alias, allowed: .valueWithoutAlias)
         case YAML_STREAM_START_EVENT, YAML_DOCUMENT_START_EVENT, YAML_DOCUMENT_END_EVENT:
             return try nextEvent()
@@ -147,7 +148,7 @@ import KeeperMessages
             return unsafe Failure(line: state.problem_mark.line + 1, found: .invalidYAML(reason: reason))
         }
 
-        // For bytes that it cannot decode, libyaml gives an offset instead of a line.
+        // For an encoding error, libyaml reports a byte offset instead of a line.
         let lineBreaks = unsafe input.prefix(state.problem_offset).count { $0 == UInt8(ascii: "\n") }
         return Failure(line: lineBreaks + 1, found: .invalidYAML(reason: reason), allowed: .utf8)
     }
