@@ -5,19 +5,19 @@ import KeeperMessages
 package import NIOCore
 import Synchronization
 
-/// A caller's connection, as the handlers of its requests and the server's table of connections share it.
+/// The state of a caller's connection that request handlers share with the server's connection table.
 ///
-/// When there are too many connections, the table closes some. Handlers tell it whose connection this is, and when it
-/// must stay open. Any thread may use it.
+/// When there are too many connections, the table evicts some. Handlers record here which client is using the
+/// connection and when it must stay open. This class is thread-safe.
 package final class Connection: Sendable {
     /// The outbound event that asks the pipeline to send `100 Continue`, if the caller is waiting for that.
     package struct ContinueEvent: Sendable {}
 
-    /// Whose share the connection counts against.
+    /// Which client's share the connection counts against, and how recently it was used.
     package struct Usage: Sendable {
-        /// The id of the client that used it last; nil until a request has shown a key.
+        /// The id of the last client to use the connection, or nil until a request has been authenticated.
         package var client: String?
-        /// When that was, or else when the connection was accepted.
+        /// When that client last used the connection, or else when the connection was accepted.
         package var lastUse: NIODeadline
     }
 
@@ -28,7 +28,7 @@ package final class Connection: Sendable {
     }
 
     package let channel: any Channel
-    /// The other end of the socket, which may be a proxy; `Requester.address` is the caller behind it.
+    /// The socket's remote address, which may be a proxy's (see `Requester.address` for the caller behind it).
     package let peerAddress: IPAddress
     private let currentUsage: Mutex<Usage>
     private let standing = Mutex(Standing.evictable)
@@ -42,7 +42,7 @@ package final class Connection: Sendable {
 
     package var usage: Usage { currentUsage.withLock { $0 } }
 
-    /// Whether the caller has closed its side, and so most likely waits for no response.
+    /// Whether the caller has closed its side, which usually means that it is no longer waiting for a response.
     package var hasHungUp: Bool { isInputClosed.load(ordering: .relaxed) || !channel.isActive }
 
     package var isKeptOpen: Bool {
@@ -52,11 +52,12 @@ package final class Connection: Sendable {
         }
     }
 
-    /// Keeps the connection from being closed to make room, until the response to the current request has been sent.
+    /// Protects the connection from eviction until the response to the current request has been sent.
     ///
-    /// Call this before doing what must not happen twice: when a kept connection closes without a response, curl and
-    /// Java send the request again. The slot is held just as long, so responses that nobody reads count against it.
-    /// - Throws: 429 with errcode -1 if the connection is already being closed.
+    /// Call this before doing anything that must not happen twice, because curl and Java resend a request when a
+    /// keep-alive connection closes without a response. The slot is held for the same period, so unread responses count
+    /// against the limit.
+    /// - Throws: 429 with errcode -1 if the connection is already being evicted.
     package func keepOpen(holding slot: Slots.Slot?) throws(Failure) {
         try standing.withLock { standing throws(Failure) in
             if case .evicted = standing {
@@ -75,7 +76,7 @@ package final class Connection: Sendable {
         }
     }
 
-    /// Returns whether the connection may be closed to make room; if so, `keepOpen` fails from now on.
+    /// Returns whether the connection may be evicted, and if so makes later calls to `keepOpen` fail.
     package func markForEviction() -> Bool {
         standing.withLock { standing in
             if case .keptOpen = standing { return false }
@@ -84,7 +85,7 @@ package final class Connection: Sendable {
         }
     }
 
-    /// Asks a caller that has sent `Expect: 100-continue` for its body; only small bodies are invited without this.
+    /// Sends `100 Continue` if the caller is waiting for it, which happens automatically only for small bodies.
     package func inviteBody() {
         channel.triggerUserOutboundEvent(ContinueEvent(), promise: nil)
     }

@@ -1,18 +1,18 @@
 package import HTTPTypes
 package import KeeperMessages
 
-/// What a handler throws; the caller gets `{"errcode": N, "errmsg": "…"}`.
+/// An error that a handler throws, which is sent to the caller as `{"errcode": N, "errmsg": "…"}`.
 package struct Failure: Error {
     package var status: HTTPResponse.Status
     package var message: Message
-    /// The id of the client that was refused, if it is known; the log is throttled for each client by itself.
+    /// The id of the rejected client, if known, so that logging can be throttled per client.
     package var client: String?
-    /// WeChat's code, if there is one; otherwise the status takes its place.
+    /// WeChat's errcode for this error, or nil to send the HTTP status as the errcode.
     package var errcode: Int?
     package var retryAfter: Duration?
-    /// Whether to answer with HTTP 200 as WeChat does; `status` then only counts in the log and the metrics.
+    /// Whether to respond with HTTP 200 as WeChat does, which leaves `status` for the log and the metrics only.
     private(set) var isWeChatStyle = false
-    /// Whether it is only counted, and not logged.
+    /// Whether the failure is counted but not logged.
     private(set) var isRoutine = false
 
     package init(
@@ -29,14 +29,14 @@ package struct Failure: Error {
         self.retryAfter = retryAfter
     }
 
-    /// The answer to a request without a key, which is not worth a line in the log: every browser starts with one.
+    /// The error for a request without a key, which is not logged because every browser's first request lacks one.
     package static var keyMissing: Failure {
         var failure = Failure(.unauthorized, .keyMissing)
         failure.isRoutine = true
         return failure
     }
 
-    /// A mistake in a request for which WeChat has an errcode of its own.
+    /// Creates a bad request error that has a matching WeChat errcode.
     package static func weChat(_ errcode: Int, _ message: Message) -> Failure {
         Failure(.badRequest, message, errcode: errcode)
     }
@@ -55,7 +55,7 @@ package struct Failure: Error {
         case .forbidden: 48_001  // api unauthorized
         case .contentTooLarge, .unsupportedMediaType: 47_001  // data format error
         case .tooManyRequests: 45_011  // api minute-quota reach limit
-        default: -1  // system error, which SDKs repeat
+        default: -1  // system error, which SDKs retry
         }
     }
 }

@@ -8,15 +8,15 @@ package import NIOCore
 /// A small response that either the router or the handler on the event loop can send.
 package struct JSONResponse: Sendable {
     package static let contentType = "application/json; charset=utf-8"
-    /// Unlike `Basic`, this makes no browser ask for a password.
+    /// A challenge that, unlike `Basic`, does not make browsers prompt for a password.
     package static let bearerChallenge = #"Bearer realm="wxkeeper""#
 
     package let status: HTTPResponse.Status
-    /// Besides the type and the length.
+    /// The headers other than `Content-Type` and `Content-Length`.
     package private(set) var headers: [(name: String, value: String)] = []
     package let body: ByteBuffer
 
-    /// A successful response; `epoch` is the term of the leader that fetched the credential behind it.
+    /// Creates a successful response, where `epoch` is the term of the leader that fetched the credential.
     package init(_ json: consuming JSONWriter, epoch: Epoch? = nil) {
         status = .ok
         body = json.finish()
@@ -54,10 +54,10 @@ extension Response {
         }
     }
 
-    /// The response to a request that failed, in the language that the request asks for.
+    /// Creates the error response for a request, in the language that the request asks for.
     package init(_ failure: Failure, to request: Request) {
         self.init(JSONResponse(failure, in: request.language))
-        // The page has a form of its own.
+        // The console has its own login form, so suppress the browser's password prompt.
         if status == .unauthorized, request.hasBrowserHeader {
             headers[.wwwAuthenticate] = JSONResponse.bearerChallenge
         }
@@ -67,7 +67,7 @@ extension Response {
         self.init(status: status, headers: [.contentType: type], body: .init(byteBuffer: ByteBuffer(bytes: bytes)))
     }
 
-    /// A response with a value as JSON, its keys in snake case.
+    /// Creates a JSON response from a value, with keys in snake case.
     package init(json value: some Encodable, status: HTTPResponse.Status = .ok) {
         self.init(JSON.encode(value, snakeCase: true), type: JSONResponse.contentType, status: status)
     }

@@ -1,11 +1,11 @@
 import Basics
 import NIOCore
 
-/// Writes a flat JSON object with its members in the order in which they are added.
+/// Writes a flat JSON object, keeping members in the order in which they are added.
 ///
-/// It is for the answers to reads, where `JSONEncoder` would cost more than all the rest of the request.
+/// It is used for responses to reads, where `JSONEncoder` would cost more than the rest of the request combined.
 package struct JSONWriter {
-    /// Enough for most answers that hold a token.
+    /// Enough for most responses that contain a token.
     private static let initialCapacity = 512
 
     private var buffer = ByteBufferAllocator().buffer(capacity: initialCapacity)

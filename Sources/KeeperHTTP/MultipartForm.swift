@@ -1,12 +1,12 @@
 import Basics
 
-/// Reads just enough of `multipart/form-data` for an appid and a secret; PHP's curl sends an array that way.
+/// A minimal `multipart/form-data` parser for an appid and a secret, since PHP's curl posts an array in that format.
 enum MultipartForm {
     private static let maxLines = 100
     private static let maxNameBytes = 64
     private static let dispositionHeader = "content-disposition:"
 
-    /// The parts that have a name; a value is only the first line of its part.
+    /// Returns the named parts, with only the first line of each as its value.
     static func fields(in body: [UInt8]) -> [(name: String, value: String)] {
         var fields: [(name: String, value: String)] = []
         var nameOfPart: String?
@@ -24,7 +24,7 @@ enum MultipartForm {
         return fields
     }
 
-    /// The `appid` of `Content-Disposition: form-data; name="appid"`.
+    /// Extracts `appid` from `Content-Disposition: form-data; name="appid"`.
     private static func name(inDisposition line: ArraySlice<UInt8>) -> String? {
         let prefix = "name=".utf8
         let options = line.split(separator: UInt8(ascii: ";"), maxSplits: 4).map { $0.drop(while: \.isSpaceOrControl) }

@@ -5,10 +5,10 @@ package import KeeperMessages
 import NIOCore
 
 extension Request {
-    /// The language in which the caller wants to read errors.
+    /// The caller's preferred language for error messages.
     package var language: Language { Language(tag: headers[.acceptLanguage]) }
 
-    /// Whether it has a header by which a browser says which page has caused it.
+    /// Whether the request has a header that browsers use to identify the page that triggered it.
     package var hasBrowserHeader: Bool { HTTPField.Name.browserHeaders.contains(where: headers.contains) }
 
     package var initiator: Initiator {
@@ -28,7 +28,7 @@ extension Request {
         return URLParts(page)?.hosts.lowercased() == head.authority?.lowercased()
     }
 
-    /// Throws 413 if the head announces a body of more than `maxBytes`, and 415 if the body is compressed.
+    /// Throws 413 if `Content-Length` exceeds `maxBytes`, or 415 if the body is compressed.
     package func checkBody(maxBytes: Int) throws(Failure) {
         if let encoding = headers[.contentEncoding], !encoding.equalsIgnoringCase("identity") {
             throw Failure(.unsupportedMediaType, .unsupportedHTTP(name: "Content-Encoding"))
@@ -37,7 +37,7 @@ extension Request {
         guard announcedBytes <= maxBytes else { throw Failure(.contentTooLarge, .bodyTooLarge(maxBytes: maxBytes)) }
     }
 
-    /// The whole body; throws 413 if it has more than `maxBytes`, and 415 if it is compressed.
+    /// Reads the whole body, and throws 413 if it exceeds `maxBytes` or 415 if it is compressed.
     package func collectBody(maxBytes: Int) async throws(Failure) -> [UInt8] {
         try checkBody(maxBytes: maxBytes)
         guard let bytes = try? await body.collect(upTo: maxBytes) else {
@@ -46,13 +46,14 @@ extension Request {
         return Array(buffer: bytes)
     }
 
-    /// The body of a POST that may have its key there; empty for any other method.
+    /// Reads the small body of a POST that may contain the key, and returns no bytes for any other method.
     package func collectUnauthenticatedBody() async throws(Failure) -> [UInt8] {
         guard method == .post else { return [] }
         return try await collectBody(maxBytes: RequestParameters.maxUnauthenticatedBodyBytes)
     }
 
-    /// The members of a JSON body, which may be left out; throws 400 for anything else, or for a member not in `known`.
+    /// Reads the members of an optional JSON body.
+    /// - Throws: 400 if the body is not a JSON object, or has a member that is repeated or not in `known`.
     package func collectJSON(members known: [String]) async throws(Failure) -> RequestParameters {
         let body = try await collectBody(maxBytes: RequestParameters.maxBodyBytes)
         if body.isEmpty { return RequestParameters() }
@@ -70,6 +71,6 @@ extension HTTPField.Name {
     package static let xForwardedFor = Self("X-Forwarded-For")!
     package static let xRealIP = Self("X-Real-IP")!
 
-    /// A request without any of these never has the initiator `otherSite`.
+    /// The headers that identify a page, without which a request's initiator is never `otherSite`.
     package static let browserHeaders: [Self] = [.secFetchSite, .origin, .referer]
 }

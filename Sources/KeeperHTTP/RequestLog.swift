@@ -4,7 +4,7 @@ package import KeeperMessages
 package import Logging
 import Synchronization
 
-/// The log for what callers can cause: it counts refusals, and keeps a flood of them from filling the disk.
+/// Logs events that callers can trigger, with throttling so that a flood of rejections cannot fill the disk.
 package final class RequestLog: Sendable {
     private struct Topic: Hashable {
         let code: String
@@ -21,17 +21,19 @@ package final class RequestLog: Sendable {
 
     private let logger: Logger
     private let silences = Mutex<[Topic: Silence]>([:])
-    /// These start at zero, or Prometheus's `increase` would miss the first refusal.
+    /// The counts start at zero, or Prometheus's `increase` would miss the first rejection.
     private let counts = Mutex(Dictionary(uniqueKeysWithValues: refusingStatuses.map { ($0.code, 0) }))
 
     package init(_ logger: Logger) {
         self.logger = logger
     }
 
-    /// How many requests were refused for their key, rights or rate, by HTTP status.
+    /// The number of requests rejected for their key, permissions or rate, by HTTP status.
     package var refusalCounts: [Int: Int] { counts.withLock { $0 } }
 
-    /// Counts and logs a failure if it is a refusal; without `isThrottled`, the caller must bound how often.
+    /// Counts and logs a failure if its status is 401, 403 or 429.
+    ///
+    /// If `isThrottled` is false, the calling code must limit the rate itself.
     package func note(_ failure: Failure, from address: IPAddress, isThrottled: Bool = true) {
         guard Self.refusingStatuses.contains(failure.status) else { return }
         counts.withLock { $0[failure.status.code, default: 0] += 1 }
@@ -49,7 +51,7 @@ package final class RequestLog: Sendable {
         }
     }
 
-    /// Logs a kind of message at most once a minute for each client, and says how many were left out before it.
+    /// Logs each kind of message at most once a minute per client, along with how many were suppressed before it.
     package func warn(_ message: Message, client: String? = nil, metadata: Logger.Metadata = [:]) {
         guard let suppressedCount = breakSilence(on: Topic(code: message.code, client: client)) else { return }
         var metadata = metadata
@@ -59,7 +61,7 @@ package final class RequestLog: Sendable {
         logger.log(message, metadata: metadata)
     }
 
-    /// Returns nil while the topic is silenced, and otherwise how many messages the last silence swallowed.
+    /// Returns nil while the topic is throttled, or else the number of messages suppressed since it was last logged.
     private func breakSilence(on topic: Topic) -> Int? {
         let now = ContinuousClock.now
         return silences.withLock { silences in

@@ -4,35 +4,37 @@ import KeeperMessages
 
 /// The parameters of a query or a small body, parsed as bytes in linear time.
 package struct RequestParameters: Sendable {
-    /// For the bodies of our own paths.
+    /// The limit for request bodies on our own paths.
     package static let maxBodyBytes = 16 << 10
-    /// For a body that has the key in it, and so is read before we know who sends it.
+    /// The limit for a body that contains the key, and so has to be read before authentication.
     package static let maxUnauthenticatedBodyBytes = 4 << 10
-    /// How many parameters a call to WeChat may have; each costs a few hashes, and strangers get that far.
+    /// The most parameters in a call to WeChat, since each costs a few hashes even for an unauthenticated caller.
     package static let maxCount = 100
-    /// One more is parsed, so that `areTooMany` can tell that the rest has been left out.
+    /// Parsing one extra parameter lets `areTooMany` detect that the rest was skipped.
     private static let parsingLimit = maxCount + 1
     private static let byteOrderMark: [UInt8] = [0xEF, 0xBB, 0xBF]
 
-    /// In the order in which they were sent, with duplicates.
+    /// The parameters in the order in which they were sent, including duplicates.
     package private(set) var pairs: [(name: String, value: String)] = []
 
     package init() {}
 
-    /// A `+` stays as it is: programs paste Base64 keys into URLs, and no parameter of ours has a space.
+    /// Parses a query, keeping `+` as is: programs paste Base64 keys into URLs, and none of our values has a space.
     package init(query: ArraySlice<UInt8>) {
         pairs = Form.fields(query, limit: Self.parsingLimit, plusIsSpace: false)
     }
 
-    /// Nil unless the body is a JSON object, with or without a byte order mark.
+    /// Parses a JSON object with an optional byte order mark, or returns nil for anything else.
     package init?(json body: [UInt8]) {
         let json = body.trimmingPrefix(Self.byteOrderMark)
         guard let fields = JSON.fields(json, limit: Self.parsingLimit) else { return nil }
         pairs = fields
     }
 
-    /// The parameters of one of WeChat's GET paths, which takes them from the body of a POST too; the query wins.
-    /// - Throws: WeChat's errcode for any other method.
+    /// Collects the parameters for one of WeChat's GET paths, which also accept them in the body of a POST.
+    ///
+    /// The query takes precedence over the body.
+    /// - Throws: WeChat's errcode 43001 for any method other than GET, HEAD or POST.
     package init(query: RequestParameters, method: HTTPRequest.Method, body: [UInt8]) throws(Failure) {
         switch method {
         case .get, .head: pairs = query.pairs
@@ -41,10 +43,10 @@ package struct RequestParameters: Sendable {
         }
     }
 
-    /// Whether there are more than `maxCount`, in which case `pairs` may lack some.
+    /// Whether there are more than `maxCount` parameters, in which case `pairs` may be incomplete.
     package var areTooMany: Bool { pairs.count > Self.maxCount }
 
-    /// The first value with this name that is not empty.
+    /// The first non-empty value with this name.
     package subscript(name: String) -> String? {
         pairs.first { $0.name.hasSameBytes(as: name) && !$0.value.isEmpty }?.value
     }
@@ -63,7 +65,7 @@ package struct RequestParameters: Sendable {
         return value
     }
 
-    /// A whole number from 1 to `max`, or nil if it is missing; throws 400 for anything else.
+    /// Returns an integer from 1 to `max`, or nil if the parameter is missing, and throws 400 for any other value.
     package func number(_ name: String, max: Int) throws(Failure) -> Int? {
         guard let found = self[name] else { return nil }
         guard let number = Int(found), (1...max).contains(number) else {
@@ -72,7 +74,7 @@ package struct RequestParameters: Sendable {
         return number
     }
 
-    /// The case that the value names, or nil if it is missing; throws 400 for anything else.
+    /// Returns the matching case, or nil if the parameter is missing, and throws 400 for any other value.
     package func choice<Choice>(_ name: String, of type: Choice.Type) throws(Failure) -> Choice?
     where Choice: RawRepresentable<String> & CaseIterable {
         guard let found = self[name]?.printable() else { return nil }
@@ -82,7 +84,7 @@ package struct RequestParameters: Sendable {
         return choice
     }
 
-    /// Whether the value is `true`; throws 400 unless it is that, `false` or missing.
+    /// Returns whether the value is `true`, and throws 400 unless it is `true`, `false` or missing.
     package func flag(_ name: String) throws(Failure) -> Bool {
         enum Flag: String, CaseIterable {
             case `true`, `false`
@@ -90,7 +92,7 @@ package struct RequestParameters: Sendable {
         return try choice(name, of: Flag.self) == .true
     }
 
-    /// Throws 400 for a name that is unknown or repeated; ignoring it would answer a question that was not asked.
+    /// Throws 400 for an unknown or repeated name, because ignoring it would silently change the request's meaning.
     package func check(against known: [String]) throws(Failure) {
         for (index, pair) in pairs.enumerated() {
             guard known.contains(where: pair.name.hasSameBytes) else {
@@ -104,7 +106,7 @@ package struct RequestParameters: Sendable {
         }
     }
 
-    /// Goes by the looks of the body, not by its type: curl labels JSON as a form, and WeChat accepts that.
+    /// Detects the format from the body itself, since curl labels JSON as a form and WeChat accepts that.
     private static func pairs(inBodyOfAnyType body: [UInt8]) -> [(name: String, value: String)] {
         if body.starts(with: "--".utf8) { return MultipartForm.fields(in: body) }
         if let json = RequestParameters(json: body) { return json.pairs }

@@ -1,21 +1,21 @@
 package import KeeperCore
 import Synchronization
 
-/// What has been found out about one request so far, for the call log and the usage.
+/// What is known about a request so far, for the call log and usage statistics.
 ///
-/// Each step notes what it learns, so that whoever records the request at its end knows it even if a later step throws.
+/// Each step records what it learns, so the facts are available when the request is logged even if a later step throws.
 package final class Attribution: Sendable {
     package struct Facts: Sendable {
-        /// Whose key or pass it has shown; empty for a call that needs none, and nil for a stranger.
+        /// The id of the client that sent the key or pass, empty for a keyless call, or nil if unauthenticated.
         package var client: String?
-        /// The digest of the key that it has shown, if that was accepted or has ended.
+        /// The digest of the request's key, if the key was accepted or has expired.
         package var keyDigest: [UInt8]?
-        /// The app that it is for, once the caller is known to be allowed to use it.
+        /// The app that the request is for, once the caller has been authorized to use it.
         package var app: AppID?
-        /// From WeChat's last answer.
+        /// The errcode of WeChat's last response.
         package var errcode = 0
         package var rid: String?
-        /// The code of a failure of ours, where the `Failure` that is thrown does not tell it.
+        /// The code of one of our own errors, for cases where the thrown `Failure` does not carry it.
         package var error: String?
     }
 

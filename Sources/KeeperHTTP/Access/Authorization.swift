@@ -10,10 +10,10 @@ package struct Authorization {
     /// Nil for `Bearer`.
     let basicUser: String?
 
-    /// Whether a browser may have added it by itself, as it does once an operator has logged in to the status page.
+    /// Whether the scheme is Basic, which browsers send automatically once an operator has logged in to the console.
     package var isBasic: Bool { basicUser != nil }
 
-    /// Nil for any other scheme, and if the value is malformed.
+    /// Parses a header value, or returns nil if it is malformed or uses another scheme.
     package init?(_ header: String) {
         let bytes = header.utf8
         guard bytes.count <= Self.maxBytes, let space = bytes.firstIndex(of: UInt8(ascii: " ")) else { return nil }
@@ -37,7 +37,7 @@ package struct Authorization {
 }
 
 extension Requester {
-    /// Whose key is in an `Authorization` header.
+    /// Looks up the key in an `Authorization` header, and checks that a Basic user name matches the key's client.
     package func holder(of authorization: Authorization) -> Directory.KeyHolder? {
         guard let holder = holder(ofKey: authorization.key) else { return nil }
         if let id = authorization.basicUser, !id.hasSameBytes(as: holder.client.id) { return nil }

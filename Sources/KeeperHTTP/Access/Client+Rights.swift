@@ -5,7 +5,10 @@ package import KeeperCore
 package import KeeperMessages
 
 extension Directory.KeyHolder {
-    /// The one client that stands for all who show the app's AppSecret; nil unless this is it and `drop-in` allows that.
+    /// Authenticates a caller that sent the app's AppSecret as its key.
+    ///
+    /// All such callers share one synthetic client. Returns nil if `text` is not the AppSecret or `drop-in` does not
+    /// allow this.
     package init?(appSecret text: String, of app: App) {
         guard app.takesSecretAsKey, Crypto.isEqual(app.secret.reveal().utf8, text.utf8) else { return nil }
         let client = Client(holdingSecretOf: app)
@@ -14,7 +17,7 @@ extension Directory.KeyHolder {
 }
 
 extension Directory {
-    /// The client with this id, which may be the one that stands for all who show an AppSecret.
+    /// Returns the client with this id, which may be the synthetic client for callers that send an AppSecret.
     func clientOrAppSecretHolder(id: String) -> Client? {
         if let client = client(id: id) { return client }
         guard id.hasPrefix(Client.appSecretPrefix) else { return nil }
@@ -33,12 +36,12 @@ extension Client {
         self.init(id: Self.appSecretPrefix + app.id.rawValue, key: app.secret, apps: [app.id], rights: rights)
     }
 
-    /// Throws 403 unless the client has the right.
+    /// Throws 403 unless the client has the permission.
     package func require(_ right: Right) throws(Failure) {
         guard can(right) else { throw refusal(.rightMissing(client: id, right: right.rawValue)) }
     }
 
-    /// The 403 for something that this client may not do.
+    /// Returns a 403 error that is attributed to this client.
     package func refusal(_ message: Message, errcode: Int? = nil) -> Failure {
         Failure(.forbidden, message, client: id, errcode: errcode)
     }

@@ -1,11 +1,13 @@
-/// Who has caused a request, as far as its headers tell.
+/// What triggered a request, judging by its headers.
 ///
-/// It matters because a browser adds the status page's password to a request whichever site has caused it.
+/// This matters because a browser adds the console's password to a request no matter which site triggered it.
 package enum Initiator: Sendable {
-    /// A program, our own page, or somebody who has typed the address.
+    /// A program, the console itself, or a user who typed the URL.
     case caller
-    /// The browser says that another site's page has caused it.
+    /// The browser reports that a page on another site triggered the request.
     case otherSite
-    /// Nothing names a page, but the body is not JSON. A page can hide where it is, but its forms cannot send JSON.
+    /// No header identifies a page, but the body is not JSON.
+    ///
+    /// A page can hide its origin, but its forms cannot send JSON.
     case possibleForm
 }

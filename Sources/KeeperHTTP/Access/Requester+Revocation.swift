@@ -5,11 +5,12 @@ import KeeperCore
 import KeeperMessages
 import NIOCore
 
-/// A request is authorized when its head arrives, but a client can hold its body back, and a handler may wait.
+/// Checks that a client still has access while its request is in progress.
 ///
-/// So access is confirmed as the body arrives, before a call goes to WeChat, and before a route's response is sent.
+/// A request is authorized when its head arrives, but the client can delay the body and a handler may have to wait. So
+/// access is checked again as the body arrives, before a call is sent to WeChat, and before a route's response is sent.
 extension Requester {
-    /// Why the accepted client may no longer continue; nil if it may, or if no client has been accepted.
+    /// The error to send if the authenticated client has lost access, or nil if it has not or there is no such client.
     ///
     /// It is a 401 if the key has been revoked or has expired, and a 403 if the client has lost any permission.
     package var revocation: Failure? {
@@ -31,7 +32,7 @@ extension Requester {
         if let revocation { throw revocation }
     }
 
-    /// The same body, which fails with the `revocation` instead of yielding a further buffer or ending.
+    /// Wraps a body so that every read, including the last, throws the `revocation` if there is one.
     package func confirmingAccess(whileReading body: RequestBody) -> RequestBody {
         RequestBody(asyncSequence: ConfirmedBody(body: body, requester: self))
     }
@@ -62,7 +63,7 @@ extension Client {
     fileprivate func hasAllPermissions(of other: Client) -> Bool {
         let hasAllRights = other.rights.allSatisfy(can)
         let hasAllApps = other.apps?.allSatisfy(mayUse) ?? (apps == nil)
-        // An empty list stands for all paths.
+        // An empty list allows all paths.
         let hasAllPaths = other.calls.isEmpty ? calls.isEmpty : other.calls.allSatisfy(calls.contains)
         return hasAllRights && hasAllApps && hasAllPaths
     }

@@ -2,12 +2,12 @@ package import Basics
 package import KeeperConfiguration
 import KeeperMessages
 
-/// Where a request comes from, and the directory as it was when the request arrived.
+/// The sender of a request, and a snapshot of the directory from when the request arrived.
 package struct Requester: Sendable {
-    /// The caller's address, as far as it can be believed.
+    /// The caller's address, as far as it can be trusted.
     package struct Origin {
         package let address: IPAddress
-        /// Whether that address says in `X-Forwarded-For` that it speaks for somebody else, and is not trusted.
+        /// Whether that address sent an `X-Forwarded-For` header but is not a trusted proxy.
         package let isUntrustedProxy: Bool
     }
 
@@ -15,10 +15,10 @@ package struct Requester: Sendable {
 
     package let directory: Directory
     package let connection: Connection
-    /// All `X-Forwarded-For` headers as one list; only `origin` says how much of it can be believed.
+    /// All `X-Forwarded-For` headers joined into one list, which is untrusted input (use `origin` instead).
     package let forwardedFor: String?
     package let attribution = Attribution()
-    /// Tells whether the client has lost its access since; see `revocation`.
+    /// The live directory, which `revocation` uses to check whether the client has since lost access.
     let currentDirectory: CurrentDirectory
 
     package init(on connection: Connection, forwardedFor: String?, directory: CurrentDirectory) {
@@ -31,7 +31,10 @@ package struct Requester: Sendable {
     /// The caller's address, behind any trusted proxies.
     package var address: IPAddress { origin.address }
 
-    /// Each proxy appends the address that it saw, so the list is believed from its end while a trusted proxy wrote it.
+    /// Where the request came from, according to the socket and `X-Forwarded-For`.
+    ///
+    /// Each proxy appends the address that it saw. So we walk the list from the end, and stop at the first address that
+    /// is not a trusted proxy.
     package var origin: Origin {
         var address = connection.peerAddress
         guard let forwardedFor else { return Origin(address: address, isUntrustedProxy: false) }
@@ -48,33 +51,34 @@ package struct Requester: Sendable {
         return Origin(address: address, isUntrustedProxy: false)
     }
 
-    /// Whose key the request has shown, unless that has ended.
+    /// Looks up the client that owns a key, or returns nil if the key is unknown or has expired.
     package func holder(ofKey key: String) -> Directory.KeyHolder? {
         guard let holder = directory.holderEvenIfExpired(ofKey: key), !refusesAsEnded(holder.key) else { return nil }
         return holder
     }
 
-    /// Whether the key has ended; its use is noted all the same, so that the page shows who is still trying it.
+    /// Returns whether the key has expired, and if so records the attempt so that the console shows who still uses it.
     package func refusesAsEnded(_ key: Client.Key) -> Bool {
         guard key.hasExpired else { return false }
         attribution.note { $0.keyDigest = key.digest }
         return true
     }
 
-    /// Takes the request for this client's, whose key or pass it has shown.
+    /// Accepts the request as coming from the client whose key or pass it carries.
     ///
-    /// Every way in calls this, so a check that must hold for all callers belongs here. Each of them then checks the
-    /// right, the rate and the app by itself:
+    /// Every entry point calls this, so a check that applies to all callers belongs here. Each entry point then does
+    /// its own permission, rate and app checks:
     /// - `Gatekeeper`, for a key in the `Authorization` header of our own routes.
     /// - `DropInController`, for a key or an AppSecret on WeChat's token paths, and for Wechaty's `/token`.
     /// - `Callers`, for a pass or a key in a gateway call or on WeChat's ticket paths.
-    /// - `Logins`, for a key or an AppSecret in a user's login.
+    /// - `Logins`, for a key or an AppSecret in a user login.
     ///
-    /// Calls that need no key, and tickets that are read with the app's real token, have no client and never come here.
-    /// - Throws: 403 unless the client's `from` allows the caller's address, and any `revocation`.
+    /// Keyless calls, and ticket reads that use the app's real token, have no client and never get here.
+    /// - Throws: 403 unless the client's `from` setting allows the caller's address, or the `revocation` if there is
+    ///   one.
     package func accept(as holder: Directory.KeyHolder) throws(Failure) {
         let client = holder.client
-        // Most clients have no `from`, and finding the address takes time.
+        // Most clients have no `from` setting, so skip the cost of resolving the address.
         guard client.networks.isEmpty || client.mayConnect(from: address) else {
             attribution.note { $0.client = client.id }
             throw client.refusal(.addressNotAllowed(client: client.id, address: address))
@@ -84,7 +88,7 @@ package struct Requester: Sendable {
             facts.client = client.id
             facts.keyDigest = holder.key.digest
         }
-        // A key in the body may arrive long after `directory` was taken.
+        // A key in the body may arrive long after the `directory` snapshot was taken.
         if currentDirectory.value !== directory {
             try confirmAccess()
         }
@@ -94,7 +98,7 @@ package struct Requester: Sendable {
         directory.configuration.node.trustedProxies.contains { $0.contains(address) }
     }
 
-    /// The list is not split as a whole, because a stranger can make it thousands of hops long.
+    /// Removes one hop at a time instead of splitting the list, because an attacker can make it thousands of hops long.
     private static func removeLastHop(from hops: inout ArraySlice<UInt8>) -> ArraySlice<UInt8> {
         let list = hops
         guard let comma = list.lastIndex(of: UInt8(ascii: ",")) else {
@@ -105,7 +109,7 @@ package struct Requester: Sendable {
         return list[(comma + 1)...]
     }
 
-    /// Some load balancers add the port, which is ignored; so any default will do.
+    /// Parses the address of a hop, ignoring the port that some load balancers add (so the default port is arbitrary).
     private static func address(inHop bytes: ArraySlice<UInt8>) -> IPAddress {
         let hop = String(utf8: bytes).trimmed.printable()
         if let address = IPAddress(hop) { return address }

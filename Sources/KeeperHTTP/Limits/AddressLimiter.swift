@@ -1,14 +1,14 @@
 package import Basics
 import Synchronization
 
-/// Admits a number of events per address in a window of time, which begins with that address's first event.
+/// Limits the events per address in a fixed time window, which starts at that address's first event.
 package final class AddressLimiter: Sendable {
     private struct Window {
         let end: ContinuousClock.Instant
         var count = 0
     }
 
-    /// Beyond this, all counts start again; that is cheap, and refuses nobody wrongly.
+    /// All counts are reset when this many addresses are tracked, which is cheap and never causes a false rejection.
     private static let maxAddresses = 10_000
 
     private let limit: Int

@@ -3,32 +3,32 @@ package import KeeperConfiguration
 import KeeperMessages
 import Synchronization
 
-/// Enforces each client's `limits` at this node; the counts survive a reload.
+/// Enforces each client's `limits` on this node, with counts that survive a reload.
 ///
-/// It uses the generic cell rate algorithm: each request puts the client into debt by one interval, time pays the debt
-/// off, and a request is refused if the debt would exceed the burst.
+/// It uses the generic cell rate algorithm: each request adds one interval to the client's debt, the debt shrinks as
+/// time passes, and a request is rejected if the debt would exceed the burst.
 package final class RateLimiter: Sendable {
     package enum Kind: String, Sendable {
         case reads
         case reports
         case calls
-        /// Lines in the log about a client's refused calls.
+        /// Log lines about a client's rejected calls.
         case loggedRefusals
-        /// Entries in the call log about them.
+        /// Call log entries about a client's rejected calls.
         case recordedRefusals
 
-        /// For how long a client may save up its rate.
+        /// How much unused rate a client can save up for a burst.
         fileprivate var burst: Duration {
             switch self {
             case .reads, .calls: .seconds(1)
-            // A whole farm finds its token dead at the same moment.
+            // All servers of a farm notice an invalid token at the same moment.
             case .reports: .seconds(20)
             case .loggedRefusals: .seconds(60)
             case .recordedRefusals: .seconds(1000)
             }
         }
 
-        /// Per second; nil for no limit.
+        /// Returns the rate per second, or nil if it is unlimited.
         fileprivate func rate(in limits: Limits) -> Int? {
             switch self {
             case .reads: limits.reads
@@ -53,7 +53,7 @@ package final class RateLimiter: Sendable {
 
     package init() {}
 
-    /// Counts a request; throws 429 with the time to wait if it is one too many.
+    /// Counts a request, or throws 429 with the time to wait if the client is over its limit.
     package func admit(_ client: Client, _ kind: Kind) throws(Failure) {
         guard let rate = kind.rate(in: client.limits) else { return }
         guard case .refused(let wait) = tryToAdmit(client, kind) else { return }
@@ -61,7 +61,7 @@ package final class RateLimiter: Sendable {
         throw Failure(.tooManyRequests, message, client: client.id, retryAfter: wait)
     }
 
-    /// Counts a request, unless it is refused.
+    /// Decides whether a request is within the limit, and counts it only if it is.
     package func tryToAdmit(_ client: Client, _ kind: Kind, at now: ContinuousClock.Instant = .now) -> Decision {
         guard let rate = kind.rate(in: client.limits) else { return .admitted }
         let interval = Duration.seconds(1) / rate

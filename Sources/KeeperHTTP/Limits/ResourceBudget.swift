@@ -1,14 +1,14 @@
-/// Divides a node's file descriptors, connections and memory between its features, so that none can starve another.
+/// Divides a node's file descriptors, connections and memory among its features, so that none can starve another.
 ///
-/// A reserve for the lease and for renewals comes first. The features get their full caps if the remaining descriptors
-/// suffice, which takes a limit of about 6 700. Otherwise all caps shrink in proportion.
+/// A reserve for the lease and for renewals is set aside first. The features get their full caps if enough descriptors
+/// remain, which requires a limit of about 6 700. Otherwise all caps shrink proportionally.
 ///
-/// The full caps are what fits into 512 MB, since each connection and request has a bounded size.
+/// Every connection and request has a bounded size, and the full caps are chosen to fit in 512 MB.
 package struct ResourceBudget: Sendable {
     /// How many requests of one kind may be in progress.
     package struct Cap: Sendable {
         package let total: Int
-        /// For one client, address or app.
+        /// The limit for one client, address or app.
         package let perHolder: Int
 
         fileprivate func scaled(by factor: Double) -> Cap {
@@ -40,29 +40,31 @@ package struct ResourceBudget: Sendable {
         /// The core works on 64 credentials at a time (`Schedule.maxConcurrentSteps`), each with one request to WeChat
         /// or to the leader.
         static let renewals = 64 * descriptorsPerRequest
-        /// All other requests to nodes, and those to the webhook.
+        /// All other requests to nodes, and requests to the webhook.
         static let peersAndWebhook = 16 * descriptorsPerRequest
         static let perEventLoop = 3
     }
 
     /// libcurl may try an IPv6 and an IPv4 address at once.
     ///
-    /// Idle keep-alive connections need no extra descriptors, because a `CurlClient` closes one when it needs the room.
+    /// Idle keep-alive connections need no extra descriptors, because a `CurlClient` closes one when it needs room.
     private static let descriptorsPerRequest = 2
-    /// A listener accepts connections in batches, and so can overshoot its cap until the evicted ones have closed.
+    /// A listener accepts connections in batches, so it can overshoot its cap until the evicted ones have closed.
     private static let descriptorsPerConnection = 1.125
     private static let publicShare = 0.25
 
-    /// Whether the descriptor limit has lowered the caps.
+    /// Whether the caps were lowered to fit the descriptor limit.
     package let isReduced: Bool
 
-    // MARK: Caps that follow from descriptors
+    // MARK: Caps derived from descriptors
 
-    /// At `node.listen`.
+    /// Connections to `node.listen`.
     package let connections: Int
-    /// At `node.public`.
+    /// Connections to `node.public`.
     package let publicConnections: Int
-    /// Gateway calls, per client; each takes a request to WeChat, a spool file and about 1 MB.
+    /// Gateway calls, per client.
+    ///
+    /// Each needs a request to WeChat, a spool file and about 1 MB.
     package let calls: Cap
     /// Gateway calls without a key, per address.
     package let keylessCalls: Cap
@@ -71,14 +73,20 @@ package struct ResourceBudget: Sendable {
 
     // MARK: Caps on pinned connections
     //
-    // These requests and gateway calls protect their connection from eviction. All together can pin at most three
-    // quarters of a port's connections, so a read or a health check always finds room.
+    // These requests and gateway calls protect their connection from eviction. Together they can pin at most three
+    // quarters of a port's connections, so there is always room for a read or a health check.
 
-    /// Requests to `/events`, per client; a response may have a few megabytes.
+    /// Requests to `/events`, per client.
+    ///
+    /// Each response can be a few megabytes.
     package let longPolls: Cap
-    /// Per app; further pushes are handled too, but their connections can be evicted.
+    /// Pushes that pin their connection, per app.
+    ///
+    /// Further pushes are still handled, but their connections can be evicted.
     package let pinnedPushes: Cap
-    /// The status, the metrics and similar documents, per client; each may have megabytes.
+    /// Requests for the status, the metrics and similar documents, per client.
+    ///
+    /// Each response can be megabytes.
     package let renders: Cap
     /// Changes through the admin API, per client.
     package let changes: Cap
@@ -87,23 +95,26 @@ package struct ResourceBudget: Sendable {
 
     // MARK: Caps on memory
     //
-    // These also count requests whose connection has closed, which the caps on connections do not.
+    // Unlike the caps on connections, these also count requests whose connection has closed.
 
     /// Verified pushes that are being stored or replied to, per app.
     package let pushes = Cap(total: 768, perHolder: 512)
-    /// Pushes with a body larger than any connection may hold, per address.
+    /// Pushes whose body exceeds the memory that every connection is allowed, per address.
     package let largePushes = Cap(total: 64, perHolder: 8)
-    /// Pushes that wait because another cap is reached, per address, with verified and unverified ones counted apart.
+    /// Pushes that are waiting for another cap, per address, with verified and unverified ones counted separately.
     package let waitingPushes = Cap(total: 256, perHolder: 128)
-    /// Requests to `/events/ack`, per client; the ids take many times the size of the body on their way to the store.
+    /// Requests to `/events/ack`, per client.
+    ///
+    /// On their way to the store, the ids take many times the body's size in memory.
     package let acknowledgements = Cap(total: 128, perHolder: 64)
 
-    /// Computes the caps, none of which is ever less than 1.
+    /// Computes the caps, each of which is at least 1.
     ///
     /// - Parameters:
-    ///   - descriptors: the process's limit on open files. Below 1 024, the reserve may be too small.
-    ///   - eventLoops: how many threads serve `node.listen`.
-    ///   - usesTLS: whether `node.listen` does.
+    ///   - descriptors: The process's limit on open files. Below 1 024, the reserve may be too small.
+    ///   - eventLoops: The number of threads that serve `node.listen`.
+    ///   - usesTLS: Whether `node.listen` uses TLS.
+    ///   - hasPublicPort: Whether the node also listens on `node.public`.
     package init(descriptors: Int = 65_536, eventLoops: Int = 1, usesTLS: Bool = false, hasPublicPort: Bool = false) {
         let fixedReserve = Reserve.process + Reserve.redis + Reserve.renewals + Reserve.peersAndWebhook
         let reserve = min(fixedReserve + eventLoops * Reserve.perEventLoop, descriptors / 2)
@@ -124,7 +135,7 @@ package struct ResourceBudget: Sendable {
         keylessCalls = Full.keylessCalls.scaled(by: factor)
         deliveries = Full.deliveries.scaled(by: factor)
 
-        // The full caps on pinning are chosen for the smaller of the two full ports.
+        // The full pinning caps are sized for the TLS connection cap, which is the smaller of the two.
         let pinningFactor = min(1, Double(connections) / Double(Full.tlsConnections))
         longPolls = Full.longPolls.scaled(by: pinningFactor)
         pinnedPushes = Full.pinnedPushes.scaled(by: pinningFactor)
@@ -133,9 +144,9 @@ package struct ResourceBudget: Sendable {
         operations = Full.operations.scaled(by: pinningFactor)
     }
 
-    /// How many of a port's connections may have sent an unusually large head.
+    /// Returns how many of a port's connections may hold an unusually large request head.
     ///
-    /// Parsed, the largest head takes about 80 KB, which is more than all the rest of a connection.
+    /// Once parsed, the largest head takes about 80 KB, which is more than everything else in a connection.
     package static func largeHeads(among connections: Int) -> Int {
         connections.scaled(by: 0.25)
     }

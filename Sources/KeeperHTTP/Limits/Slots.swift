@@ -1,8 +1,8 @@
 import Synchronization
 
-/// Bounds how many requests of one kind are in progress: all together, and those of one holder.
+/// Limits how many requests of one kind are in progress, both in total and per holder.
 package final class Slots: Sendable {
-    /// One request in progress, for as long as this object lives.
+    /// One request in progress, whose slot is freed when this object is released.
     package final class Slot: Sendable {
         private let slots: Slots
         private let holder: String
@@ -35,10 +35,10 @@ package final class Slots: Sendable {
         self.init(total: cap.total, perHolder: cap.perHolder)
     }
 
-    /// How many are taken.
+    /// The number of slots in use.
     package var count: Int { taken.withLock { $0.count } }
 
-    /// Nil if none is left, or if the holder has its share.
+    /// Takes a slot, or returns nil if none is free or the holder has reached its limit.
     package func take(for holder: String) -> Slot? {
         taken.withLock { taken in
             guard taken.count < total, taken.byHolder[holder, default: 0] < perHolder else { return nil }
