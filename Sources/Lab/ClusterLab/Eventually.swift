@@ -1,6 +1,6 @@
 /// Polls until `condition` holds, and throws a ``LabError`` that quotes `expectation` if it does not within `timeout`.
 ///
-/// The default timeout is generous, so that only a fault reaches it and a busy machine does not.
+/// The default timeout is generous, so that it is reached only by a real failure and not on a busy machine.
 package func eventually(
     _ expectation: @autoclosure () -> String,
     within timeout: Duration = .seconds(60),

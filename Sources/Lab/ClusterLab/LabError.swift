@@ -1,4 +1,4 @@
-/// Something in the laboratory did not start, or did not happen in time.
+/// An error for a lab process that failed to start, or a condition that was not met in time.
 package struct LabError: Error, CustomStringConvertible {
     package let description: String
 

@@ -1,5 +1,5 @@
 extension Sequence where Element: Sendable {
-    /// Transforms up to `limit` elements at once, and keeps their order.
+    /// Transforms up to `limit` elements concurrently, preserving their order.
     @discardableResult
     package func concurrentMap<Value: Sendable>(
         limit: Int = .max,
@@ -8,7 +8,7 @@ extension Sequence where Element: Sendable {
         try await withThrowingTaskGroup(of: IndexedValue<Value>.self) { group in
             var results: [IndexedValue<Value>] = []
             for (index, element) in enumerated() {
-                // Once the group is full, a task has to end before the next one starts.
+                // Once the group is full, wait for a task to finish before starting the next.
                 if index >= limit, let result = try await group.next() {
                     results.append(result)
                 }

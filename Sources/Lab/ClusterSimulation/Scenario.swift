@@ -7,9 +7,9 @@ struct Scenario {
         var overlap: Int
     }
 
-    /// Short lives bring many renewals into a storm.
+    /// Short lifetimes put many renewals into a storm.
     ///
-    /// With the last, no token is due while the world lasts.
+    /// With the last entry, no token is due for renewal during the run.
     private static let lifetimes = [
         Lifetimes(life: 8, overlap: 4),
         Lifetimes(life: 8, overlap: 4),
@@ -17,23 +17,24 @@ struct Scenario {
         Lifetimes(life: 7200, overlap: 20),
     ]
 
-    /// What a world keeps beside one classic token.
+    /// The credentials that a world has in addition to one classic token.
     private static let companions: [[CredentialSpec]] = [[], [.stable], [.wecom], [.ticket], [.otherClassic, .stable]]
     private static let companionsInOutages: [[CredentialSpec]] = [[.stable], [.wecom], [.stable, .stableTicket]]
 
-    /// The life of WeChat's tokens, in seconds.
+    /// The lifetime of WeChat's tokens, in seconds.
     let life: Double
     /// One for each node.
     let schedules: [Schedule]
     let credentials: [CredentialSpec]
-    /// The faults to pick from; some may be listed several times.
+    /// The faults to pick from, where duplicates make a fault more likely.
     let faults: [WorldFault]
-    /// Whether no fault gives a reason to rotate, so that any rotation is a violation.
+    /// Whether none of the faults justifies a rotation, so that any rotation is a violation.
     let isQuiet: Bool
 
     init(_ kind: Trial.Kind, without omittedRule: Rule?, random: inout SplitMix64) {
-        // Two promises need either the nodes or Redis to remember: no needless rotation, and unequal settings. So some
-        // worlds are spared the restarts, and some the loss of data, which a failover always brings.
+        // Two guarantees hold only if either the nodes or Redis keep their state: no needless rotations, and safety
+        // with unequal settings. So some worlds have no restarts, and others have no data loss (which every failover
+        // causes).
         let avoidableDataLoss = kind == .replicas ? [] : WorldFault.dataLoss
         let spared = random.pick([[], [], WorldFault.restarts, avoidableDataLoss])
         let hasMemory = !spared.isEmpty
@@ -69,7 +70,7 @@ struct Scenario {
     ) -> [WorldFault] {
         let allowed = WorldFault.allCases.filter { $0 != .failOver && !excluded.contains($0) }
         var faults = allowed
-        // A few kinds of fault again and again reach corners that an even mix does not.
+        // Repeating a few kinds of fault reaches corner cases that an even mix does not.
         if random.flipCoin() {
             faults = (0..<5).map { _ in random.pick(allowed) }
         }

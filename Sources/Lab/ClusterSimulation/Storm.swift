@@ -17,7 +17,7 @@ final class Storm {
         self.trace = trace
     }
 
-    /// Returns the number of faults, some of which may last beyond the storm.
+    /// Runs the storm and returns the number of faults injected, some of which may still be active.
     func run() -> Int {
         if kind == .outage {
             planOutages()
@@ -39,7 +39,7 @@ final class Storm {
         return faultCount
     }
 
-    /// Lets Redis leave and return an odd number of times, so that it is away at the end.
+    /// Toggles Redis an odd number of times, so that it is unavailable when the storm ends.
     private func planOutages() {
         for _ in 0..<world.pick([1, 1, 3, 5]) {
             world.after(world.between(0, Self.length)) { [world, trace] in

@@ -1,22 +1,22 @@
 import Basics
 package import KeeperCore
 
-/// Draws a world from a seed, subjects it to faults and callers, and then expects it to recover.
+/// Generates a world from a seed, subjects it to faults and callers, and then expects it to recover.
 ///
-/// All the while the world checks that
-/// - rotating calls never overlap, and are never made without Redis;
-/// - no rotation is lost without a mark, and nothing provisional is stored;
-/// - no node goes back to an older token, promises one for too long, or forgets whose token it serves;
-/// - every caller gets one answer in time.
+/// Throughout the run, the world checks these invariants:
+/// - Rotating calls never overlap, and are never made without Redis.
+/// - No rotation is lost without a mark, and nothing provisional is stored.
+/// - No node reverts to an older token, overstates a token's lifetime, or forgets which app a served token belongs to.
+/// - Every caller gets exactly one response, on time.
 package struct Trial: Sendable {
     package enum Kind: String, CaseIterable, Sendable {
-        /// A fault every three seconds; 1 % of replies are lost.
+        /// A fault every three seconds, and 1 % of replies are lost.
         case ordinary
-        /// The same behind Sentinel, with two masters again and again.
+        /// Like `ordinary`, but with Sentinel and frequent periods with two masters.
         case replicas
-        /// A fault every 0.7 s; 25 % of replies are lost.
+        /// A fault every 0.7 s, and 25 % of replies are lost.
         case harsh
-        /// Like `ordinary`, but Redis leaves for long, and all except classic tokens must recover without it.
+        /// Like `ordinary`, but with long Redis outages, during which stable and WeCom tokens must still recover.
         case outage
     }
 
@@ -26,19 +26,19 @@ package struct Trial: Sendable {
         package var rotations: Int
     }
 
-    /// Enough for any fault to end, a lost token to die, and the watch to notice.
+    /// Long enough for any fault to end, a lost token to expire, and the watch to notice.
     private static let recoveryLimit = 90.0
 
     private let kind: Kind
     private let omittedRule: Rule?
 
-    /// Without one of the rules, some worlds must break.
+    /// Creates a trial, optionally with one protocol rule disabled, which must then make some worlds fail.
     package init(_ kind: Kind, without rule: Rule? = nil) {
         self.kind = kind
         omittedRule = rule
     }
 
-    /// Runs one world; `trace` receives a line for every fault and action, which makes the run far slower.
+    /// Runs one world, passing a line for every fault and action to `trace`, which makes the run much slower.
     package func run(seed: UInt64, trace: ((String) -> Void)? = nil) -> Outcome {
         var random = SplitMix64(seed: seed)
         let scenario = Scenario(kind, without: omittedRule, random: &random)
@@ -61,7 +61,7 @@ package struct Trial: Sendable {
         let faults = Storm(kind, scenario, in: world, trace: trace).run()
 
         if kind == .outage {
-            // WeChat may end a ticket at any time, and nothing watches tickets.
+            // Tickets are excluded, because WeChat may invalidate one at any time and nothing watches them.
             let renewable = scenario.credentials.filter { $0.tokenType != .classic && !$0.id.isTicket }
             world.awaitService(of: renewable.map(\.id), within: Self.recoveryLimit)
             trace?("\(world.now) Redis is back")
@@ -96,7 +96,7 @@ package struct Trial: Sendable {
 }
 
 extension Action {
-    /// A line for the trace; nil for routine.
+    /// A line for the trace, or nil for routine actions.
     fileprivate var summary: String? {
         switch self {
         case .send(.tick), .publishAll: nil

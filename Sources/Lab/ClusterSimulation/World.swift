@@ -1,24 +1,24 @@
 import Basics
 import KeeperCore
 
-/// A few nodes that run the production core, with a Redis, a WeChat and a network, all in simulated time.
+/// A few nodes running the production core, with Redis, WeChat and a network, all in simulated time.
 ///
-/// Everything follows from the seed, so the order in which random numbers are drawn is part of what a seed means.
-/// Times are seconds of true time, which no node can read.
+/// The seed determines everything, so changing the order in which random numbers are drawn changes what a seed means.
+/// Times are in seconds of true time, which no node can read.
 package final class World {
-    /// A broken promise.
+    /// A violated guarantee.
     package struct Violation: Equatable, Sendable {
         package var time: Double
         package var text: String
     }
 
-    /// Promises that hold only as long as certain faults stay away.
+    /// Guarantees that hold only in the absence of certain faults.
     struct Expectations {
-        /// A classic record that lacks WeChat's newest token has a mark.
+        /// A classic record that lacks WeChat's newest token is marked.
         var marksOnLostTokens = true
-        /// No node promises a credential for longer than it lives.
+        /// No node overstates a credential's lifetime.
         var trueExpiry = true
-        /// No node rotates a token, and every node goes on serving one that works.
+        /// No node rotates a token, and every node keeps serving one that works.
         var noRotation = false
     }
 
@@ -28,7 +28,7 @@ package final class World {
     }
 
     private(set) var now = 0.0
-    /// The first promise that was broken; the world stops there.
+    /// The first violation, at which the world stops.
     private(set) var violation: Violation?
     var expects = Expectations()
 
@@ -36,20 +36,20 @@ package final class World {
     var nodes: [SimulatedNode] = []
     var redis = SimulatedRedis()
     var weChat: WeChatModel
-    /// The share of messages that are lost.
+    /// The fraction of messages that are lost.
     var loss = 0.0
-    /// The share of calls that WeChat carries out late, up to the limit that the protocol assumes.
+    /// The fraction of calls that WeChat executes late, up to the limit that the protocol assumes.
     var lateCalls = 0.0
 
     /// Receives every action of every node.
     var observer: ((SimulatedNode, Action) -> Void)?
-    /// Runs whenever a rotating call leaves a node.
+    /// Called whenever a node sends a rotating call.
     var onRotatingCall: (() -> Void)?
 
-    /// What is still to happen, the next thing last.
+    /// The scheduled events, with the next one last.
     private var agenda: [Appointment] = []
 
-    /// Starts one node for each schedule, five at most; `life` is that of WeChat's tokens.
+    /// Starts one node per schedule (at most five), where `life` is the lifetime of WeChat's tokens.
     init(seed: UInt64, credentials: [CredentialSpec], schedules: [Schedule], life: Double) {
         random = SplitMix64(seed: seed)
         weChat = WeChatModel(life: life, overlap: schedules[0].overlap.inSeconds)
@@ -71,7 +71,7 @@ package final class World {
         }
     }
 
-    /// Drops what is still to happen, which refers back to the world.
+    /// Drops the scheduled events, to break their reference cycles with the world.
     func end() {
         agenda = []
         observer = nil
@@ -79,7 +79,7 @@ package final class World {
 
     // MARK: Time
 
-    /// Things that are due at the same moment happen in the order in which they were planned.
+    /// Schedules an event, which runs after any events already scheduled for the same time.
     func after(_ delay: Double, _ happen: @escaping () -> Void) {
         let time = now + max(delay, 0)
         let nextLater = agenda.lastIndex { $0.time > time }
@@ -87,7 +87,7 @@ package final class World {
         agenda.insert(Appointment(time: time, happen: happen), at: position)
     }
 
-    /// Lets time pass, or stops at the first violation.
+    /// Advances time, stopping at the first violation.
     func run(for duration: Double) {
         let end = now + duration
         while violation == nil, let time = agenda.last?.time, time <= end {
@@ -97,7 +97,8 @@ package final class World {
         now = end
     }
 
-    /// Runs until one node leads, and every node is ready and serves WeChat's newest credentials without doubt.
+    /// Runs until there is one leader, and every node is ready and serves WeChat's newest credentials with none in
+    /// doubt.
     func settle(within limit: Double) {
         let end = now + limit
         while violation == nil, !isSettled {
@@ -106,7 +107,7 @@ package final class World {
         }
     }
 
-    /// Runs until every node serves a working credential for each of `ids`, which needs no leader.
+    /// Runs until every node serves a working credential for each of `ids`, which does not require a leader.
     func awaitService(of ids: [CredentialID], within limit: Double) {
         let end = now + limit
         while violation == nil, !ids.allSatisfy(isServedByAllNodes) {
@@ -119,7 +120,7 @@ package final class World {
 
     private func isServedByAllNodes(_ id: CredentialID) -> Bool { nodes.allSatisfy { $0.serves(id) } }
 
-    // MARK: Chance
+    // MARK: Randomness
 
     func chance(_ probability: Double) -> Bool { random.nextUnit() < probability }
 
@@ -127,7 +128,7 @@ package final class World {
 
     func pick<Element>(_ choices: [Element]) -> Element { random.pick(choices) }
 
-    /// The time that a message takes on a healthy network.
+    /// Returns a random message latency for a healthy network.
     func latency() -> Double { between(0.0005, 0.005) }
 }
 

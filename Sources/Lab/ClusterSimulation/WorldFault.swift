@@ -1,27 +1,27 @@
 import KeeperCore
 
-/// Something that goes wrong in a world.
+/// A fault that can be injected into a world.
 ///
 /// Changing the order of the cases changes what every seed means.
 enum WorldFault: CaseIterable {
-    // Something is slow or out of reach, but nothing is lost.
+    // Something is slow or unreachable, but no data is lost.
     case freeze, freezeInCall, cutOff, loseReplies, stepDown, slowRedis, redisDown, restartRedis, reload
     case cutFromRedis, cutFromPeers
-    // A process ends.
+    // A process exits.
     case kill, killAndRelease, terminate
     // Redis loses data.
     case wipe, rollBack, deleteLease, deleteRecord, garbleRecord, failOver
-    // WeChat or a stranger interferes.
+    // WeChat or a third party interferes.
     case revoke, foreignFetch, forgeDoubt, jumpRedisClock, refuseProbes, weChatBusy, weChatUnreachable
 
-    /// After these a node has forgotten what it knew.
+    /// Faults that make a node lose its state.
     static let restarts: [WorldFault] = [.kill, .killAndRelease, .terminate, .reload]
-    /// After these Redis has.
+    /// Faults that make Redis lose data.
     static let dataLoss: [WorldFault] = [.wipe, .rollBack, .deleteLease, .deleteRecord, .garbleRecord, .failOver]
-    /// These are a reason to rotate.
+    /// Faults that justify a rotation.
     static let tokenLoss: [WorldFault] = [.revoke, .foreignFetch, .forgeDoubt, .jumpRedisClock, .refuseProbes]
 
-    /// Whether a record may afterwards lack WeChat's newest token without any mark.
+    /// Whether this fault can leave a record without WeChat's newest token and without any mark.
     var hidesRotations: Bool {
         let losesRecords = Self.dataLoss.contains(self) && self != .deleteLease
         return losesRecords || self == .foreignFetch
@@ -29,7 +29,7 @@ enum WorldFault: CaseIterable {
 }
 
 extension World {
-    /// Lets a fault happen, to the given node or credential if it concerns one; it ends by itself.
+    /// Injects a self-healing fault, using the given node or credential if the fault needs one.
     func inject(_ fault: WorldFault, at node: SimulatedNode, credential id: CredentialID) {
         if fault.hidesRotations {
             expects.marksOnLostTokens = false
@@ -79,9 +79,9 @@ extension World {
         }
     }
 
-    /// Reloads a node without a credential, and soon afterwards with it.
+    /// Reloads a node without a credential, and again with it shortly afterwards.
     private func removeAndRestore(_ id: CredentialID, on node: SimulatedNode) {
-        // A freeze can swap the two reloads. Both read this variable, as a real node would read its file, so that an
+        // A freeze can reorder the two reloads. Both read this variable, as a real node would read its file, so that an
         // older file is never applied over a newer one.
         var file = node.credentials.filter { $0.id != id && $0.id.parent != id }
         node.after(0) { node.handle(.configured(file.apps)) }
@@ -93,7 +93,7 @@ extension World {
         }
     }
 
-    /// `releasesLease` is what `wxkeeper release` does for a process that has died.
+    /// Kills and restarts a node, where `releasesLease` simulates running `wxkeeper release` in between.
     private func killAndRestart(_ node: SimulatedNode, releasesLease: Bool) {
         node.kill()
         if releasesLease {
@@ -107,7 +107,7 @@ extension World {
         redis.downUntil = now + between(0.05, 2)
     }
 
-    /// Promotes the replica, while some nodes, most likely the leader, go on talking to the old master for a while.
+    /// Promotes the replica, while some nodes (most likely the leader) keep talking to the old master for a while.
     private func failOver() {
         guard redis.oldMastersClients.isEmpty else { return }
         redis.oldMaster = redis.master

@@ -1,21 +1,21 @@
 import Basics
 import KeeperCore
 
-/// An app as the simulated WeChat knows it.
+/// An app that is registered with the simulated WeChat.
 package struct SimulatedApp: Sendable {
     /// The appid, or any name for a WeCom app.
     package var id: String
-    /// The AppSecret, by which WeCom tells the apps of a corporation apart.
+    /// The AppSecret, which WeCom uses to distinguish the apps of a corporation.
     package var secret: String
     /// The corpid of a WeCom app, and nil for any other app.
     package var corporation: String?
     /// The addresses and networks (`10.0.0.0/8`) that may call.
     ///
-    /// An empty list admits everybody.
+    /// An empty list allows every address.
     package var allowList: [String]
-    /// Whether `allowList` applies to logins too.
+    /// Whether `allowList` also applies to logins.
     ///
-    /// WeChat's documentation and its users disagree about that.
+    /// WeChat's documentation and developers' reports disagree about that.
     package var allowListGuardsLogin = false
     /// The number of characters in a token, at least 16.
     package var tokenLength: Int
@@ -24,12 +24,12 @@ package struct SimulatedApp: Sendable {
     package var classicPerDay = 2000
     package var stablePerDay = 500_000
     package var forcedPerDay = 20
-    /// The quota of each token endpoint.
+    /// The per-minute quota of each token endpoint.
     package var perMinute = 10_000
-    /// The daily quotas of ordinary calls, by path; a path that is not listed has none.
+    /// The daily quotas of ordinary calls by path, where unlisted paths are unlimited.
     package var callsPerDay: [String: Int] = [:]
 
-    /// The openids of users who have left, so that a message to one of them gets 43004.
+    /// The openids of users who have unsubscribed, so that messages to them get errcode 43004.
     package var unsubscribedUsers: Set<String> = []
 
     package init(

@@ -6,7 +6,7 @@ package struct SimulatedCall: Sendable {
     package enum Result: String, Sendable {
         /// It created a token.
         case issued
-        /// It returned the token that the app had already.
+        /// It returned the app's existing token.
         case repeated
         /// It was an ordinary API call or a login, and succeeded.
         case accepted
@@ -16,24 +16,24 @@ package struct SimulatedCall: Sendable {
         case ticketRepeated = "ticket-repeated"
     }
 
-    /// What became of the response.
+    /// How the response ended.
     package enum Ending: String, Sendable {
         case answered
         /// A fault closed the connection in the middle of the body.
         case cut
         /// A fault reset the connection.
         case reset
-        /// The caller left first.
+        /// The caller disconnected first.
         case abandoned
     }
 
-    /// Two rotating calls for one app, of which the second began while the first was open.
+    /// Two rotating calls for the same app, where the second started while the first was in flight.
     package struct Overlap: Sendable {
         package let first: SimulatedCall
         package let second: SimulatedCall
     }
 
-    /// The position in the log, counted from 1.
+    /// The 1-based position in the log.
     package let sequence: Int
     package let endpoint: SimulatedEndpoint
     /// The app that the call names, or whose token it carries.
@@ -45,41 +45,41 @@ package struct SimulatedCall: Sendable {
     /// Whether the call asked for `force_refresh`.
     package let isForced: Bool
     package let fault: SimulatedFault?
-    /// When the whole request had arrived.
+    /// When the last byte of the request arrived.
     package let start: Instant
-    /// When the call had taken effect and the caller had stopped waiting, or nil until both have happened.
+    /// The time by which the call had taken effect and the caller had stopped waiting, or nil until then.
     package var end: Instant?
-    /// Nil as long as the call has not taken effect.
+    /// Nil until the call has taken effect.
     package var result: Result?
-    /// The errcode of a refused call.
+    /// The errcode of a rejected call.
     package var errcode: Int?
-    /// Nil while the caller waits.
+    /// Nil while the caller is waiting.
     package var ending: Ending?
     /// The token or ticket that the call returned, or else the token that it carried.
     package var credential: String?
-    /// Whether the call replaced a live token in the first third of its life.
+    /// Whether the call replaced a valid token in the first third of its lifetime.
     ///
     /// The caller may have had a reason that WeChat cannot see, such as a lost response or a forced refresh.
     package var isNeedless = false
 
-    /// Whether the call replaced a token or, for all its caller knows, might have.
+    /// Whether the call replaced a token, or might have as far as its caller knows.
     package var isRotating: Bool {
         let asksForNewToken = endpoint == .token || isForced
         let mayHaveIssued = result == nil || result == .issued
         return asksForNewToken && mayHaveIssued
     }
 
-    /// Whether the call's fault, if it has one, lets WeChat carry it out.
+    /// Whether WeChat executes the call despite its fault, if it has one.
     var takesEffect: Bool { fault?.takesEffect ?? true }
 
-    /// The end for comparisons, in which an open call outlasts every other.
+    /// The end time for comparisons, where a call in flight ends after all others.
     fileprivate var endOrNever: Instant { end ?? .never }
 }
 
 extension Sequence<SimulatedCall> {
-    /// The overlaps among these calls, which must be in the order of their arrival.
+    /// The overlaps among these calls, which must be in order of arrival.
     ///
-    /// A call that began while several others were open is paired with the one that ended last.
+    /// A call that started while several others were in flight is paired with the one that ended last.
     package var overlaps: [SimulatedCall.Overlap] {
         var overlaps: [SimulatedCall.Overlap] = []
         var lastToEndByApp: [String?: SimulatedCall] = [:]

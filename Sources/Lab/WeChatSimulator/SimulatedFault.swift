@@ -1,30 +1,30 @@
-/// Something that goes wrong with matching calls.
+/// A failure to inject into matching calls.
 package struct SimulatedFault: Sendable {
     /// What the caller sees.
     package enum Kind: Equatable, Sendable {
-        /// The usual response, after the fault's delays.
+        /// The normal response, after the fault's delays.
         case delay
-        /// No response until the caller leaves. The call has no effect.
+        /// No response until the caller disconnects, and the call has no effect.
         case hang
-        /// No response until the caller leaves, although the call takes effect.
+        /// No response until the caller disconnects, although the call takes effect.
         case lostAnswer
-        /// A TCP reset. The call has no effect.
+        /// A TCP reset before the call takes effect.
         case resetBefore
-        /// A TCP reset, after the call has taken effect.
+        /// A TCP reset after the call has taken effect.
         case resetAfter
-        /// This errcode. The call has no effect.
+        /// This errcode, and the call has no effect.
         case error(Int, message: String? = nil)
-        /// An HTML page with this status. The call has no effect.
+        /// An HTML page with this status, and the call has no effect.
         case status(Int)
-        /// Half of the announced body, after which the connection closes.
+        /// Half of the declared body, after which the connection closes.
         case truncated
-        /// The response behind that many spaces, in chunks.
+        /// A chunked response that is prefixed with this many spaces.
         case huge(bytes: Int)
-        /// One byte of the response at a time.
+        /// The response, one byte at a time.
         case drip(every: Duration)
         /// This text instead of the response.
         case body(String)
-        /// The response with this JSON text as `expires_in`, or without the field.
+        /// The response with this JSON text as `expires_in`, or without that field if nil.
         case expiresIn(String?)
 
         fileprivate var takesEffect: Bool {
@@ -39,23 +39,23 @@ package struct SimulatedFault: Sendable {
     let app: String?
     let endpoint: SimulatedEndpoint?
     let node: String?
-    /// How many more calls the fault strikes, or nil if there is no limit.
+    /// How many more calls the fault applies to, or nil for no limit.
     var remaining: Int?
     let delayBefore: Duration
     let delayAfter: Duration
     let takesEffect: Bool
 
-    /// Describes a fault for calls of that app, to that endpoint and from that node, where nil matches any.
+    /// Creates a fault for calls that match `app`, `endpoint` and `node`, where nil matches anything.
     ///
     /// - Parameters:
     ///   - kind: What the caller sees.
     ///   - app: The id of a `SimulatedApp`.
-    ///   - endpoint: What is called.
+    ///   - endpoint: The endpoint that is called.
     ///   - node: The name in the `X-Wxkeeper-Node` header.
-    ///   - times: How many calls the fault strikes. By default it stays until it is cleared.
+    ///   - times: How many calls the fault applies to. By default it stays until it is cleared.
     ///   - delayBefore: The time between the arrival of the call and its effect.
     ///   - delayAfter: The time between the effect and the response.
-    ///   - takesEffect: Whether WeChat carries the call out. By default `kind` decides.
+    ///   - takesEffect: Whether WeChat executes the call. By default this depends on `kind`.
     package init(
         _ kind: Kind,
         app: String? = nil,

@@ -2,17 +2,17 @@
 ///
 /// It starts like a JPEG and is not valid UTF-8.
 package enum SimulatedPicture {
-    /// A prime, so that a buffer that is swapped or repeated on the way changes the picture.
+    /// A prime, so that any buffer that is reordered or duplicated in transit changes the picture.
     private static let blockLength = 65_521
     private static let jpegSignature: [UInt8] = [0xFF, 0xD8, 0xFF]
 
-    /// A picture repeats this block.
+    /// The block that every picture repeats.
     static let block: [UInt8] = {
         let noise = (jpegSignature.count..<blockLength).map { UInt8($0 * $0 % blockLength % 256) }
         return jpegSignature + noise
     }()
 
-    /// The picture that the simulator sends for the `media_id` `count`.
+    /// Returns the picture that the simulator sends when the `media_id` is `count`.
     package static func bytes(count: Int) -> [UInt8] {
         var picture: [UInt8] = []
         while picture.count < count {

@@ -161,7 +161,7 @@ struct DrillCommand: AsyncParsableCommand {
         var results: [DrillResult] = []
         for drill in chosenDrills {
             let recordings = try await (1...runs).concurrentMap(limit: jobs) { _ in try await drill.run(options) }
-            // A run that was interrupted returns too, but its figures mean nothing.
+            // An interrupted run also returns, but its figures are meaningless.
             try Task.checkCancellation()
 
             let result = DrillResult(drill, runs: recordings)

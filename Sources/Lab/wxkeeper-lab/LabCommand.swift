@@ -13,13 +13,13 @@ struct LabCommand: AsyncParsableCommand {
     )
 }
 
-/// Prints a line at once, even into a pipe.
+/// Prints a line immediately, even when the output is a pipe.
 func printAndFlush(_ text: String) {
     print(text)
     fflush(nil)
 }
 
-/// Runs `body`, or returns nil after Ctrl-C, SIGTERM or SIGHUP has cancelled it and it has cleaned up.
+/// Runs `body`, or returns nil once Ctrl-C, SIGTERM or SIGHUP has canceled it and it has cleaned up.
 func untilInterrupted<Value: Sendable>(_ body: @escaping @Sendable () async throws -> Value) async throws -> Value? {
     let signals = await UnixSignalsSequence(trapping: .sigint, .sigterm, .sighup)
     return try await withThrowingTaskGroup(of: Value?.self) { group in
@@ -35,20 +35,20 @@ func untilInterrupted<Value: Sendable>(_ body: @escaping @Sendable () async thro
     }
 }
 
-/// Exits with 69 unless these programs, and those that every cluster needs, are installed.
+/// Exits with status 69 unless these programs, and those that every cluster needs, are installed.
 func requirePrograms(_ names: [String]) throws {
     do {
         for name in ["wxkeeper", "redis-server", "redis-cli"] + names {
             _ = try Program.find(name)
         }
     } catch {
-        // ArgumentParser prints either an error's message or nothing, and takes an exit code only with the latter.
+        // ArgumentParser can either print an error message or use a custom exit code, but not both.
         _ = try? FileDescriptor.standardError.writeAll("Error: \(error)\n".utf8)
         throw ExitCode(69)
     }
 }
 
-/// Rejects a number on the command line that is out of range.
+/// Throws if a numeric command-line option is out of range.
 func require(_ option: String, _ value: Int, in range: ClosedRange<Int>) throws {
     guard range.contains(value) else {
         throw ValidationError("\(option) is \(value); expected \(range.lowerBound) to \(range.upperBound)")
@@ -56,7 +56,7 @@ func require(_ option: String, _ value: Int, in range: ClosedRange<Int>) throws 
 }
 
 extension UnixSignalsSequence {
-    /// Returns when one of the signals arrives, or when the task is cancelled.
+    /// Returns when one of the signals arrives, or when the task is canceled.
     func waitForFirst() async {
         for await _ in self {
             return

@@ -6,7 +6,7 @@ import FoundationEssentials
 /// The options of `drill storm`.
 struct StormOptions: ParsableArguments {
     private static let defaultDuration = Duration.seconds(60)
-    /// Overlaps are found in the simulator's log of calls, which is bounded.
+    /// Limited because overlaps are detected in the simulator's call log, which is bounded.
     private static let allowedDuration = Duration.seconds(1)...Duration.seconds(3600)
 
     @Option(help: "Selects the faults. With --repeat, the following seeds run too. (default: random)")
@@ -27,7 +27,7 @@ struct StormOptions: ParsableArguments {
         StormDrill(seed: seed, duration: duration ?? Self.defaultDuration, hasSentinel: sentinel, options: options)
     }
 
-    /// Call this first, so that a bad path fails at once and not after the storm.
+    /// Call this first, so that a bad path fails immediately rather than after the storm.
     func createLogFolder() throws {
         guard let logs else { return }
         do {

@@ -9,11 +9,11 @@ struct WorldsCommand: AsyncParsableCommand {
         discussion: "Exits with 1 if a world breaks a promise, and names its seed."
     )
 
-    /// What one or more worlds came to.
+    /// The combined results of one or more worlds.
     private struct Totals {
         var faults = 0
         var rotations = 0
-        /// One line for each broken world.
+        /// One line for each world that violated a guarantee.
         var violations: [String] = []
     }
 
@@ -53,7 +53,7 @@ struct WorldsCommand: AsyncParsableCommand {
         if broken > 0 { throw ExitCode.failure }
     }
 
-    /// Prints the first violations as they are found, since a large sweep takes long.
+    /// Prints the first violations as soon as they are found, since a large sweep takes a long time.
     private func runInParallel(seeds: Range<UInt64>) async -> Totals {
         await withTaskGroup(of: Totals.self) { group in
             for first in stride(from: seeds.lowerBound, to: seeds.upperBound, by: Self.worldsPerTask) {

@@ -1,6 +1,6 @@
-/// A load balancer that runs the configuration from `deploy/` with a cluster's addresses and paths.
+/// A load balancer that runs the configuration from `deploy/`, adapted to a cluster's addresses and paths.
 ///
-/// In both shipped files the balancer listens on port 2130, and the nodes a, b and c on 2131, 2132 and 2133.
+/// In both shipped files the balancer listens on port 2130, and nodes a, b and c on 2131, 2132 and 2133.
 package enum Balancer: String, CaseIterable, Sendable {
     case haproxy, nginx
 
@@ -20,7 +20,7 @@ package enum Balancer: String, CaseIterable, Sendable {
 
         let process = try await sandbox.start(rawValue, arguments)
         try await process.waitUntil("\(rawValue) listens") {
-            // The balancer refuses this path itself, so it answers even if no node runs.
+            // The balancer rejects this path itself, so it responds even if no node is running.
             let response = try? await front.get("/internal/")
             return response != nil
         }
@@ -30,7 +30,7 @@ package enum Balancer: String, CaseIterable, Sendable {
         let shippedFile = self == .haproxy ? PackageResources.haproxy_cfg : PackageResources.nginx_conf
         var text = String(decoding: shippedFile, as: UTF8.self)
 
-        // The rest of the loopback plays the internet, so that a test can be a stranger.
+        // Treat the rest of the loopback range as the internet, so that a test can connect as an outsider.
         text.replace("127.0.0.0/8", with: "127.0.0.0/16")
         if let certificate = cluster.certificate {
             addTLS(to: &text, with: certificate)
@@ -56,13 +56,13 @@ package enum Balancer: String, CaseIterable, Sendable {
         }
     }
 
-    /// Raises the timeouts of less than ten seconds to twenty.
+    /// Raises every timeout below 10 seconds to 20.
     private func stretchTimeouts(in text: inout String) {
         let shortTimeout = /(?<setting>timeout (?:connect|check|queue|server|http-request)|_timeout) (?:500ms|\ds)/
         text.replace(shortTimeout) { match in "\(match.setting) 20s" }
     }
 
-    /// An ordinary user may have neither as many descriptors as HAProxy wants nor access to nginx's default paths.
+    /// An unprivileged user may lack the descriptors that HAProxy asks for, and access to nginx's default paths.
     private func adaptToOrdinaryUser(_ text: inout String, folder: String) {
         switch self {
         case .haproxy:
@@ -77,9 +77,9 @@ package enum Balancer: String, CaseIterable, Sendable {
         }
     }
 
-    /// Gives a line the cluster's ports.
+    /// Rewrites a configuration line to use the cluster's ports.
     ///
-    /// A line for node a becomes one for each node, and those for b and c go.
+    /// The line for node a is repeated for each node, and the lines for b and c are dropped.
     private func readdress(_ line: Substring, port: Int, nodes: [LabNode]) -> [Substring] {
         if line.contains(":2132") || line.contains(":2133") {
             return []
@@ -91,7 +91,7 @@ package enum Balancer: String, CaseIterable, Sendable {
                     .replacing("read/a", with: "read/\(node.name)")
             }
         }
-        // The name of HAProxy's internal socket has to be unique on the machine too.
+        // The name of HAProxy's internal socket must also be unique on the machine.
         return [line.replacing(":2130", with: ":\(port)").replacing("wxkeeper-2130", with: "wxkeeper-\(port)")]
     }
 }

@@ -1,25 +1,25 @@
 package import WeChatSimulator
 
-/// Real `wxkeeper` processes on this machine, with their own Redis, load balancers and simulated WeChat.
+/// A cluster of real `wxkeeper` processes on this machine, with its own Redis, load balancers and simulated WeChat.
 ///
 /// Every method that waits throws a ``LabError`` after a minute.
 package struct Cluster: Sendable {
     package let plan: ClusterPlan
     package let sandbox: Sandbox
     package let wechat: SimulatorServer
-    /// What every server presents and every client trusts, if the plan has TLS.
+    /// The certificate that all servers present and all clients trust, if the plan uses TLS.
     package let certificate: Certificate?
-    /// With Sentinel, this is the first master.
+    /// The Redis server, or the initial master if the plan uses Sentinel.
     package let redis: RedisServer
     package let sentinel: SentinelSet?
     package private(set) var nodes: [LabNode] = []
     /// A client for each balancer, in the plan's order.
     package private(set) var fronts: [LabClient] = []
 
-    /// Runs `body` once every node serves every token, and then kills everything.
+    /// Starts a cluster, runs `body` once every node serves every token, and then kills all processes.
     ///
-    /// It throws if a node has crashed, which `body` may not notice: the balancer hides it, and ``recover()`` starts
-    /// the node again.
+    /// It throws if a node crashed. `body` might not notice a crash, because the balancer hides it and ``recover()``
+    /// restarts the node.
     package static func with<Value>(
         _ plan: ClusterPlan = ClusterPlan(),
         _ body: (Cluster) async throws -> Value
@@ -51,18 +51,18 @@ package struct Cluster: Sendable {
         }
     }
 
-    /// The client for the first balancer, or else for the first node.
+    /// The client for the first balancer, or for the first node if there is no balancer.
     package var front: LabClient { fronts.first ?? nodes[0].http }
 
     /// How many tokens WeChat has issued so far.
     package var issuedTokens: Int { wechat.calls.count { $0.result == .issued } }
 
-    /// The full name of a Redis key such as `lease` or `tok:APPID`.
+    /// Returns the full name of a Redis key such as `lease` or `tok:APPID`.
     package func redisKey(_ name: String) -> String { "wxkeeper:{lab}:\(name)" }
 
     // MARK: Waiting
 
-    /// Waits until a node other than `old` says that it leads, asking every 10 ms.
+    /// Waits until a node other than `old` reports that it is the leader, polling every 10 ms.
     @discardableResult
     package func leader(after old: LabNode? = nil) async throws -> LabNode {
         var candidate = nodes[0]
@@ -82,7 +82,7 @@ package struct Cluster: Sendable {
         }
     }
 
-    /// Waits until every running node serves the app's newest token, alive and other than `old`, and returns it.
+    /// Waits until every running node serves the app's newest token, which must be valid and not `old`, and returns it.
     @discardableResult
     package func token(of app: String, after old: String? = nil) async throws -> String {
         var newest = ""
@@ -96,9 +96,9 @@ package struct Cluster: Sendable {
         return newest
     }
 
-    // MARK: Interfering
+    // MARK: Injecting faults
 
-    /// Has WeChat revoke the app's token, reports it until it is replaced everywhere, and returns the new one.
+    /// Revokes the app's token at WeChat, reports it until every node has replaced it, and returns the new token.
     @discardableResult
     package func replaceToken(of app: String) async throws -> String {
         let old = wechat.token(of: app)
@@ -110,9 +110,9 @@ package struct Cluster: Sendable {
         return try await token(of: app, after: old)
     }
 
-    /// Has WeChat revoke a stable or WeCom token, reports it at every running node, and returns the new one.
+    /// Revokes a stable or WeCom token at WeChat, reports it to every running node, and returns the new token.
     ///
-    /// Without Redis, a node that gets no report learns of the new token only at its next watch.
+    /// Without Redis, a node that gets no report does not learn of the new token until its next watch.
     @discardableResult
     package func replaceTokenWithoutRedis(of app: String) async throws -> String {
         let old = wechat.token(of: app)
@@ -126,7 +126,7 @@ package struct Cluster: Sendable {
         return try await token(of: app, after: old)
     }
 
-    /// Heals all relays, wakes or starts all nodes, and waits until they are ready and serve every token.
+    /// Heals all relays, resumes or starts all nodes, and waits until they are ready and serve every token.
     package func recover() async throws {
         for node in nodes {
             for relay in node.relays.values {
@@ -147,11 +147,9 @@ package struct Cluster: Sendable {
 
     private var runningNodes: [LabNode] { nodes.filter(\.isRunning) }
 
-    // MARK: Setting up
+    // MARK: Setup
 
-    /// Starts Redis and writes the nodes' files.
-    ///
-    /// The nodes and the balancers do not run yet.
+    /// Starts Redis and writes the nodes' configuration files, without starting the nodes or the balancers.
     private init(
         _ plan: ClusterPlan,
         in sandbox: Sandbox,
@@ -168,7 +166,7 @@ package struct Cluster: Sendable {
         if let sentinel {
             redis = sentinel.servers[0]
         } else if let certificate {
-            // The nodes use the TLS port, and `RedisServer.run` uses another that is plain.
+            // The nodes use the TLS port, while `RedisServer.run` uses a separate plaintext port.
             let tlsSettings = [
                 "tls-port \(redisPort)",
                 "tls-cert-file \(certificate.path)",
@@ -219,6 +217,6 @@ package struct Cluster: Sendable {
 }
 
 extension SimulatorServer {
-    /// Whether a fault has struck a call.
+    /// Whether a fault has affected any call.
     package var hasStruck: Bool { calls.contains { $0.fault != nil } }
 }

@@ -1,22 +1,22 @@
 import Basics
 
-/// What a ``Cluster`` consists of.
+/// The description of a ``Cluster`` to start.
 ///
-/// The nodes' timings default to those of production.
+/// The nodes' timings default to the production values.
 package struct ClusterPlan: Sendable {
     // MARK: Nodes
 
-    /// The number of nodes, from 1 to 9, which are called a, b, c and so on.
+    /// The number of nodes, from 1 to 9, which are named a, b, c and so on.
     package var nodes = 3
-    /// If this is true, the one node has no `cluster`, and keeps all on its disk.
+    /// Whether the only node runs without a `cluster` section and keeps everything on disk.
     package var isSingleNode = false
-    /// If this is false, the caller starts the nodes, perhaps after changing their files.
+    /// Set this to false to start the nodes yourself, for example after editing their files.
     package var startsNodes = true
-    /// More arguments for `wxkeeper serve`.
+    /// Extra arguments for `wxkeeper serve`.
     package var arguments: [String] = []
-    /// A classic app adds six seconds to the start.
+    /// The apps to configure, where a classic app adds six seconds to startup.
     package var apps = [LabApp("wxstable")]
-    /// More entries for `clients:`, each like `{ id: shop, key: { value: … }, apps: all, can: [read] }`.
+    /// Extra entries for `clients:`, such as `{ id: shop, key: { value: … }, apps: all, can: [read] }`.
     package var clients: [String] = []
     /// The value of `wechat.watch`.
     package var watch = Duration.seconds(60)
@@ -32,40 +32,40 @@ package struct ClusterPlan: Sendable {
     // MARK: Balancers
 
     package var balancers: [Balancer] = []
-    /// Stretches the balancers' and readers' timeouts for a busy machine.
+    /// Whether to extend the balancers' and readers' timeouts for a busy machine.
     ///
-    /// A frozen node then holds reads up.
+    /// With this set, a frozen node delays reads.
     package var isPatient = true
 
     // MARK: Redis
 
     package var hasSentinel = false
-    /// More lines for the configuration of Redis, unless it runs under Sentinel.
+    /// Extra lines for the Redis configuration, which are ignored with Sentinel.
     package var redisSettings: [String] = []
 
     // MARK: The simulated WeChat
 
-    /// How long a token lives.
+    /// How long a token is valid.
     package var lifetime = Duration.seconds(7200)
-    /// How long a replaced token stays usable.
+    /// How long a replaced token stays valid.
     package var overlap = Duration.seconds(300)
     /// The round-trip time.
     package var latency = Duration.zero
 
     // MARK: The network
 
-    /// Uses TLS to the balancers, the nodes, WeChat and, without Sentinel, Redis.
+    /// Whether to use TLS for the balancers, the nodes, WeChat and (without Sentinel) Redis.
     package var hasTLS = false
-    /// Puts relays between each node and Redis, WeChat and the other nodes.
+    /// Whether to put relays between each node and Redis, WeChat and the other nodes.
     ///
     /// Sentinel's addresses are not relayed.
     package var hasRelays = false
-    /// The balancer's port.
+    /// The balancer's port, or nil to pick free ports.
     ///
-    /// The nodes follow it, WeChat is at +10 and Redis at +20. Nil picks free ports.
+    /// The nodes use the following ports, WeChat uses this port plus 10, and Redis this port plus 20.
     package var firstPort: UInt16?
 
-    /// Starts from the defaults, and lets `change` adjust them.
+    /// Creates a plan with the defaults, and lets `change` adjust them.
     package init(_ change: (inout ClusterPlan) -> Void = { _ in }) {
         change(&self)
     }
@@ -103,7 +103,7 @@ extension ClusterPlan {
         return try sandbox.port(firstPort + UInt16(listener.portOffset))
     }
 
-    /// The text of a node's configuration file.
+    /// Returns the text of a node's configuration file.
     func configuration(ofNode name: String, at addresses: NodeAddresses, certificate: Certificate?) -> String {
         var redisTLS = ""
         var listenerTLS = ""
@@ -115,7 +115,7 @@ extension ClusterPlan {
             peersCA = "peers-ca: \(certificate.path)"
             wechatCA = "ca: \(certificate.path)"
         }
-        // A node that stops has to go on serving until the balancers' health checks have noticed.
+        // A stopping node must keep serving until the balancers' health checks notice.
         let drain = balancers.isEmpty ? "0s" : "3s"
 
         let cluster = """

@@ -2,15 +2,15 @@ import Basics
 package import KeeperCore
 package import WeChatSimulator
 
-/// An app that both the nodes and the simulated WeChat know.
+/// An app that is configured on both the nodes and the simulated WeChat.
 package struct LabApp: Sendable {
     package var simulated: SimulatedApp
     /// The entry in a node's `apps:`.
     package let yaml: String
 
-    /// Makes an app of that token type, which belongs to `corporation` if it is a WeCom app.
+    /// Creates an app with the given token type, which belongs to `corporation` if it is a WeCom app.
     ///
-    /// `settings` are more YAML fields, such as `tickets: [jsapi], publish: [seed]`.
+    /// `settings` holds extra YAML fields, such as `tickets: [jsapi], publish: [seed]`.
     package init(
         _ id: String,
         _ type: TokenType = .stable,

@@ -1,16 +1,16 @@
 import Basics
 package import CurlClient
 
-/// An HTTP client for one node or balancer on the loopback.
+/// An HTTP client for one node or balancer on the loopback interface.
 ///
-/// Its requests throw if no response comes in time, and never because of a status.
+/// Requests throw if no response arrives in time, but never because of the status code.
 package struct LabClient: Sendable {
     private static let curl = CurlClient(keepsConnections: true)
 
     package var port: Int
     /// The client key that every request carries.
     package var key: String
-    /// The authority to trust, or nil for plain HTTP.
+    /// The CA file to trust, or nil for plain HTTP.
     package var caFile: String?
 
     /// The base URL, without a trailing slash.
@@ -29,7 +29,7 @@ package struct LabClient: Sendable {
         try await send("POST", target, body: JSON.encode(fields), timeout: .seconds(30))
     }
 
-    /// Sends a request with any method, and with `json` as its body.
+    /// Sends a request with any method and `json` as its body.
     @discardableResult
     package func send(
         _ method: String,
@@ -41,37 +41,37 @@ package struct LabClient: Sendable {
         try await send(method, target, body: Array(json.utf8), headers: headers, timeout: timeout)
     }
 
-    /// A client for the same server with another key.
+    /// Returns a client for the same server that uses a different key.
     package func using(key: String) -> LabClient {
         LabClient(port: port, key: key, caFile: caFile)
     }
 
-    /// Whether a GET is answered with 200 within two seconds.
+    /// Whether a GET returns 200 within two seconds.
     package func isOK(_ target: String) async -> Bool {
         let response = try? await get(target, timeout: .seconds(2))
         return response?.status == 200
     }
 
-    /// The token that is served for an app, or nil if the read fails.
+    /// Returns the token that is served for an app, or nil if the read fails.
     package func token(of app: String, timeout: Duration = .seconds(30)) async -> String? {
         try? await get("/token?appid=\(app)", timeout: timeout)["access_token"]
     }
 
-    /// Reports that WeChat refused a token.
+    /// Reports that WeChat rejected a token.
     @discardableResult
     package func report(_ token: String?, of app: String) async throws -> CurlResponse {
         try await post("/token/refresh", ["appid": app, "access_token": token ?? ""])
     }
 
-    /// Asks for a new token as an operator.
+    /// Forces a token refresh, as an operator would.
     @discardableResult
     package func forceRefresh(_ app: String) async throws -> CurlResponse {
         try await post("/operate/refresh", ["appid": app])
     }
 
-    /// Repeats a forced refresh until it has had its effect, since a cluster may refuse one while it settles.
+    /// Retries a forced refresh until it takes effect, since a cluster may reject it while settling.
     ///
-    /// Returns the last response, or nil if `isDone` held from the start.
+    /// Returns the last response, or nil if `isDone` was true from the start.
     @discardableResult
     package func forceRefresh(_ app: String, until isDone: @Sendable () -> Bool) async throws -> CurlResponse? {
         var response: CurlResponse?
@@ -103,7 +103,7 @@ package struct LabClient: Sendable {
             body: body,
             caFile: caFile
         )
-        // On a busy machine, a TLS handshake can take most of that time.
+        // On a busy machine, the TLS handshake can take most of the timeout.
         request.connectTimeout = timeout
         return try await Self.curl.send(request, timeout: timeout)
     }

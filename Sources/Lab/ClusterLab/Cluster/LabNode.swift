@@ -2,11 +2,11 @@ import Synchronization
 
 /// One node of a ``Cluster``, across its restarts.
 package final class LabNode: Sendable {
-    /// A connection that a relay can cut.
+    /// A network link that a relay can cut.
     package enum Link: Sendable {
         case redis
         case wechat
-        /// The way from the other nodes to this one.
+        /// The link from the other nodes to this one.
         case peers
     }
 
@@ -26,15 +26,15 @@ package final class LabNode: Sendable {
         self.sandbox = sandbox
     }
 
-    /// The path of the configuration.
+    /// The path of the configuration file.
     package var file: String { "\(sandbox.path)/\(fileName)" }
 
     private var fileName: String { "\(name).yaml" }
 
-    /// The latest process, which may have ended.
+    /// The latest process, which may have exited.
     package var process: Child? { processes.withLock { $0.last } }
 
-    /// What all its processes have logged.
+    /// The combined log of all of this node's processes.
     package var log: String { processes.withLock { $0 }.map(\.output).joined() }
 
     package var isRunning: Bool {
@@ -42,24 +42,24 @@ package final class LabNode: Sendable {
         return process.ending == nil
     }
 
-    /// Whether the node says that it leads.
+    /// Whether the node reports that it is the leader.
     package var isLeader: Bool {
         get async { await http.isOK("/leader") }
     }
 
-    /// Starts a process and waits until it listens.
+    /// Starts a process and waits until it is listening.
     package func start(_ program: String = "wxkeeper", environment: [String: String] = [:]) async throws {
         let child = try await sandbox.start(program, ["serve", "--config", file] + arguments, environment: environment)
         processes.withLock { $0.append(child) }
         try await child.waitUntil("node \(name) listens") { await http.isOK("/livez") }
     }
 
-    /// Sends a signal, unless the node is not running.
+    /// Sends a signal if the node is running.
     package func send(_ signal: Child.Signal) {
         process?.send(signal)
     }
 
-    /// Sends SIGTERM and waits for the end, and throws unless the exit status is 0.
+    /// Sends SIGTERM, waits for the process to exit, and throws unless the exit status is 0.
     package func stop() async throws {
         guard let process else { return }
         process.send(.terminate)
@@ -70,21 +70,21 @@ package final class LabNode: Sendable {
         }
     }
 
-    /// Sends SIGKILL and waits for the end.
+    /// Sends SIGKILL and waits for the process to exit.
     ///
-    /// Without ``release()`` it is as if the machine were lost.
+    /// Unless ``release()`` follows, this simulates losing the machine.
     package func kill() async {
         await process?.kill()
     }
 
-    /// Runs `wxkeeper release`, as systemd does after the process has ended.
+    /// Runs `wxkeeper release`, as systemd does after the process exits.
     package func release() async throws {
         try await Finished(running: "wxkeeper", ["release", "--config", file]).checked()
     }
 
-    /// Edits the configuration, for the next start or SIGHUP.
+    /// Edits the configuration file, which takes effect at the next start or SIGHUP.
     ///
-    /// Throws if it does not contain `old`.
+    /// Throws if the file does not contain `old`.
     package func configure(replacing old: String, with new: String) throws {
         let yaml = try readFile(file)
         guard yaml.contains(old) else {
@@ -93,7 +93,7 @@ package final class LabNode: Sendable {
         try writeConfiguration(yaml.replacing(old, with: new))
     }
 
-    /// Throws if one of its processes has ended other than cleanly or by SIGKILL.
+    /// Throws if any of the node's processes ended other than with status 0 or by SIGKILL.
     func checkForCrashes() throws {
         let intendedEndings: [Child.Ending] = [.exited(0), .signaled(Child.Signal.kill.rawValue)]
         for process in processes.withLock({ $0 }) {

@@ -3,10 +3,10 @@ import CurlClient
 import Synchronization
 package import WeChatSimulator
 
-/// WeChat's pushes to an app of its own, and four subscribers that keep what they get.
+/// Pushes from WeChat to a dedicated app, and four subscribers that record what they receive.
 ///
-/// `bot` has a URL and replies, `crm` has a URL, `worker` fetches from `/events`, and `laptop` runs `wxkeeper listen`.
-/// All go through the cluster's front.
+/// `bot` has a URL and replies, `crm` has a URL, `worker` pulls from `/events`, and `laptop` runs `wxkeeper listen`.
+/// The pushes and pulls go through the cluster's `front`.
 package final class CallbackLoad: Sendable {
     package enum Subscriber: CaseIterable, Sendable {
         case bot, crm, worker, laptop
@@ -58,19 +58,19 @@ package final class CallbackLoad: Sendable {
         self.laptop = laptop
     }
 
-    /// How many pushes WeChat takes for delivered.
+    /// The number of pushes that WeChat considers delivered.
     package var acknowledgedCount: Int { state.withLock { $0.acknowledged.count } }
 
-    /// How many of the bot's replies have opened at WeChat.
+    /// The number of the bot's replies that WeChat decrypted successfully.
     package var replyCount: Int { state.withLock { $0.replyCount } }
 
-    /// How many deliveries were not the first of their event, at all subscribers together.
+    /// The number of duplicate deliveries across all subscribers.
     package var duplicateCount: Int { messagesBySubscriber.values.map { $0.count - Set($0).count }.reduce(0, +) }
 
-    /// For each subscriber, how many of the acknowledged events it has not got yet.
+    /// The number of acknowledged events that each subscriber has not received yet.
     var missingCounts: [String: Int] { missingCounts(among: state.withLock { $0.acknowledged }) }
 
-    /// Pushes different messages, all from one sender in one second, and returns when each is answered or given up.
+    /// Pushes distinct messages that share a sender and timestamp, and returns once each is answered or abandoned.
     package func push(_ count: Int, perSecond: Int, _ manner: SimulatedPusher.Manner = .init()) async throws {
         let start = ContinuousClock.now
         try await (0..<count).concurrentMap(limit: 200) { index in
@@ -79,7 +79,7 @@ package final class CallbackLoad: Sendable {
         }
     }
 
-    /// Pushes a new message, and returns when it is answered or given up.
+    /// Pushes a new message, and returns once it is answered or abandoned.
     func pushOne(_ manner: SimulatedPusher.Manner) async throws {
         let number = state.withLock { state in
             state.pushCount += 1
@@ -91,7 +91,7 @@ package final class CallbackLoad: Sendable {
         note(try await pusher.push(message, manner), to: message)
     }
 
-    /// Takes subscribers down, by default all.
+    /// Takes subscribers down (all of them by default).
     package func leave(_ subscribers: Set<Subscriber> = Set(Subscriber.allCases)) async {
         for subscriber in subscribers {
             switch subscriber {
@@ -103,7 +103,7 @@ package final class CallbackLoad: Sendable {
         }
     }
 
-    /// Brings up subscribers that are down, by default all.
+    /// Brings subscribers back up (all of them by default).
     package func comeBack(_ subscribers: Set<Subscriber> = Set(Subscriber.allCases)) async throws {
         for subscriber in subscribers {
             switch subscriber {
@@ -115,14 +115,14 @@ package final class CallbackLoad: Sendable {
         }
     }
 
-    /// Has an operator press "retry now" for every subscriber, so that no claim has to run out.
+    /// Triggers the operator's "retry now" for every subscriber, to avoid waiting for claims to expire.
     package func hurry() async throws {
         for subscriber in messagesBySubscriber.keys {
             try await cluster.front.post("/operate/events/retry", ["appid": Self.app, "subscriber": subscriber])
         }
     }
 
-    /// Throws unless every event that has been acknowledged so far reaches every subscriber in time.
+    /// Waits until every event acknowledged so far has reached every subscriber, and throws after `timeout`.
     package func waitForEveryEvent(within timeout: Duration = .seconds(60)) async throws {
         let acknowledged = state.withLock { $0.acknowledged }
         var missing: [String: Int] = [:]

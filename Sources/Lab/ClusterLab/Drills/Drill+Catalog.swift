@@ -10,7 +10,7 @@ extension Drill {
         callbacks,
     ]
 
-    // MARK: The leader fails
+    // MARK: Leader failures
 
     private static let stopLeader = Drill(
         name: "stop-leader",
@@ -69,7 +69,7 @@ extension Drill {
         let issuedBefore = cluster.issuedTokens
         cluster.wechat.arm(SimulatedFault(.delay, endpoint: .token, times: 1, delayBefore: .seconds(4)))
 
-        // The leader dies before it answers, so the request runs on the side and its error is dropped.
+        // The leader dies before it responds, so send the request in the background and ignore its error.
         async let _ = leader.http.forceRefresh(victimApp) { cluster.wechat.hasStruck }
         try await eventually("the call arrives") { cluster.wechat.hasStruck }
         try await recorder.unseatLeader(
@@ -122,7 +122,7 @@ extension Drill {
         }
     }
 
-    // MARK: Redis fails
+    // MARK: Redis failures
 
     private static let redisDown = Drill(
         name: "redis-down",
@@ -263,7 +263,7 @@ extension Drill {
     ) { cluster, recorder in
         recorder.note(Localized(en: "WeChat is down", zh: "微信开始返回“系统繁忙”"))
         cluster.wechat.arm(SimulatedFault(.error(-1)))
-        // The fault strikes the gateway calls too, but those are for another app.
+        // The fault also affects the gateway calls, but those are for another app.
         try await cluster.leader().http.forceRefresh(victimApp) {
             cluster.wechat.calls.contains { $0.fault != nil && $0.app == victimApp }
         }
@@ -282,7 +282,7 @@ extension Drill {
         let token = try await cluster.token(of: victimApp)
         try await cluster.reportAllAtOnce(token, of: victimApp, recorder)
 
-        // The leader remembers WeChat's verdict on the token for two seconds.
+        // The leader caches WeChat's verdict on the token for two seconds.
         try await Task.sleep(for: .milliseconds(2500))
         cluster.wechat.revoke(victimApp)
         try await cluster.reportAllAtOnce(token, of: victimApp, recorder)
@@ -311,7 +311,7 @@ extension Cluster {
         try await recorder.timeTakeover(after: redisIsBack) { try await leader() }
     }
 
-    /// Asks Redis itself, because the old leader goes on saying that it leads for as long as its lease lasts.
+    /// Checks Redis directly, because the old leader still reports that it leads until its lease expires.
     fileprivate func waitForHeartbeat(in server: RedisServer) async throws {
         let beatBefore = try await server.run("HGET", redisKey("lease"), "beat")
         try await eventually("the lease is renewed", every: .milliseconds(100)) {
@@ -319,7 +319,7 @@ extension Cluster {
         }
     }
 
-    /// Sends 200 reports of a token, and throws unless each is answered with a live one.
+    /// Sends 200 reports of a token, and throws unless every response has a valid token.
     fileprivate func reportAllAtOnce(_ token: String, of app: String, _ recorder: Recorder) async throws {
         recorder.note(Localized(en: "200 reports", zh: "同时发出 200 个上报"))
         let responses = try await (1...200).concurrentMap { _ in try await front.report(token, of: app) }

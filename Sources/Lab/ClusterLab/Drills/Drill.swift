@@ -2,7 +2,7 @@ import KeeperCore
 package import KeeperMessages
 import WeChatSimulator
 
-/// One fault, rehearsed on a private cluster under load.
+/// One failure scenario, run against a private cluster under load.
 package struct Drill: Sendable {
     package struct Options: Sendable {
         package var hasTLS = false
@@ -15,35 +15,35 @@ package struct Drill: Sendable {
 
         package init() {}
 
-        /// One gateway call for every twenty reads, and at least two a second.
+        /// One gateway call for every 20 reads, and at least two per second.
         var callsPerSecond: Int { max(readsPerSecond / 20, 2) }
     }
 
     /// The classic app whose token the faults rotate.
     static let victimApp = "wxvictim"
-    /// The classic app of the final check and of the gateway calls.
+    /// The classic app for the final check and the gateway calls.
     ///
-    /// They need their own, because an app's unplanned rotations are a minute apart, and because a call with a token
-    /// that a fault has revoked would replace it before the drill means to.
+    /// They need a separate app for two reasons. An app's unplanned rotations must be a minute apart, and a call with a
+    /// token that a fault has revoked would replace that token earlier than the drill intends.
     static let witnessApp = "wxwitness"
     static let stableApp = "wxstable"
 
     package let name: String
     package let summary: Localized
-    /// The promised time to a new leader.
+    /// The guaranteed maximum time until there is a new leader.
     var maxTakeover: Duration?
-    /// How many new tokens the fault calls for.
+    /// How many new tokens the fault requires.
     var rotations = 0
     var hasRelays = false
     var hasSentinel = false
     let fault: @Sendable (Cluster, Recorder) async throws -> Void
 
-    /// The rotations that have a reason: those of the fault, and the one that ends every drill.
+    /// The expected number of rotations: those that the fault requires, plus the one that ends every drill.
     package var neededRotations: Int { rotations + 1 }
 
-    /// Starts a cluster, applies the fault, lets the cluster recover, and has a token rotated.
+    /// Starts a cluster, applies the fault, lets the cluster recover, and forces a token rotation.
     ///
-    /// It throws if the cluster does not start or a node crashes. Whatever else goes wrong is part of the recording.
+    /// It throws if the cluster fails to start or a node crashes. Any other failure is part of the recording.
     package func run(_ options: Options) async throws -> Recording {
         try await Cluster.with(plan(for: options)) { cluster in
             if let program = options.followerProgram {
@@ -79,7 +79,7 @@ package struct Drill: Sendable {
         return plan
     }
 
-    /// If two nodes believed that they lead, this would make their calls overlap.
+    /// If two nodes both believed that they were the leader, this would make their calls overlap.
     private func forceRefreshAtEveryNode(of cluster: Cluster) async throws {
         let app = Self.witnessApp
         let old = cluster.wechat.token(of: app)
@@ -97,7 +97,7 @@ extension Cluster {
         try await node.stop()
         try await node.start(program)
         try await recover()
-        // The balancer needs two good health checks.
+        // The balancer needs two successful health checks.
         try await Task.sleep(for: .seconds(2))
     }
 }

@@ -2,7 +2,7 @@ import Basics
 import FoundationEssentials
 import KeeperMessages
 
-/// Drill results as one self-contained HTML page in both languages: the verdict, a table, and each run's timeline.
+/// Renders drill results as a self-contained bilingual HTML page with a verdict, a table and each run's timeline.
 package struct DrillReport {
     private struct Column {
         let title: Localized
@@ -103,7 +103,7 @@ package struct DrillReport {
         results.map(figure).reduce(0, +)
     }
 
-    /// A number that should be zero.
+    /// Renders a count that should be zero.
     private func faultCount(_ count: Int) -> String {
         "<b class='\(count == 0 ? "well" : "bad")'>\(count)</b>"
     }
@@ -116,7 +116,7 @@ package struct DrillReport {
         return "<b>\(done) / \(all)</b>"
     }
 
-    /// A line for each outcome other than success that any call had.
+    /// Renders one line for each unsuccessful outcome that occurred.
     private func otherCalls(in results: [DrillResult]) -> String {
         var lines: [Localized] = []
         for outcome in GatewayCall.Outcome.allCases {

@@ -1,7 +1,7 @@
 import Basics
 import KeeperMessages
 
-/// All runs of one drill, and their figures: counts are sums, and times are the worst.
+/// The results of all runs of one drill, where counts are totals and times are the worst case.
 package struct DrillResult: Sendable {
     let drill: Drill
     let runs: [Recording]
@@ -13,7 +13,7 @@ package struct DrillResult: Sendable {
 
     package var hasPassed: Bool { violations.isEmpty }
 
-    /// The broken promises.
+    /// The guarantees that were violated.
     var violations: [Localized] {
         var violations = runs.flatMap { $0.violations(neededRotations: drill.neededRotations) }
         if let maxTakeover = drill.maxTakeover {
@@ -33,7 +33,7 @@ package struct DrillResult: Sendable {
     var takeovers: [Duration] { runs.compactMap(\.takeover) }
     var calls: Int { sum(of: \.gatewayCalls.count) }
     var repeatedCalls: Int { sum(of: \.repeatedCalls) }
-    /// The calls that got no answer although WeChat carried them out, which is why nobody may repeat such a call.
+    /// The calls that WeChat executed but that got no response, which is why such calls must not be retried.
     var unansweredButDone: Int {
         sum { run in run.gatewayCalls.count { $0.outcome == .unanswered && $0.deliveries > 0 } }
     }
@@ -65,13 +65,13 @@ extension DrillResult {
     ]
     private static let nameColumnWidth = 23
 
-    /// The first line of the table for a terminal.
+    /// The heading row of the table for a terminal.
     package static var tableHeading: String { align(columns) }
 
-    /// A row of that table, with a further line for each violation.
+    /// This drill's row of the table, plus one line for each violation.
     package var tableRow: String { ([Self.align(cells)] + englishViolations).joined(separator: "\n    ") }
 
-    /// One for each of the `columns`.
+    /// One cell for each of the `columns`.
     private var cells: [String] {
         [
             drill.name,
@@ -95,7 +95,7 @@ extension DrillResult {
         time?.millisecondsText ?? "-"
     }
 
-    /// Puts the name on the left, and each figure under the right end of its heading.
+    /// Left-aligns the name, and right-aligns each figure under its heading.
     private static func align(_ cells: [String]) -> String {
         var line = cells[0] + padding(for: cells[0], toWidth: nameColumnWidth)
         for (cell, heading) in zip(cells, columns).dropFirst() {

@@ -1,9 +1,9 @@
 import Basics
 import KeeperMessages
 
-/// One run as a picture: a lane for each kind of event, with the notes' numbers above and the seconds below.
+/// A chart of one run, with a lane for each kind of event, note numbers above and seconds below.
 ///
-/// Only the lanes are SVG. They stretch to any width, while the words around them keep their size.
+/// Only the lanes are SVG, so they can stretch to any width while the text around them keeps its size.
 struct DrillTimeline {
     private struct Period {
         let start: Duration
@@ -23,7 +23,7 @@ struct DrillTimeline {
 
     /// The width of a lane in the units of its viewBox.
     private static let width = 1000
-    /// Notes that are closer than this share a label, which keeps labels apart on a phone.
+    /// Notes closer together than this share a label, so that labels do not overlap on a phone.
     private static let minLabelDistance = 90
     private static let maxAxisLabels = 6
     private static let slowRead = Duration.milliseconds(500)
@@ -43,7 +43,7 @@ struct DrillTimeline {
             """
     }
 
-    // MARK: What the lanes show
+    // MARK: Lanes
 
     private var leaderLanes: [Lane] {
         run.rolesByNode.sorted { $0.key < $1.key }.map { node, samples in
@@ -94,14 +94,14 @@ struct DrillTimeline {
 
     // MARK: Drawing
 
-    /// What ended after the load did is drawn up to the edge.
+    /// Clamps anything that ended after the load to the right edge.
     private func x(at time: Duration) -> Int {
         guard time < run.length else { return Self.width }
         return Int(time / run.length * Double(Self.width))
     }
 
     private func draw(_ lane: Lane) -> String {
-        // Thousands of reads fall on a few hundred positions, so equal boxes are drawn once.
+        // Thousands of reads map to a few hundred positions, so draw identical boxes only once.
         let boxes = Set(lane.periods.map { "M\(x(at: $0.start)) 0H\(x(at: $0.end))V1H\(x(at: $0.start))Z" })
         let noteLines = run.notes.map { "M\(x(at: $0.time)) 0V1" }
         return """

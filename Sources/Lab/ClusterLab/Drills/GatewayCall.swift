@@ -1,20 +1,20 @@
 import CurlClient
 
-/// One message that a drill has sent through the gateway: what its caller was told, and what WeChat did.
+/// One message that a drill sent through the gateway, with what the caller was told and what WeChat actually did.
 struct GatewayCall {
-    /// What the caller could tell from the response; see the table of errors in `docs/gateway.md`.
+    /// What the caller could tell from the response (see the table of errors in `docs/gateway.md`).
     enum Outcome: CaseIterable {
         case done
-        /// A node or the balancer refused the call before sending it, so it is safe to repeat.
+        /// A node or the balancer rejected the call before sending it, so it is safe to retry.
         case notSent
-        /// WeChat answered with an errcode.
+        /// WeChat responded with an errcode.
         case refusedByWeChat
-        /// The call may or may not have been carried out.
+        /// The call may or may not have been executed.
         case unanswered
 
         init(_ response: CurlResponse) {
             guard response.status == 200, let errcode = response["errcode"] else {
-                // HAProxy answers 503 only if it has found no node to connect to.
+                // HAProxy returns 503 only if it found no node to connect to.
                 self = response.status == 503 ? .notSent : .unanswered
                 return
             }
@@ -27,12 +27,12 @@ struct GatewayCall {
         }
     }
 
-    /// No other call of the run has the same.
+    /// The message text, which is unique within the run.
     let text: String
     let start: Duration
     let end: Duration
     let outcome: Outcome
-    /// How often WeChat had delivered the message by the end of the run.
+    /// How many times WeChat had delivered the message by the end of the run.
     var deliveries = 0
 
     var wasRepeated: Bool { deliveries > 1 }

@@ -1,7 +1,7 @@
 import KeeperMessages
 
 extension Localized {
-    /// The phrase in both languages, escaped; report.html shows one of them.
+    /// The escaped phrase in both languages, of which report.html shows one.
     var html: String {
         "<span lang='en'>\(escaped(in: .english))</span><span lang='zh'>\(escaped(in: .chinese))</span>"
     }

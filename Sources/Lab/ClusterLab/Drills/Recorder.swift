@@ -6,7 +6,7 @@ import WeChatSimulator
 
 /// Puts a cluster under load and makes a ``Recording``.
 package final class Recorder: Sendable {
-    /// Messages to send through the gateway beside the reads.
+    /// Messages to send through the gateway alongside the reads.
     package struct Calls: Sendable {
         let app: String
         let perSecond: Int
@@ -17,17 +17,17 @@ package final class Recorder: Sendable {
         }
     }
 
-    /// Further work that runs for as long as the reads do, and keeps its own results.
+    /// Additional work that runs as long as the reads do, and records its own results.
     package struct Load: Sendable {
         let period: Duration
         let maxConcurrent: Int
-        /// Gets the numbers from 1 on.
+        /// Called with consecutive numbers, starting at 1.
         let action: @Sendable (_ number: Int) async -> Void
     }
 
     /// How long the load runs before and after the fault.
     private static let margin = Duration.milliseconds(500)
-    /// Without a limit, a busy machine drowns in the TLS handshakes of new connections.
+    /// Without a limit, the TLS handshakes of new connections would overwhelm a busy machine.
     private static let maxConcurrentRequests = 64
 
     private let cluster: Cluster
@@ -38,8 +38,9 @@ package final class Recorder: Sendable {
 
     /// Reads all apps in turn while `body` runs, and for half a second before and after.
     ///
-    /// Reads and calls go through the first balancer, or else to all nodes. An error of `body` becomes part of the
-    /// recording. With `samplesRoles`, each node is asked ten times a second whether it leads, for a report's timeline.
+    /// Reads and calls go through the first balancer, or to all nodes if there is none. If `body` throws, the error
+    /// becomes part of the recording. With `samplesRoles`, each node's role is polled ten times a second for the
+    /// report's timeline.
     package static func record(
         _ cluster: Cluster,
         readsPerSecond: Int,
@@ -90,7 +91,7 @@ package final class Recorder: Sendable {
         recording.withLock { $0.notes.append(Recording.Note(time: now, text: text)) }
     }
 
-    /// Notes `event` and measures `body`, which returns once there is a leader again.
+    /// Adds a note for `event` and times `body`, which must return once there is a leader again.
     func timeTakeover(after event: Localized, _ body: () async throws -> Void) async throws {
         note(event)
         let start = now
@@ -101,9 +102,9 @@ package final class Recorder: Sendable {
         note(Localized(en: "a node holds the lease again", zh: "重新有节点持有租约"))
     }
 
-    /// Applies a fault to the leader, and measures how long it takes until another node leads.
+    /// Applies a fault to the leader, and measures the time until another node takes over.
     ///
-    /// The measurement does not wait for `fault`, since a leader that stops hands over long before it has ended.
+    /// The measurement does not wait for `fault`, because a stopping leader hands over long before it exits.
     func unseatLeader(
         _ description: Localized,
         by fault: @escaping @Sendable (LabNode) async throws -> Void
@@ -142,7 +143,7 @@ package final class Recorder: Sendable {
         }
     }
 
-    /// Keeps the pace even while actions are slow, as long as fewer than `maxConcurrent` are running.
+    /// Keeps a steady rate even when actions are slow, as long as fewer than `maxConcurrent` are running.
     private func repeatUntilFinished(
         every period: Duration,
         maxConcurrent: Int,
@@ -162,7 +163,7 @@ package final class Recorder: Sendable {
         }
     }
 
-    /// Consecutive numbers go through all apps and then, if there is no balancer, move on to the next node.
+    /// Consecutive numbers cycle through all apps, and then move on to the next node if there is no balancer.
     private func read(_ number: Int) async {
         let apps = cluster.plan.apps
         let app = apps[number % apps.count].id
@@ -189,7 +190,7 @@ package final class Recorder: Sendable {
         }
     }
 
-    /// Sends a message whose text no other has, once, whatever comes of it.
+    /// Sends a message with a unique text exactly once, whatever the outcome.
     private func sendMessage(_ number: Int, of app: String) async {
         var client = client(inRound: number)
         client.key = cluster.plan.callerKey
@@ -215,7 +216,7 @@ package final class Recorder: Sendable {
         cluster.fronts.first ?? cluster.nodes[round % cluster.nodes.count].http
     }
 
-    /// Adds what WeChat has seen.
+    /// Completes the recording with what WeChat observed.
     private func finish() -> Recording {
         var result = recording.withLock { $0 }
         for call in cluster.wechat.calls where call.start >= origin && call.endpoint != .message {

@@ -1,9 +1,9 @@
 import Basics
 package import KeeperMessages
 
-/// What callers and WeChat saw of a cluster under load.
+/// What callers and WeChat observed of a cluster under load.
 ///
-/// Times count from the start of the load.
+/// Times are relative to the start of the load.
 package struct Recording: Sendable {
     struct Read {
         enum Outcome {
@@ -27,13 +27,13 @@ package struct Recording: Sendable {
         }
     }
 
-    /// What a node answered when it was asked whether it leads.
+    /// Whether a node reported being the leader at one point in time.
     struct RoleSample {
         let time: Duration
         let isLeader: Bool
     }
 
-    /// A call by which a node fetched or checked a token.
+    /// A call that a node made to fetch or check a token.
     struct TokenCall {
         let start: Duration
         let end: Duration
@@ -45,31 +45,31 @@ package struct Recording: Sendable {
         let text: Localized
     }
 
-    /// How long the load ran; a request that was open then ends later.
+    /// How long the load ran, although requests still in flight at that point end later.
     var length = Duration.zero
-    /// In the order in which they ended.
+    /// The reads in order of completion.
     var reads: [Read] = []
     var rolesByNode: [String: [RoleSample]] = [:]
     var gatewayCalls: [GatewayCall] = []
     var tokenCalls: [TokenCall] = []
     var notes: [Note] = []
-    /// The longest wait for a new leader, if the fault called for one.
+    /// The longest wait for a new leader, if the fault required one.
     var takeover: Duration?
-    /// The number of pairs of rotating calls for one app that were open at the same time.
+    /// The number of pairs of rotating calls for one app that were in flight at the same time.
     var overlaps = 0
-    /// Why the run was cut short.
+    /// Why the run was aborted.
     var error: String?
 
-    /// The number of reads that returned no token within ten seconds, or within thirty if the plan is patient.
+    /// The number of reads that returned no token within 10 seconds (30 if the plan is patient).
     var failedReads: Int { reads.count(where: \.hasFailed) }
 
-    /// The number of gateway calls that WeChat carried out more than once.
+    /// The number of gateway calls that WeChat executed more than once.
     var repeatedCalls: Int { gatewayCalls.count(where: \.wasRepeated) }
 
     /// The number of tokens that WeChat issued.
     package var rotations: Int { tokenCalls.count(where: \.didIssueToken) }
 
-    /// The longest time for which callers kept getting one dead token.
+    /// The longest period during which callers kept getting the same dead token.
     package var deadTime: Duration {
         let deadReadsByToken = Dictionary(grouping: reads.filter(\.isDead), by: \.token)
         var longest = Duration.zero
@@ -80,12 +80,12 @@ package struct Recording: Sendable {
         return longest
     }
 
-    /// The number of reads that returned a token of this app which WeChat no longer accepted.
+    /// Returns how many reads of this app returned a token that WeChat no longer accepted.
     package func deadReads(of app: String) -> Int {
         reads.count { $0.app == app && $0.isDead }
     }
 
-    /// The promises that hold under every fault and were broken here, given how many rotations had a reason.
+    /// Returns the violated guarantees that apply under every fault, given the expected number of rotations.
     package func violations(neededRotations: Int = 0, maxDeadTime: Duration = .seconds(5)) -> [Localized] {
         var violations: [Localized] = []
         if let error {
@@ -124,7 +124,7 @@ package struct Recording: Sendable {
         return violations
     }
 
-    /// A fault may cost some calls their answer, so that is no violation.
+    /// A fault may leave some calls without a response, so that is not a violation.
     private var callViolations: [Localized] {
         var violations: [Localized] = []
         if !gatewayCalls.isEmpty, !gatewayCalls.contains(where: { $0.outcome == .done }) {
@@ -149,6 +149,6 @@ package struct Recording: Sendable {
 }
 
 extension Duration {
-    /// Such as `1250 ms`.
+    /// The duration as text, such as `1250 ms`.
     var millisecondsText: String { "\(milliseconds) ms" }
 }

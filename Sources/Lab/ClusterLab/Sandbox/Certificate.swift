@@ -1,14 +1,14 @@
-/// A throwaway certificate with its key, as PEM files.
+/// A throwaway certificate and its key, as PEM files.
 ///
-/// Each can also act as an authority.
+/// Any such certificate can also act as a CA.
 package struct Certificate: Sendable {
     package let path: String
     package let keyPath: String
 
-    /// Makes a certificate with `openssl`, self-signed unless `authority` is given.
+    /// Creates a certificate with `openssl`, which is self-signed unless `authority` is given.
     ///
-    /// `names` is the `subjectAltName`, and `name` is both the common name and the name of the file. `isExpired` makes
-    /// a self-signed certificate that expired a day ago.
+    /// `names` is the `subjectAltName`, and `name` is both the common name and the file name. `isExpired` creates a
+    /// self-signed certificate that expired a day ago.
     package static func make(
         for names: String = "DNS:localhost,IP:127.0.0.1",
         in sandbox: Sandbox,

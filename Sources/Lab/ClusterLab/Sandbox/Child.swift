@@ -3,14 +3,14 @@ import Subprocess
 import Synchronization
 import SystemPackage
 
-/// A child process that dies with this process, even after `kill -9`, and takes its own children along.
+/// A child process that is killed along with its own children when this process dies, even from `kill -9`.
 package final class Child: Sendable {
     package enum Ending: Equatable, Sendable {
         case exited(Int32)
         case signaled(Int32)
     }
 
-    /// The raw values are Linux's.
+    /// Signals, with Linux's numbers as raw values.
     package enum Signal: Int32, Sendable {
         case hangUp = 1
         case kill = 9
@@ -19,10 +19,10 @@ package final class Child: Sendable {
         case suspend = 19
     }
 
-    /// A script that leaves a watchdog behind, and then becomes the program.
+    /// A script that forks a watchdog and then execs the program.
     ///
-    /// Its standard input is a pipe whose other end only we hold. The watchdog reads from that pipe, so it wakes when
-    /// we close it or die, and then it kills the whole process group.
+    /// Its standard input is a pipe whose write end only we hold. The watchdog blocks on that pipe, so it wakes up when
+    /// we close it or die, and then kills the whole process group.
     private static let launcher = """
         exec 3<&0
         { read -r _ <&3; kill -s KILL 0; } &
@@ -42,7 +42,7 @@ package final class Child: Sendable {
             return try await Self.run(command, environment: environment, log: log) { continuation.yield($0) }
         }
 
-        // The id is awaited in a task of its own, so that cancellation cannot lose a process that has started.
+        // Await the id in a separate task, so that cancellation cannot leak a process that has already started.
         let start = Task { await processIDs.first { _ in true } }
         guard let processID = await start.value else {
             throw LabError("cannot start \(command[0]): \(await process.result)")
@@ -51,32 +51,32 @@ package final class Child: Sendable {
         self.log = log
         self.process = process
 
-        // This sets `ending` even if nobody else waits for the process.
+        // Set `ending` even if nothing else waits for the process.
         Task { await wait() }
     }
 
     /// What the process has printed so far.
     package var output: String { (try? readFile(log)) ?? "" }
 
-    /// How the process ended, or nil while it runs.
+    /// How the process ended, or nil while it is running.
     package var ending: Ending? { knownEnding.withLock { $0 } }
 
     /// The end of the output, for error messages.
     var lastOutput: Substring { output.suffix(2000) }
 
-    /// Sends a signal, unless the process has ended.
+    /// Sends a signal if the process is still running.
     package func send(_ signal: Signal) {
         guard ending == nil else { return }
         Glibc.kill(processID, signal.rawValue)
     }
 
-    /// Sends SIGKILL and waits for the end.
+    /// Sends SIGKILL and waits for the process to exit.
     package func kill() async {
         send(.kill)
         await wait()
     }
 
-    /// Waits for the end, and throws after `timeout`.
+    /// Waits for the process to exit, and throws after `timeout`.
     @discardableResult
     package func ended(within timeout: Duration = .seconds(60)) async throws -> Ending {
         try await eventually("the process ends:\n\(lastOutput)", within: timeout, every: .milliseconds(5)) {
@@ -85,15 +85,15 @@ package final class Child: Sendable {
         return await wait()
     }
 
-    /// Waits until the process prints `text`, and throws if it ends first.
+    /// Waits until the process prints `text`, and throws if it exits first.
     package func waitFor(_ text: String) async throws {
         try await waitUntil("the process prints \"\(text)\"") { output.contains(text) }
     }
 
-    /// Waits until `condition` holds, and throws with the last output if the process ends first.
+    /// Waits until `condition` is true, and throws with the last output if the process exits first.
     package func waitUntil(_ expectation: String, _ condition: () async throws -> Bool) async throws {
         try await eventually("\(expectation):\n\(lastOutput)") {
-            // The ending is read first, so that a process that meets the condition just before it ends still passes.
+            // Read `ending` first, so that a process that meets the condition just before it exits still passes.
             let ending = ending
             if try await condition() { return true }
             if let ending {
@@ -103,7 +103,7 @@ package final class Child: Sendable {
         }
     }
 
-    /// A memory figure of `/proc/PID/status` in megabytes, such as `VmRSS` for now or `VmHWM` for the peak.
+    /// Reads a field of `/proc/PID/status` in megabytes, such as `VmRSS` for current memory or `VmHWM` for the peak.
     package func megabytes(_ field: String = "VmRSS") async throws -> Double {
         let line = try await Finished(running: "grep", ["^\(field):", "/proc/\(processID)/status"]).output
         guard let kilobytes = Double(line.filter(\.isNumber)) else {
@@ -120,7 +120,7 @@ package final class Child: Sendable {
         return ending
     }
 
-    /// Runs the command to its end, in a session and process group of its own.
+    /// Runs the command to completion in its own session and process group.
     private static func run(
         _ command: [String],
         environment: [String: String],

@@ -1,8 +1,8 @@
-/// The result of running a program to its end.
+/// The result of running a program to completion.
 package struct Finished: Sendable {
-    /// A `Child` has no input and only one log, so this script redirects to files before it becomes the program.
+    /// A script that redirects to files and then execs the program, because a `Child` has no input and only one log.
     ///
-    /// `$0` is the folder of those files, `$1` is the working directory, and the rest is the command.
+    /// `$0` is the folder for those files, `$1` is the working directory, and the rest is the command.
     private static let launcher = """
         exec <"$0/input" 2>"$0/errors"
         cd "$1" && shift && exec "$@"

@@ -1,8 +1,8 @@
 import FoundationEssentials
 
-/// Finds programs.
+/// Locates executables.
 package enum Program {
-    /// The folder of the running program, then `PATH`, then where Debian puts HAProxy and nginx.
+    /// The folder of the running program, then `PATH`, then the folders where Debian installs HAProxy and nginx.
     package static let searchPath: String = {
         let ownPath = (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? "/"
         let ownFolder = URL(filePath: ownPath).deletingLastPathComponent().path
@@ -12,7 +12,8 @@ package enum Program {
 
     /// Returns the path of a program, or throws if it is not installed.
     ///
-    /// `wxkeeper` is that of the same build, unless `WXKEEPER_PROGRAM` has the absolute path of another.
+    /// `wxkeeper` resolves to the one from the same build, unless `WXKEEPER_PROGRAM` gives the absolute path of
+    /// another.
     package static func find(_ name: String) throws -> String {
         let candidates: [String]
         if name.contains("/") {

@@ -1,8 +1,8 @@
 import Synchronization
 
-/// A private `redis-server` on the loopback.
+/// A private `redis-server` on the loopback interface.
 ///
-/// It writes to disk only when told to `SAVE`.
+/// It writes to disk only on `SAVE`.
 package final class RedisServer: Sendable {
     package let port: Int
     private let program: String
@@ -10,7 +10,7 @@ package final class RedisServer: Sendable {
     private let sandbox: Sandbox
     private let latestProcess = Mutex<Child?>(nil)
 
-    /// Starts a server with further command-line `arguments`, and with `settings` as lines of its configuration file.
+    /// Starts a server with extra command-line `arguments`, and with `settings` as lines of its configuration file.
     package init(
         _ arguments: [String] = [],
         settings: [String] = [],
@@ -45,7 +45,7 @@ package final class RedisServer: Sendable {
 
     private var process: Child? { latestProcess.withLock { $0 } }
 
-    /// Starts the server again after ``stop()``, with the data of the last `SAVE`.
+    /// Restarts the server after ``stop()``, with the data from the last `SAVE`.
     package func start() async throws {
         let process = try await sandbox.start(program, arguments)
         latestProcess.withLock { $0 = process }
@@ -70,9 +70,9 @@ package final class RedisServer: Sendable {
         process?.send(.resume)
     }
 
-    /// Runs `redis-cli` and returns its output without the last newline.
+    /// Runs `redis-cli` and returns its output without the trailing newline.
     ///
-    /// An error reply is returned like any other. It throws only if `redis-cli` cannot reach the server.
+    /// Error replies are returned like any other reply. It throws only if `redis-cli` cannot reach the server.
     @discardableResult
     package func run(_ command: String...) async throws -> String {
         try await run(command)

@@ -3,7 +3,7 @@ import Glibc
 import Synchronization
 import SystemPackage
 
-/// A temporary folder, ports and child processes that all go away at the end of a scope.
+/// A temporary folder, ports and child processes that are all cleaned up at the end of a scope.
 package final class Sandbox: Sendable {
     /// The folder, which only this user can read.
     package let path: String
@@ -11,7 +11,7 @@ package final class Sandbox: Sendable {
     private let cleanups = Mutex<[@Sendable () -> Void]>([])
     private let logCount = Atomic(0)
 
-    /// Runs `body`, then kills what it started and removes the folder.
+    /// Runs `body`, then kills the processes that it started and removes the folder.
     package static func with<Value>(_ body: (Sandbox) async throws -> Value) async throws -> Value {
         let sandbox = try Sandbox()
         do {
@@ -52,10 +52,10 @@ package final class Sandbox: Sendable {
         return file
     }
 
-    /// Reserves a loopback port, by default any, for a server that sets `SO_REUSEADDR`.
+    /// Reserves a loopback port (any free one by default) for a server that sets `SO_REUSEADDR`.
     ///
-    /// A socket stays bound to the port without listening. Linux then assigns the port to nobody else, even while the
-    /// server restarts.
+    /// A socket stays bound to the port without listening. That keeps Linux from assigning the port to another process,
+    /// even while the server restarts.
     package func port(_ wanted: UInt16 = 0) throws -> Int {
         let socket = socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
         atEnd { close(socket) }
@@ -99,7 +99,7 @@ package final class Sandbox: Sendable {
         return child
     }
 
-    /// Has `cleanup` run at the end, after the children have been killed.
+    /// Registers `cleanup` to run at teardown, after the children have been killed.
     func atEnd(_ cleanup: @escaping @Sendable () -> Void) {
         cleanups.withLock { $0.append(cleanup) }
     }
@@ -116,7 +116,7 @@ package final class Sandbox: Sendable {
     }
 }
 
-/// Reads a file as UTF-8, with replacement characters for any bytes that are not.
+/// Reads a file as UTF-8, replacing invalid bytes.
 package func readFile(_ path: String) throws -> String {
     let data = try Data(contentsOf: URL(filePath: path))
     return String(decoding: data, as: UTF8.self)

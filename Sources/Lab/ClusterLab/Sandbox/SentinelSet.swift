@@ -1,21 +1,21 @@
-/// A Redis master, its replicas and three sentinels, which know each other from the start.
+/// A Redis master, its replicas and three Sentinels, all preconfigured to know each other.
 package struct SentinelSet: Sendable {
     private struct Member: Equatable {
-        /// Sentinel wants forty hex digits.
+        /// Sentinel requires 40 hex digits.
         let id: String
         let port: Int
     }
 
-    /// What the sentinels call the master.
+    /// The master's name in Sentinel.
     package static let name = "mymaster"
 
-    /// The first one starts as the master.
+    /// The Redis servers, of which the first starts as the master.
     package private(set) var servers: [RedisServer]
     package private(set) var sentinels: [RedisServer] = []
 
-    /// Starts all of them.
+    /// Starts all servers and Sentinels.
     ///
-    /// The sentinels replace a master that has been silent for two seconds.
+    /// The Sentinels replace a master that has not responded for two seconds.
     package init(replicas: Int = 1, in sandbox: Sandbox) async throws {
         let master = try await RedisServer(in: sandbox)
         servers = [master]
@@ -51,7 +51,7 @@ package struct SentinelSet: Sendable {
         return "redis+sentinel://\(addresses)/\(Self.name)"
     }
 
-    /// The server that the first sentinel names as the master.
+    /// Returns the server that the first Sentinel reports as the master.
     package func master() async throws -> RedisServer? {
         let hostAndPort = try await sentinels[0].run("SENTINEL", "GET-MASTER-ADDR-BY-NAME", Self.name)
         return servers.first { hostAndPort.hasSuffix("\n\($0.port)") }

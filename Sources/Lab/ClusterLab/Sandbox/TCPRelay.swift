@@ -2,16 +2,16 @@ import NIOCore
 import NIOPosix
 import Synchronization
 
-/// A TCP relay on the loopback that can be cut like a cable: bytes vanish, and neither side is told.
+/// A TCP relay on the loopback interface that can be cut like a cable, silently dropping bytes in both directions.
 ///
-/// It has no backpressure, so it is not for large bodies.
+/// It has no backpressure, so do not use it for large bodies.
 package final class TCPRelay: Sendable {
     package let port: Int
     private let isCutNow = Atomic(false)
     private let target: Atomic<Int>
     private let channels = Mutex<[ObjectIdentifier: any Channel]>([:])
 
-    /// Forwards a port of the sandbox to the port `target` until the sandbox ends.
+    /// Forwards a sandbox port to the port `target` until the sandbox is torn down.
     package init(to target: Int, in sandbox: Sandbox) async throws {
         self.target = Atomic(target)
         port = try sandbox.port()
@@ -27,7 +27,7 @@ package final class TCPRelay: Sendable {
         }
     }
 
-    /// Forwards new connections to another port, and leaves the open ones where they are.
+    /// Forwards new connections to another port, without affecting open ones.
     package func redirect(to port: Int) {
         target.store(port, ordering: .sequentiallyConsistent)
     }
@@ -37,7 +37,7 @@ package final class TCPRelay: Sendable {
         isCutNow.store(true, ordering: .sequentiallyConsistent)
     }
 
-    /// Ends a cut, and closes the connections that may have lost bytes in it.
+    /// Ends a cut, and closes the connections that may have lost bytes during it.
     package func heal() {
         guard isCut else { return }
         isCutNow.store(false, ordering: .sequentiallyConsistent)
@@ -60,7 +60,7 @@ package final class TCPRelay: Sendable {
         }
     }
 
-    /// Passes one channel's bytes, and its end, on to the other channel of the pair.
+    /// Forwards one channel's bytes, and its closing, to the other channel of the pair.
     private final class Forwarder: ChannelInboundHandler, Sendable {
         typealias InboundIn = ByteBuffer
 

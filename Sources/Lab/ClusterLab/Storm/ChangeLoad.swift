@@ -2,18 +2,18 @@ import Basics
 import CurlClient
 import Synchronization
 
-/// Two operators who change clients at run time, and remember what the cluster has acknowledged.
+/// Two operators who change clients at run time and track which changes the cluster acknowledged.
 ///
-/// Their requests go through the first balancer, or else to random nodes.
+/// Their requests go through the first balancer, or to random nodes if there is none.
 package final class ChangeLoad: Sendable {
-    /// Each is named after the limit that it sets on the client that both edit.
+    /// Each operator is named after the limit that it sets on the shared client.
     package enum Operator: String, CaseIterable, Sendable {
         case reads, calls
     }
 
     private struct Acknowledged {
         var count = 0
-        /// A later value may be in effect too, if the response to it was lost.
+        /// The last acknowledged values, although a later value may be in effect if its response was lost.
         var limits: [Operator: Int] = [:]
         var validKeys: [Key] = []
         var revokedKeys: [Key] = []
@@ -52,9 +52,9 @@ package final class ChangeLoad: Sendable {
     /// How many of the operators' changes got a 200.
     package var acknowledgedCount: Int { acknowledged.withLock { $0.count } }
 
-    /// Edits the shared client, adds a client and rotates its key, and in odd rounds revokes it.
+    /// Edits the shared client, adds a client and rotates its key, and in odd rounds revokes that client.
     ///
-    /// An operator's rounds must not overlap, and their numbers must rise. A failed request is not repeated.
+    /// An operator's rounds must not overlap, and their numbers must increase. Failed requests are not retried.
     package func operate(as actor: Operator, round: Int) async {
         if await change("PUT", Self.sharedClient, #"{"limits":{"\#(actor.rawValue)":"\#(round)/s"}}"#) != nil {
             acknowledged.withLock { $0.limits[actor] = round }
@@ -72,7 +72,7 @@ package final class ChangeLoad: Sendable {
         }
     }
 
-    /// Describes each acknowledged change that is not in effect at some node.
+    /// Describes each acknowledged change that has not taken effect on some node.
     ///
     /// All nodes must be running. It throws unless they list the same clients within a minute.
     package func lostChanges() async throws -> [String] {

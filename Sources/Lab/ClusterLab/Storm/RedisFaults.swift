@@ -2,9 +2,9 @@ import FoundationEssentials
 
 /// Applies a storm's faults to a cluster's Redis, with or without Sentinel.
 ///
-/// It knows no key by name, so it also covers the keys of future features.
+/// It does not refer to any key by name, so it also covers the keys of future features.
 struct RedisFaults {
-    /// A script that has begun to write may exceed `maxmemory`, so Redis stays full whatever the nodes delete.
+    /// A script may exceed `maxmemory` once it has started writing, so Redis stays full whatever the nodes delete.
     private static let fillScript = "for i = 1, 20 do redis.call('SETRANGE', 'foreign:' .. i, 1048575, 'x') end"
     private static let freeScript = "for i = 1, 20 do redis.call('DEL', 'foreign:' .. i) end"
 
@@ -91,7 +91,7 @@ struct RedisFaults {
         return try await Data(contentsOf: URL(filePath: master.dumpFile))
     }
 
-    /// The replicas get the same data, or a failover could undo the fault.
+    /// Gives the replicas the same data, or a failover could undo the fault.
     private func restart(_ contents: StormSchedule.Contents) async throws {
         let data: Data? =
             switch contents {

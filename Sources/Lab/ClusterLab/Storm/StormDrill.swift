@@ -2,14 +2,14 @@ import FoundationEssentials
 import KeeperCore
 import WeChatSimulator
 
-/// Every kind of load at once on a private cluster, under the faults of a ``StormSchedule``.
+/// Runs every kind of load at once on a private cluster, under the faults of a ``StormSchedule``.
 package struct StormDrill: Sendable {
     package static let name = "storm"
     package static let summary = "Reads, calls, pushes and changes at once, under random faults. Not part of `all`."
     /// Lower than in the other drills, so that several storms of debug builds can share two cores.
     package static let defaultReadsPerSecond = 10
 
-    /// Allows for a backlog, and for two of the one-minute waits after which an unacknowledged event is pulled again.
+    /// Allows for a backlog, plus two of the one-minute timeouts after which an unacknowledged event is pulled again.
     private static let deliveryTimeout = Duration.seconds(180)
 
     let seed: UInt64
@@ -25,9 +25,9 @@ package struct StormDrill: Sendable {
         self.options = options
     }
 
-    /// Runs the storm, repairs everything, waits up to three minutes for events, and checks every promise.
+    /// Runs the storm, repairs everything, waits up to three minutes for events, and checks every guarantee.
     ///
-    /// Whatever goes wrong is part of the result, even a cluster that does not start.
+    /// Every failure is reported in the result, even a cluster that fails to start.
     package func run() async -> StormResult {
         var result = StormResult(storm: self)
         do {
@@ -66,7 +66,7 @@ package struct StormDrill: Sendable {
         result.pushes = callbacks.acknowledgedCount
         result.replies = callbacks.replyCount
 
-        // If the storm was cut short, the cluster has not been repaired, and nothing can be called lost.
+        // If the storm was aborted, the cluster was never repaired, so we cannot count anything as lost.
         guard result.recording.error == nil else { return }
         try? await callbacks.waitForEveryEvent(within: Self.deliveryTimeout)
         result.lostEvents = callbacks.missingCounts
@@ -74,11 +74,11 @@ package struct StormDrill: Sendable {
         result.lostChanges = try await changes.lostChanges()
     }
 
-    /// Tokens live four minutes, so that scheduled renewals happen during faults too.
+    /// Tokens are valid for four minutes, so that scheduled renewals also happen during faults.
     private var plan: ClusterPlan {
         var plan = ClusterPlan()
         plan.apps = StormSchedule.classicApps.map { LabApp($0, .classic) } + [LabApp(StormSchedule.stableApp)]
-        // No refresh is forced for these two, so they live long enough to be renewed.
+        // These two never get a forced refresh, so their tokens last long enough to be renewed.
         plan.apps += [LabApp("wxclassic3", .classic), LabApp("wxstable2")]
         plan.lifetime = .seconds(240)
         plan.overlap = .seconds(60)
@@ -90,7 +90,7 @@ package struct StormDrill: Sendable {
         return plan
     }
 
-    /// Two pushes a second, of which WeChat sends every fourth twice at once, and repeats those that time out.
+    /// Sends two pushes a second, duplicating every fourth concurrently and retrying those that time out.
     private func pushing(to callbacks: CallbackLoad) -> Recorder.Load {
         Recorder.Load(period: .milliseconds(500), maxConcurrent: 64) { number in
             try? await callbacks.pushOne(SimulatedPusher.Manner { $0.overlaps = number.isMultiple(of: 4) })

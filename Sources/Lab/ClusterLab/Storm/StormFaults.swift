@@ -55,16 +55,16 @@ struct StormFaults {
         try await redis.waitUntilHealthy()
         try await waitForNewestTokens()
         try await cluster.recover()
-        // The balancer needs two good health checks.
+        // The balancer needs two successful health checks.
         try await Task.sleep(for: .seconds(2))
     }
 
-    /// Removes what can outlast a round.
+    /// Ends the faults that can outlast a round.
     func end(_ recorder: Recorder) async throws {
         try await callbacks.comeBack(absentSubscribers)
         recorder.note(Localized(verbatim: "all subscribers are up"))
 
-        // A node that has found Redis full queues no events there for ten minutes, or until it restarts.
+        // Once a node finds Redis full, it queues no events there for ten minutes or until it restarts.
         guard wasRedisFilled else { return }
         for node in cluster.nodes {
             try await cluster.restart(node)
@@ -72,7 +72,7 @@ struct StormFaults {
         }
     }
 
-    /// `recover()` waits for this too, but polls so often that it would outweigh the storm's own load.
+    /// `recover()` also waits for this, but it polls so often that it would exceed the storm's own load.
     private func waitForNewestTokens() async throws {
         for app in cluster.plan.apps {
             try await eventually("all nodes serve the newest token of \(app.id)", every: .milliseconds(500)) {
@@ -82,9 +82,10 @@ struct StormFaults {
         }
     }
 
-    /// Forces a refresh at every node, and returns whether a call has reached WeChat, which holds it for a while.
+    /// Forces a refresh on every node, and returns whether a call reached WeChat, which then delays it.
     ///
-    /// Waiting for the call also keeps the next step from freezing the leader between announcing and sending it.
+    /// Waiting for the call also keeps the next step from freezing the leader between announcing the call and sending
+    /// it.
     private func startRotation(
         of app: String,
         in requests: inout ThrowingDiscardingTaskGroup<any Error>
@@ -98,7 +99,7 @@ struct StormFaults {
         for node in cluster.nodes {
             requests.addTask { _ = try? await node.http.forceRefresh(app) }
         }
-        // The cluster may refuse: after a Redis fault, or if this token has just been replaced.
+        // The cluster may reject the refresh after a Redis fault, or if this token was just replaced.
         let arrival: Void? = try? await eventually("the call arrives", within: .seconds(7)) {
             wechat.calls.dropFirst(earlierCallCount).contains { $0.fault != nil }
         }

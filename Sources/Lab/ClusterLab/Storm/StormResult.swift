@@ -2,7 +2,7 @@ import Basics
 import FoundationEssentials
 import KeeperMessages
 
-/// The figures of one storm, and the promises that it found broken.
+/// The figures for one storm, and the guarantees that were violated.
 package struct StormResult: Sendable {
     private struct Document: Encodable {
         let drill = StormDrill.name
@@ -26,20 +26,20 @@ package struct StormResult: Sendable {
 
     /// A longer list would bury the other findings.
     private static let maxExamples = 10
-    /// Catches a loop that would burn the daily quota, since refreshes, renewals and repairs need only about six.
+    /// Catches a loop that would exhaust the daily quota, since refreshes, renewals and repairs need only about six.
     private static let maxRotationsPerMinute = 15
 
     let storm: StormDrill
-    /// When the load began, for finding a step in the nodes' logs.
+    /// When the load started, for matching a step to the nodes' logs.
     var start = Date.now
     var recording = Recording()
-    /// The pushes that were acknowledged, and those among them that got the subscriber's reply.
+    /// The number of acknowledged pushes, followed by how many of them got the subscriber's reply.
     var pushes = 0
     var replies = 0
     /// For each subscriber, how many acknowledged events never arrived.
     var lostEvents: [String: Int] = [:]
     var repeatedEvents = 0
-    /// The changes that were acknowledged.
+    /// The number of acknowledged changes.
     var changes = 0
     var lostChanges: [String] = []
     /// Failures outside the recording, such as a node that crashed.
@@ -49,7 +49,7 @@ package struct StormResult: Sendable {
 
     package var hasPassed: Bool { violations.isEmpty }
 
-    /// The figures for a terminal, followed after a failure by the violations and the schedule of faults.
+    /// The figures for a terminal, plus the violations and the fault schedule if the storm failed.
     package var text: String {
         let verdict = hasPassed ? "ok" : "FAILED"
         let sentinel = storm.hasSentinel ? " --sentinel" : ""
@@ -75,7 +75,7 @@ package struct StormResult: Sendable {
             """
     }
 
-    /// The same as one line of JSON, always with the schedule.
+    /// The figures as one line of JSON, which always includes the schedule.
     package var json: String {
         let document = Document(
             seed: storm.seed,
@@ -112,7 +112,7 @@ package struct StormResult: Sendable {
         }
         violations += lostChanges.prefix(Self.maxExamples)
 
-        // A load that did no work would pass every check.
+        // Without this, a load that did no work would pass every check.
         let work = [
             "no token was rotated": recording.rotations,
             "no push was acknowledged": pushes,
@@ -122,7 +122,7 @@ package struct StormResult: Sendable {
         return violations + work.filter { $0.value == 0 }.keys.sorted()
     }
 
-    /// The steps as they were applied, with the first failed reads and dead tokens between them.
+    /// The steps as they were applied, interleaved with the first failed reads and dead tokens.
     private var timeline: [String] {
         var notes = recording.notes
         for read in recording.reads.filter(\.hasFailed).prefix(Self.maxExamples) {

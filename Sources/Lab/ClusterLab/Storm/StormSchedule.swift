@@ -1,9 +1,9 @@
 import KeeperCore
 
-/// The faults of a storm: an endless series of rounds that depends only on the seed.
+/// The faults of a storm, as an endless series of rounds that depends only on the seed.
 ///
-/// A round has one Redis fault and one or two node faults, which overlap at random and are all repaired before it ends.
-/// Subscribers can stay down for several rounds. docs/drill.md explains which faults are not combined, and why.
+/// A round has one Redis fault and one or two node faults, which overlap randomly and are all repaired before the round
+/// ends. Subscribers can stay down for several rounds. docs/drill.md explains which faults are never combined, and why.
 package struct StormSchedule: Sendable {
     package struct Step: Equatable, Sendable {
         /// The time since the start of the round, not counting how long the earlier steps take.
@@ -12,9 +12,9 @@ package struct StormSchedule: Sendable {
     }
 
     package enum Action: Equatable, Sendable {
-        /// Forces a refresh at every node, and continues once the leader's call has reached WeChat.
+        /// Forces a refresh on every node, and continues once the leader's call has reached WeChat.
         case rotate(app: String)
-        /// Rank 0 is the node that leads at the start of the round, and 1 and 2 are its followers.
+        /// Rank 0 is the leader at the start of the round, and ranks 1 and 2 are its followers.
         case node(rank: Int, NodeAction)
         case redis(RedisAction)
         case subscriberLeaves(CallbackLoad.Subscriber)
@@ -45,7 +45,7 @@ package struct StormSchedule: Sendable {
         case orderFailover
     }
 
-    /// What Redis has when it returns from a crash.
+    /// The data that Redis has when it restarts after a crash.
     package enum Contents: String, Sendable {
         case intact = "with its data"
         case empty = "without its data"
@@ -61,7 +61,7 @@ package struct StormSchedule: Sendable {
     static let classicApps = ["wxclassic1", "wxclassic2"]
     static let stableApp = "wxstable"
 
-    /// Lets the balancer notice one failed node before the next, or a read could spend all its retries on the two.
+    /// Gives the balancer time to notice one failed node before the next, or a read could use all its retries on them.
     package static let minNodeFaultSpacing = Duration.seconds(4)
 
     private var random: SplitMix64
@@ -86,7 +86,7 @@ package struct StormSchedule: Sendable {
         steps.append(Step(offset: .zero, action: .rotate(app: apps[roundCount % apps.count])))
         roundCount += 1
 
-        // One of the faults strikes at once, while WeChat is still working on that call.
+        // One of the faults starts immediately, while WeChat is still processing that call.
         let delay = seconds(0, 6)
         let isRedisFirst = chance(0.5)
         steps += nodeSteps(from: isRedisFirst ? delay : .zero)
@@ -95,7 +95,7 @@ package struct StormSchedule: Sendable {
         return steps.sorted { $0.offset < $1.offset }
     }
 
-    /// One node is always spared, because a node that starts without Redis has no classic tokens to serve.
+    /// Always leaves one node running, because a node that starts without Redis has no classic tokens to serve.
     private mutating func nodeSteps(from start: Duration) -> [Step] {
         let first = pick([0, 0, 1, 2])
         var steps = outage(ofNode: first, from: start)
@@ -161,7 +161,7 @@ package struct StormSchedule: Sendable {
         return steps
     }
 
-    // The standard library's random functions may change between releases, and a seed would then mean another storm.
+    // The standard library's random functions may change between releases, which would change the storm for a seed.
 
     private mutating func chance(_ probability: Double) -> Bool {
         random.nextUnit() < probability

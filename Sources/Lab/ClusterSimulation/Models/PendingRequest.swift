@@ -1,17 +1,17 @@
 import KeeperCore
 
-/// A node's request to Redis, WeChat or another node, which ends with exactly one event: its answer or its time-out.
+/// A node's request to Redis, WeChat or another node, which ends with exactly one event: a response or a timeout.
 final class PendingRequest<Answer> {
     /// When the node gives up, in true time.
     let deadline: Double
 
     private unowned let node: SimulatedNode
-    /// An answer must not reach a process that started after the request.
+    /// Keeps a response from reaching a process that started after the request was sent.
     private let generation: Int
     private let makeEvent: (Answer?) -> Event
     private var hasEnded = false
 
-    /// `makeEvent` gets nil if no answer comes within `limit` seconds.
+    /// Starts a request, and calls `makeEvent` with nil if no response arrives within `limit` seconds.
     init(from node: SimulatedNode, within limit: Double, makeEvent: @escaping (Answer?) -> Event) {
         self.node = node
         self.makeEvent = makeEvent

@@ -1,8 +1,8 @@
 import KeeperCore
 
-// What every node promises its callers, checked against WeChat's truth.
+// Checks the guarantees that every node gives its callers against WeChat's actual state.
 extension SimulatedNode {
-    /// `deadline` is the true time by which the answer was due, unless the process was frozen then.
+    /// Checks a response, which was due at `deadline` in true time unless the process was frozen then.
     func check(_ answer: RefreshAnswer, to request: RefreshRequest, deadline: Double) {
         world.expect(world.now < max(deadline, frozenUntil) + 0.1, "\(name) kept a caller waiting too long")
 
@@ -35,17 +35,17 @@ extension SimulatedNode {
         }
     }
 
-    /// The gateway finds a caller's app by the token that the caller got from this node.
+    /// Checks that the gateway can identify a caller's app from the token that this node served.
     func checkOwner(of state: CredentialState) {
         guard !state.id.isTicket, let credential = state.credential, now < credential.expiresAt else { return }
         let owner = snapshot.owner(of: credential.fingerprint, overlap: schedule.overlap, at: now)
         world.expect(owner == state.id.app, "\(name) does not recognize its token of \(state.id)")
     }
 
-    /// Without versions, only WeChat knows which of two credentials is the older one.
+    /// Without versions, only WeChat knows which of two credentials is older.
     private func checkOrderOfIssue(_ new: CredentialState, after old: CredentialState) {
         guard let previous = old.credential, let next = new.credential, now < previous.expiresAt else { return }
-        // Versions follow Redis's clock, so after it was set back an old record can outrank the leader's result.
+        // Versions come from Redis's clock, so after it is set back an old record can outrank the leader's result.
         let mayBeMisordered = !next.isProvisional && !world.expects.trueExpiry
         let isOlder = world.weChat.hasIssued(next.token, before: previous.token)
         world.expect(mayBeMisordered || !isOlder, "\(name) went back to an older \(new.id) without a version")
@@ -53,7 +53,7 @@ extension SimulatedNode {
 
     private func checkExpiry(of state: CredentialState) {
         guard let credential = state.credential else { return }
-        // Clocks drift, and a ticket of unknown age is trusted for a twelfth of its nominal life.
+        // Allow for clock drift, and for a ticket of unknown age being trusted for a twelfth of its nominal lifetime.
         let slack = 0.5 + world.weChat.life * (state.id.isTicket ? 0.1 : 0.01)
         let promisedExpiry = world.now + seconds(until: credential.expiresAt)
         let trueExpiry = world.weChat.expiry(of: credential.token)

@@ -1,32 +1,32 @@
 import Basics
 import KeeperCore
 
-/// A machine with a clock of its own, and the simulation's shell around `Node`.
+/// A simulated machine with its own clock, which acts as the shell around `Node`.
 final class SimulatedNode {
     let name: NodeName
     let schedule: Schedule
     unowned let world: World
-    /// What its configuration file lists.
+    /// The credentials in its configuration file.
     var credentials: [CredentialSpec]
 
-    // Faults; the times are in true time.
+    // Fault state. All times are in true time.
     var frozenUntil = 0.0
-    /// For how long it freezes just after its next `begin`.
+    /// How long the node will freeze right after its next `begin`.
     var freezeAtNextAnnouncement: Double?
-    /// Until then it reaches neither Redis nor other nodes.
+    /// Until this time, the node can reach neither Redis nor other nodes.
     var cutOffUntil = 0.0
     var cutFromRedisUntil = 0.0
     var cutFromPeersUntil = 0.0
-    /// Until then its commands run, but their replies are lost.
+    /// Until this time, the node's commands run but their replies are lost.
     var deafUntil = 0.0
-    /// What keeps its calls from WeChat, if anything does.
+    /// The error that keeps the node's calls from reaching WeChat, if any.
     var obstacle: FetchFailure?
     var hasWrongSecret = false
 
     private(set) var isRunning = false
-    /// Counts starts and deaths, so that nothing meant for one process reaches the next.
+    /// Counts starts and kills, so that nothing meant for one process reaches the next.
     private(set) var generation = 0
-    /// What the process has published; it has no credentials while none is running.
+    /// The state that the process has published, which has no credentials while the node is down.
     private(set) var snapshot: Snapshot
 
     private let clockRate: Double
@@ -35,7 +35,7 @@ final class SimulatedNode {
     private var wakeUp = Instant.never
     private var callers: [WaiterID: (RefreshAnswer) -> Void] = [:]
     private var lastCaller: WaiterID = 0
-    /// The credential whose announcement Redis has confirmed in the event that is being handled.
+    /// The credential whose announcement Redis confirmed in the current event.
     private var announced: CredentialID?
 
     init(_ name: NodeName, credentials: [CredentialSpec], schedule: Schedule, in world: World) {
@@ -55,7 +55,8 @@ final class SimulatedNode {
     var reachesPeers: Bool { world.now >= max(cutOffUntil, cutFromPeersUntil) }
     var health: NodeHealth { snapshot.health(at: now) }
 
-    /// Whether it has fully recovered: no caller waits, and it is ready and serves WeChat's newest credentials.
+    /// Whether the node has fully recovered: it is ready, serves WeChat's newest credentials and has no waiting
+    /// callers.
     var isHealthy: Bool {
         guard isRunning, callers.isEmpty else { return false }
         guard credentials.allSatisfy({ snapshot.credentials[$0.id] != nil }) else { return false }
@@ -64,19 +65,19 @@ final class SimulatedNode {
         return health.isReady && !health.isStale && health.unhealthyAppCount == 0
     }
 
-    /// What `GET /token` would answer; nil for an error.
+    /// Returns what `GET /token` would return, or nil for an error.
     func read(_ id: CredentialID) -> Reading? {
         guard case .token(let reading) = snapshot.read(id, at: now) else { return nil }
         return reading
     }
 
-    /// Whether it serves a credential that WeChat accepts.
+    /// Whether the node serves a credential that WeChat accepts.
     func serves(_ id: CredentialID) -> Bool {
         guard let reading = read(id) else { return false }
         return world.weChat.accepts(reading.credential.token, at: world.now)
     }
 
-    /// The true time that passes until the process's clock reads `time`.
+    /// Returns the true time remaining until the process's clock reads `time`.
     func seconds(until time: Instant) -> Double { (time - now).inSeconds / clockRate }
 
     private func isNewest(_ state: CredentialState) -> Bool {
@@ -118,13 +119,13 @@ final class SimulatedNode {
         return Node(me: me, apps: credentials.apps, schedule: schedule, seed: seed) { Fingerprint($0.secret) }
     }
 
-    /// Runs `work` in the current process, or the one of `generation`, as soon after `delay` as that is not frozen.
+    /// Runs `work` after `delay` in the current process (or that of `generation`), waiting out any freeze.
     func after(_ delay: Double, generation: Int? = nil, _ work: @escaping () -> Void) {
         let generation = generation ?? self.generation
         world.after(delay) { [self] in
             guard generation == self.generation, isRunning else { return }
             if world.now < frozenUntil {
-                // What piles up during a freeze comes out in any order.
+                // Work that piles up during a freeze runs in random order.
                 after(frozenUntil - world.now + world.latency(), work)
             } else {
                 work()
@@ -138,7 +139,7 @@ final class SimulatedNode {
         after(delay) { self.handle(event) }
     }
 
-    /// Sends a caller's request; `receive` is not called if the process dies first.
+    /// Sends a caller's request, without calling `receive` if the process dies first.
     func ask(
         _ request: RefreshRequest,
         isForwarded: Bool = false,
@@ -156,7 +157,7 @@ final class SimulatedNode {
     }
 
     func handle(_ event: Event) {
-        // A confirmation is good only for a call that follows it at once.
+        // A confirmation is valid only for a call that immediately follows it.
         announced = event.confirmedAnnouncement
 
         let actions = core.handle(event, at: now)
@@ -174,11 +175,11 @@ final class SimulatedNode {
         }
     }
 
-    /// Like the real loop, this only ever moves the timer to an earlier moment.
+    /// Like the real loop, this only ever moves the timer earlier.
     private func setTimer(to moment: Instant) {
         guard moment < wakeUp else { return }
         wakeUp = moment
-        // Rounding must not wake the core just before its time.
+        // Add a margin so that rounding cannot wake the core slightly early.
         after(seconds(until: moment) + 1e-5) { [self] in
             guard wakeUp == moment else { return }
             wakeUp = .never
@@ -269,7 +270,7 @@ final class SimulatedNode {
         }
         guard reachesPeers, peer.reachesPeers else { return }
 
-        // A request is sealed for one process.
+        // A forwarded request is encrypted for one specific process.
         guard peer.core.state.me.incarnation == forward.node.incarnation else {
             request.answer(nil, after: world.latency())
             return
@@ -283,7 +284,7 @@ final class SimulatedNode {
 }
 
 extension Event {
-    /// The credential whose `begin` has succeeded, if that is what the event says.
+    /// The credential whose `begin` succeeded, if this event reports that.
     fileprivate var confirmedAnnouncement: CredentialID? {
         guard case .replied(.begin(let begin), .success(let reply)) = self else { return nil }
         return reply.writtenRecord?.call == begin.call ? begin.credentialID : nil

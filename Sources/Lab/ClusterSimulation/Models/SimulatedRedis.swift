@@ -6,21 +6,21 @@ struct SimulatedRedis {
     /// Earlier states of the master, oldest first.
     var backups: [MemoryStore] = []
 
-    /// What the replica has received.
+    /// The data that the replica has received.
     var replica = MemoryStore(server: 1)
-    /// How long a write takes to reach it; nil without Sentinel.
+    /// How long a write takes to reach the replica, or nil without Sentinel.
     var replicaLag: Double?
-    /// A master that was replaced and still answers `oldMastersClients`.
+    /// A former master that still serves `oldMastersClients`.
     var oldMaster = MemoryStore(server: 0)
     var oldMastersClients: [NodeName] = []
 
     var downUntil = 0.0
-    /// A long outage, which no other fault cuts short.
+    /// Whether Redis is in a long outage, which no other fault ends.
     var isAway = false
     var slowUntil = 0.0
-    /// How far its clock is ahead of true time.
+    /// How far the Redis clock is ahead of true time.
     var clockOffset = 1_800_000_000.0
-    /// Whether `store` succeeds under anybody's open call.
+    /// Whether `store` succeeds regardless of which node's call is open.
     var omitsRule5 = false
 
     /// Empties the server without changing its identity, as `FLUSHALL` does.
@@ -28,7 +28,7 @@ struct SimulatedRedis {
         master = MemoryStore(server: master.server)
     }
 
-    /// Starts another server with this content.
+    /// Starts a new server with this content.
     mutating func restart(with content: MemoryStore) {
         let server = master.server + 1
         master = content
@@ -38,12 +38,12 @@ struct SimulatedRedis {
 }
 
 extension World {
-    /// Carries a command to Redis and its reply back, unless one of them is lost.
+    /// Delivers a command to Redis and its reply to the node, unless either is lost.
     func send(_ command: StoreCommand, from node: SimulatedNode, _ request: PendingRequest<StoreReply>) {
         guard node.reachesRedis, !chance(loss / 4) else { return }
 
         var delay = redisLatency()
-        // A command can run long after its sender gave up on it.
+        // A command can run long after its sender has timed out.
         if chance(min(loss, 0.02)) {
             delay += between(0, 5)
         }
@@ -70,7 +70,7 @@ extension World {
         return outcome.reply
     }
 
-    /// A classic record holds WeChat's newest token, or says that it may not.
+    /// Checks that a classic record either holds WeChat's newest token or is marked as possibly outdated.
     func expectNoSilentLoss(of id: CredentialID) {
         guard expects.marksOnLostTokens, let record = redis.master.records[id] else { return }
         guard let stored = record.credential, stored.tokenType == .classic else { return }
@@ -121,7 +121,7 @@ extension World {
         }
     }
 
-    /// Makes a `store` name whichever call is open.
+    /// Rewrites a `store` to match whichever call is open.
     private func ignoringRule5(_ command: StoreCommand) -> StoreCommand {
         guard case .store(var store) = command else { return command }
         store.callID = redis.master.records[store.credentialID]?.call?.id ?? 0

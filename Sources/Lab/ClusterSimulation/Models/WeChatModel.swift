@@ -1,11 +1,11 @@
 import Basics
 import KeeperCore
 
-/// WeChat at its strictest: only the newest token and, for `overlap`, the one before it work.
+/// The strictest model of WeChat, in which only the newest token works, plus the previous one for `overlap`.
 struct WeChatModel {
     private struct Issued {
         var expiry: Double
-        /// Sooner than `expiry` if the token was replaced or revoked.
+        /// Earlier than `expiry` if the token was replaced or revoked.
         var worksUntil: Double
     }
 
@@ -18,13 +18,13 @@ struct WeChatModel {
     let life: Double
     let overlap: Double
 
-    /// What it answers to requests for a credential instead of issuing one.
+    /// The error to return instead of issuing a credential.
     var refusal: Refusal?
     var refusesProbes = false
-    /// Whether it carries out requests for a credential without answering.
+    /// Whether WeChat executes credential requests without responding.
     var isMute = false
 
-    /// The rotating calls that have left a node and not been carried out yet.
+    /// The rotating calls that a node has sent and WeChat has not executed yet.
     var callsUnderWay: [CredentialID: NodeName] = [:]
     private(set) var rotations = 0
 
@@ -37,7 +37,7 @@ struct WeChatModel {
         self.overlap = overlap
     }
 
-    // MARK: The truth, which no node can see
+    // MARK: Ground truth, which no node can see
 
     func newest(_ id: CredentialID) -> Token? { series[id].map { Token(String($0.newest)) } }
 
@@ -61,7 +61,7 @@ struct WeChatModel {
         issued[newest].worksUntil = 0
     }
 
-    // MARK: Its API
+    // MARK: API
 
     func probe(_ token: Token, at now: Double) -> ProbeOutcome {
         if refusesProbes { return .refused(Refusal(errcode: 45009, .slowly)) }
@@ -104,7 +104,7 @@ struct WeChatModel {
 }
 
 extension World {
-    /// Carries a call that has left a node to WeChat, and checks the promise that everything is about.
+    /// Delivers a node's call to WeChat, and checks the central guarantee that rotating calls never overlap.
     func carry(_ call: Action.Call, from node: SimulatedNode, _ request: PendingRequest<CallOutcome>) {
         let id = call.credentialID
         if call.kind.rotates {

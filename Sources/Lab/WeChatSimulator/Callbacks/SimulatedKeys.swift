@@ -1,9 +1,9 @@
 import Basics
 import FoundationEssentials
 
-/// The keys of a callback, as WeChat's console or a program has them.
+/// The keys of a callback, as configured in WeChat's console or in a program.
 ///
-/// It shares no code with the nodes, so that a mistake of theirs does not cancel itself out.
+/// This shares no code with the nodes, so that a bug in theirs cannot cancel itself out in tests.
 package struct SimulatedKeys: Sendable {
     package var token: String
     /// Nil in plain mode.
@@ -11,7 +11,7 @@ package struct SimulatedKeys: Sendable {
     /// The appid, or WeCom's corpid.
     package var receiver: String
 
-    /// Makes random keys for safe mode.
+    /// Generates random keys for safe mode.
     package init(receiver: String) {
         let aesKey = Crypto.randomBytes(22).hex.dropLast()
         self.init(token: Crypto.randomBytes(12).hex, aesKey: String(aesKey), receiver: receiver)
@@ -23,7 +23,7 @@ package struct SimulatedKeys: Sendable {
         self.receiver = receiver
     }
 
-    /// The keys as fields of a YAML mapping in braces.
+    /// The keys as fields of a YAML flow mapping.
     package var yaml: String {
         let rest = aesKey.map { "aes-key: { value: '\($0)' }" } ?? "mode: plain"
         return "token: { value: '\(token)' }, \(rest)"
@@ -33,7 +33,7 @@ package struct SimulatedKeys: Sendable {
         Crypto.sha1((parts + [token]).sorted().joined().utf8).hex
     }
 
-    /// Returns the text for `Encrypt`; `claimedLength` replaces the true one in the length field.
+    /// Encrypts a message into the text for `Encrypt`, with `claimedLength` overriding the length field.
     func seal(_ message: String, claimedLength: Int? = nil) -> String {
         let length = claimedLength ?? message.utf8.count
         var plain = Crypto.randomBytes(16) + [24, 16, 8, 0].map { UInt8(length >> $0 & 0xFF) }
@@ -43,7 +43,7 @@ package struct SimulatedKeys: Sendable {
         return Data(Crypto.encryptCBC(plain, key: key, iv: Array(key.prefix(16)))).base64EncodedString()
     }
 
-    /// The message in an envelope; nil unless the signature, the key and the receiver are right.
+    /// Decrypts the message in an envelope, or returns nil unless the signature, key and receiver are correct.
     func open(_ envelope: String, signature given: String?, timestamp: String?, nonce: String?) -> String? {
         guard let text = envelope.callbackField("Encrypt"), let timestamp, let nonce else { return nil }
         guard given == signature(timestamp, nonce, text), let sealed = Data(base64Encoded: text) else { return nil }
@@ -55,7 +55,7 @@ package struct SimulatedKeys: Sendable {
         return String(utf8: content.prefix(length))
     }
 
-    /// A reply as a program seals it.
+    /// Encrypts a reply as a program would.
     func sealedReply(_ message: String) -> String {
         let text = seal(message)
         let timestamp = "\(Int(Date.now.timeIntervalSince1970))"
@@ -65,7 +65,7 @@ package struct SimulatedKeys: Sendable {
             """
     }
 
-    /// The message in a sealed reply; nil if WeChat could not open it.
+    /// Decrypts a reply, or returns nil if WeChat would fail to.
     func openReply(_ body: String) -> String? {
         open(
             body,
@@ -79,7 +79,7 @@ package struct SimulatedKeys: Sendable {
 }
 
 extension String {
-    /// The text of the first element or member with this name, in the simple XML or JSON of a callback.
+    /// Returns the text of the first element or member with this name in a callback's simple XML or JSON.
     package func callbackField(_ name: String) -> String? {
         if hasPrefix("{") {
             return JSON.fields(utf8)?.first { $0.name == name }?.value

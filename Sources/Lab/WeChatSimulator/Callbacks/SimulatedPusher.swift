@@ -3,23 +3,24 @@ import CurlClient
 import FoundationEssentials
 import Synchronization
 
-/// Pushes messages to a callback URL as WeChat does: it waits five seconds, and tries again only after silence.
+/// Pushes messages to a callback URL as WeChat does, waiting five seconds and retrying only after a timeout.
 ///
-/// Where the documentation and programs' reports differ or say nothing, a `Manner` chooses.
+/// Where the documentation is silent or disagrees with developers' reports, `Manner` selects the behavior.
 package final class SimulatedPusher: Sendable {
     package struct Manner: Sendable {
-        /// The documentation says three retries, and programs count three attempts.
+        /// The documentation says three retries, but developers observe three attempts in total.
         package var attempts = 3
-        /// How long each attempt waits for its answer.
+        /// How long each attempt waits for a response.
         package var timeout = Duration.seconds(5)
         /// Whether a retry has a new timestamp, nonce and ciphertext.
         package var sealsAfresh = true
-        /// Whether the first attempt is sent twice at once, as when a retry overlaps it at another node.
+        /// Whether the first attempt is sent twice concurrently, as when a retry overlaps it on another node.
         package var overlaps = false
-        /// Whether the envelope also has the message's fields in the clear.
+        /// Whether the envelope also has the message's fields in plaintext.
         package var isCompatible = false
         package var isWeCom = false
-        /// After so many failed pushes in a row, it pushes nothing for a minute (MarkFail); the real number is unknown.
+        /// How many consecutive failures pause pushing for a minute (MarkFail), where WeChat's real threshold is
+        /// unknown.
         package var failuresBeforePause: Int?
         package var flaw: Flaw?
 
@@ -28,7 +29,7 @@ package final class SimulatedPusher: Sendable {
         }
     }
 
-    /// What WeChat would never send.
+    /// Defects that a real push from WeChat would never have.
     package enum Flaw: String, CaseIterable, Sendable {
         case unsealed
         case wrongToken = "wrong-token"
@@ -40,12 +41,12 @@ package final class SimulatedPusher: Sendable {
 
     package enum Answer: Equatable, Sendable {
         case success
-        /// The reply's message, opened.
+        /// The decrypted reply.
         case reply(String)
         /// The push counts as delivered, but the user sees an error.
         case unusableReply
         case status(Int)
-        /// No attempt was answered, or pushing is paused.
+        /// No attempt got a response, or pushing is paused.
         case silence
 
         package var isAcknowledged: Bool {
@@ -74,7 +75,7 @@ package final class SimulatedPusher: Sendable {
         self.caFile = caFile
     }
 
-    /// A user's text message; two with the same sender and time differ in nothing but their text.
+    /// Builds a user's text message, where two with the same sender and time differ only in their text.
     package static func text(_ content: String, from sender: String = "user", at time: Int = 1_800_000_000) -> String {
         """
         <xml><ToUserName><![CDATA[gh_account]]></ToUserName><FromUserName><![CDATA[\(sender)]]></FromUserName>\
@@ -83,7 +84,7 @@ package final class SimulatedPusher: Sendable {
         """
     }
 
-    /// An event such as `subscribe`.
+    /// Builds an event such as `subscribe`.
     package static func event(_ name: String, from sender: String = "user", at time: Int = 1_800_000_000) -> String {
         """
         <xml><ToUserName><![CDATA[gh_account]]></ToUserName><FromUserName><![CDATA[\(sender)]]></FromUserName>\
@@ -91,7 +92,7 @@ package final class SimulatedPusher: Sendable {
         """
     }
 
-    /// Pushes a message in XML or JSON; throws only if the URL is malformed.
+    /// Pushes an XML or JSON message, and throws only if the URL is malformed.
     @discardableResult
     package func push(_ message: String, _ manner: Manner = Manner()) async throws -> Answer {
         guard failures.withLock({ $0.pausedUntil <= .now }) else { return .silence }
@@ -123,7 +124,7 @@ package final class SimulatedPusher: Sendable {
         }
     }
 
-    /// A connection that fails takes the whole timeout too.
+    /// Sends one attempt, which takes the full timeout even if the connection fails.
     private func send(_ request: CurlRequest, _ manner: Manner) async -> Answer {
         let deadline = ContinuousClock.now + manner.timeout
         guard let response = try? await Self.curl.send(request, before: deadline) else {

@@ -4,17 +4,17 @@ import HummingbirdCore
 import NIOCore
 import Synchronization
 
-/// A program with a callback URL on the loopback: it checks each push under its own keys, and keeps the message.
+/// A program with a callback URL on the loopback interface, which verifies and records each push with its own keys.
 package final class SimulatedSubscriber: Sendable {
     package enum Reaction: Sendable {
         case success
-        /// It answers with this message, sealed unless it is in plain mode.
+        /// Responds with this message, encrypted except in plain mode.
         case reply(String)
-        /// It answers with this body as it is.
+        /// Responds with this body unchanged.
         case body(String)
-        /// It does not keep the message.
+        /// Responds with this status, without recording the message.
         case status(Int)
-        /// It closes the connection, and does not keep the message.
+        /// Closes the connection without recording the message.
         case hangUp
     }
 
@@ -26,7 +26,7 @@ package final class SimulatedSubscriber: Sendable {
 
     package typealias Behavior = @Sendable (_ message: String) async -> Reaction
 
-    /// A bare closure in a `Mutex` is wrapped in another thunk by every access, and so gets slower and slower.
+    /// Wraps the closure, because a bare closure in a `Mutex` gains a thunk on every access and keeps getting slower.
     private struct State {
         var behavior: Behavior
         var deliveries: [Delivery] = []
@@ -71,7 +71,7 @@ package final class SimulatedSubscriber: Sendable {
 
     package var url: String { "http://127.0.0.1:\(port.load(ordering: .relaxed))/wechat" }
 
-    /// In the order in which it answered them.
+    /// The deliveries, in the order in which the subscriber responded to them.
     package var deliveries: [Delivery] { state.withLock { $0.deliveries } }
 
     package var messages: [String] { deliveries.map(\.message) }

@@ -1,4 +1,4 @@
-/// A control request that was refused.
+/// The error for a rejected control request.
 struct ControlError: Error {
     var httpStatus = 400
     let message: String
@@ -8,7 +8,7 @@ struct ControlError: Error {
 ///
 /// The body overrides the query.
 struct ControlParameters {
-    /// A JSON string, integer, Boolean or list of strings, in the form that it would have in a query.
+    /// A JSON string, integer, Boolean or list of strings, converted to the form that it would have in a query.
     private struct BodyValue: Decodable {
         let text: String
 
@@ -41,14 +41,14 @@ struct ControlParameters {
 
     subscript(name: String) -> String? { values[name] }
 
-    /// Whether `value` passes the filter of that name.
+    /// Whether `value` matches the filter with this name.
     ///
-    /// A filter that was left out passes everything.
+    /// An omitted filter matches everything.
     func matches(_ name: String, _ value: String?) -> Bool {
         values[name] == nil || values[name] == value
     }
 
-    /// Throws if there is any other parameter, so that a typing mistake does not go unnoticed.
+    /// Throws if there is any other parameter, so that typos do not go unnoticed.
     func allowOnly(_ names: [String]) throws(ControlError) {
         for name in values.keys where !names.contains(name) {
             throw ControlError(message: "unknown parameter \(name); expected \(names.joined(separator: ", "))")

@@ -1,7 +1,7 @@
 import Basics
 
 extension SimulatedApp {
-    /// Reads the app of `POST /simulator/apps`.
+    /// Parses the app in a `POST /simulator/apps` request.
     init(_ parameters: ControlParameters) throws(ControlError) {
         try parameters.allowOnly([
             "appid", "secret", "corporation", "allow_list", "token_length", "classic_per_day", "stable_per_day",
@@ -28,7 +28,7 @@ extension SimulatedApp {
         unsubscribedUsers = Set(parameters["unsubscribed"]?.split(separator: ",").map(String.init) ?? [])
     }
 
-    /// Reads `PATH:NUMBER,PATH:NUMBER`.
+    /// Parses `PATH:NUMBER,PATH:NUMBER`.
     private static func quotas(_ text: String) throws(ControlError) -> [String: Int] {
         var quotas: [String: Int] = [:]
         for entry in text.split(separator: ",") {

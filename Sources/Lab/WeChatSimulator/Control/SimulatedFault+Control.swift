@@ -1,5 +1,5 @@
 extension SimulatedFault {
-    /// The faults of the control API.
+    /// The names of faults in the control API.
     ///
     /// `html`, `empty` and `empty-token` are shorthands for `status` and `body`.
     enum ControlName: String, CaseIterable {
@@ -20,7 +20,7 @@ extension SimulatedFault {
         case emptyToken = "empty-token"
     }
 
-    /// Reads the fault of `POST /simulator/fault`.
+    /// Parses the fault in a `POST /simulator/fault` request.
     init(_ parameters: ControlParameters) throws(ControlError) {
         try parameters.allowOnly([
             "fault", "appid", "endpoint", "times", "delay_before_ms", "delay_after_ms", "processes", "errcode",

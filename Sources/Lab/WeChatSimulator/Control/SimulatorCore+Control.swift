@@ -1,7 +1,7 @@
 import Basics
 import KeeperCore
 
-// The control API is for people and for tests in other languages. docs/drill.md describes it.
+// The control API is for manual use and for tests in other languages. See docs/drill.md.
 extension SimulatorCore {
     static let controlPrefix = "/simulator/"
     private static let maxListedCalls = 10_000
@@ -245,7 +245,7 @@ extension SimulatorCore {
 
     private mutating func armFault(_ parameters: ControlParameters) throws(ControlError) -> OrderedJSON {
         if parameters["appid"] != nil {
-            // A fault for an unknown app would never strike, so it is refused.
+            // Reject a fault for an unknown app, since it would never trigger.
             _ = try app(namedIn: parameters)
         }
         let id = faults.arm(try SimulatedFault(parameters))
@@ -277,7 +277,7 @@ extension SimulatorCore {
     }
 }
 
-/// The first twelve hex digits of the SHA-256, by which a listing names a credential without showing it.
+/// Returns the first 12 hex digits of the SHA-256, which identifies a credential in a listing without revealing it.
 private func fingerprint(_ credential: String) -> String {
     String(Crypto.sha256(credential.utf8).hex.prefix(12))
 }

@@ -1,4 +1,4 @@
-/// The faults that are waiting for a call.
+/// The faults that are waiting for a matching call.
 struct ArmedFaults: Sendable {
     struct Entry {
         let id: Int
@@ -9,7 +9,7 @@ struct ArmedFaults: Sendable {
     var entries: [Entry] = []
     private var lastID = 0
 
-    /// Returns the id by which the control API can clear the fault.
+    /// Arms a fault, and returns the id that the control API uses to clear it.
     @discardableResult
     mutating func arm(_ fault: SimulatedFault) -> Int {
         lastID += 1
@@ -17,7 +17,7 @@ struct ArmedFaults: Sendable {
         return lastID
     }
 
-    /// Returns the oldest fault that matches a call, and disarms it if that was its last strike.
+    /// Returns the oldest fault that matches a call, and disarms it if it has no uses left.
     mutating func strike(app: String?, endpoint: SimulatedEndpoint, node: String?) -> SimulatedFault? {
         let index = entries.firstIndex { $0.fault.matches(app: app, endpoint: endpoint, node: node) }
         guard let index else { return nil }

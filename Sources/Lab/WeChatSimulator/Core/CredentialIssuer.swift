@@ -3,31 +3,31 @@ package import KeeperCore
 
 /// The state of a token or ticket at one moment.
 package struct CredentialStanding: Sendable {
-    /// Its app, or the corporation of a WeCom jsapi ticket.
+    /// The app's id, or the corporation for a WeCom jsapi ticket.
     package let owner: String
     package let type: TokenType
-    /// How much longer WeChat accepts it, or zero once it is dead.
+    /// How much longer WeChat will accept the credential, or zero once it is invalid.
     package let remaining: Duration
-    /// What is left of the `expires_in` that it was issued with.
+    /// The remainder of the `expires_in` that it was issued with.
     package let promised: Duration
-    /// How many newer ones there are.
+    /// How many newer credentials have been issued.
     package let newer: Int
     package let isRevoked: Bool
 
     package var isAlive: Bool { remaining > .zero }
 }
 
-/// Issues the tokens and tickets of all apps, and knows which of them are alive.
+/// Issues the tokens and tickets of all apps, and tracks which of them are valid.
 ///
-/// Where WeChat promises nothing it assumes the worst: a credential dies as soon as there are two newer ones.
+/// Where WeChat guarantees nothing, it assumes the worst: a credential becomes invalid once there are two newer ones.
 struct CredentialIssuer: Sendable {
     struct Issued {
         let value: String
-        /// The position in its series, counted from 1.
+        /// The 1-based position in its series.
         let number: Int
         let expiresAt: Instant
         let wasForced: Bool
-        /// When WeChat stops accepting it, which the overlap can move to either side of `expiresAt`.
+        /// When WeChat stops accepting it, which the overlap can move before or after `expiresAt`.
         var usableUntil: Instant
         var isRevoked = false
 
@@ -55,9 +55,9 @@ struct CredentialIssuer: Sendable {
     private static let maxRememberedPerSeries = 32
     private static let ticketLength = 86
 
-    /// How long a token or ticket lives, which is 7200 s at WeChat.
+    /// How long a token or ticket is valid (7200 s on the real WeChat).
     let lifetime: Duration
-    /// How long a replaced token or ticket stays usable, which is 300 s at WeChat.
+    /// How long a replaced token or ticket stays valid (300 s on the real WeChat).
     let overlap: Duration
     private var random: SplitMix64
     /// Oldest first.
@@ -70,7 +70,7 @@ struct CredentialIssuer: Sendable {
         self.random = SplitMix64(seed: seed)
     }
 
-    /// The last part of a stable token's life, in which callers get a new one.
+    /// The period at the end of a stable token's lifetime during which callers get a new token.
     var renewalWindow: Duration { min(overlap, lifetime / 4) }
 
     /// The minimum time between two forced refreshes.
@@ -80,7 +80,7 @@ struct CredentialIssuer: Sendable {
         issued[Series(app, type)]?.last
     }
 
-    /// Returns nil for a value that was never issued, or that has been forgotten.
+    /// Returns nil for a value that was never issued or has been dropped from the history.
     func standing(of value: String, at now: Instant) -> CredentialStanding? {
         guard let series = seriesByValue[value] else { return nil }
         let history = issued[series, default: []]
@@ -134,7 +134,7 @@ struct CredentialIssuer: Sendable {
         return credential
     }
 
-    /// Kills the app's newest token of each of these types, and returns those tokens.
+    /// Revokes the app's newest token of each of these types, and returns those tokens.
     @discardableResult
     mutating func revoke(_ types: [TokenType], of app: SimulatedApp) -> [String] {
         var revoked: [String] = []

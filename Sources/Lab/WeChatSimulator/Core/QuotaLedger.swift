@@ -3,7 +3,7 @@ import KeeperCore
 
 /// Counts each app's calls against its quotas.
 ///
-/// Days and minutes begin at the simulator's start.
+/// Days and minutes are counted from the simulator's start.
 struct QuotaLedger: Sendable {
     enum Quota: Hashable {
         case classicPerDay
@@ -19,7 +19,7 @@ struct QuotaLedger: Sendable {
             }
         }
 
-        /// The number of the day or minute that `now` lies in.
+        /// The index of the day or minute that contains `now`.
         fileprivate func window(at now: Instant) -> Int64 {
             now.sinceOrigin.wholeSeconds / (isDaily ? 86_400 : 60)
         }

@@ -1,6 +1,6 @@
-/// The registered apps, and the checks of their secrets.
+/// The registered apps, and the checks that authenticate them.
 ///
-/// The checks come in the order in which WeChat and WeCom were seen to make them, since that decides the errcode.
+/// The checks run in the order observed on WeChat and WeCom, because the order determines the errcode.
 struct SimulatedApps: Sendable {
     private(set) var byID: [String: SimulatedApp] = [:]
     /// The ids of WeCom's apps, by corpid and then by secret.
@@ -29,7 +29,7 @@ struct SimulatedApps: Sendable {
 
     /// Checks a request for a WeCom token.
     ///
-    /// WeCom gives tokens to any address, and checks the calls that use them.
+    /// WeCom issues tokens to any address, and checks the address only on the calls that use them.
     func authenticateWeComTokenRequest(_ request: SimulatedRequest) throws(SimulatedError) -> SimulatedApp {
         let parameters = request.tokenParameters
         guard let secret = parameters?.secret, !secret.isEmpty else { throw .secretMissing }

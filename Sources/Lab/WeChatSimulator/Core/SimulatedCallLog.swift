@@ -1,6 +1,6 @@
 import KeeperCore
 
-/// The most recent calls, in the order of their arrival.
+/// The most recent calls, in order of arrival.
 struct SimulatedCallLog: Sendable {
     /// The log keeps at least this many calls.
     private static let minCalls = 100_000
@@ -18,11 +18,11 @@ struct SimulatedCallLog: Sendable {
         calls.append(call)
     }
 
-    /// Records what a call has done, now that it has been processed.
+    /// Records the effect of a call after it has been processed.
     mutating func recordEffect(of call: SimulatedCall, at now: Instant) {
         guard let index = indexOfOpenCall(call.sequence) else { return }
 
-        // The caller may have left in the meantime, which only the logged copy knows.
+        // The caller may have disconnected in the meantime, which only the logged copy knows.
         let ending = calls[index].ending
         calls[index] = call
         calls[index].ending = ending
@@ -48,7 +48,7 @@ struct SimulatedCallLog: Sendable {
         return calls[index].end == nil ? index : nil
     }
 
-    /// A caller that leaves does not stop WeChat, so its call stays open until it has taken effect.
+    /// WeChat keeps processing after a caller disconnects, so a call stays open until it has taken effect.
     private mutating func closeIfDone(_ index: Int, at now: Instant) {
         let call = calls[index]
         let isEffectPending = call.takesEffect && call.result == nil

@@ -15,11 +15,11 @@ struct SimulatedLogins: Sendable {
         let user: User
         let expiresAt: Instant
         var isUsed = false
-        /// How many requests have carried it.
+        /// How many requests have contained this code.
         var arrivals = 0
     }
 
-    /// What a web user has allowed: an access token, and the refresh token that gives it a new life.
+    /// A web user's authorization: an access token, and the refresh token that renews it.
     private struct Grant {
         let user: User
         let accessToken: String
@@ -31,7 +31,7 @@ struct SimulatedLogins: Sendable {
         let expiresAt: Instant
     }
 
-    /// After this many codes all users are forgotten, so that memory stays bounded.
+    /// After this many codes, all users are dropped to keep memory bounded.
     private static let maxCodes = 200_000
     private static let codeLifetime = Duration.seconds(300)
 
@@ -46,7 +46,7 @@ struct SimulatedLogins: Sendable {
         self.random = SplitMix64(seed: seed)
     }
 
-    /// The codes that more than one request has carried.
+    /// The codes that appeared in more than one request.
     var repeatedCodes: [String] { codes.filter { $0.value.arrivals > 1 }.map(\.key) }
 
     mutating func issueCode(for app: String, openid: String, at now: Instant) -> String {
@@ -64,7 +64,7 @@ struct SimulatedLogins: Sendable {
         codes[code]?.arrivals += 1
     }
 
-    /// Uses a code up, for a Mini Program's session or for a web user's token.
+    /// Redeems a code for a Mini Program session or a web user's token.
     mutating func exchangeCode(
         in request: SimulatedRequest,
         for app: SimulatedApp,
@@ -89,9 +89,9 @@ struct SimulatedLogins: Sendable {
         return activate(grant, at: now)
     }
 
-    /// Gives the user's token a new life.
+    /// Renews the user's token.
     ///
-    /// WeChat asks for no secret here.
+    /// WeChat does not require the secret for this.
     mutating func refreshToken(in request: SimulatedRequest, at now: Instant) throws(SimulatedError) -> OrderedJSON {
         guard let id = request.query["appid"], !id.isEmpty else { throw .appIDMissing }
         guard request.query["grant_type"] == "refresh_token" else { throw .invalidGrantType }
@@ -121,7 +121,7 @@ struct SimulatedLogins: Sendable {
         ]
     }
 
-    /// Starts a full life of the grant's access token, and returns the reply that says so.
+    /// Restarts the lifetime of the grant's access token, and returns the response body for it.
     private mutating func activate(_ grant: Grant, at now: Instant) -> OrderedJSON {
         accessTokens[grant.accessToken] = AccessToken(user: grant.user, expiresAt: now + tokenLifetime)
         return [

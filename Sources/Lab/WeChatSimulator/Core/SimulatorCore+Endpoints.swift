@@ -2,7 +2,7 @@ import Basics
 import KeeperCore
 
 extension SimulatorCore {
-    /// Carries a request out, and notes in `call` what it did.
+    /// Executes a request, and records its effect in `call`.
     mutating func respond(
         to request: SimulatedRequest,
         call: inout SimulatedCall,
@@ -80,7 +80,7 @@ extension SimulatorCore {
         }
     }
 
-    /// Checks the token and then the address, as WeChat and WeCom were seen to do, and returns the token's app.
+    /// Checks the token and then the address, in the order observed on WeChat and WeCom, and returns the token's app.
     @discardableResult
     private func checkToken(of call: SimulatedCall, at now: Instant) throws(SimulatedError) -> SimulatedApp {
         let isWeCom = isForWeCom(call)
@@ -94,7 +94,7 @@ extension SimulatorCore {
         guard isForThisHost, !token.isRevoked else { throw invalid }
 
         guard token.isAlive else {
-            // WeChat calls a token that was replaced "not latest". WeCom says that it has expired.
+            // WeChat reports a replaced token as "not latest", while WeCom reports it as expired.
             let isNotLatest = token.newer > 0 && !isWeCom
             throw isNotLatest ? invalid : .tokenExpired
         }
@@ -123,16 +123,16 @@ extension SimulatorCore {
         guard !app.unsubscribedUsers.contains(user) else { throw .notSubscribed }
     }
 
-    /// Any key names a robot.
+    /// Accepts any non-empty robot key.
     private func checkRobotKey(of request: SimulatedRequest) throws(SimulatedError) {
         guard let key = request.query["key"], !key.isEmpty else { throw .invalidRobot }
     }
 
     // MARK: Tokens and tickets
 
-    /// Issues a token or repeats the current one, whichever that type of token calls for.
+    /// Issues a new token or returns the current one, depending on the rules for that token type.
     ///
-    /// It follows https://developers.weixin.qq.com/doc/service/api/base/api_getstableaccesstoken and its sister pages.
+    /// It follows https://developers.weixin.qq.com/doc/service/api/base/api_getstableaccesstoken and the related pages.
     private mutating func token(
         _ type: TokenType,
         of app: SimulatedApp,
@@ -196,7 +196,7 @@ extension SimulatorCore {
         }
     }
 
-    /// Like WeChat, this returns the same ticket all its life and claims the full lifetime every time.
+    /// Like WeChat, this returns the same ticket until it expires, and reports the full lifetime every time.
     private mutating func ticket(
         _ type: TicketType,
         of app: SimulatedApp,
@@ -229,12 +229,12 @@ extension SimulatorCore {
         let content = message.text?["content"] ?? String(utf8: request.body)
         messages[content, default: 0] += 1
 
-        // The id is a string at WeCom and a number at WeChat.
+        // The id is a string on WeCom and a number on WeChat.
         let id: OrderedJSON = isForWeCom(call) ? ["msgid": "\(call.sequence)"] : ["msgid": call.sequence]
         return .success.adding(id)
     }
 
-    /// Nothing is stored: the `media_id` is the length of the upload, and downloading it yields a picture that long.
+    /// Stores nothing: the `media_id` is the upload's length, and downloading it returns a picture of that length.
     private func upload(
         _ request: SimulatedRequest,
         call: SimulatedCall,

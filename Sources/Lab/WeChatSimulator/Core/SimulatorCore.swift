@@ -1,10 +1,10 @@
 import Basics
 import KeeperCore
 
-/// A WeChat and WeCom that keep their documented promises, and break them on demand.
+/// A model of WeChat and WeCom that behaves as documented, and misbehaves on demand.
 ///
-/// It reads no clock and touches no socket; `SimulatorServer` does that. A call takes three steps, so that a fault can
-/// put time between them: `arrive`, `process` and `finish`. Third-party platforms are not simulated.
+/// It has no clock or sockets, which `SimulatorServer` provides. A call takes three steps (`arrive`, `process` and
+/// `finish`), so that a fault can insert delays between them. Third-party platforms are not simulated.
 struct SimulatorCore: Sendable {
     /// The Unix time of `Instant.origin`.
     let startTime: Duration
@@ -13,14 +13,14 @@ struct SimulatorCore: Sendable {
     var logins: SimulatedLogins
     var quotas = QuotaLedger()
     var faults = ArmedFaults()
-    /// How often each message was delivered.
+    /// How many times each message was delivered.
     var messages: [String: Int] = [:]
     private(set) var log = SimulatedCallLog()
     private var random: SplitMix64
 
-    /// Starts without apps.
+    /// Creates a simulator without apps.
     ///
-    /// The same seed gives the same tokens.
+    /// The same seed produces the same tokens.
     init(lifetime: Duration, overlap: Duration, seed: UInt64, startTime: Duration = .zero) {
         var random = SplitMix64(seed: seed)
         self.issuer = CredentialIssuer(lifetime: lifetime, overlap: overlap, seed: random.next())
@@ -29,7 +29,7 @@ struct SimulatorCore: Sendable {
         self.startTime = startTime
     }
 
-    /// Logs a request and picks the fault that strikes it.
+    /// Logs a request and picks the fault that applies to it.
     mutating func arrive(_ request: SimulatedRequest, at now: Instant) -> SimulatedCall {
         let app = appID(of: request, at: now)
         let call = SimulatedCall(
@@ -51,7 +51,7 @@ struct SimulatorCore: Sendable {
         return call
     }
 
-    /// Lets the call take effect, unless its fault prevents that.
+    /// Executes the call, unless its fault prevents that.
     mutating func process(_ request: SimulatedRequest, as arrived: SimulatedCall, at now: Instant) -> SimulatedReply {
         var call = arrived
         var reply = SimulatedReply.json([:])
@@ -68,7 +68,7 @@ struct SimulatorCore: Sendable {
 
         if case .error(let errcode, let message) = call.fault?.kind {
             reply = errorReply(errcode: errcode, message: message, to: call, at: now)
-            // If the call took effect all the same, the log shows that effect and not what the caller was told.
+            // If the call took effect anyway, the log shows that effect rather than what the caller was told.
             if call.result == nil {
                 call.result = .refused
                 call.errcode = errcode
@@ -79,14 +79,14 @@ struct SimulatorCore: Sendable {
         return reply
     }
 
-    /// Notes that the caller has stopped waiting.
+    /// Records that the caller has stopped waiting.
     mutating func finish(_ sequence: Int, as ending: SimulatedCall.Ending, at now: Instant) {
         log.recordEnding(ending, of: sequence, at: now)
     }
 
     /// Whether a call is meant for WeCom.
     ///
-    /// One address plays both hosts, so on a path that both have, the token decides.
+    /// One address simulates both hosts, so on a path that both have, the token decides.
     func isForWeCom(_ call: SimulatedCall) -> Bool {
         switch call.endpoint {
         case .token, .stableToken, .ticket:
@@ -101,13 +101,13 @@ struct SimulatorCore: Sendable {
 
     func unixSeconds(at now: Instant) -> Int64 { (startTime + now.sinceOrigin).wholeSeconds }
 
-    /// The app that a request is logged under, whether or not the request will be accepted.
+    /// Returns the app that a request is logged under, whether or not the request will be accepted.
     private func appID(of request: SimulatedRequest, at now: Instant) -> String? {
         switch request.endpoint {
         case .token, .stableToken:
             return request.tokenParameters?.appid
         case .weComToken:
-            // With a wrong secret the app is unknown, and only the corpid is left to go by.
+            // With a wrong secret the app is unknown, so fall back to the corpid.
             let app = try? apps.authenticateWeComTokenRequest(request)
             return app?.id ?? request.tokenParameters?.appid
         case .session, .userToken, .userTokenRefresh:
@@ -118,7 +118,7 @@ struct SimulatorCore: Sendable {
         }
     }
 
-    /// An errcode with the request id that WeChat appends to its `errmsg`, or with the hint that WeCom appends.
+    /// Builds an error response whose `errmsg` ends with WeChat's request id or WeCom's hint.
     private mutating func errorReply(
         errcode: Int,
         message: String? = nil,

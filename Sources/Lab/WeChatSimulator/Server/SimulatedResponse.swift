@@ -2,9 +2,9 @@ import HTTPTypes
 import HummingbirdCore
 import NIOCore
 
-/// An HTTP response that a fault may have distorted.
+/// An HTTP response, possibly distorted by a fault.
 ///
-/// The body consists of pieces that share their memory, so that a large one costs none.
+/// The body consists of pieces that share their storage, so even a large body uses almost no memory.
 struct SimulatedResponse {
     private static let pictureBlock = ByteBuffer(bytes: SimulatedPicture.block)
     private static let spaces = ByteBuffer(repeating: UInt8(ascii: " "), count: 65_536)
@@ -44,7 +44,7 @@ struct SimulatedResponse {
             }
             setBody([ByteBuffer(string: object.description)])
         case .truncated:
-            // Every body is its first piece, or repeats it. The head goes on announcing the whole length.
+            // Every body is either its first piece or a repetition of it. The head still declares the full length.
             guard let first = pieces.first else { break }
             pieces = Self.repeating(first, toLength: bodyLength / 2)
         case .huge(let bytes):
@@ -87,13 +87,13 @@ struct SimulatedResponse {
 
     private static func repeating(_ block: ByteBuffer, toLength length: Int) -> [ByteBuffer] {
         stride(from: 0, to: length, by: block.readableBytes).map { offset in
-            // There is no slice as long as the rest exceeds the block, so only the last piece is cut.
+            // `getSlice` returns nil while the remainder exceeds the block, so only the last piece is truncated.
             block.getSlice(at: 0, length: length - offset) ?? block
         }
     }
 }
 
-/// Sleeps as exactly as the system allows, and does not even suspend for a duration of zero.
+/// Sleeps as precisely as the system allows, and does not suspend at all for a duration of zero.
 func pause(for duration: Duration) async throws {
     guard duration > .zero else { return }
     try await Task.sleep(for: duration, tolerance: .zero)

@@ -10,9 +10,9 @@ struct SimulatorChannel: HTTPChannelHandler {
     let tls: NIOSSLContext?
     let responder: Responder
 
-    /// Serves while `body` runs, which gets the port.
+    /// Serves requests while `body` runs, and passes it the port.
     ///
-    /// It runs Hummingbird's server without its `Application`, because faults need to reach the channel.
+    /// It runs Hummingbird's server without an `Application`, because faults need access to the channel.
     func serve<Result>(host: String, port: Int, while body: (Int) async throws -> Result) async throws -> Result {
         let (ports, continuation) = AsyncThrowingStream.makeStream(of: Int.self)
         let server = try HTTPServerBuilder { _ in self }.buildServer(
@@ -67,7 +67,7 @@ struct SimulatorChannel: HTTPChannelHandler {
     }
 }
 
-/// Hummingbird keeps half-closed connections open, but the log must show at once that a caller has left.
+/// Closes half-closed connections, which Hummingbird keeps open, so that the log shows a disconnect immediately.
 private final class CloseOnEndOfInput: ChannelInboundHandler, RemovableChannelHandler {
     typealias InboundIn = Any
 

@@ -9,12 +9,12 @@ import NIOPosix
 import NIOSSL
 import Synchronization
 
-/// The simulated WeChat on a socket, with its control API under `/simulator/`.
+/// Serves the simulated WeChat on a socket, with its control API under `/simulator/`.
 ///
-/// It has no authentication and shows every token that it has issued, so keep it on a loopback address.
+/// It has no authentication and exposes every token that it has issued, so keep it on a loopback address.
 package final class SimulatorServer: Sendable {
     private struct Connections {
-        /// How many have carried a call so far.
+        /// How many connections have carried a call so far.
         var count = 0
         /// The sequence number of the latest call on each open channel.
         var latestCalls: [ObjectIdentifier: Int] = [:]
@@ -28,20 +28,20 @@ package final class SimulatorServer: Sendable {
     private let latency: Duration
     private let tls: NIOSSLContext?
 
-    /// Serves while `body` runs.
+    /// Serves requests while `body` runs.
     ///
     /// - Parameters:
-    ///   - apps: The apps that WeChat knows from the start.
-    ///   - lifetime: How long tokens and tickets live.
-    ///   - overlap: How long a replaced token or ticket stays usable.
+    ///   - apps: The apps that are registered at the start.
+    ///   - lifetime: How long tokens and tickets are valid.
+    ///   - overlap: How long a replaced token or ticket stays valid.
     ///   - host: The address to listen on.
     ///   - port: The port to listen on, or 0 for a free one.
-    ///   - latency: The round-trip time. Every call takes one, and the first call on a connection takes one more for
-    ///     TCP and one for TLS.
-    ///   - tls: The paths of two PEM files.
-    ///   - body: What to do with the server.
+    ///   - latency: The round-trip time. Every call takes one round trip, and the first call on a connection takes one
+    ///     more for TCP and one for TLS.
+    ///   - tls: The paths of the certificate and key, as PEM files.
+    ///   - body: The work to do with the server.
     /// - Returns: The result of `body`.
-    /// - Throws: What `body` throws, or an error if the server cannot listen or read the PEM files.
+    /// - Throws: Any error from `body`, or an error if the server cannot listen or read the PEM files.
     package static func run<Result>(
         apps: [SimulatedApp],
         lifetime: Duration = .seconds(7200),
@@ -94,30 +94,30 @@ package final class SimulatorServer: Sendable {
         return isIPv6 ? "\(scheme)://[\(host)]:\(port)" : "\(scheme)://\(host):\(port)"
     }
 
-    /// The time on the log's clock, which starts with the simulator.
+    /// The current time on the log's clock, which starts when the simulator does.
     package var now: Instant { Instant(.now - startedAt) }
 
     /// How many connections have carried a call so far.
     package var connections: Int { trackedConnections.withLock { $0.count } }
 
-    /// At least the last 100 000 calls, in the order of their arrival.
+    /// At least the last 100 000 calls, in order of arrival.
     package var calls: [SimulatedCall] { core.withLock { $0.log.calls } }
 
-    /// Rotating calls for one app that were open at the same time.
+    /// Rotating calls for the same app that were in flight at the same time.
     package var overlaps: [SimulatedCall.Overlap] { calls.overlaps }
 
-    /// How often each message was delivered, by its `text.content` or else by its whole body.
+    /// How many times each message was delivered, keyed by its `text.content` or else by its whole body.
     package var messages: [String: Int] { core.withLock { $0.messages } }
 
-    /// The users' codes that more than one request has carried.
+    /// The login codes that appeared in more than one request.
     package var repeatedCodes: [String] { core.withLock { $0.logins.repeatedCodes } }
 
-    /// How many requests have carried a user's code, whatever became of them.
+    /// Returns how many requests contained a login code, regardless of their outcome.
     package func arrivals(of code: String) -> Int {
         core.withLock { $0.logins.codes[code]?.arrivals ?? 0 }
     }
 
-    /// The token of any type that was last issued to an app, dead or alive.
+    /// Returns the last token of any type that was issued to an app, whether or not it is still valid.
     package func token(of id: String) -> String? {
         core.withLock { core in
             guard let app = core.apps.byID[id] else { return nil }
@@ -126,7 +126,7 @@ package final class SimulatorServer: Sendable {
         }
     }
 
-    /// The ticket that was last issued to an app.
+    /// Returns the last ticket that was issued to an app.
     package func ticket(of id: String, type: TicketType = .jsapi) -> String? {
         core.withLock { core in
             guard let app = core.apps.byID[id] else { return nil }
@@ -134,7 +134,7 @@ package final class SimulatorServer: Sendable {
         }
     }
 
-    /// The state of a token or ticket, or nil unless it is among the app's last 32 of its type.
+    /// Returns the state of a token or ticket, or nil unless it is among the app's last 32 of its type.
     package func standing(of credential: String) -> CredentialStanding? {
         core.withLock { $0.issuer.standing(of: credential, at: now) }
     }
@@ -144,7 +144,7 @@ package final class SimulatorServer: Sendable {
         standing(of: credential)?.isAlive ?? false
     }
 
-    // MARK: Interfering
+    // MARK: Controlling
 
     /// Adds an app, or changes its settings and keeps its tokens.
     package func put(_ app: SimulatedApp) {
@@ -153,12 +153,12 @@ package final class SimulatorServer: Sendable {
 
     /// Issues a code as `wx.login` or the OAuth page would.
     ///
-    /// It is good once, for five minutes.
+    /// The code can be used once, within five minutes.
     package func issueCode(for id: String, openid: String = "user") -> String {
         core.withLock { $0.logins.issueCode(for: id, openid: openid, at: now) }
     }
 
-    /// Kills the app's newest token of every type.
+    /// Revokes the app's newest token of every type.
     package func revoke(_ id: String) {
         core.withLock { core in
             guard let app = core.apps.byID[id] else { return }
@@ -178,14 +178,14 @@ package final class SimulatorServer: Sendable {
 
     /// Arms a fault.
     ///
-    /// Of several that match a call, the oldest strikes.
+    /// If several faults match a call, the oldest applies.
     package func arm(_ fault: SimulatedFault) {
         core.withLock { _ = $0.faults.arm(fault) }
     }
 
     /// Disarms all faults.
     ///
-    /// Calls that already hang go on hanging.
+    /// Calls that are already hanging keep hanging.
     package func clearFaults() {
         core.withLock { $0.faults.entries = [] }
     }
@@ -204,7 +204,7 @@ package final class SimulatorServer: Sendable {
         }
         let request = try await read(incoming, from: channel)
 
-        // The control API shows tokens, so it is closed to calls through a node's gateway.
+        // The control API exposes tokens, so it must not be reachable through a node's gateway.
         if request.path.hasPrefix(SimulatorCore.controlPrefix), request.node == nil {
             try await control(request).write(to: writer)
             return
@@ -227,10 +227,10 @@ package final class SimulatorServer: Sendable {
         default:
             var response = SimulatedResponse(reply, distortedBy: fault)
             if request.headers["upgrade"] != nil {
-                // NIO reads nothing after a request for an upgrade, which Java's HttpClient always sends.
+                // NIO stops reading after an upgrade request, which Java's HttpClient always sends.
                 response.head.headerFields[.connection] = "close"
             }
-            // The call ends just before its last byte leaves, so a caller that waits never overlaps with itself.
+            // End the call just before its last byte is sent, so that a sequential caller never overlaps with itself.
             try await response.write(to: writer) {
                 finish(call.sequence, as: fault == .truncated ? .cut : .answered)
             }
@@ -275,7 +275,7 @@ package final class SimulatorServer: Sendable {
         return latency * (1 + handshakes)
     }
 
-    /// Has the call end as abandoned if its connection closes first, and returns whether the connection is new.
+    /// Marks the call as abandoned if its connection closes first, and returns whether the connection is new.
     private func track(_ call: SimulatedCall, on channel: any Channel) -> Bool {
         let id = ObjectIdentifier(channel)
         let isNew = trackedConnections.withLock { connections in
@@ -303,7 +303,7 @@ package final class SimulatorServer: Sendable {
         core.withLock { $0.finish(sequence, as: ending, at: now) }
     }
 
-    /// Waits until the caller leaves or the server stops.
+    /// Waits until the caller disconnects or the server stops.
     private func waitUntilClosed(_ channel: any Channel) async throws {
         try await withTaskCancellationHandler {
             try await channel.closeFuture.get()

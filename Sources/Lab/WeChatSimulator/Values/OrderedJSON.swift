@@ -1,8 +1,8 @@
 import Basics
 
-/// A JSON object that keeps the order of its fields, as WeChat does and `JSONEncoder` does not.
+/// A JSON object that preserves field order, as WeChat does but `JSONEncoder` does not.
 ///
-/// A value is a string, a number, a Boolean, another object or a list of these. Fields whose value is nil are left out.
+/// A value is a string, a number, a Boolean, another object or a list of these. Fields with a nil value are omitted.
 struct OrderedJSON: ExpressibleByDictionaryLiteral, CustomStringConvertible, Sendable {
     struct Field {
         let name: String

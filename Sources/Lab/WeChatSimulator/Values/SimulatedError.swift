@@ -1,6 +1,6 @@
-/// The errcodes that the simulator gives of its own accord.
+/// The errcodes that the simulator returns without any injected fault.
 ///
-/// The texts are those of published responses and of WeChat's own tables.
+/// The messages come from published responses and from WeChat's own tables.
 enum SimulatedError: Int, Error {
     case invalidCredential = 40001
     case invalidGrantType = 40002

@@ -1,4 +1,4 @@
-/// What WeChat answers, before a fault distorts it.
+/// WeChat's response, before any fault distorts it.
 enum SimulatedReply {
     case json(OrderedJSON)
     /// A `SimulatedPicture` of that length.

@@ -15,11 +15,11 @@ struct SimulatedRequest: Sendable {
     let method: String
     let target: String
     let path: String
-    /// Of several fields with one name, the first counts.
+    /// The query fields, where the first of several with the same name wins.
     let query: [String: String]
     let endpoint: SimulatedEndpoint
     var address = "127.0.0.1"
-    /// The names are in lowercase.
+    /// The headers, with lowercase names.
     var headers: [String: String] = [:]
     /// The body, or as much of it as `maxBodyBytes` allows.
     var body: [UInt8] = []
@@ -62,7 +62,7 @@ struct SimulatedRequest: Sendable {
 
     /// How much of the body is kept.
     ///
-    /// An upload is only counted, unless the caller wants its digest.
+    /// For an upload only the length is kept, unless the caller asks for its digest.
     var maxBodyBytes: Int {
         let megabyte = 1 << 20
         guard endpoint == .upload else { return megabyte }

@@ -2,13 +2,13 @@ import ClusterLab
 import FoundationEssentials
 import WeChatSimulator
 
-/// The demo's callbacks: made-up users write to the Official Account, and a bot with keys of its own answers.
+/// The demo's callbacks, in which fictional users write to the Official Account and a bot with its own keys replies.
 struct DemoBot: Sendable {
-    /// What WeChat's console would have.
+    /// The keys that would be configured in WeChat's console.
     let accountKeys = SimulatedKeys(receiver: DemoProgram.newsletterApp)
     private let subscriber: SimulatedSubscriber
 
-    /// Runs `body` while the bot listens.
+    /// Runs `body` while the bot is listening.
     static func run(_ body: (DemoBot) async throws -> Void) async throws {
         let keys = SimulatedKeys(receiver: DemoProgram.newsletterApp)
         try await SimulatedSubscriber.run(keys: keys, behavior: SimulatedSubscriber.echo) { subscriber in
@@ -16,7 +16,7 @@ struct DemoBot: Sendable {
         }
     }
 
-    /// The app's `callback`.
+    /// The app's `callback` section.
     var yaml: String {
         let bot = "{ id: bot, url: '\(subscriber.url)', replies: true, \(subscriber.keys.yaml) }"
         return "callback: { \(accountKeys.yaml), subscribers: [\(bot)] }"
@@ -26,12 +26,13 @@ struct DemoBot: Sendable {
         "\(cluster.front.url)/callback/\(accountKeys.receiver)"
     }
 
-    /// Pushes something every few seconds until the task is cancelled.
+    /// Pushes a message or an event every few seconds until the task is canceled.
     func playUsers(of cluster: Cluster) async throws {
         let pusher = SimulatedPusher(url: callbackURL(in: cluster), keys: accountKeys)
         while true {
             let time = Int(Date.now.timeIntervalSince1970)
-            // From the sender of `wxkeeper-lab push`, the same text in the same second would be a duplicate.
+            // Use a different sender than `wxkeeper-lab push`, or the same text in the same second would be a
+            // duplicate.
             let text = SimulatedPusher.text("hello", from: "visitor", at: time)
             let event = SimulatedPusher.event("subscribe", from: "visitor", at: time)
             try await pusher.push(Bool.random() ? text : event)

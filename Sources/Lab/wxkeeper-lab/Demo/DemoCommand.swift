@@ -94,7 +94,7 @@ struct DemoCommand: AsyncParsableCommand {
         return plan
     }
 
-    /// Does what systemd would: shows the node's log, releases its lease when it ends, and starts it again.
+    /// Acts like systemd: shows the node's log, and releases its lease and restarts it when it exits.
     private func supervise(_ node: LabNode, in sandbox: Sandbox) async throws {
         var shownBytes = node.log.utf8.count
         while true {
@@ -113,7 +113,7 @@ struct DemoCommand: AsyncParsableCommand {
         }
     }
 
-    /// A start that fails does not end the demo: the node's log says why, and the next round tries again.
+    /// Restarts a node, and ignores a failed start because its log has the reason and the next round tries again.
     private func restart(_ node: LabNode, in sandbox: Sandbox) async throws {
         try writeProcessID(of: node, in: sandbox)
         show(Localized(en: "Node \(node.name) has ended; restarting it in 3 s.", zh: "节点 \(node.name) 已退出，3 秒后重启。"))
@@ -124,7 +124,7 @@ struct DemoCommand: AsyncParsableCommand {
         try writeProcessID(of: node, in: sandbox)
     }
 
-    /// The file is empty while the node is down, so that the printed `kill` cannot hit another process.
+    /// The file is empty while the node is down, so that the printed `kill` command cannot hit another process.
     private func writeProcessID(of node: LabNode, in sandbox: Sandbox) throws {
         var text = ""
         if node.isRunning, let process = node.process {

@@ -11,7 +11,7 @@ struct DemoGreeting: Localizable {
     private let bot: DemoBot
     /// The lifetime of a token, as the user wrote it.
     private let lifetime: String
-    /// Where the `wxkeeper` of this build is, which need not be on the visitor's `PATH`.
+    /// The folder of this build's `wxkeeper`, which may not be on the user's `PATH`.
     private let programFolder: String
 
     init(cluster: Cluster, bot: DemoBot, lifetime: String) throws {

@@ -5,16 +5,16 @@ import KeeperStore
 import KeeperTraffic
 import Logging
 
-/// Makes up the demo's last 24 hours, so that its chart and its usage are not empty at the start.
+/// Fabricates the last 24 hours of traffic, so that the demo's chart and usage are not empty at the start.
 ///
-/// None of these requests is sent. They are recorded in the demo's Redis with the code that a node uses.
+/// None of these requests is sent. They are recorded in the demo's Redis with the same code that a node uses.
 struct DemoPast {
     private static let millisecondsPerMinute = 60_000
     private static let minutes = 24 * 60
-    /// The campaign has sent this many messages in each of the last `campaignMinutes`, and none before.
+    /// The campaign sent this many messages in each of the last `campaignMinutes`, and none before that.
     private static let campaignPace = 300
     private static let campaignMinutes = 15
-    /// The traffic of each hour in Beijing, as a share of the busiest.
+    /// The traffic in each hour of the Beijing day, as a fraction of the busiest hour.
     private static let dailyRhythm = [
         0.25, 0.12, 0.06, 0.04, 0.04, 0.07, 0.18, 0.38, 0.6, 0.78, 0.88, 0.85,
         0.92, 0.8, 0.7, 0.68, 0.72, 0.76, 0.8, 0.9, 1, 0.95, 0.72, 0.45,
@@ -22,7 +22,7 @@ struct DemoPast {
 
     private let recorder: TrafficRecorder
 
-    /// Records the past as the first node of the cluster, and returns when it is in Redis.
+    /// Records the history on behalf of the cluster's first node, and returns once it is in Redis.
     static func record(in cluster: Cluster) async throws {
         let configuration = try Configuration(file: cluster.nodes[0].file, environment: [:])
         guard let settings = configuration.cluster else { throw LabError("the demo's nodes have no Redis") }
@@ -38,7 +38,7 @@ struct DemoPast {
         )
         DemoPast(recorder: traffic.recorder).noteDay(endingAt: .now)
 
-        // Once it is cancelled, `run` writes what has been noted and returns.
+        // When it is canceled, `run` flushes what has been recorded and returns.
         await withDiscardingTaskGroup { group in
             group.addTask { await traffic.run(directory: CurrentDirectory(Directory(configuration))) }
             group.cancelAll()
@@ -69,7 +69,7 @@ struct DemoPast {
         let hourInUTC = start / Self.millisecondsPerMinute / 60
         let hourInBeijing = (hourInUTC + 8) % 24
         let meanCount = Duration.seconds(60) / program.pause * Self.dailyRhythm[hourInBeijing]
-        // Rounding up or down at random keeps the mean even when it is below one.
+        // Rounding at random preserves the mean, even when it is below one.
         return Int(meanCount + .random(in: 0..<1))
     }
 

@@ -1,4 +1,4 @@
-/// One of the made-up programs that use the demo's cluster, and the one request that it keeps sending.
+/// One of the fictional programs that use the demo's cluster, and the request that it keeps sending.
 struct DemoProgram: Sendable {
     enum Request: Equatable {
         case token
@@ -15,7 +15,7 @@ struct DemoProgram: Sendable {
             }
         }
 
-        /// The right that its client needs.
+        /// The permission that the program's client needs.
         var right: String {
             switch self {
             case .token, .ticket: "read"
@@ -26,17 +26,17 @@ struct DemoProgram: Sendable {
     }
 
     let client: String
-    /// The address that it seems to come from.
+    /// The address that the program appears to come from.
     let address: String
     let app: String
     let request: Request
-    /// The mean time between its requests, at the busiest time of the day.
+    /// The mean time between requests at the busiest time of day.
     let pause: Duration
-    /// The share of its messages that are for a user who has left, from 0 to 1.
+    /// The fraction of its messages that go to an unsubscribed user, from 0 to 1.
     var unsubscribedShare = 0.0
 }
 
-// MARK: The cast
+// MARK: The programs
 
 extension DemoProgram {
     static let newsletterApp = "wxdemoclassic00001"
@@ -65,7 +65,7 @@ extension DemoProgram {
         pause: .seconds(12)
     )
 
-    /// The machine of the same client that nobody has given the new key.
+    /// A second machine of the same client, which never received the new key.
     static let forgottenCRM = DemoProgram(
         client: crm.client,
         address: "10.0.3.22",
@@ -74,7 +74,7 @@ extension DemoProgram {
         pause: .seconds(12)
     )
 
-    /// The programs whose clients are in the nodes' files, one each.
+    /// The programs whose clients are defined in the nodes' configuration files, with one client each.
     static let fromFile = [
         campaign,
         DemoProgram(

@@ -3,7 +3,7 @@ import ClusterLab
 import CurlClient
 import WeChatSimulator
 
-/// Plays the demo's programs with real requests, about one a second in all.
+/// Sends real requests on behalf of the demo's programs, about one per second in total.
 struct DemoTraffic: Sendable {
     /// A program with its client's key.
     struct Player: Sendable {
@@ -11,13 +11,13 @@ struct DemoTraffic: Sendable {
         let key: String
     }
 
-    /// What the campaign has left of its quota when the demo starts; the rest of its work is in `DemoPast`.
+    /// The campaign's remaining quota when the demo starts (its earlier calls are in `DemoPast`).
     static let quotaLeft = 5
 
-    /// The players whose clients have to be in the nodes' files.
+    /// The players whose clients must be in the nodes' configuration files.
     let playersFromFile = DemoProgram.fromFile.map { Player(program: $0, key: Crypto.randomBytes(20).hex) }
 
-    /// Their entries for `clients:`.
+    /// The entries for those players in `clients:`.
     var clientsYAML: [String] {
         playersFromFile.map { player in
             let program = player.program
@@ -26,7 +26,7 @@ struct DemoTraffic: Sendable {
         }
     }
 
-    /// Adds and rotates a client, lets the campaign use up its quota, and returns all players.
+    /// Adds a client and rotates its key, lets the campaign use up its quota, and returns all players.
     func setStage(in cluster: Cluster) async throws -> [Player] {
         let crm = DemoProgram.crm
         let path = "/admin/clients/\(crm.client)"
@@ -41,7 +41,7 @@ struct DemoTraffic: Sendable {
                 await sendRequest(of: player, to: cluster)
             }
         }
-        // On a busy machine a request can fail or go unrecorded, so the programs try again.
+        // On a busy machine a request can fail or go unrecorded, so keep retrying.
         try await eventually("the console shows what the greeting describes", every: .seconds(1)) {
             for player in players {
                 await sendRequest(of: player, to: cluster)
@@ -51,7 +51,7 @@ struct DemoTraffic: Sendable {
         return players
     }
 
-    /// Keeps the players busy until the task is cancelled.
+    /// Keeps the players sending requests until the task is canceled.
     func play(_ players: [Player], in cluster: Cluster) async throws {
         try await players.concurrentMap { player in
             while true {
@@ -82,10 +82,10 @@ struct DemoTraffic: Sendable {
         return key
     }
 
-    /// Sends one request and ignores what comes of it, since the visitor may kill nodes and revoke keys.
+    /// Sends one request and ignores the result, since the user may kill nodes and revoke keys.
     ///
-    /// It goes to a node as if through a balancer on the program's own machine. The demo's balancer would replace the
-    /// made-up address with the real one.
+    /// The request goes straight to a node, as if through a local balancer. The demo's balancer would replace the
+    /// fictional address with the real one.
     private func sendRequest(of player: Player, to cluster: Cluster) async {
         guard let node = cluster.nodes.filter(\.isRunning).randomElement() else { return }
         let program = player.program
