@@ -1,6 +1,6 @@
 import Basics
 
-/// Which calls somebody wants to see; a call must match all that is set.
+/// A filter for the call log, which matches calls that meet all of the criteria that are set.
 package struct CallFilter: Sendable {
     private static let maxSearchBytes = 200
 
@@ -8,14 +8,15 @@ package struct CallFilter: Sendable {
     package var app: String?
     package var errcode: Int?
     package var onlyFailed = false
-    /// In lower case.
+    /// The search text in lowercase.
     private let search: [UInt8]
     private let searchedErrcode: Int?
 
-    /// - Parameter search: a whole errcode, or a part of a rid, path, client, app, node or error, in any case. It may
-    ///   also be WeChat's whole `errmsg`, of which only the rid counts.
+    /// Creates a filter that searches for `text`, ignoring case.
+    /// - Parameter text: A complete errcode, or part of a rid, path, client, app, node or error. It may also be a
+    ///   complete `errmsg` from WeChat, in which case only its rid is used.
     package init(search text: String = "") {
-        // Many HTTP clients send a space as a plus sign, which nothing in the log contains.
+        // Many HTTP clients encode a space as a plus sign, and nothing in the log contains a real one.
         let spaced = String(utf8: text.utf8.map { $0 == UInt8(ascii: "+") ? UInt8(ascii: " ") : $0 })
         let bytes = spaced.trimmed.utf8.map(\.asciiLowercased)
         search = Array((Self.rid(inMessage: bytes) ?? bytes[...]).prefix(Self.maxSearchBytes))

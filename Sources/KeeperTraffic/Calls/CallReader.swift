@@ -1,27 +1,27 @@
 import KeeperCore
 import KeeperStore
 
-/// Keeps a copy of the call log while somebody is looking at it, so that each question costs the store only the news.
+/// Caches the call log while it is being viewed, so that each query fetches only new entries from the store.
 actor CallReader {
-    /// The copy of one log, oldest call first.
+    /// The cached copy of one log, oldest call first.
     private struct Copy {
         var tail: LogTail
         var calls: [CallRecord] = []
     }
 
     private static let freshness = Duration.milliseconds(500)
-    /// A full copy takes about 4 MB, so it is dropped when nobody has asked for this long.
+    /// A full copy takes about 4 MB, so it is dropped after this long without a query.
     private static let idleTime = Duration.seconds(60)
     private static let maxSharedNames = 2000
 
     private let store: any TrafficStore
     private let seal: TrafficSeal
     private var copies: [TrafficLog: Copy] = [:]
-    /// Lets the calls in the copies share the memory of their names and paths.
+    /// Interns names and paths, so that the cached calls share their memory.
     private var names: Set<String> = []
-    /// The update that is under way, which all who ask meanwhile share.
+    /// The update in progress, which concurrent readers share.
     private var update: Task<StoreError?, Never>?
-    /// When the last update that succeeded began.
+    /// When the last successful update started.
     private var updatedAt = ContinuousClock.now - idleTime
 
     init(store: any TrafficStore, seal: TrafficSeal) {
@@ -31,7 +31,7 @@ actor CallReader {
 
     func read() async throws(StoreError) -> RecentCalls {
         if .now - updatedAt > Self.freshness {
-            // The task ends by itself, as each of its steps has a time limit.
+            // The task always finishes, because each of its steps has a timeout.
             let update = update ?? Task { await updateCopies() }
             self.update = update
             if let error = await update.value { throw error }
@@ -58,7 +58,7 @@ actor CallReader {
         return nil
     }
 
-    /// The copy is taken out while it changes, or each change would duplicate it.
+    /// Removes the copy from the dictionary while updating it, to avoid a copy-on-write for each change.
     private func catchUp(with log: TrafficLog) async throws(StoreError) {
         var copy = copies.removeValue(forKey: log) ?? Copy(tail: LogTail(log, store: store, seal: seal))
         defer { copies[log] = copy }
@@ -81,7 +81,7 @@ actor CallReader {
             call.client = shared(call.client)
             call.app = shared(call.app)
             call.path = shared(call.path)
-            // The nodes write in turns, so a call may belong a little before the end.
+            // Each node writes its own batches, so a call may belong slightly before the end.
             let previous = calls.lastIndex { $0.at <= call.at } ?? -1
             calls.insert(call, at: previous + 1)
         }

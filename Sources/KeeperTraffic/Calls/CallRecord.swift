@@ -1,26 +1,26 @@
 import KeeperCore
 
-/// One entry of the call log: what a caller asked of WeChat through the gateway, and what it got.
+/// One entry in the call log: a request to WeChat through the gateway, and its result.
 package struct CallRecord: Hashable, Sendable {
-    /// When the answer began.
+    /// When the response started.
     package var at: UnixTime
     package var node = ""
-    /// Empty for a call that needs no key.
+    /// The client's id, or empty for a keyless call.
     package var client: String
-    /// Empty if the call has no app, or was refused before that was known.
+    /// The app's id, or empty if the call has no app or was rejected before its app was known.
     package var app: String
-    /// Without the segments that might be secret.
+    /// The path, with any segments that might be secret masked.
     package var path: String
-    /// The HTTP status and the errcode that the caller got.
+    /// The HTTP status that the caller received, followed by the errcode.
     package var status = 200
     package var errcode = 0
-    /// WeChat's `rid` or WeCom's `hint`, which they send only with an error.
+    /// WeChat's `rid` or WeCom's `hint`, which is sent only with an error.
     package var rid: String?
-    /// The time from the request's head to the beginning of the answer.
+    /// The time from the request head to the start of the response.
     package var milliseconds = 0
-    /// The code of our message, if the failure was ours: the call was refused, not sent or not answered.
+    /// The code of our own error, if we rejected the call, could not send it or got no response.
     package var error: String?
-    /// How many calls it stands for; more than one only in a summary.
+    /// How many calls this entry represents, which is more than one only in a summary.
     var count = 1
 
     package init(at: UnixTime, client: String, app: String, path: String) {
@@ -34,7 +34,7 @@ package struct CallRecord: Hashable, Sendable {
 
     var startedAt: UnixTime { UnixTime(milliseconds: at.milliseconds - milliseconds) }
 
-    /// Why it has failed, if it has.
+    /// Why the call failed, if it did.
     var cause: FailedCalls.Cause {
         if let error { return .own(code: error) }
         return errcode == 0 ? .status(status) : .errcode(errcode)
@@ -53,7 +53,7 @@ extension CallRecord {
         ]
     }
 
-    /// Nil if a field is missing or malformed.
+    /// Parses the stored fields, or returns nil if one is missing or malformed.
     init?(fields: [String]) {
         guard fields.count >= Self.fieldCount, let at = UnixTime(field: fields[0]) else { return nil }
         guard let status = Int(fields[5]), let errcode = Int(fields[6]) else { return nil }
@@ -77,7 +77,9 @@ extension CallRecord {
         let cause: FailedCalls.Cause
     }
 
-    /// Of each set of an app's calls that differ only in their times, the one that ended last, with their `count`.
+    /// Groups calls by client, app, path and outcome, and returns the last call of each group with the group's `count`.
+    ///
+    /// Calls without an app are skipped.
     static func summaries(of calls: some Sequence<CallRecord>) -> [CallRecord] {
         var summaries: [Likeness: CallRecord] = [:]
         for var call in calls where !call.app.isEmpty {

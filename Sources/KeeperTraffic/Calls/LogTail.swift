@@ -3,15 +3,15 @@ import KeeperStore
 
 /// Follows one of the store's logs, and reads each batch once.
 struct LogTail {
-    /// One page of news.
+    /// One page of new calls.
     struct Step {
         var calls: [CallRecord] = []
-        /// Whether the last batch that was read is gone, so that the following steps begin at the start of the log.
+        /// Whether the last batch that we read has disappeared, so the next steps start from the beginning of the log.
         var hasRestarted = false
         var hasMore = false
     }
 
-    /// How many steps a reader takes at most before it goes on with what it has; a full log needs about fifty.
+    /// The most steps a reader takes before it makes do with what it has (a full log needs about 50).
     static let maxSteps = 100
 
     private let log: TrafficLog
@@ -25,9 +25,9 @@ struct LogTail {
         self.seal = seal
     }
 
-    /// Each page begins with the last batch of the page before.
+    /// Reads the next page, which overlaps the previous page by one batch to detect a reset.
     ///
-    /// Positions alone would not do: they are used again after the store has been emptied or has lost writes.
+    /// Positions alone are not enough, because they are reused after the store is flushed or loses writes.
     mutating func next() async throws(StoreError) -> Step {
         let page = try await store.batches(of: log, from: lastBatch?.position ?? 0)
         var batches = page.batches[...]
@@ -45,6 +45,6 @@ struct LogTail {
 }
 
 extension TrafficLog {
-    /// What its batches are sealed for.
+    /// The purpose that the encryption of this log's batches is bound to.
     var purpose: String { "calls \(rawValue)" }
 }

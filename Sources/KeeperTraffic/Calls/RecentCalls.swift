@@ -1,9 +1,9 @@
-/// The last calls that succeeded and the last that failed, each oldest first.
+/// The most recent successful and failed calls, each list oldest first.
 package struct RecentCalls: Sendable {
     let succeeded: [CallRecord]
     let failed: [CallRecord]
 
-    /// The newest `limit` calls that match, newest first; a search that finds little looks at every call.
+    /// Returns up to `limit` matching calls, newest first, which scans every call if few of them match.
     package func newest(_ limit: Int, matching filter: CallFilter) -> [CallRecord] {
         var found: [CallRecord] = []
         for log in filter.onlyFailed ? [failed] : [failed, succeeded] {

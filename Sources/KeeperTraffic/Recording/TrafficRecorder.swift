@@ -4,31 +4,32 @@ import KeeperStore
 import Logging
 import Synchronization
 
-/// Takes note of requests in memory, until the `TrafficWriter` fetches the notes.
+/// Records requests in memory until the `TrafficWriter` collects them.
 ///
-/// This is all of the traffic that a request touches: a short lock and a dictionary, and no encoding or sealing.
+/// This is the only part of the module on the request path. It costs a short lock and a dictionary update, with no
+/// encoding or encryption.
 package final class TrafficRecorder: Sendable {
-    /// What has happened since the last `take`.
+    /// Everything recorded since the last `take`.
     struct Notes {
         var succeeded: [CallRecord] = []
         var failed: [CallRecord] = []
-        /// Failures that count for the alarms only.
+        /// Failures that count toward alarms but stay out of the call log.
         var unlogged: [CallRecord] = []
         var usage: [BeijingDay.Hour: [UsageKey: UsageCounts]] = [:]
         var sightings: [[UInt8]: [Sighting]] = [:]
     }
 
-    /// How much the store has not confirmed, because it was away or had no room.
+    /// How much data the store has not acknowledged, because it was unavailable or full.
     package struct Losses: Sendable {
-        /// Entries of the call log.
+        /// Call log entries.
         package var calls = 0
-        /// Calls and reads that the usage may lack.
+        /// Calls and reads that may be missing from the usage.
         package var usage = 0
     }
 
-    /// More different rows than a node can be asked for in a second; further ones count as their client's remainder.
+    /// More distinct rows than a node can see in a second, beyond which requests go to their client's overflow row.
     private static let maxUsageKeys = 20_000
-    /// The log would push older calls out anyway; they are dropped this many at a time.
+    /// How many of the oldest calls are dropped at once from a full buffer, since the log would evict them anyway.
     private static let spareCalls = 1000
 
     let currentLosses = Mutex(Losses())
@@ -38,7 +39,7 @@ package final class TrafficRecorder: Sendable {
     private let notes = Mutex(Notes())
     private let visits = Mutex(RecentVisits())
 
-    /// - Parameter callLogger: gets a line for each call.
+    /// Creates a recorder that also logs a line for each call to `callLogger`, if there is one.
     init(node: NodeName, callLogger: Logger?) {
         self.node = node.rawValue
         self.callLogger = callLogger
@@ -46,13 +47,13 @@ package final class TrafficRecorder: Sendable {
 
     package var losses: Losses { currentLosses.withLock { $0 } }
 
-    /// Counts a request that the node has answered by itself; it is not in the call log.
+    /// Counts a request that the node served itself, which does not appear in the call log.
     package func noteRead(_ key: UsageKey, hasFailed: Bool, at now: UnixTime = .now) {
         let counts = UsageCounts(calls: 1, failed: hasFailed ? 1 : 0, reads: 1)
         notes.withLock { Self.add(counts, to: key, in: &$0.usage[BeijingDay.Hour(of: now), default: [:]]) }
     }
 
-    /// Counts a call of this node, and puts it into the call log if it `isLogged`.
+    /// Counts a gateway call on this node, and adds it to the call log if `isLogged` is true.
     package func noteCall(_ call: CallRecord, isLogged: Bool = true) {
         var call = call
         call.node = node
@@ -71,8 +72,8 @@ package final class TrafficRecorder: Sendable {
         callLogger?.notice("call", metadata: call.metadata)
     }
 
-    /// Notes where a key is used.
-    /// - Parameter address: works the caller's address out from `peer` and `forwardedFor`; it is rarely needed.
+    /// Records the address from which a key was used.
+    /// - Parameter address: Resolves the caller's address from `peer` and `forwardedFor`. It is rarely called.
     package func noteUse(ofKey digest: [UInt8], peer: IPAddress, forwardedFor: String?, address: () -> IPAddress) {
         let isNew = visits.withLock { $0.note(key: digest, peer: peer, forwardedFor: forwardedFor) }
         guard isNew else { return }

@@ -4,20 +4,21 @@ import KeeperStore
 import Logging
 import Synchronization
 
-/// Takes the recorder's notes to the store.
+/// Writes the recorder's data to the store.
 ///
-/// Counts and calls are sent once. After an error nobody knows whether they have arrived, so they are dropped with all
-/// that was to follow them: the store may lack some, but never has any twice. Sightings do no harm twice, and wait.
+/// Counts and calls are sent at most once. After an error we cannot know whether they arrived, so they are dropped
+/// along with the rest of that round. The store may therefore miss some, but never has duplicates. Sightings are safe
+/// to write twice, so they are kept for the next round.
 struct TrafficWriter {
-    /// A run of writes that have failed.
+    /// A period of consecutive failed writes.
     struct Outage {
         let start: ContinuousClock.Instant
         var error: StoreError
     }
 
-    /// Nil if the last write has succeeded.
+    /// Nil if the last write succeeded.
     private(set) var outage: Outage?
-    /// That of the day on which the last requests came.
+    /// The ledger for the day of the most recent requests.
     private(set) var ledger: UsageLedger
 
     private let store: any TrafficStore
@@ -25,9 +26,9 @@ struct TrafficWriter {
     private let recorder: TrafficRecorder
     private let logger: Logger
     private var unwrittenSightings: [[UInt8]: [Sighting]] = [:]
-    /// Whether the store has been sent anything in this round.
+    /// Whether any write has been attempted in this round.
     private var hasTried = false
-    /// The error that has ended this round's writing.
+    /// The error that ended this round.
     private var failure: StoreError?
 
     init(store: any TrafficStore, seal: TrafficSeal, recorder: TrafficRecorder, logger: Logger) {
@@ -38,7 +39,7 @@ struct TrafficWriter {
         ledger = UsageLedger(day: BeijingDay(of: .now), store: store, seal: seal)
     }
 
-    /// Writes all that has been noted, and returns the summaries of the calls whether or not that has worked.
+    /// Writes everything that has been recorded, and returns the call summaries even if writing failed.
     @discardableResult
     mutating func flush() async -> [CallRecord] {
         let notes = recorder.take()
@@ -46,7 +47,7 @@ struct TrafficWriter {
         hasTried = false
         failure = nil
 
-        // The usage comes first, because a node that reads of a quota in the summaries looks there for who used it up.
+        // Write the usage first. A node that sees a quota error in the summaries looks there for who used up the quota.
         var losses = TrafficRecorder.Losses()
         for (hour, counts) in notes.usage.sorted(by: { $0.key.day.number < $1.key.day.number }) {
             losses.usage += await write(counts, of: hour)
@@ -95,7 +96,7 @@ struct TrafficWriter {
         }
     }
 
-    /// Runs a write unless one has failed in this round, so that a store that is away costs only one timeout.
+    /// Runs a write unless one has already failed in this round, so that an unavailable store costs only one timeout.
     private mutating func attempt(_ write: (inout Self) async throws(StoreError) -> Void) async -> Bool {
         guard failure == nil else { return false }
         hasTried = true

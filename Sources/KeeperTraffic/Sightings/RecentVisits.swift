@@ -1,14 +1,14 @@
 import Basics
 
-/// Tells the first use of a key from a place from the thousands that follow, without working out the address.
+/// Detects the first use of a key from an origin, so that the thousands of repeats can skip resolving the address.
 struct RecentVisits {
-    /// All that the caller's address depends on, with the key.
+    /// The key, plus everything that determines the caller's address.
     private struct Visit: Hashable {
         let digest: [UInt8]
         let peer: IPAddress
         let forwardedFor: String?
 
-        /// A few bytes of a digest are as random as all of them, and cheaper.
+        /// Hashes only the first bytes of the digest, which is cheaper and just as random.
         func hash(into hasher: inout Hasher) {
             hasher.combine(digest.prefix(8).reduce(UInt64(0)) { $0 << 8 | UInt64($1) })
             hasher.combine(peer)
@@ -16,7 +16,7 @@ struct RecentVisits {
         }
     }
 
-    /// After this long a visit counts as new again, which brings the time of its sighting up to date.
+    /// After this long a visit counts as new again, which refreshes the time of its sighting.
     private static let memory = Duration.seconds(10)
     private static let maxVisits = 5000
     private static let maxHeaderBytes = 100
@@ -24,7 +24,7 @@ struct RecentVisits {
     private var visits: Set<Visit> = []
     private var clearedAt = ContinuousClock.now
 
-    /// Returns false if the same visit was noted lately; one that cannot be remembered is always new.
+    /// Records a visit and returns whether it is new, which is always true for one that cannot be cached.
     mutating func note(key digest: [UInt8], peer: IPAddress, forwardedFor: String?) -> Bool {
         if let forwardedFor, forwardedFor.utf8.count > Self.maxHeaderBytes || !forwardedFor.isASCII { return true }
         let visit = Visit(digest: digest, peer: peer, forwardedFor: forwardedFor)

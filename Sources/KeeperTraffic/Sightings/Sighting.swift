@@ -8,7 +8,7 @@ package struct Sighting: Hashable, Sendable {
     package let address: IPAddress
     package let at: UnixTime
 
-    /// The latest sighting of each of the last `maxPerKey` addresses, newest first.
+    /// Returns the latest sighting for each of the `maxPerKey` most recent addresses, newest first.
     static func latest(of sightings: [Sighting]) -> [Sighting] {
         var addresses: Set<IPAddress> = []
         let distinct = sightings.sorted { $0.at > $1.at }.filter { addresses.insert($0.address).inserted }

@@ -2,12 +2,12 @@ import Basics
 import KeeperCore
 import KeeperStore
 
-/// The store's sightings, by the digests of their keys.
+/// Reads and writes the sightings in the store, by key digest.
 struct SightingBook {
     let store: any TrafficStore
     let seal: TrafficSeal
 
-    /// A key that has not been seen has no entry.
+    /// Returns the sightings of each key, with no entry for a key that has never been used.
     func read(_ digests: [[UInt8]]) async throws(StoreError) -> [[UInt8]: [Sighting]] {
         var found: [[UInt8]: [Sighting]] = [:]
         for chunk in digests.chunks {
@@ -20,9 +20,9 @@ struct SightingBook {
         return found
     }
 
-    /// Merges sightings into the store's, and removes them from `news`.
+    /// Merges sightings into the store, and removes them from `news`.
     ///
-    /// Those of a key that another node has changed at the same moment stay there, for the next try.
+    /// If another node updated a key concurrently, that key's sightings stay in `news` for the next attempt.
     func merge(_ news: inout [[UInt8]: [Sighting]]) async throws(StoreError) {
         for digests in Array(news.keys).chunks {
             let ids = digests.map(id)

@@ -1,7 +1,7 @@
 import Basics
 import FoundationEssentials
 
-/// A day in Beijing, at whose end WeChat's daily quotas begin again; China has no summer time.
+/// A day in Beijing time (which has no daylight saving), at the end of which WeChat's daily quotas reset.
 package struct BeijingDay: Hashable, Sendable, CustomStringConvertible {
     package static let hourCount = 24
     private static let millisecondsPerHour = 3_600_000
@@ -35,7 +35,7 @@ extension BeijingDay {
         self = Hour(of: time).day
     }
 
-    /// Reads `2027-01-31`; nil for anything else.
+    /// Parses a date such as `2027-01-31`, or returns nil for any other format.
     package init?(_ text: String) {
         guard let midnight = Date(rfc3339: text.printable(limit: 10) + "T00:00:00Z") else { return nil }
         self.init(number: Int(midnight.timeIntervalSince1970 / 86_400))

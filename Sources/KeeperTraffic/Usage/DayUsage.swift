@@ -4,7 +4,7 @@ package import KeeperStore
 /// The requests of one day, counted by client, app and path, and by hour.
 package struct DayUsage: Sendable {
     package var rows: [UsageKey: UsageCounts] = [:]
-    /// By the hour in Beijing, from 0 to 23; an hour without requests has no entry.
+    /// The counts by hour in Beijing, from 0 to 23, with no entry for an hour without requests.
     package var hours: [Int: UsageCounts] = [:]
 
     /// Each client's total.
@@ -16,7 +16,7 @@ package struct DayUsage: Sendable {
         return totals
     }
 
-    /// Who has used up each of these quotas; one without calls has no entry.
+    /// Returns the heaviest users of each quota, with no entry for a quota without calls.
     func heaviestClients(of quotas: Set<TrafficWatch.Quota>) -> [TrafficWatch.Quota: [FailedCalls.Share]] {
         var shares: [TrafficWatch.Quota: [FailedCalls.Share]] = [:]
         for (key, counts) in rows {
@@ -28,7 +28,7 @@ package struct DayUsage: Sendable {
         return shares.mapValues { Array($0.sorted(by: Self.hasUsedMore).prefix(FailedCalls.maxClients)) }
     }
 
-    /// Successes decide, because a client that is refused now may be repeating its calls without end.
+    /// Compares successful calls first, because a client that is now being rejected may be retrying endlessly.
     private static func hasUsedMore(_ left: FailedCalls.Share, than right: FailedCalls.Share) -> Bool {
         let lead = (left.calls - left.failed) - (right.calls - right.failed)
         if lead != 0 { return lead > 0 }

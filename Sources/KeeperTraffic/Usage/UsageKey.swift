@@ -1,13 +1,13 @@
-/// What a row of the usage counts.
+/// The client, app and path that one usage row counts.
 package struct UsageKey: Hashable, Sendable {
-    /// Stands for whatever has found no room under its own name.
+    /// The placeholder for names that do not get a row of their own.
     static let other = "other"
-    /// The row for the clients that have found no room at all.
+    /// The row for clients that do not even get an overflow row.
     static let rest = UsageKey(client: other, app: other, path: other)
 
-    /// Empty for a request that needs no key.
+    /// The client's id, or empty for a keyless request.
     package let client: String
-    /// Empty if the request has no app, or was refused before that was known.
+    /// The app's id, or empty if the request has no app or was rejected before its app was known.
     package let app: String
     package let path: String
 
@@ -17,11 +17,11 @@ package struct UsageKey: Hashable, Sendable {
         self.path = path
     }
 
-    /// The row that counts this one if it finds no room: first its client's remainder, and then everybody's.
+    /// The row to use when there is no room for this one: first the client's overflow row, then the shared `rest`.
     var overflow: UsageKey {
         isOverflow ? .rest : UsageKey(client: client, app: Self.other, path: Self.other)
     }
 
-    /// No real path looks like this, because it has no slash.
+    /// Whether this is an overflow row, which cannot collide with a real path because `other` has no slash.
     var isOverflow: Bool { path == Self.other }
 }

@@ -1,4 +1,4 @@
-/// The sealed part of a row in the store: every request is counted once under its key, and once under its hour.
+/// The encrypted part of a stored row, where each request is counted once by key and once by hour.
 enum UsageLabel: Hashable {
     case key(UsageKey)
     case hour(Int)
@@ -10,7 +10,7 @@ enum UsageLabel: Hashable {
         }
     }
 
-    /// Nil for a kind of row that only a later version knows.
+    /// Parses the stored fields, or returns nil for a kind of row added by a later version.
     init?(fields: [String]) {
         if fields.count >= 4, fields[0] == "key" {
             self = .key(UsageKey(client: fields[1], app: fields[2], path: fields[3]))
@@ -21,6 +21,6 @@ enum UsageLabel: Hashable {
         }
     }
 
-    /// What a label is sealed for, so that it cannot be moved to another row or day.
+    /// The purpose that a label's encryption is bound to, so that it cannot be moved to another row or day.
     static func purpose(id: String, day: BeijingDay) -> String { "usage \(day.number) \(id)" }
 }

@@ -1,15 +1,15 @@
 import KeeperCore
 import KeeperStore
 
-/// Adds one node's counts to the store's rows of one day.
+/// Adds one node's counts to the store's rows for one day.
 ///
-/// It remembers each row that it has written, so that a label is sealed once a day and not once a second.
+/// It caches each row that it has written, so that a label is encrypted once a day instead of once a second.
 struct UsageLedger {
-    /// The rows of a day; `UsageRow.Increment` says how clients share them.
+    /// The maximum rows per day, which clients share as described in `UsageRow.Increment`.
     static let maxRows = 4000
-    /// Reads get new rows only while there are fewer than this, since the alarm about a quota needs the rows of calls.
+    /// Reads get new rows only below this count, which reserves room for the call rows that quota alarms need.
     static let maxRowsForReads = maxRows / 2
-    /// Beyond `maxRows`, there is room for the remainders of this many clients.
+    /// How many clients can get an overflow row beyond `maxRows`.
     static let maxRemainders = 1000
 
     /// A client's reads and its calls each have their own share of the rows.
@@ -27,12 +27,12 @@ struct UsageLedger {
         let id: String
         let sealedLabel: String
         let owner: String?
-        /// Whether the store has had no room for it.
+        /// Whether the store rejected the row for lack of room.
         var isRefused = false
     }
 
     let day: BeijingDay
-    /// What this node has counted since it started, for the alarms while the store is away.
+    /// This node's own counts since it started, which the alarms use while the store is unavailable.
     private(set) var own = DayUsage()
 
     private let store: any TrafficStore
@@ -46,7 +46,7 @@ struct UsageLedger {
         self.seal = seal
     }
 
-    /// Counts the requests of one hour here, and returns the rows that `write` has to add to.
+    /// Adds one hour's requests to the local counts, and returns the increments to pass to `write`.
     mutating func enter(_ counts: [UsageKey: UsageCounts], hour: Int) -> [UsageLabel: UsageCounts] {
         var rows: [UsageLabel: UsageCounts] = [:]
         var total = UsageCounts()
@@ -60,10 +60,10 @@ struct UsageLedger {
         return rows
     }
 
-    /// Adds to the store's rows; what finds no room there is added to its `overflow`.
+    /// Increments the store's rows, and redirects any that do not fit to their `overflow`.
     mutating func write(_ rows: [UsageLabel: UsageCounts]) async throws(StoreError) {
         var unwritten = rows
-        // What is refused moves on to its client's remainder, and then to the rest, so three rounds are enough.
+        // A rejected row moves to its client's overflow row and then to `rest`, so three rounds are enough.
         for _ in 1...3 {
             let attempted = redirectingRefused(unwritten)
             unwritten = [:]
@@ -78,7 +78,7 @@ struct UsageLedger {
         }
     }
 
-    /// Applies the store's rule to what this node has seen, which bounds its memory while the store says nothing.
+    /// Applies the store's row limits to the local counts, which bounds memory even while the store is unavailable.
     private mutating func admitted(_ key: UsageKey, counting counts: UsageCounts) -> UsageKey {
         if own.rows[key] != nil || key == .rest { return key }
         let freeRows = Self.limit(for: .key(key), counting: counts) - own.rows.count
@@ -109,7 +109,7 @@ struct UsageLedger {
         return UsageRow.Increment(row, owner: entry.owner, limit: Self.limit(for: label, counting: counts))
     }
 
-    /// Ids differ from day to day, so that nobody can follow a row through the month.
+    /// Derives a different id each day, so that a row cannot be tracked across days.
     private func makeEntry(for label: UsageLabel, counting counts: UsageCounts) -> Entry {
         let id = seal.id(of: [String(day.number)] + label.fields)
         let sealedLabel = seal.seal([label.fields], for: UsageLabel.purpose(id: id, day: day))
@@ -121,7 +121,7 @@ struct UsageLedger {
         return Entry(id: id, sealedLabel: sealedLabel, owner: ownerID)
     }
 
-    /// The hours and the rest always find room, so the day's totals are exact.
+    /// Returns the row limit for a label, which always admits the hours and `rest` so that daily totals are exact.
     private static func limit(for label: UsageLabel, counting counts: UsageCounts) -> Int {
         guard case .key(let key) = label, key != .rest else {
             return maxRows + maxRemainders + BeijingDay.hourCount + 1

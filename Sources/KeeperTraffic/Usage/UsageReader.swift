@@ -1,7 +1,7 @@
 import KeeperCore
 import KeeperStore
 
-/// Reads a day's usage from the store; those who ask at about the same time share one reading.
+/// Reads a day's usage from the store, sharing one read among requests that arrive close together.
 actor UsageReader {
     private struct Reading {
         let task: Task<Result<DayUsage, StoreError>, Never>
@@ -9,17 +9,17 @@ actor UsageReader {
     }
 
     private static let freshness = Duration.seconds(1)
-    /// A full day takes a megabyte.
+    /// A full day takes about 1 MB.
     private static let maxDays = 3
-    /// The labels are dropped when nobody has asked for this long.
+    /// The cached labels are dropped after this long without a query.
     private static let idleTime = Duration.seconds(60)
-    /// Twice what a full day needs; only somebody else's rows could make it more.
+    /// Twice what a full day needs, which could only be exceeded by rows that we did not write.
     private static let maxPages = 60
 
     private let store: any TrafficStore
     private let seal: TrafficSeal
     private var readings: [BeijingDay: Reading] = [:]
-    /// The labels that have been opened, by their row's id; that is most of the work, and only the counts change.
+    /// The decrypted labels by row id, cached because decryption is most of the work and only the counts change.
     private var labels: [BeijingDay: [String: UsageLabel]] = [:]
     private var lastAskedAt = ContinuousClock.now
 
@@ -28,7 +28,7 @@ actor UsageReader {
         self.seal = seal
     }
 
-    /// The usage of a day; with `isUrgent`, it includes all that was written before this call.
+    /// Returns a day's usage, which with `isUrgent` includes everything written before this call.
     func read(_ day: BeijingDay, isUrgent: Bool = false) async throws(StoreError) -> DayUsage {
         let age = BeijingDay(of: .now).number - day.number
         guard age <= TrafficLimits.usageDays else { return DayUsage() }
@@ -42,7 +42,7 @@ actor UsageReader {
             readings = [:]
             labels = [:]
         }
-        // The reading belongs to none of its callers. It ends by itself, as each of its steps has a time limit.
+        // The task is shared, so no caller may cancel it. It always finishes, because each of its steps has a timeout.
         let task = Task { await outcome(ofReading: day) }
         readings[day] = Reading(task: task, staleAt: .now + Self.freshness)
         return try await task.value.get()
