@@ -5,15 +5,16 @@ import KeeperHTTP
 import Synchronization
 import Threads
 
-/// Delivers due events to the subscribers that have a URL, each in a `Lane` of its own.
+/// Delivers due events to the subscribers that have a URL, with one `Lane` per subscriber.
 ///
-/// Every node delivers the rows that Redis has not taken. Only a node on duty delivers from Redis, to keep the order.
+/// Every node delivers its own rows that Redis has not accepted. Only the node on duty delivers from Redis, which
+/// preserves the order.
 final class Dispatcher: Sendable {
     private struct State {
         /// The subscribers with due events, as of the last poll or claim.
         var due: [Lane.Source: Set<Subscriber.ID>] = [:]
         var runningLanes: Set<Subscriber.ID> = []
-        /// A lane stops while nothing is due, and has to remember how slow its subscriber is.
+        /// A lane stops while nothing is due, but must remember how slow its subscriber is.
         var idleLanes: [Subscriber.ID: Lane] = [:]
         var isStopping = false
     }
@@ -29,12 +30,12 @@ final class Dispatcher: Sendable {
     private let directory: CurrentDirectory
     private let seal: EventSeal
     private let sender: PushSender
-    /// One request for each subscriber that is not hanging, so that those which are cannot lock it out.
+    /// One reserved request for each responsive subscriber, so that hanging subscribers cannot starve it.
     private let reservedSlots: Slots
     private let sharedSlots: Slots
     private let state = Mutex(State())
 
-    /// - Parameter maxRequests: How many deliveries may be open at once.
+    /// Creates a dispatcher that has at most `maxRequests` deliveries in flight.
     init(
         store: EventStore,
         monitor: BacklogMonitor,
@@ -57,10 +58,11 @@ final class Dispatcher: Sendable {
         state.withLock { $0.due[source]?.contains(subscriber) == true }
     }
 
-    /// Polls one source until the task is cancelled, and runs the lanes that have something to deliver.
+    /// Polls one source until the task is canceled, and runs the lanes that have events to deliver.
     ///
-    /// A poll is one query however many events wait. Each source has its own loop, so that neither delays the other.
-    /// - Parameter isPolling: False while nothing in this source is of interest to this node.
+    /// A poll is a single query, no matter how many events are waiting. Each source has its own loop, so that neither
+    /// delays the other.
+    /// - Parameter isPolling: Returns false while this node has no reason to look at this source.
     func run(_ source: Lane.Source, isPolling: () -> Bool, isOnDuty: @escaping @Sendable () -> Bool) async {
         await withDiscardingTaskGroup { group in
             while await Task.pause(for: Lane.pollPeriod) {
@@ -76,9 +78,9 @@ final class Dispatcher: Sendable {
         }
     }
 
-    /// Starts no more deliveries.
+    /// Stops starting new deliveries.
     ///
-    /// The claims on events that were not sent expire when the process has ended.
+    /// The claims on unsent events expire after the process exits.
     func stop() {
         state.withLock { $0.isStopping = true }
     }
@@ -94,10 +96,10 @@ final class Dispatcher: Sendable {
 
     // MARK: One subscriber
 
-    /// Returns when nothing is due or under way.
+    /// Delivers one subscriber's events, and returns when none is due or in flight.
     private func runLane(of id: Subscriber.ID, isOnDuty: () -> Bool) async {
         var lane = state.withLock { $0.idleLanes.removeValue(forKey: id) } ?? Lane()
-        // One for each event that is claimed and not finished.
+        // One slot for each event that is claimed but not finished.
         var slots: [Slots.Slot] = []
         var isTicking = false
 
@@ -123,7 +125,7 @@ final class Dispatcher: Sendable {
                 case .finished(let event, let failure):
                     lane.finish(event.id, failure: failure, at: .now)
                     slots.removeLast()
-                    // The next event does not wait for the store.
+                    // Settle in the background, so that the next event does not wait for the store.
                     group.addTask {
                         await self.store.settle(event, isDelivered: failure == nil)
                         return .settled
@@ -174,7 +176,7 @@ final class Dispatcher: Sendable {
             state.withLock { _ = $0.due[source]?.remove(id) }
         }
         guard source == .disk else { return store.register(events) }
-        // Redis may have room by now, or a receipt from another node.
+        // Offer the events to Redis first. It may have room by now, or a receipt from another node.
         return store.register(await store.offerReturningRejected(events))
     }
 
@@ -188,7 +190,7 @@ final class Dispatcher: Sendable {
         }
     }
 
-    /// The subscriber is looked up again, so that a corrected URL or key takes effect with the next event.
+    /// Looks the subscriber up for each event, so that a corrected URL or key takes effect immediately.
     private func send(_ event: StoredEvent) async throws(DeliveryFailure) {
         let directory = directory.value
         guard let app = directory.app(id: event.subscriber.app.rawValue),

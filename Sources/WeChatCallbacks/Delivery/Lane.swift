@@ -11,9 +11,10 @@ struct Lane {
 
     /// How often a node looks for due events.
     static let pollPeriod = Duration.milliseconds(100)
-    /// After this many, the lane pauses for the rest of the second, or it would spin on a subscriber that is down.
+    /// After this many failures the lane pauses for the rest of the second, to avoid spinning while a subscriber is
+    /// down.
     private static let maxFailuresPerSecond = 48
-    /// Claims take turns at what they try first, so that no kind of event can starve another.
+    /// Claims rotate through these priorities, so that no kind of event can starve another.
     private static let turns: [(sources: [Source], first: Claim.Kind)] = [
         ([.redis, .disk], .new), ([.disk, .redis], .retries), ([.disk, .redis], .new), ([.redis, .disk], .retries),
     ]
@@ -22,15 +23,15 @@ struct Lane {
     private var nextPoll = Date.distantPast
     private var turn = 0
     private var failureCount = 0
-    /// The second that `failureCount` is for.
+    /// The second that `failureCount` applies to.
     private var failureSecond = 0
-    /// Whether the last request has timed out.
+    /// Whether the last request timed out.
     private(set) var isHanging = false
 
-    /// Where the next claim looks, in order, and what it takes first.
+    /// The order in which the next claim tries the sources, and the kind of event that it prefers.
     var nextTurn: (sources: [Source], first: Claim.Kind) { Self.turns[turn] }
 
-    /// Whether it has nothing to send or to wait for.
+    /// Whether there is nothing to send and nothing in flight.
     var isIdle: Bool { window.isEmpty }
 
     /// How many events to claim now.
@@ -41,7 +42,7 @@ struct Lane {
         return isWorthAClaim && !isResting ? window.room : 0
     }
 
-    /// Takes the events that a claim has brought.
+    /// Adds the events that a claim returned.
     mutating func add(_ events: [StoredEvent], at now: Date) {
         nextPoll = now + Self.pollPeriod.inSeconds
         if !events.isEmpty {
@@ -50,7 +51,7 @@ struct Lane {
         window.add(events, receivedAt: \.receivedAt, at: now)
     }
 
-    /// The event to send now, if any, which stays open until `finish`.
+    /// Returns the event to send now, if any, which counts as in flight until `finish`.
     mutating func next(at now: Date) -> StoredEvent? {
         window.next(at: now)
     }

@@ -6,29 +6,29 @@ import KeeperMessages
 import Logging
 import Synchronization
 
-/// Posts messages to subscribers as WeChat would; it follows no redirect.
+/// Posts messages to subscribers the way WeChat would, without following redirects.
 final class PushSender: Sendable {
     private static let timeout = Duration.seconds(60)
     private static let maxReplyBytes = 256 << 10
 
     private let curl: CurlClient
     private let log: RequestLog
-    /// These start at zero, or Prometheus's `increase` would miss the first of each.
+    /// The counts start at zero, or Prometheus's `increase` would miss the first of each outcome.
     private let currentCounts = Mutex(["delivered": 0, "failed": 0])
     private let underWay = Atomic(0)
 
     init(maxDeliveries: Int, log: RequestLog) {
-        // In the shared cache, the hosts of many subscribers could evict WeChat's and Redis's.
+        // Use a separate DNS cache, because many subscriber hosts could evict WeChat and Redis from the shared one.
         curl = CurlClient(limit: maxDeliveries, keepsConnections: true, hostNames: HostNames())
         self.log = log
     }
 
-    /// How many tries this node has made, by their outcome.
+    /// The number of delivery attempts on this node, by outcome.
     var counts: [String: Int] { currentCounts.withLock { $0 } }
 
     var isIdle: Bool { underWay.load(ordering: .relaxed) == 0 }
 
-    /// Returns the body of the answer, or the start of a long one; any 2xx is a success.
+    /// Sends a message and returns the response body (truncated if it is long), treating any 2xx as success.
     @discardableResult
     func send(
         _ message: [UInt8],
@@ -51,7 +51,7 @@ final class PushSender: Sendable {
         }
     }
 
-    /// Sends a push, and opens the answer; throws `unusableReply` if WeChat would show the user an error for that.
+    /// Sends a push and decrypts the reply, throwing `unusableReply` if WeChat would show the user an error for it.
     func reply(
         of replier: Subscriber,
         to push: IncomingPush,

@@ -1,16 +1,16 @@
 import Basics
 package import FoundationEssentials
 
-/// Decides when each of one subscriber's events is sent; it has no clock and does no I/O.
+/// Decides when each of one subscriber's events is sent, without a clock or any I/O.
 ///
-/// An event waits for the answer to the one before it, which keeps their order. But the events of one claim stop
-/// waiting when the oldest of them is ten seconds old. So a slow answer holds up the others only that long, and a backlog
-/// goes out sixteen at a time, even while new events keep coming.
+/// To preserve order, each event waits for the response to the previous one. But the events of one claim stop waiting
+/// once the oldest of them is ten seconds old. So a slow response delays the others only that long, and a backlog is
+/// sent 16 at a time, even while new events keep arriving.
 ///
-/// A slow program with one worker cannot answer sixteen before they time out. It would then spend its time on requests
-/// that we have given up on, and never catch up. So each slow failure narrows the window by one if the window is full,
-/// or the last answer was slow; each quick answer widens it. A program that merely hangs on a few events keeps the whole
-/// window for the others.
+/// A slow subscriber with a single worker cannot handle 16 requests before they time out. It would spend its time on
+/// requests that we have abandoned, and never catch up. So a slow failure shrinks the window by one if the window is
+/// full or the last response was slow, and each fast response grows it by one. A subscriber that hangs on only a few
+/// events keeps the full window for the rest.
 package struct SendWindow<Event: Identifiable & Sendable>: Sendable where Event.ID: Sendable {
     private struct Predecessor {
         let id: Event.ID
@@ -20,10 +20,10 @@ package struct SendWindow<Event: Identifiable & Sendable>: Sendable where Event.
     private let minWidth = 4
     private let maxWidth = 16
     private let patience = Duration.seconds(10)
-    /// A round of quick answers doubles the width, and with it their time, which must stay below the minute's timeout.
+    /// A round of fast responses doubles the width and so the response time, which must stay below the 60 s timeout.
     private let slowAnswer = Duration.seconds(20)
 
-    /// How many events may wait for their answers at once.
+    /// How many events may be in flight at once.
     private(set) var width: Int
     private var unsent: [(event: Event, lateAt: Date)] = []
     private var sentAt: [Event.ID: Date] = [:]
@@ -34,20 +34,20 @@ package struct SendWindow<Event: Identifiable & Sendable>: Sendable where Event.
         width = maxWidth
     }
 
-    /// Whether every event has been sent and answered.
+    /// Whether every event has been sent and has finished.
     var isEmpty: Bool { unsent.isEmpty && sentAt.isEmpty }
 
-    /// How many more events it could send; zero until it has sent those that it has.
+    /// How many more events could be sent, which is zero while any are still unsent.
     package var room: Int { unsent.isEmpty ? width - sentAt.count : 0 }
 
-    /// Takes the events of one claim, in their order; they may be more than `room`.
+    /// Adds the events of one claim in order, even if there are more than `room`.
     package mutating func add(_ events: [Event], receivedAt: (Event) -> Date, at now: Date) {
         // Another machine's clock may be ahead.
         let oldest = events.map(receivedAt).reduce(now, min)
         unsent += events.map { ($0, oldest + patience.inSeconds) }
     }
 
-    /// The event to send now, if any; call `finish` when it has been answered, or has failed.
+    /// Returns the event to send now, if any, for which you must call `finish` once it succeeds or fails.
     package mutating func next(at now: Date) -> Event? {
         if let predecessor, now < predecessor.lateAt { return nil }
         guard !unsent.isEmpty, sentAt.count < width else { return nil }
@@ -58,7 +58,7 @@ package struct SendWindow<Event: Identifiable & Sendable>: Sendable where Event.
         return event
     }
 
-    /// Frees the place of an event that `next` has returned.
+    /// Frees the place of an event that `next` returned.
     package mutating func finish(_ id: Event.ID, isDelivered: Bool, at now: Date) {
         let wasFull = sentAt.count >= width
         guard let start = sentAt.removeValue(forKey: id) else { return }

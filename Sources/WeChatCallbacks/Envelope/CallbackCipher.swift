@@ -1,13 +1,13 @@
 import Basics
 import FoundationEssentials
 
-/// The encryption of WeChat's and WeCom's callbacks.
+/// The encryption scheme of WeChat's and WeCom's callbacks.
 ///
-/// The plain text is 16 random bytes, the message's length in four bytes with the highest first, the message, and the
-/// receiver. It is padded as in PKCS #7, but to 32 bytes, and encrypted with AES-256-CBC. The IV is the start of the key.
+/// The plaintext is 16 random bytes, the message length as four big-endian bytes, the message, and the receiver. It is
+/// padded as in PKCS #7, but to a multiple of 32 bytes, and encrypted with AES-256-CBC. The IV is the start of the key.
 /// Source: https://developer.work.weixin.qq.com/document/path/90968
 ///
-/// Nothing in it shows a change to the ciphertext, so check the signature before you open anything.
+/// The scheme does not detect tampering, so always verify the signature before decrypting.
 struct CallbackCipher {
     struct Opened: Equatable {
         let message: [UInt8]
@@ -23,13 +23,13 @@ struct CallbackCipher {
     private let key: [UInt8]
     private var iv: [UInt8] { Array(key.prefix(Crypto.blockSize)) }
 
-    /// Nil unless the key is 43 characters of Base64; the two bits that are left over at its end may be anything.
+    /// Returns nil unless the key is 43 Base64 characters, ignoring the two leftover bits at the end.
     init?(aesKey: Secret) {
         guard let key = Data(base64Encoded: aesKey.reveal() + "="), key.count == Self.keySize else { return nil }
         self.key = Array(key)
     }
 
-    /// Returns the Base64 text for `Encrypt`; `random` must have `randomSize` bytes.
+    /// Encrypts a message into the Base64 text for `Encrypt`, using `randomSize` bytes from `random`.
     func seal(_ message: [UInt8], for receiver: String, random: [UInt8]) -> String {
         let length = [24, 16, 8, 0].map { UInt8(truncatingIfNeeded: message.count >> $0) }
         let content = random + length + message + receiver.utf8
@@ -38,7 +38,7 @@ struct CallbackCipher {
         return Data(Crypto.encryptCBC(padded, key: key, iv: iv)).base64EncodedString()
     }
 
-    /// Nil if the text was not sealed with this key.
+    /// Decrypts the text, or returns nil if it was not encrypted with this key.
     func open(_ text: String) -> Opened? {
         guard let ciphertext = Data(base64Encoded: text) else { return nil }
         guard let padded = Crypto.decryptCBC(Array(ciphertext), key: key, iv: iv) else { return nil }

@@ -2,12 +2,12 @@ import Basics
 import FoundationEssentials
 import KeeperCore
 
-/// What two sides of a callback share: WeChat and a node, or a node and a subscriber.
+/// The secrets shared by the two sides of a callback: WeChat and a node, or a node and a subscriber.
 ///
 /// Sources: https://developers.weixin.qq.com/doc/oplatform/developers/dev/push/encryption and
 /// https://developer.work.weixin.qq.com/document/path/90930
 struct CallbackKeys {
-    /// The time and the randomness that go into one push or reply.
+    /// The timestamp and random values for one push or reply.
     struct Stamp {
         let timestamp: String
         let nonce: String
@@ -29,7 +29,8 @@ struct CallbackKeys {
     /// The appid, or WeCom's corpid.
     private let receiver: String
 
-    /// - Precondition: the configuration has accepted `aesKey`.
+    /// Creates the keys for an app's callbacks, in plain mode if `aesKey` is nil.
+    /// - Precondition: `aesKey` has been validated by the configuration.
     init(token: Secret, aesKey: Secret?, of app: App) {
         self.token = token
         cipher = aesKey.flatMap(CallbackCipher.init(aesKey:))
@@ -42,18 +43,18 @@ struct CallbackKeys {
         self.init(token: subscriber.token, aesKey: subscriber.aesKey, of: app)
     }
 
-    /// The SHA-1 of the token and the parts, sorted as bytes and joined, in lower-case hexadecimal.
+    /// Returns the lowercase hexadecimal SHA-1 of the token and the parts, sorted bytewise and concatenated.
     func signature(of parts: [String]) -> String {
         let sorted = (parts + [token.reveal()]).map { Array($0.utf8) }.sorted { $0.lexicographicallyPrecedes($1) }
         return Crypto.sha1(sorted.reduce([], +)).hex
     }
 
-    /// Compares in constant time.
+    /// Verifies a signature in constant time.
     func check(_ signature: String, of parts: [String]) throws(CallbackRefusal) {
         guard Crypto.isEqual(signature.utf8, self.signature(of: parts).utf8) else { throw .wrongSignature }
     }
 
-    /// The message in a text whose signature has been checked.
+    /// Decrypts a ciphertext whose signature has already been verified, and checks its receiver.
     func open(_ ciphertext: String) throws(CallbackRefusal) -> [UInt8] {
         guard let opened = cipher?.open(ciphertext) else { throw .wrongKey }
         guard !opened.receiver.isEmpty else { throw .noReceiver }
@@ -61,7 +62,7 @@ struct CallbackKeys {
         return opened.message
     }
 
-    /// The values of `Encrypt` and of its signature; nil in plain mode.
+    /// Encrypts a message and returns the `Encrypt` value and its signature, or nil in plain mode.
     func seal(_ message: [UInt8], stamp: Stamp) -> (ciphertext: String, signature: String)? {
         guard let ciphertext = cipher?.seal(message, for: receiver, random: stamp.random) else { return nil }
         return (ciphertext, signature(of: [stamp.timestamp, stamp.nonce, ciphertext]))

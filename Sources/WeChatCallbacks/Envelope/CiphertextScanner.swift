@@ -1,15 +1,15 @@
 import Basics
 
-/// Finds the text of `Encrypt` in the body of a push, in one pass and without parsing it.
+/// Finds the `Encrypt` value in the body of a push, in a single pass and without parsing.
 ///
-/// Parsing would be wrong for two reasons. The body is not authenticated until the ciphertext's signature has been
-/// checked. And in compatible mode it also has the user's text, which WeChat does not escape, so it need not be
-/// well-formed.
+/// We avoid parsing for two reasons. First, the body is unauthenticated until the ciphertext's signature has been
+/// verified. Second, in compatible mode the body also contains the user's text, which WeChat does not escape, so it may
+/// not be well-formed.
 ///
-/// A user can type `<Encrypt>` too. But the real ciphertext encodes the whole message, including what the user typed, so
-/// it is always the longest. The signature then confirms the choice.
+/// A user can type `<Encrypt>` too. But the real ciphertext encodes the whole message, including the user's text, so it
+/// is always the longest match. The signature then confirms the choice.
 struct CiphertextScanner {
-    /// Without its first letter, which WeCom's smart robots write in lower case.
+    /// The name without its first letter, which WeCom's smart robots write in lowercase.
     private static let nameEnd = Array("ncrypt".utf8)
     private static let cdataStart = Array("<![CDATA[".utf8)
     private static let backslash = UInt8(ascii: "\\")
@@ -21,7 +21,7 @@ struct CiphertextScanner {
     private let bytes: [UInt8]
     private var index = 0
 
-    /// Returns nil if the body has no `Encrypt`, if that is empty, or if the body declares a DOCTYPE.
+    /// Returns the ciphertext, or nil if `Encrypt` is missing or empty or the body declares a DOCTYPE.
     static func ciphertext(in body: [UInt8]) -> String? {
         var scanner = CiphertextScanner(bytes: body)
         guard !scanner.hasDoctype else { return nil }
@@ -39,7 +39,7 @@ struct CiphertextScanner {
         return try? JSON.decode(String.self, from: Array("\"\(text)\"".utf8))
     }
 
-    /// Whether the first or second tag is a DOCTYPE, which would be harmless but never comes from WeChat.
+    /// Whether the first or second tag is a DOCTYPE, which is harmless here but which WeChat never sends.
     private var hasDoctype: Bool {
         let start = bytes.prefix(256)
         guard start.first(where: \.isVisible) == UInt8(ascii: "<") else { return false }
@@ -82,7 +82,7 @@ struct CiphertextScanner {
         skipPunctuation("\"") && skipPunctuation(":") && skipPunctuation("\"")
     }
 
-    /// Skips the mark and the white space after it, or returns false if something else comes next.
+    /// Skips the mark and any whitespace after it, or returns false if the next byte is not the mark.
     private mutating func skipPunctuation(_ mark: Unicode.Scalar) -> Bool {
         guard index < bytes.count, bytes[index] == UInt8(ascii: mark) else { return false }
         index += 1

@@ -1,6 +1,6 @@
 import Basics
 
-/// Reads the top level of a message or a reply in linear time, whatever a user has typed into it.
+/// Reads the top-level fields of a message or a reply in linear time, regardless of what a user typed into it.
 enum Envelope {
     enum Format {
         case xml
@@ -15,7 +15,7 @@ enum Envelope {
     private static let userTextStart = Array("<Content>".utf8)
     private static let userTextEnd = Array("</Content>".utf8)
 
-    /// What the body looks like; nil for neither.
+    /// Detects the format from the first character, or returns nil if it is neither XML nor JSON.
     static func format(of body: [UInt8]) -> Format? {
         switch content(of: body).first {
         case UInt8(ascii: "<"): .xml
@@ -31,9 +31,9 @@ enum Envelope {
         return JSON.Object(document, limit: maxJSONMembers) != nil
     }
 
-    /// Those of these fields that the body has, with `_` for all but ASCII.
+    /// Returns the named fields that are present in the body, with non-ASCII bytes replaced by `_`.
     ///
-    /// Of malformed XML, it returns the fields before the error. Of malformed JSON, it returns none.
+    /// For malformed XML, it returns the fields before the error. For malformed JSON, it returns none.
     static func fields(_ names: [String], in body: [UInt8]) -> [String: String] {
         let document = content(of: body).map(harmless)
         guard format(of: body) == .json else {
@@ -44,7 +44,7 @@ enum Envelope {
         return Dictionary(wanted.map { ($0.name, $0.value) }) { first, _ in first }
     }
 
-    /// Empties `Content`, which WeChat does not escape, so that a user who types `]]>` cannot break or add elements.
+    /// Empties `Content`, which WeChat does not escape, so that a user who types `]]>` cannot break or inject elements.
     private static func withoutUserText(_ document: [UInt8]) -> [UInt8] {
         func isAt(_ index: Int, _ tag: [UInt8]) -> Bool {
             document[index] == tag[0] && document[index...].starts(with: tag)
@@ -55,16 +55,16 @@ enum Envelope {
         return Array(document[..<start]) + userTextStart + document[end...]
     }
 
-    /// The body without a byte order mark and leading white space.
+    /// Returns the body without its byte order mark and leading whitespace.
     static func content(of body: [UInt8]) -> ArraySlice<UInt8> {
         let start = body.starts(with: byteOrderMark) ? byteOrderMark.count : 0
         return body[start...].drop(while: whiteSpace.contains)
     }
 
-    /// A message has whatever a user has typed, and XML allows no control characters.
+    /// Replaces bytes that could break the parser, since users can type anything but XML forbids control characters.
     ///
-    /// The fields that we read are ASCII, so we lose nothing by replacing all else. Line ends become spaces, because expat
-    /// calls back for each of them.
+    /// The fields that we read are ASCII, so nothing is lost by replacing other bytes. Line breaks become spaces,
+    /// because expat invokes a callback for each one.
     private static func harmless(_ byte: UInt8) -> UInt8 {
         if byte.isVisible { return byte }
         return whiteSpace.contains(byte) ? UInt8(ascii: " ") : UInt8(ascii: "_")

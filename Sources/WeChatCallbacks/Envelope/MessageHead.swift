@@ -1,14 +1,15 @@
 import Basics
 import KeeperConfiguration
 
-/// The few fields of a message that decide who gets it, and that its envelope repeats.
+/// The few fields of a message that determine its routing or are repeated in its envelope.
 ///
-/// A field is nil if it is missing or has other characters than an id, so each is safe to show and needs no escaping.
+/// A field is nil if it is missing or has characters that are not valid in an id, so all fields are safe to display and
+/// need no escaping.
 struct MessageHead {
     let format: Envelope.Format
     let toUser: String?
     let fromUser: String?
-    /// Only WeCom's applications have one.
+    /// Present only for WeCom applications.
     let agentID: String?
     /// `MsgType`, such as `text` or `event`.
     let messageType: String?
@@ -23,17 +24,17 @@ struct MessageHead {
         fromUser = fields["FromUserName"]
         agentID = fields["AgentID"]
         messageType = fields["MsgType"]
-        // In any other kind of message, an `Event` can only be something that a user has typed.
+        // In any other type of message, an `Event` could only have been injected by a user.
         let mayBeEvent = messageType?.equalsIgnoringCase("event") ?? true
-        // What WeChat tells a third-party platform has neither `MsgType` nor `Event`.
+        // WeChat's notifications to third-party platforms have neither `MsgType` nor `Event`.
         let namedEvent = fields["Event"] ?? fields["InfoType"]
         event = mayBeEvent ? namedEvent : nil
     }
 
-    /// What `/events` and the page call its type.
+    /// The type that `/events` and the console show.
     var type: String { event ?? messageType ?? "unknown" }
 
-    /// Whether a subscriber with these `types` wants it; if its type cannot be read, everybody does.
+    /// Whether the message matches a subscriber's `types`, which is always true if its type cannot be read.
     func isAmong(_ types: [String]) -> Bool {
         let ownTypes = [messageType, event].compactMap(\.self)
         let lacksEventName = messageType == "event" && event == nil

@@ -1,9 +1,9 @@
 package import Basics
 package import CurlClient
 
-/// The request with which WeChat would push a message, under a subscriber's keys.
+/// A push as WeChat would send it, but signed and encrypted with a subscriber's keys.
 package struct OutgoingPush: Codable, Sendable {
-    /// Percent-encoded, without the `?`.
+    /// The percent-encoded query, without the `?`.
     package let query: String
     package let contentType: String
     let bodyBytes: [UInt8]
@@ -29,7 +29,7 @@ package struct OutgoingPush: Codable, Sendable {
         bodyBytes = sealed.map { Self.envelope(around: $0.ciphertext, head: head) } ?? message
     }
 
-    /// The request for a program at `url`, whose own query is kept.
+    /// Builds the request to a subscriber at `url`, keeping any query that the URL already has.
     package func request(to url: HTTPURL, eventID: String) -> CurlRequest {
         var url = url
         url.query = [url.query, query].compactMap(\.self).joined(separator: "&")
@@ -50,7 +50,7 @@ package struct OutgoingPush: Codable, Sendable {
     }
 }
 
-// In JSON the body is text.
+// In JSON, the body is encoded as a string.
 extension OutgoingPush {
     package init(from decoder: any Decoder) throws {
         let container = try decoder.container(keyedBy: CodingKeys.self)

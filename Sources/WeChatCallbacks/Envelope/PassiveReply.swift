@@ -1,6 +1,6 @@
 import Basics
 
-/// What a program answers to a push.
+/// A program's response to a push.
 enum PassiveReply: Equatable {
     /// An empty body or `success`, in any of the spellings that programs use.
     case nothing
@@ -21,7 +21,7 @@ enum PassiveReply: Equatable {
         }
     }
 
-    /// Reads a subscriber's answer, sealed or not; nil if WeChat would show the user an error for it.
+    /// Parses a subscriber's response, encrypted or not, or returns nil if WeChat would show the user an error for it.
     init?(body: [UInt8], keys: CallbackKeys) {
         let fields = Envelope.fields(["Encrypt", "MsgSignature", "TimeStamp", "Nonce"], in: body)
         var message = body
@@ -44,14 +44,16 @@ enum PassiveReply: Equatable {
         }
     }
 
-    /// EasyWeChat writes `SUCCESS`, frameworks that encode every result as JSON add quotation marks, and a PHP file may
-    /// begin with a byte order mark.
+    /// Accepts the common variants of an empty reply.
+    ///
+    /// EasyWeChat sends `SUCCESS`, frameworks that encode every result as JSON add quotes, and a PHP file may start
+    /// with a byte order mark.
     private static func isAcknowledgement(_ body: [UInt8]) -> Bool {
         let text = String(utf8: Envelope.content(of: body)).trimmed
         return ["", "success", "\"\"", "\"success\""].contains(where: text.equalsIgnoringCase)
     }
 
-    /// The body that takes a reply's message to WeChat, in the format of its push.
+    /// Builds the response body that carries a reply to WeChat, in the same format as the push.
     static func body(
         with message: [UInt8],
         as format: Envelope.Format,

@@ -1,13 +1,13 @@
 import Basics
 import CExpat
 
-/// Reads some children of an XML document's root, with expat.
+/// Reads selected children of an XML document's root element, using expat.
 ///
-/// A DOCTYPE ends the parsing, so no entity can be declared, and none is ever expanded or fetched.
+/// Parsing stops at a DOCTYPE, so entities can never be declared, expanded or fetched.
 @safe final class XMLReader {
-    /// Expat allocates for each open element, and WeChat's deepest messages have about ten levels.
+    /// Expat allocates memory for each open element, and WeChat's deepest messages have about ten levels.
     private static let maxDepth = 64
-    /// Each new name costs expat a microsecond, and a body has room for tens of thousands.
+    /// Each new name costs expat a microsecond, and a body can hold tens of thousands.
     private static let maxElements = 5000
     private static let childDepth = 2
 
@@ -15,11 +15,11 @@ import CExpat
     private let wantedNames: [String]
     private var depth = 0
     private var elementCount = 0
-    /// The wanted child that is being read.
+    /// The name of the wanted child that is currently being read.
     private var currentName: String?
     private var texts: [String: [UInt8]] = [:]
 
-    /// The text of the first child with each of these names, as far as the document is well-formed UTF-8.
+    /// Returns the text of the first child with each of these names, up to the first XML or UTF-8 error.
     static func texts(ofChildren names: [String], in document: [UInt8]) -> [String: String] {
         guard let reader = XMLReader(childNames: names) else { return [:] }
         _ = reader.parse(document)
@@ -41,15 +41,15 @@ import CExpat
     }
 
     deinit {
-        // SAFETY: Nothing else has the parser.
+        // SAFETY: Nothing else references the parser.
         unsafe XML_ParserFree(parser)
     }
 
     private func parse(_ document: [UInt8]) -> Bool {
         guard let byteCount = Int32(exactly: document.count) else { return false }
 
-        // SAFETY: Expat calls the handlers only during `XML_Parse`, while `self` is alive. It passes them a name that
-        // ends in a null byte, or text together with its count, and they copy what they keep.
+        // SAFETY: Expat calls the handlers only during `XML_Parse`, while `self` is alive. It passes them a
+        // null-terminated name or text with its length, and they copy anything that they keep.
         unsafe XML_SetUserData(parser, Unmanaged.passUnretained(self).toOpaque())
         unsafe XML_SetStartDoctypeDeclHandler(parser) { context, _, _, _, _ in
             unsafe XMLReader.reader(context).stop()
@@ -73,11 +73,11 @@ import CExpat
     }
 
     private static func reader(_ context: UnsafeMutableRawPointer?) -> XMLReader {
-        // SAFETY: This is the pointer that `parse` has given to expat.
+        // SAFETY: This is the pointer that `parse` passed to expat.
         unsafe Unmanaged<XMLReader>.fromOpaque(context!).takeUnretainedValue()
     }
 
-    // MARK: What expat finds
+    // MARK: Parser events
 
     private func beginElement(_ name: String) {
         depth += 1
@@ -100,7 +100,7 @@ import CExpat
 
     private func stop() {
         let isResumable: XML_Bool = 0
-        // SAFETY: Only handlers call this, which is when expat allows it.
+        // SAFETY: This is called only from handlers, which is where expat allows it.
         unsafe XML_StopParser(parser, isResumable)
     }
 }

@@ -10,39 +10,38 @@ import Logging
 import Synchronization
 import Threads
 
-/// Answers WeChat at `/callback/APPID`, the one path that unauthenticated clients must be able to reach.
+/// Handles WeChat's requests to `/callback/APPID`, the one path that must be reachable without a key.
 ///
-/// The checks go from cheap to expensive: the app and the query, then the body's size and signature, and only then
-/// decryption and parsing. A forged push costs little more than reading it. So there is no limit on an address's rate,
-/// which would also reject WeChat if both came through one proxy.
+/// The checks run from cheap to expensive: the app and the query, then the body's size and signature, and only then
+/// decryption and parsing. A forged push costs little more than reading it. So there is no rate limit per address,
+/// which would also block WeChat if it shared a proxy with an attacker.
 ///
-/// Whatever is wrong with the signature or the seal, the caller gets the same 403. The log has the reason, and never any
-/// content.
+/// Every signature or decryption error gets the same 403. The log has the reason, but never any content.
 package final class CallbackReceiver: Sendable {
-    /// WeChat names no limit; its messages have a few kilobytes, and compatible mode sends each more than twice.
+    /// WeChat documents no limit, but its messages are a few kilobytes, and compatible mode more than doubles that.
     private static let maxBodyBytes = 256 << 10
-    /// WeChat hangs up after five seconds and tries again, which it may not do after an error.
+    /// How long to delay an error: WeChat retries after its five-second timeout, but may not retry after an error.
     private static let silence = Duration.seconds(6)
-    /// WeChat's three attempts at a push can overlap, so only more copies than that are replays.
+    /// WeChat's three attempts at a push can overlap, so only copies beyond that are treated as replays.
     private static let maxCopiesOfPush = 4
-    /// How long a push waits between attempts to get a slot; the jitter spreads out those that arrived together.
+    /// How long a push waits between attempts to get a slot, with jitter to spread out pushes that arrived together.
     private static let retryMilliseconds = 50...250
 
-    /// The labels of the metric, beside those of `CallbackRefusal`.
+    /// The metric's label values, in addition to those of `CallbackRefusal`.
     private enum Outcome: String, CaseIterable {
         case checked, accepted, duplicate, unanswered, busy
     }
 
     private let broker: EventBroker
     private let log: RequestLog
-    /// Usual pushes need no such slot, so a client that takes them all keeps none of those out.
+    /// Pushes of normal size do not need these slots, so an attacker who takes them all cannot block those pushes.
     private let largeBodySlots: Slots
-    /// Held by signature, so that replays of a captured push cannot take the slots of genuine ones.
+    /// Keyed by signature, so that replays of a captured push cannot take the slots of genuine ones.
     private let copySlots: Slots
     private let pushSlots: Slots
     private let pinSlots: Slots
     private let waitingSlots: Slots
-    /// Apart from `waitingSlots`, so that forged pushes cannot take the places of genuine ones.
+    /// Separate from `waitingSlots`, so that forged pushes cannot displace genuine ones.
     private let unverifiedWaitingSlots: Slots
     private let currentCounts: Mutex<[String: Int]>
 
@@ -50,21 +49,21 @@ package final class CallbackReceiver: Sendable {
         self.broker = broker
         self.log = log
         largeBodySlots = Slots(budget.largePushes)
-        // Each copy goes on to take one of `pushSlots` or `waitingSlots`, which bound the total.
+        // Each copy also takes one of `pushSlots` or `waitingSlots`, which bounds the total.
         copySlots = Slots(total: .max, perHolder: Self.maxCopiesOfPush)
         pushSlots = Slots(budget.pushes)
         pinSlots = Slots(budget.pinnedPushes)
         waitingSlots = Slots(budget.waitingPushes)
         unverifiedWaitingSlots = Slots(budget.waitingPushes)
-        // These start at zero, or Prometheus's `increase` would miss the first of each.
+        // The counts start at zero, or Prometheus's `increase` would miss the first of each outcome.
         let outcomes = Outcome.allCases.map(\.rawValue) + CallbackRefusal.allCases.map(\.rawValue)
         currentCounts = Mutex(Dictionary(uniqueKeysWithValues: outcomes.map { ($0, 0) }))
     }
 
-    /// How many requests have come since the start, by their outcome.
+    /// The number of requests since the node started, by outcome.
     package var counts: [String: Int] { currentCounts.withLock { $0 } }
 
-    /// Answers the check of the URL, which WeChat and WeCom make when somebody saves it in their console.
+    /// Handles the verification request that WeChat and WeCom send when an operator saves the URL in their console.
     package func answerCheck(
         _ request: Request,
         for appid: String,
@@ -82,10 +81,10 @@ package final class CallbackReceiver: Sendable {
         }
     }
 
-    /// Answers a push once it is stored: with the reply of a subscriber, or else with `success`.
+    /// Stores a push, and responds with a subscriber's reply or else with `success`.
     ///
-    /// - Throws: 413 or 415 for a body that cannot be read. A push that cannot be stored, or comes while too many are
-    ///   arriving, gets 503, but only after WeChat has stopped waiting; in a flood, the 503 may come at once.
+    /// - Throws: 413 or 415 if the body cannot be read, or 503 if the push cannot be stored or the node is overloaded.
+    ///   The 503 is delayed until WeChat has timed out, so that it retries. During a flood it may be sent immediately.
     package func answerPush(
         _ request: Request,
         for appid: String,
@@ -125,7 +124,7 @@ package final class CallbackReceiver: Sendable {
         let copySlot = try await takeSlot(of: copySlots, as: signature, waitingIn: waitingSlots, requester)
         let pushSlot = try await takeSlot(of: pushSlots, as: app.id.rawValue, waitingIn: waitingSlots, requester)
         defer { extendLifetime((copySlot, pushSlot)) }
-        // An evicted connection only makes WeChat try again, so a push goes on without this protection if it must.
+        // An eviction only makes WeChat retry, so continue without pinning the connection if no slot is free.
         if let pinSlot = pinSlots.take(for: app.id.rawValue) {
             try requester.connection.keepOpen(holding: pinSlot)
         }
@@ -169,13 +168,13 @@ package final class CallbackReceiver: Sendable {
         return verifier
     }
 
-    /// A body in chunks does not announce its size, and so counts as large.
+    /// A chunked body has no declared size, so it counts as large.
     private static func isLarge(_ request: Request) -> Bool {
         let announcedBytes = request.headers[.contentLength].flatMap { Int($0) } ?? .max
         return announcedBytes > RequestParameters.maxBodyBytes
     }
 
-    /// Waits for a slot until WeChat has hung up, and then throws 503; it throws at once if too many are waiting.
+    /// Waits for a slot, and throws 503 once WeChat has timed out, or immediately if too many pushes are waiting.
     private func takeSlot(
         of slots: Slots,
         as holder: String,
@@ -201,7 +200,7 @@ package final class CallbackReceiver: Sendable {
         Response(bytes, type: "text/plain; charset=utf-8")
     }
 
-    // MARK: Telling the operator
+    // MARK: Logging and metrics
 
     private func refusePush(
         _ request: Request,
@@ -231,7 +230,7 @@ package final class CallbackReceiver: Sendable {
         currentCounts.withLock { $0[label, default: 0] += 1 }
     }
 
-    /// Logs each kind of message at most once a minute for each app that takes callbacks, and for all others together.
+    /// Logs each kind of message at most once a minute per app, with one shared limit for apps without callbacks.
     private func note(_ message: Message, about app: App?, from requester: Requester) {
         var metadata: Logger.Metadata = ["address": "\(requester.address)"]
         metadata["app.id"] = app.map { "\($0.id)" }

@@ -2,27 +2,27 @@ import Basics
 import KeeperCore
 import KeeperHTTP
 
-/// Decides whether a request to an app's callback URL comes from WeChat, and opens it; it has no clock and does no I/O.
+/// Verifies that a request to an app's callback URL comes from WeChat and decrypts it, without a clock or any I/O.
 struct CallbackVerifier {
-    /// 微信小店 repeats a push for more than three and a half hours.
+    /// WeChat Shop (微信小店) retries a push for more than three and a half hours.
     static let maxAge = Duration.seconds(4 * 3600)
-    /// A signature that does not cover the body lets whoever has seen it send any, so it must not be good for long.
+    /// A plain signature does not cover the body, so an eavesdropper could reuse it with any body until it expires.
     static let maxPlainAge = Duration.seconds(300)
-    /// For clocks that differ.
+    /// The allowance for clock skew.
     static let maxLead = Duration.seconds(300)
     private static let maxEchoBytes = 256
 
     let keys: CallbackKeys
 
-    /// Nil if the app takes no callbacks.
+    /// Returns nil if callbacks are not configured for the app.
     init?(for app: App) {
         guard let settings = app.callback else { return nil }
         keys = CallbackKeys(token: settings.token, aesKey: settings.aesKey, of: app)
     }
 
-    /// What to answer when the console checks the URL; WeCom seals it, and WeChat does not in any mode.
+    /// Returns the echo for a URL verification, which WeCom encrypts and WeChat sends in the clear in every mode.
     ///
-    /// The check changes nothing, so its age does not matter.
+    /// Verification has no side effects, so its timestamp is not checked.
     func answer(toCheck query: RequestParameters) throws(CallbackRefusal) -> [UInt8] {
         guard let echo = query["echostr"] else { throw .malformed }
 
@@ -30,7 +30,7 @@ struct CallbackVerifier {
         if keys.isWeCom {
             try checkSignature(named: "msg_signature", in: query, covering: [echo])
             answer = try keys.open(echo)
-            // A push is signed just like a check. Whoever has captured one must not get it opened by sending it here.
+            // A push is signed the same way as a verification, so do not decrypt a captured push that is replayed here.
             let looksLikePush = answer.contains(where: "<{".utf8.contains)
             guard !looksLikePush else { throw .malformed }
         } else {
@@ -40,9 +40,9 @@ struct CallbackVerifier {
         return answer
     }
 
-    /// Makes the checks that need no body, and returns the signature that identifies the push.
+    /// Runs the checks that do not need the body, and returns the signature that identifies the push.
     ///
-    /// In safe mode that signature covers the body, so it is not verified until `message(inPush:)` has returned.
+    /// In safe mode that signature covers the body, so it stays unverified until `message(inPush:)` returns.
     func checkQuery(ofPush query: RequestParameters, unixSeconds: Int) throws(CallbackRefusal) -> String {
         guard keys.cipher != nil else {
             let signature = try checkSignature(named: "signature", in: query, covering: [])
@@ -50,7 +50,7 @@ struct CallbackVerifier {
             return signature
         }
         guard let signature = query["msg_signature"] else {
-            // This only chooses the reason for the log.
+            // The push is rejected either way. This check only determines the reason in the log.
             try checkSignature(named: "signature", in: query, covering: [])
             throw .notSealed
         }
@@ -58,16 +58,16 @@ struct CallbackVerifier {
         return signature
     }
 
-    /// The message in a push, byte for byte as WeChat wrote it; nothing is parsed before the signature has been checked.
+    /// Returns the message in a push exactly as WeChat wrote it, verifying the signature before anything is parsed.
     func message(inPush body: [UInt8], query: RequestParameters, unixSeconds: Int) throws(CallbackRefusal) -> [UInt8] {
         _ = try checkQuery(ofPush: query, unixSeconds: unixSeconds)
         guard keys.cipher != nil else {
-            // In compatible mode the message is there in the clear too.
+            // In compatible mode the message is also present in plaintext.
             if query["msg_signature"] != nil, MessageHead(of: body).messageType == nil { throw .noKey }
             return body
         }
 
-        // With an empty ciphertext, the plain `signature` of any captured URL would pass for `msg_signature`.
+        // With an empty ciphertext, the plain `signature` from any captured URL would be a valid `msg_signature`.
         guard let ciphertext = CiphertextScanner.ciphertext(in: body) else { throw .malformed }
         try checkSignature(named: "msg_signature", in: query, covering: [ciphertext])
         try Self.checkTimestamp(in: query, maxAge: Self.maxAge, at: unixSeconds)

@@ -1,17 +1,17 @@
 import KeeperCore
 import KeeperHTTP
 
-/// A push that has passed its checks, and who is to get it.
+/// A verified push, and the subscribers that should receive it.
 struct IncomingPush {
     let app: App
-    /// Byte for byte as WeChat wrote it.
+    /// The message exactly as WeChat wrote it.
     let message: [UInt8]
     let head: MessageHead
-    /// Those of the app, for the reply.
+    /// The app's keys, for encrypting the reply.
     let keys: CallbackKeys
-    /// Only in plain mode, where it does not cover the body, and so must be good for just one.
+    /// Set only in plain mode, where the signature does not cover the body and so may be accepted for only one body.
     let plainSignature: String?
-    /// Those who want this type of message.
+    /// The subscribers that want this type of message.
     private let subscribers: [Subscriber]
 
     init(_ message: [UInt8], for app: App, keys: CallbackKeys, query: RequestParameters) {
@@ -31,13 +31,13 @@ struct IncomingPush {
         }
     }
 
-    /// Those in whose queues it is to wait.
+    /// The subscribers whose queues receive the push.
     var queued: [Subscriber.ID] { subscribers.filter { $0.replies != .only }.map(\.id) }
 
-    /// The one whose answer goes to WeChat, if any.
+    /// The subscriber whose reply is sent to WeChat, if any.
     var replier: Subscriber? { subscribers.first { $0.replies != .never } }
 
-    /// The reply to a virtual payment event is a decision, and WeChat repeats the event until it gets one that accepts.
+    /// Whether this is a virtual payment event, whose reply is a decision: WeChat retries until a reply accepts it.
     ///
     /// Sources:
     /// https://developers.weixin.qq.com/miniprogram/dev/wxcloudservice/wxcloud/guide/wechatpay/virtual-payment-callback

@@ -1,26 +1,27 @@
 import KeeperCore
 
-/// Decides who answers a push, once it is stored.
+/// Decides how to respond to a push after the attempt to store it.
 enum PushVerdict: Equatable {
-    /// Nobody answers, so that WeChat tries again.
+    /// Let the request time out, so that WeChat retries.
     case silence
     case reusedSignature
     case duplicate
-    /// We answer `success`.
+    /// Respond with `success`.
     case success
-    /// The subscriber answers; if it fails or is late, we answer `success`.
+    /// Respond with the subscriber's reply, or with `success` if the subscriber fails or is late.
     case replyIfInTime(Subscriber)
-    /// The subscriber answers, or nobody.
+    /// Respond with the subscriber's reply, or let the request time out.
     case replyOnly(Subscriber)
 
-    /// How long a push waits for `replyIfInTime`: WeChat waits five seconds, and the reply has to travel.
+    /// The timeout for `replyIfInTime`, which leaves time for the reply to reach WeChat within its five seconds.
     static let replyIfInTimeLimit = Duration.milliseconds(4500)
-    /// How long it waits for `replyOnly`: after 17 seconds, the load balancer would send the push to another node.
+    /// The timeout for `replyOnly`, which is below the 17 seconds after which the load balancer tries another node.
     static let replyOnlyLimit = Duration.seconds(15)
 
-    /// - Parameter outcome: nil if the push could not be stored.
+    /// Decides from the result of storing the push, where `outcome` is nil if it could not be stored.
     init(for push: IncomingPush, storedAs outcome: Arrival.Outcome?) {
-        // A queue needs the event, and a plain signature has to be remembered. Any other push is only listed on the page.
+        // Queues need the event, and a plain signature must be remembered to block reuse. Any other push is stored only
+        // to be listed in the console.
         let mustBeStored = !push.queued.isEmpty || push.plainSignature != nil
 
         switch (outcome, push.replier) {
@@ -33,12 +34,12 @@ enum PushVerdict: Equatable {
         }
     }
 
-    /// What the operator is told about a reply; nil if it came in time, or nobody can have missed it.
-    /// - Parameter isLate: Whether the push had stopped waiting for it.
+    /// Returns the failure to report for a late reply, or nil if it was on time or no reply can have been lost.
+    /// - Parameter isLate: Whether we had already stopped waiting for the reply.
     static func failure(of reply: PassiveReply, to push: IncomingPush, isLate: Bool) -> DeliveryFailure? {
         guard isLate else { return nil }
         guard reply == .nothing, push.replier?.replies == .ifInTime else { return .lateReply }
-        // Some bots let a user's message time out on purpose, and keep the reply for WeChat's next attempt.
+        // Some bots deliberately let a user's message time out, and save the reply for WeChat's next attempt.
         return push.head.event == nil ? .lateWithoutReply : nil
     }
 }
