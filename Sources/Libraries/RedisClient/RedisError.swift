@@ -21,7 +21,7 @@ package indirect enum RedisError: Error, Equatable, Sendable {
 
     // MARK: There is no connection
 
-    /// Connecting or logging in to the server at this `host:port` failed.
+    /// Connecting or authenticating to the server at this `host:port` failed.
     case cannotConnect(address: String, cause: RedisError)
     case hostUnknown
     case connectionRefused

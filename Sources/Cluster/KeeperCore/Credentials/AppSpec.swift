@@ -6,7 +6,7 @@ package struct AppSpec: Equatable, Sendable {
     package var secret: Secret
     /// The endpoint that its token comes from, which is never `ticket`.
     package var tokenType: TokenType
-    /// The tickets to keep beside the token, each once.
+    /// The tickets to manage in addition to the token, without duplicates.
     package var tickets: [TicketType]
     /// What selects the account besides the appid, or nil if nothing does. It may contain the secret.
     private var accountIdentity: Token?
@@ -25,7 +25,9 @@ package struct AppSpec: Equatable, Sendable {
         self.accountIdentity = accountIdentity.map { Token($0) }
     }
 
-    /// Tells apart the accounts that one id can name before and after a reload; nil if the appid alone selects it.
+    /// A fingerprint of the account that the app refers to, or nil if the appid alone identifies it.
+    ///
+    /// The same id can refer to different accounts before and after a reload.
     package func account(fingerprint: (Token) -> Fingerprint) -> Fingerprint? {
         accountIdentity.map(fingerprint)
     }

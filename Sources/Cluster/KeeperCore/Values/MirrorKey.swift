@@ -1,4 +1,4 @@
-/// A Redis key that holds a plain copy of a token, or its expiry.
+/// A Redis key that holds an unencrypted copy of a token, or its expiry time.
 package struct MirrorKey: Hashable, Sendable {
     package enum Content: Hashable, Sendable {
         case token

@@ -3,7 +3,7 @@ import KeeperConfiguration
 import KeeperCore
 
 extension Inventory {
-    /// Hashes what apps and clients do, whatever the order of the lists and wherever the secrets are kept.
+    /// Hashes the settings of apps and clients, regardless of the order of lists and of where secrets are stored.
     ///
     /// An app's `name` and `kind` are left out, since they are only labels.
     init(apps: [App], clients: [Client], secret: ClusterSecret) {

@@ -13,7 +13,9 @@ package enum RedisState: String, Codable, Sendable {
     case notConfigured = "none"
 }
 
-/// The worst that is true of a credential, gravest first.
+/// The health of a credential.
+///
+/// If several cases apply, the first and most serious one is used.
 package enum CredentialCondition: String, Codable, Sendable, CaseIterable {
     /// There is none to serve.
     case missing

@@ -22,7 +22,7 @@ package struct StatusDocument: Codable, Sendable {
     /// Why the node is not ready.
     package var reasons: [String]
     package var redis: RedisState
-    /// The time since the store last confirmed what the node knows; nil if it never has.
+    /// The time since the store last confirmed the node's state, or nil if it never has.
     package var syncAgeMs: Int64?
     package var stale: Bool
     /// The living nodes, including the one that answers.

@@ -4,7 +4,7 @@ package import RedisClient
 ///
 /// All of them follow the same master through failovers, and share one `RedisBudget`.
 package final class RedisSession: Sendable {
-    /// What all keys of the cluster begin with.
+    /// The prefix of all the cluster's keys.
     package let keyPrefix: String
     package let master: RedisMaster
     package let budget: CurrentRedisBudget
