@@ -11,7 +11,7 @@
 #   curl -H 'Authorization: Bearer CLIENT_KEY' http://127.0.0.1:2130/token
 #
 # Add more apps and clients on the page, or mount a configuration file: docs/configuration.md. Each node keeps its copy
-# of what you add in a volume, so `down --volumes` deletes that for good.
+# of what you add, and its undelivered callbacks, in a volume, so `down --volumes` deletes them for good.
 name: wxkeeper
 
 x-node: &node

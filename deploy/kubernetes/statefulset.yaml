@@ -82,7 +82,7 @@ spec:
           configMap: { name: wxkeeper }
         - name: secrets
           secret: { secretName: wxkeeper, defaultMode: 0400 }
-  # The image's node.state: each node's sealed copy of the apps and clients that were added at run time.
+  # The image's node.state: the apps and clients that were added at run time, and undelivered callbacks.
   volumeClaimTemplates:
     - metadata: { name: state }
       spec:
