@@ -98,9 +98,7 @@ let package = Package(
         .target(name: "KeeperMessages", dependencies: ["Basics", "KeeperCore", .logging], swiftSettings: settings),
         .target(
             name: "KeeperConfiguration",
-            dependencies: [
-                "Basics", "Certificates", "CLibYAML", "CLinux", "KeeperCore", "KeeperMessages", "RedisClient",
-            ],
+            dependencies: ["Basics", "Certificates", "CLibYAML", "KeeperCore", "KeeperMessages", "RedisClient"],
             swiftSettings: settings
         ),
         .target(name: "WeChatAPI", dependencies: ["Basics", "CurlClient", "KeeperCore"], swiftSettings: settings),
@@ -206,7 +204,7 @@ let package = Package(
                 "Basics", "Certificates", "CLinux", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperHTTP",
                 "KeeperMessages", "KeeperNode", "KeeperRegistry", "KeeperServer", "KeeperStore", "KeeperTraffic",
                 "RedisClient", "Threads", "WeChatAPI", "WeChatCallbacks", .argumentParser, .logging, .nioCore,
-                .serviceLifecycle, .unixSignals,
+                .nioPosix, .serviceLifecycle, .unixSignals,
             ],
             swiftSettings: settings,
             plugins: ["CommitPlugin"]

@@ -20,7 +20,7 @@ import Testing
 
     @Test(arguments: [
         ("sed -i 's/apps: all/apps: al/; s/name:/nmae:/' a.yaml", ["a.yaml:3", "a.yaml:4"]),
-        ("echo '[ {' >a.yaml", ["a.yaml:"]),
+        ("echo '[ {' >a.yaml", ["a.yaml:", "keeps its previous configuration"]),
         ("sed -i /^clients/d a.yaml", ["has no clients"]),
         ("rm a.yaml", ["No such file"]),
         ("echo 'alarms：{}' >>a.yaml; export LANG=zh_CN.UTF-8", ["全角", "继续使用原配置"]),
@@ -68,25 +68,48 @@ import Testing
         }
     }
 
-    @Test func aNodeWithoutAFileIsFoundByItsAddress() async throws {
+    @Test func aNodeWithoutAFileIsFoundByItsStateFolder() async throws {
         try await Machine.with { machine in
-            let listen = "WXKEEPER_LISTEN=\(machine.address)"
-            try await machine.serve("WXKEEPER_APPID=\(appid) WXKEEPER_APPSECRET=\(appSecret) \(listen) wxkeeper serve")
+            let app = "WXKEEPER_APPID=\(appid) WXKEEPER_APPSECRET=\(appSecret)"
+            try await machine.serve("\(app) WXKEEPER_LISTEN=\(machine.address) WXKEEPER_STATE=a wxkeeper serve")
 
-            #expect(try await machine.run("\(listen) wxkeeper reload").ending == .exited(0))
-            #expect(try await machine.run("WXKEEPER_LISTEN=127.0.0.1:1 wxkeeper reload").ending == .exited(69))
+            #expect(try await machine.run("WXKEEPER_STATE=a wxkeeper reload").ending == .exited(0))
+            #expect(try await machine.run("WXKEEPER_STATE=b wxkeeper reload").ending == .exited(69))
+        }
+    }
+
+    @Test func theSocketIsPrivateAndACrashDoesNotLeaveItUnusable() async throws {
+        try await Machine.with { machine in
+            try machine.configure()
+            try await machine.run("sed -i 's/id: a,/id: a, state: here,/' a.yaml").checked()
+            try await machine.serve().kill()
+
+            try await machine.serve("sh -c 'umask 0 && exec wxkeeper serve --config a.yaml'")
+
+            #expect(try await machine.run("stat -c %a here/reload.sock").output == "600\n")
+            #expect(try await machine.run(reload).ending == .exited(0))
+        }
+    }
+
+    @Test func aBrokenFileIsReportedEvenIfItsNodeCannotBeFound() async throws {
+        try await Machine.with { machine in
+            let result = try await machine.run("echo '[ {' >a.yaml; \(reload)")
+
+            #expect(result.ending == .exited(78))
+            #expect(result.errors.contains("a.yaml:"))
         }
     }
 
     @Test(.enabled(if: isLongRun)) func aFileThatHangsFailsTheReloadButNotTheNextOne() async throws {
         try await Machine.with { machine in
-            try machine.configure()
+            try machine.configure("clients: [{ id: ops, key: { file: key }, apps: all }]")
+            try machine.sandbox.write(clientKey, to: "key")
             try await machine.serve()
 
-            let result = try await machine.run("mv a.yaml good && mkfifo a.yaml && exec 3<>a.yaml && \(reload)")
+            let result = try await machine.run("mv key good && mkfifo key && exec 3<>key && \(reload)")
             #expect(result.errors.contains("took more than 30 s"))
 
-            #expect(try await machine.run("mv good a.yaml && \(reload)").ending == .exited(0))
+            #expect(try await machine.run("mv good key && \(reload)").ending == .exited(0))
         }
     }
 }

@@ -52,8 +52,10 @@ printf %s "$appsecret" |
 echo 'wechat: { base-url: "http://127.0.0.1:9100" }' >>"$config"
 sed -i '/^cluster:/a\  lease: { ttl: 10s }' "$config"
 chown root /etc/wxkeeper/appsecret
-fails wxkeeper check --config "$config"
+fails runuser --user wxkeeper -- wxkeeper check --config "$config"
+[[ $(wxkeeper check --config "$config" 2>&1) == *'sudo -u wxkeeper'* ]]
 chown wxkeeper /etc/wxkeeper/appsecret
+runuser --user wxkeeper -- wxkeeper check --config "$config" >/dev/null 2>&1
 systemctl enable --quiet --now wxkeeper
 eventually read_token "$node_a"
 
@@ -75,7 +77,7 @@ read_token "$node_a"
 echo 'a secret that only root can read fails the check and the reload, and an upgrade leaves the node running'
 chown root /etc/wxkeeper/appsecret
 before=$(node_pid)
-fails wxkeeper check --config "$config"
+fails runuser --user wxkeeper -- wxkeeper check --config "$config"
 fails wxkeeper reload --config "$config"
 fails systemctl reload wxkeeper
 [[ $(wxkeeper status --key-file /etc/wxkeeper/admin.key) == *'reload failed'* ]]

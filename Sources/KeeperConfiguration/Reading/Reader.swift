@@ -20,8 +20,6 @@ final class Reader {
     /// The path of the file; nil if there are only variables.
     let file: String?
     let environment: [String: String]
-    /// Who will run the node, if that is known to be somebody else.
-    let serviceUser: SystemUser?
     private let bytes: [UInt8]
     /// Where relative paths start.
     private let folder: String
@@ -42,39 +40,24 @@ final class Reader {
     /// The key path at which each value that must be unique appeared last.
     var uniqueValues: [UniqueValue: String] = [:]
 
-    init(
-        _ bytes: [UInt8],
-        file: String?,
-        folder: String,
-        environment: [String: String],
-        serviceUser: SystemUser? = nil
-    ) {
+    init(_ bytes: [UInt8], file: String?, folder: String, environment: [String: String]) {
         self.bytes = bytes
         self.file = file
         self.folder = folder
         self.environment = environment
-        self.serviceUser = serviceUser
     }
 
     /// Loads the file at `path`, if there is one.
-    convenience init(
-        file path: String?,
-        environment: [String: String],
-        serviceUser: SystemUser? = nil
-    ) throws(ConfigurationError) {
+    convenience init(file path: String?, environment: [String: String]) throws(ConfigurationError) {
         guard let path else {
-            self.init([], file: nil, folder: ".", environment: environment, serviceUser: serviceUser)
+            self.init([], file: nil, folder: ".", environment: environment)
             return
         }
 
         let file = try Self.load(path)
         let folder = Folder.parent(of: path)
-        self.init(file.bytes, file: path, folder: folder, environment: environment, serviceUser: serviceUser)
-
+        self.init(file.bytes, file: path, folder: folder, environment: environment)
         owesPublicFileWarning = file.isPublic
-        if let denial = denial(ofReading: path) {
-            mistakes.append(Problem(denial, source: path))
-        }
     }
 
     private static func load(_ path: String) throws(ConfigurationError) -> SmallFile {
@@ -133,14 +116,5 @@ final class Reader {
     func resolve(_ path: String) -> String? {
         if path.isEmpty || path.utf8.contains(0) { return nil }
         return path.hasPrefix("/") ? path : "\(folder)/\(path)"
-    }
-
-    /// What to tell root about a file that the node's own user cannot read; nil if it can, or if nobody knows.
-    func denial(ofReading path: String) -> ProblemText? {
-        // systemd reads these as root, and gives the service a copy.
-        if let credentials = environment["CREDENTIALS_DIRECTORY"], path.hasPrefix(credentials + "/") { return nil }
-
-        guard let serviceUser, serviceUser.isDenied(reading: path) else { return nil }
-        return .userCannotRead(user: serviceUser.name, path: path)
     }
 }

@@ -21,9 +21,6 @@ extension Value {
         if isSecret && file.isPublic {
             warn(.publicSecretFile)
         }
-        if let denial = reader.denial(ofReading: path) {
-            reject(denial)
-        }
         return file
     }
 }

@@ -11,10 +11,9 @@ extension Configuration {
     /// - Parameters:
     ///   - file: The path of the YAML file, if there is one.
     ///   - environment: The variables.
-    ///   - user: Who will run the node, if root reads on its behalf; what that user cannot open is a mistake.
     /// - Throws: All mistakes at once.
-    package init(file: String?, environment: [String: String], for user: SystemUser? = nil) throws(ConfigurationError) {
-        try self.init(Reader(file: file, environment: environment, serviceUser: user))
+    package init(file: String?, environment: [String: String]) throws(ConfigurationError) {
+        try self.init(Reader(file: file, environment: environment))
     }
 
     /// Reads YAML text, in which relative paths start at `folder`.
@@ -60,5 +59,13 @@ extension Configuration {
         }
         try reader.finish()
         return membership
+    }
+
+    /// Reads only `node.state`, so other sections may be wrong and no secret file is opened.
+    package static func stateFolder(file: String?, environment: [String: String]) throws(ConfigurationError) -> String {
+        let reader = try Reader(file: file, environment: environment)
+        let folder = NodeSettings.state(in: try reader.parse(only: ["node"]).key("node"), isEssential: false)
+        try reader.finish()
+        return folder
     }
 }

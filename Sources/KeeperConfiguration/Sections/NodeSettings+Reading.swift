@@ -27,7 +27,7 @@ extension NodeSettings {
         let networks = section.key("subscriber-networks")
         subscriberNetworks = networks.isGiven ? networks.networks() : Network.allPrivate
         inboxSize = section.key("inbox-size").size(megabytes: 1...65_536) ?? Self.defaultInboxSize
-        state = Self.state(section.key("state", or: "WXKEEPER_STATE"), isEssential: cluster == nil)
+        state = Self.state(in: section, isEssential: cluster == nil)
 
         if !section.key("public").isGiven {
             section.key("public-tls").forbid(without: "node.public")
@@ -73,16 +73,13 @@ extension NodeSettings {
     }
 
     /// Reads `node.state`; the folder is checked only if it `isEssential`, for a node of a cluster serves without it.
-    private static func state(_ value: Value, isEssential: Bool) -> String {
+    static func state(in section: Value, isEssential: Bool) -> String {
+        let value = section.key("state", or: "WXKEEPER_STATE")
         guard let folder = value.read(.writableFolder, value.reader.resolve) else {
             return defaultState(value.reader.environment)
         }
-        guard isEssential else { return folder }
-
-        if !Folder.isWritable(folder) {
+        if isEssential, !Folder.isWritable(folder) {
             value.reject(allowed: .writableFolder)
-        } else if let user = value.reader.serviceUser, user.isDenied(writingIn: folder) {
-            value.reject(.userCannotWrite(user: user.name))
         }
         return folder
     }

@@ -6,6 +6,13 @@ package enum CheckPhrase {
     // MARK: The summary
 
     package static let valid = Localized(en: "The configuration is valid.", zh: "配置格式正确。")
+
+    package static func runAsService(user: String) -> Localized {
+        Localized(
+            en: "root can read every file; to check the service's permissions too, run this with sudo -u \(user)",
+            zh: "root 能读取所有文件，查不出权限问题；请改用 sudo -u \(user) 执行本命令"
+        )
+    }
     package static let cluster = Localized(en: "cluster", zh: "集群")
     package static let node = Localized(en: "node", zh: "节点")
     package static let apps = Localized(en: "apps", zh: "应用")

@@ -39,12 +39,12 @@ extension Message {
         code: "no-reload-socket",
         severity: .warning,
         summary: Localized(
-            en: "cannot open a Unix socket, so wxkeeper reload will not find this node",
-            zh: "无法创建 Unix socket，wxkeeper reload 将找不到本节点"
+            en: "cannot create reload.sock in node.state, so wxkeeper reload will not find this node",
+            zh: "无法在 node.state 下创建 reload.sock，wxkeeper reload 将找不到本节点"
         ),
         advice: Localized(
-            en: "allow AF_UNIX, or reload with SIGHUP",
-            zh: "请允许使用 AF_UNIX，或改用 SIGHUP 重新加载"
+            en: "use a writable folder with a path of at most 95 bytes, or reload with SIGHUP",
+            zh: "请换一个可写且路径不超过 95 字节的目录，或改用 SIGHUP 重新加载"
         )
     )
 

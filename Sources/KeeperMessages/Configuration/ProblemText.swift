@@ -32,23 +32,6 @@ extension ProblemText {
         zh: "未设置；请设置该环境变量，或用 --config 指定配置文件"
     )
 
-    package static func userCannotRead(user: String, path: String) -> ProblemText {
-        ProblemText(
-            en: """
-                the node runs as \(user), who cannot read this file; \
-                run chown \(user) \(verbatim: path), and check the folders above it
-                """,
-            zh: "节点以 \(user) 用户运行，该用户读不了这个文件；请执行 chown \(user) \(verbatim: path)，并检查上级目录的权限"
-        )
-    }
-
-    package static func userCannotWrite(user: String) -> ProblemText {
-        ProblemText(
-            en: "the node runs as \(user), who cannot write there; create the folder and chown it to that user",
-            zh: "节点以 \(user) 用户运行，该用户无法写入这个目录；请创建目录，并用 chown 把属主改为该用户"
-        )
-    }
-
     // MARK: Warnings about secrets
 
     package static let plainCallbacks = ProblemText(

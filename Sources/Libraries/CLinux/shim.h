@@ -1,7 +1,6 @@
 // The parts of Linux that Swift cannot reach: variadic functions, macros, and code that runs before main.
 #pragma once
 #include <errno.h>
-#include <fcntl.h>
 #include <malloc.h>
 #include <pthread.h>
 #include <sched.h>
@@ -82,7 +81,7 @@ static inline void clinux_forbid_new_privileges(void) {
     prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
 }
 
-// MARK: Unix sockets
+// MARK: systemd
 
 /// Does what sd_notify(3) does, without libsystemd. It never blocks, and does nothing without NOTIFY_SOCKET.
 static inline void clinux_notify(const char *text) {
@@ -101,63 +100,7 @@ static inline void clinux_notify(const char *text) {
     close(descriptor);
 }
 
-/// Listens on, or connects to, a Unix socket in the abstract namespace; returns its descriptor, or -1.
-///
-/// Connecting never waits, not even for a listener whose backlog is full.
-static inline int clinux_open_abstract_socket(const char *name, _Bool listens) {
-    struct sockaddr_un address = {.sun_family = AF_UNIX};
-    size_t length = strlen(name);
-    if (length >= sizeof address.sun_path) return -1;
-    // The first byte stays zero, which marks the name as abstract.
-    memcpy(address.sun_path + 1, name, length);
-    socklen_t size = (socklen_t)(offsetof(struct sockaddr_un, sun_path) + 1 + length);
-
-    int descriptor = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-    if (descriptor < 0) return -1;
-
-    _Bool is_open;
-    if (listens) {
-        is_open = bind(descriptor, (struct sockaddr *)&address, size) == 0 && listen(descriptor, SOMAXCONN) == 0;
-    } else {
-        is_open = connect(descriptor, (struct sockaddr *)&address, size) == 0;
-    }
-
-    // From here on the socket blocks, as the callers expect.
-    if (is_open && fcntl(descriptor, F_SETFL, 0) == 0) return descriptor;
-    close(descriptor);
-    return -1;
-}
-
-/// glibc's `struct ucred`, which it hides from Swift.
-typedef struct {
-    pid_t process;
-    uid_t user;
-    gid_t group;
-} clinux_peer;
-
-/// Asks the kernel who is at the other end of a Unix socket. The user is -1 if it cannot tell.
-static inline clinux_peer clinux_peer_of(int descriptor) {
-    clinux_peer peer = {0, (uid_t)-1, (gid_t)-1};
-    socklen_t size = sizeof peer;
-    getsockopt(descriptor, SOL_SOCKET, SO_PEERCRED, &peer, &size);
-    return peer;
-}
-
-/// Stores the supplementary groups of the process at the other end, and returns their number; 0 if they do not fit.
-static inline int clinux_peer_groups(int descriptor, gid_t *groups, int capacity) {
-    socklen_t size = (socklen_t)capacity * sizeof *groups;
-    if (getsockopt(descriptor, SOL_SOCKET, SO_PEERGROUPS, groups, &size) != 0) return 0;
-    return (int)(size / sizeof *groups);
-}
-
 // MARK: Threads
-
-/// Sets the ids by which access(2) judges, for the calling thread only; glibc's functions would change all threads.
-static inline _Bool clinux_set_real_ids(uid_t user, gid_t group, const gid_t *groups, int count) {
-    if (syscall(SYS_setgroups, count, groups) != 0) return 0;
-    if (syscall(SYS_setresgid, group, -1, -1) != 0) return 0;
-    return syscall(SYS_setresuid, user, -1, -1) == 0;
-}
 
 /// Sets the calling thread's time slice. Since Linux 6.12 a short one is scheduled sooner; older kernels ignore it.
 static inline void clinux_set_time_slice(uint64_t nanoseconds) {

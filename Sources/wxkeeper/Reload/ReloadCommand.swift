@@ -1,9 +1,13 @@
 import ArgumentParser
+import Basics
 import Glibc
 import KeeperConfiguration
 import KeeperMessages
+import NIOCore
+import NIOPosix
+import Threads
 
-struct ReloadCommand: ParsableCommand {
+struct ReloadCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "reload",
         abstract: Localized(
@@ -19,60 +23,75 @@ struct ReloadCommand: ParsableCommand {
         ).translated
     )
 
+    /// Longer than the node takes to give up on its files, and shorter than systemd waits for a reload.
+    private static let timeout = Reloader.readTimeout + .seconds(15)
+
     @OptionGroup var config: ConfigOption
 
-    func run() throws {
-        var failures: [CommandError] = []
-        for node in try nodesToAsk() {
-            do {
-                try reload(node)
-            } catch {
-                failures.append(error)
+    func run() async throws {
+        let environment = ProcessEnvironment.variables
+        let stateFolder: String
+        do {
+            stateFolder = try Configuration.stateFolder(file: config.file, environment: environment)
+        } catch {
+            // The node should raise its alarm for a broken file, so we look for it where it is by default.
+            let defaultFolder = try Configuration.stateFolder(file: nil, environment: environment)
+            guard let verdict = try? await requestReload(in: defaultFolder) else { throw error }
+            return try report(verdict, otherwise: error)
+        }
+        try report(await requestReload(in: stateFolder), otherwise: noNode(in: stateFolder))
+    }
+
+    private func requestReload(in stateFolder: String) async throws -> ReloadVerdict {
+        let verdicts = AsyncStream.makeStream(of: ReloadVerdict?.self)
+        let bootstrap = ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
+            .channelOption(.allowRemoteHalfClosure, value: true)
+            .channelInitializer { channel in
+                ReloadSocket.receive(ReloadVerdict.self, on: channel) { verdicts.continuation.yield($0) }
             }
+
+        let path = ReloadSocket.path(in: stateFolder)
+        let channel: any Channel
+        do {
+            channel = try await bootstrap.connect(unixDomainSocketPath: path).get()
+        } catch let error as IOError where error.errnoCode == EACCES {
+            throw CommandError(.failed, ReloadPhrase.permissionDenied(socket: path))
+        } catch {
+            throw noNode(in: stateFolder)
         }
 
-        for failure in failures {
-            Console.error(failure.message)
+        let file = ReloadSocket.identity(ofFile: config.file)
+        let request = ReloadSocket.Request(file: file, language: .user)
+        try? await channel.writeAndFlush(ByteBuffer(bytes: JSON.encode(request))).get()
+        channel.close(mode: .output, promise: nil)
+
+        let verdict: ReloadVerdict? = await withTimeout(Self.timeout) {
+            for await verdict in verdicts.stream {
+                return verdict
+            }
+            return nil
         }
-        if let exitCode = ExitCode(gravestOf: failures) { throw exitCode }
+        guard let verdict else { throw CommandError(.unreachable, ReloadPhrase.noAnswer) }
+        return verdict
     }
 
-    /// Normally one, but several nodes can share a file if variables give them their names and addresses.
-    private func nodesToAsk() throws(CommandError) -> [RunningNode] {
-        let running = RunningNode.all(of: config.file)
-        guard let firstRunning = running.first else { throw noNode }
-
-        let isRoot = geteuid() == 0
-        let permitted = running.filter { isRoot || $0.user.id == geteuid() }
-        guard let firstPermitted = permitted.first else {
-            throw CommandError(.failed, ReloadPhrase.nodeOfOtherUser(firstRunning.user.name))
-        }
-
-        // If none can read the file, it has probably been taken away from the node, which will say so.
-        let readers = permitted.filter(\.canReadFile)
-        return readers.isEmpty ? [firstPermitted] : readers
-    }
-
-    private func reload(_ node: RunningNode) throws(CommandError) {
-        guard let verdict = node.reload() else { throw CommandError(.unreachable, ReloadPhrase.noAnswer) }
-
+    /// Prints the verdict, and throws `notFound` if it comes from the node of another configuration.
+    private func report(_ verdict: ReloadVerdict, otherwise notFound: any Error) throws {
         switch verdict {
         case .applied(let summary, let warnings):
-            // Whoever cannot read the file has not applied it, and only poses as the node.
-            guard node.canReadFile else { throw noNode }
             for warning in warnings {
                 Console.warn(warning)
             }
             try Console.print(summary)
-
         case .refused(let reasons):
-            let outcome = ReloadPhrase.keepsPreviousConfiguration(user: node.user.name)
-            let lines = reasons + [outcome.translated]
+            let lines = reasons + [ReloadPhrase.keepsPreviousConfiguration.translated]
             throw CommandError(.configuration, translated: lines.joined(separator: "\n"))
+        case .otherFile:
+            throw notFound
         }
     }
 
-    private var noNode: CommandError {
-        CommandError(.unreachable, ReloadPhrase.noNode(file: config.file))
+    private func noNode(in stateFolder: String) -> CommandError {
+        CommandError(.unreachable, ReloadPhrase.noNode(socket: ReloadSocket.path(in: stateFolder)))
     }
 }

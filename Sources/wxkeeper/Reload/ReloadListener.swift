@@ -1,77 +1,67 @@
 import Basics
-import CLinux
-import Glibc
-import KeeperConfiguration
-import KeeperMessages
+import FoundationEssentials
+import NIOCore
+import NIOPosix
 import ServiceLifecycle
 
-/// Answers `wxkeeper reload` on the node's `ReloadSocket`, for root and the node's own user, one caller at a time.
+/// Serves `wxkeeper reload` on the node's `ReloadSocket`, one request at a time.
 struct ReloadListener: Service {
-    private struct Request {
-        let connection: ReloadSocket
-        let language: Language
+    private struct Call {
+        let request: ReloadSocket.Request?
+        let connection: any Channel
     }
 
-    private static let maxRequestBytes = 16
-    private static let requestTimeout = Duration.seconds(5)
-
-    private let socket: ReloadSocket
-    private let allowedUsers = Self.findAllowedUsers()
+    private let server: any Channel
+    private let calls: AsyncStream<Call>
+    private let configurationFile: String?
     private let reloader: Reloader
 
-    /// Nil if the socket cannot be opened.
-    init?(configurationFile: String?, reloader: Reloader) {
-        guard let socket = ReloadSocket(listeningOn: ReloadSocketName.make(for: configurationFile)) else { return nil }
-        self.socket = socket
+    /// Creates the socket, or returns nil if that is not possible.
+    ///
+    /// The caller must hold the folder's lock, because this replaces the socket that a crashed node has left behind.
+    init?(stateFolder: String, configurationFile: String?, reloader: Reloader) async {
+        let (calls, continuation) = AsyncStream.makeStream(of: Call.self)
+        let bootstrap = ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
+            .childChannelOption(.allowRemoteHalfClosure, value: true)
+            .childChannelInitializer { connection in
+                ReloadSocket.receive(ReloadSocket.Request.self, on: connection) { request in
+                    continuation.yield(Call(request: request, connection: connection))
+                }
+            }
+
+        let path = ReloadSocket.path(in: stateFolder)
+        let binding = bootstrap.bind(unixDomainSocketPath: path, cleanupExistingSocketFile: true)
+        guard let server = try? await binding.get() else { return nil }
+        // The umask of `serve` has kept other users out from the start.
+        try? FileManager.default.setAttributes([.posixPermissions: 0o600], ofItemAtPath: path)
+
+        self.server = server
+        self.calls = calls
+        self.configurationFile = configurationFile
         self.reloader = reloader
     }
 
     func run() async throws {
-        while true {
-            let request = try await BlockingWork.run { waitForRequest() }
-            let verdict = try await reloader.reload(answeringIn: request.language)
-            try await BlockingWork.run {
-                request.connection.send(JSON.encode(verdict))
-                request.connection.close()
+        defer { server.close(promise: nil) }
+
+        for await call in calls {
+            var response: [UInt8] = []
+            if let request = call.request {
+                response = JSON.encode(try await verdict(for: request))
+            }
+            // We do not wait for the write, so a command that has been suspended cannot hold up the next one.
+            call.connection.writeAndFlush(ByteBuffer(bytes: response)).whenComplete { _ in
+                call.connection.close(promise: nil)
             }
         }
     }
 
-    private func waitForRequest() -> Request {
-        while true {
-            guard let connection = socket.accept() else {
-                // The process is most likely out of descriptors, and trying again at once would spin.
-                usleep(100_000)
-                continue
-            }
-            if let language = readLanguage(from: connection) {
-                return Request(connection: connection, language: language)
-            }
-            connection.close()
+    private func verdict(for request: ReloadSocket.Request) async throws -> ReloadVerdict {
+        // Two files can name the same state folder. We resolve our path each time, since Kubernetes repoints its links.
+        let ownFile = try await BlockingWork.run { [configurationFile] in
+            ReloadSocket.identity(ofFile: configurationFile)
         }
-    }
-
-    /// Nil for a stranger, and for a command that only wants to know the node's user and sends nothing.
-    private func readLanguage(from connection: ReloadSocket) -> Language? {
-        guard allowedUsers.contains(connection.peerUserID) else { return nil }
-        guard let tag = connection.receive(limit: Self.maxRequestBytes, within: Self.requestTimeout) else { return nil }
-        return Language(rawValue: String(utf8: tag))
-    }
-
-    private static func findAllowedUsers() -> Set<UInt32> {
-        let root: UInt32 = 0
-        let nobody: UInt32 = 65534
-
-        // In a user namespace, all users from outside appear as `nobody`, so that id then proves nothing.
-        if geteuid() == nobody, isInUserNamespace {
-            return [root]
-        }
-        return [root, geteuid()]
-    }
-
-    /// Outside any user namespace, the map covers all 4294967295 ids; see user_namespaces(7).
-    private static var isInUserNamespace: Bool {
-        guard let map = try? SmallFile(path: "/proc/self/uid_map").text else { return false }
-        return !map.hasSuffix(" 4294967295")
+        guard request.file == ownFile else { return .otherFile }
+        return try await reloader.reload(answeringIn: request.language)
     }
 }

@@ -1,78 +1,75 @@
 import Basics
-import CLinux
-import Glibc
-import KeeperConfiguration
+import FoundationEssentials
+import KeeperMessages
+import NIOCore
 
-/// The socket through which `wxkeeper reload` reaches a node: it sends a language's tag, and gets a `ReloadVerdict`.
+/// The Unix socket in `node.state` through which `wxkeeper reload` reaches a node.
 ///
-/// It is an abstract Unix socket (unix(7)). That needs no writable folder and leaves nothing behind, the network cannot
-/// reach it, and the kernel tells each side which user the other is. Its methods block, and its owner must close it.
-struct ReloadSocket {
-    private static let sendTimeoutSeconds = 5
-
-    private let descriptor: Int32
-
-    init?(listeningOn name: String) {
-        // SAFETY: The function copies the terminated string.
-        self.init(descriptor: unsafe clinux_open_abstract_socket(name, true))
+/// The command sends a `Request` and the node responds with a `ReloadVerdict`. Each is JSON, and ends when its sender
+/// closes its half of the connection. The file's mode is 0600, so only root and the node's user can connect.
+enum ReloadSocket {
+    struct Request: Codable, Sendable {
+        /// The result of `identity(ofFile:)`.
+        let file: String?
+        let language: Language
     }
 
-    init?(connectingTo name: String) {
-        // SAFETY: The function copies the terminated string.
-        self.init(descriptor: unsafe clinux_open_abstract_socket(name, false))
+    static func path(in stateFolder: String) -> String {
+        stateFolder + "/reload.sock"
     }
 
-    private init?(descriptor: Int32) {
-        guard descriptor >= 0 else { return nil }
-        self.descriptor = descriptor
+    /// A form of a configuration's path that is the same however the path is spelled.
+    static func identity(ofFile path: String?) -> String? {
+        path.map { URL(filePath: $0).absoluteURL.resolvingSymlinksInPath().path }
     }
 
-    var peerUserID: UInt32 { clinux_peer_of(descriptor).user }
-
-    /// The user of the process at the other end, with that process's groups.
-    var peerUser: SystemUser { SystemUser(peerOf: descriptor) }
-
-    func accept() -> ReloadSocket? {
-        ReloadSocket(descriptor: Glibc.accept(descriptor, nil, nil))
-    }
-
-    func close() {
-        Glibc.close(descriptor)
-    }
-
-    /// Sends a whole message and marks its end; gives up if the other side does not read.
-    func send(_ message: [UInt8]) {
-        setTimeout(SO_SNDTIMEO, seconds: Self.sendTimeoutSeconds)
-        // SAFETY: `send` reads at most `count` bytes, and keeps no pointer.
-        _ = unsafe Glibc.send(descriptor, message, message.count, Int32(MSG_NOSIGNAL))
-        shutdown(descriptor, Int32(SHUT_WR))
-    }
-
-    /// Everything that arrives until the other side stops sending; nil after more than `limit` bytes or `timeout`.
-    func receive(limit: Int, within timeout: Duration) -> [UInt8]? {
-        let deadline = ContinuousClock.now + timeout
-        // Each read returns within a second, so that we can look at the deadline.
-        setTimeout(SO_RCVTIMEO, seconds: 1)
-
-        var received: [UInt8] = []
-        var buffer = [UInt8](repeating: 0, count: 4096)
-        while received.count <= limit, .now < deadline {
-            // SAFETY: `read` writes at most `count` bytes, and keeps no pointer.
-            let count = unsafe read(descriptor, &buffer, buffer.count)
-            if count > 0 {
-                received += buffer.prefix(count)
-            } else if count == 0 {
-                return received
-            } else if errno != EAGAIN && errno != EINTR {
-                return nil
-            }
+    /// Collects the peer's message, which is nil if it is malformed or too long.
+    ///
+    /// Call this in the initializer of a channel that allows half-closure.
+    static func receive<Content: Decodable & Sendable>(
+        _ type: Content.Type,
+        on channel: any Channel,
+        then handle: @escaping @Sendable (Content?) -> Void
+    ) -> EventLoopFuture<Void> {
+        channel.eventLoop.makeCompletedFuture {
+            let collector = MessageCollector { handle(try? JSON.decode(Content.self, from: $0)) }
+            try channel.pipeline.syncOperations.addHandler(collector)
         }
-        return nil
+    }
+}
+
+/// Passes on everything that the peer has sent, once, when it stops sending.
+private final class MessageCollector: ChannelInboundHandler {
+    typealias InboundIn = ByteBuffer
+
+    private static let maxBytes = 4 << 20
+
+    private var bytes: [UInt8] = []
+    private var handle: (([UInt8]) -> Void)?
+
+    init(handle: @escaping ([UInt8]) -> Void) {
+        self.handle = handle
     }
 
-    private func setTimeout(_ option: Int32, seconds: Int) {
-        var timeout = timeval(tv_sec: seconds, tv_usec: 0)
-        // SAFETY: `setsockopt` copies a value of the given size.
-        unsafe setsockopt(descriptor, SOL_SOCKET, option, &timeout, socklen_t(MemoryLayout<timeval>.size))
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+        bytes += unwrapInboundIn(data).readableBytesView
+        if bytes.count > Self.maxBytes {
+            bytes = []
+            context.close(promise: nil)
+        }
+    }
+
+    func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
+        if case ChannelEvent.inputClosed = event {
+            finish()
+        }
+    }
+
+    func channelInactive(context: ChannelHandlerContext) {
+        finish()
+    }
+
+    private func finish() {
+        handle.take()?(bytes)
     }
 }

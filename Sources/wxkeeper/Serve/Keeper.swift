@@ -82,7 +82,11 @@ struct Keeper {
             startedWithClients: !loaded.clients.isEmpty,
             logger: logger
         )
-        reloadListener = ReloadListener(configurationFile: source.file, reloader: reloader)
+        reloadListener = await ReloadListener(
+            stateFolder: configuration.node.state,
+            configurationFile: source.file,
+            reloader: reloader
+        )
         if reloadListener == nil {
             logger.log(.noReloadSocket)
         }

@@ -55,6 +55,8 @@ struct ServeCommand: AsyncParsableCommand {
         for ignored in [SIGPIPE, SIGUSR1, SIGUSR2] {
             signal(ignored, SIG_IGN)
         }
+        // Whatever the node creates is private, including its reload socket.
+        umask(0o077)
         NIOSingletons.groupLoopCountSuggestion = eventLoops
 
         // This comes before the first secret is read, and so before there is a log to complain to.

@@ -1,7 +1,6 @@
 import ArgumentParser
 import Basics
 import FoundationEssentials
-import Glibc
 import KeeperConfiguration
 import KeeperCore
 import KeeperMessages
@@ -29,7 +28,8 @@ struct CheckCommand: AsyncParsableCommand {
     var live = false
 
     func run() async throws {
-        let configuration = try loadForService()
+        let configuration = try config.load()
+        warnIfRunAsRoot()
         for warning in configuration.warnings {
             Console.warn(warning.text(in: .user))
         }
@@ -42,34 +42,14 @@ struct CheckCommand: AsyncParsableCommand {
         if let exitCode = ExitCode(gravestOf: failures) { throw exitCode }
     }
 
-    /// Root can read every file, so it also has to find out whether the node's own user can.
-    private func loadForService() throws(ConfigurationError) -> Configuration {
-        guard geteuid() == 0, let file = config.file else { return try config.load() }
+    /// Root can read every file, so its check says nothing about the permissions of the packaged service.
+    private func warnIfRunAsRoot() {
+        // The systemd unit checks as root in order to read the credentials, after the node has read its files itself.
+        guard let file = config.file, ProcessEnvironment.value(of: "CREDENTIALS_DIRECTORY") == nil else { return }
 
-        let running = RunningNode.all(of: file)
-        let folder = URL(filePath: file).deletingLastPathComponent().path
-        let knownUser = running.first(where: \.canReadFile)?.user ?? SystemUser(ofPackageFolder: folder)
-        if let knownUser {
-            return try config.load(for: knownUser)
-        }
-
-        // Anybody can pose as a node, and root may run a node from another user's file. So this user is only a guess,
-        // and what it cannot open is only a warning.
-        let configuration = try config.load()
-        let likelyUser = running.first?.user ?? SystemUser(owning: file)
-        if let likelyUser, likelyUser.id != 0 {
-            warnOfMistakes(for: likelyUser)
-        }
-        return configuration
-    }
-
-    private func warnOfMistakes(for user: SystemUser) {
-        do {
-            _ = try config.load(for: user)
-        } catch {
-            for problem in error.problems {
-                Console.warn(problem.text(in: .user))
-            }
+        let folder = NodeFolder(path: URL(filePath: file).deletingLastPathComponent().path)
+        if folder.isForService {
+            Console.warn(CheckPhrase.runAsService(user: NodeFolder.serviceUser).translated)
         }
     }
 

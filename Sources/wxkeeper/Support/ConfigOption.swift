@@ -14,8 +14,8 @@ struct ConfigOption: ParsableArguments {
     )
     var file: String?
 
-    /// Reads the file and the variables; `user` is who will run the node, if root reads on that user's behalf.
-    func load(for user: SystemUser? = nil) throws(ConfigurationError) -> Configuration {
-        try Configuration(file: file, environment: ProcessEnvironment.variables, for: user)
+    /// Reads the file and the variables.
+    func load() throws(ConfigurationError) -> Configuration {
+        try Configuration(file: file, environment: ProcessEnvironment.variables)
     }
 }

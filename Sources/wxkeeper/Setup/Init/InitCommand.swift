@@ -103,11 +103,12 @@ struct InitCommand: AsyncParsableCommand {
         let url = configuration.node.localURL.text.shellQuoted
         let isForService = target.isForService
         let program = isForService ? "sudo wxkeeper" : "wxkeeper"
+        let check = isForService ? "sudo -u \(NodeFolder.serviceUser) wxkeeper check" : "wxkeeper check"
         let start = isForService ? "sudo systemctl enable --now wxkeeper" : "wxkeeper serve --config \(quotedFile)"
 
         var paragraphs = [
             InitPhrase.wrote(files, to: folder).translated,
-            indented("\(program) check --live --config \(quotedFile)", start),
+            indented("\(check) --live --config \(quotedFile)", start),
         ]
 
         if let join {

@@ -1,9 +1,10 @@
 import FoundationEssentials
 import Glibc
-import KeeperConfiguration
 
 /// A folder with a node's configuration and secrets, as `wxkeeper init` lays it out.
 struct NodeFolder {
+    /// The name of the user and of the group that the Debian package creates.
+    static let serviceUser = "wxkeeper"
     static let configurationName = "wxkeeper.yaml"
     static let appKeyName = "app.key"
     static let adminKeyName = "admin.key"
@@ -19,8 +20,12 @@ struct NodeFolder {
 
     var configurationFile: String { "\(path)/\(Self.configurationName)" }
 
-    /// Whether root is writing to the folder that the Debian package made.
-    var isForService: Bool { getuid() == 0 && SystemUser(ofPackageFolder: path) != nil }
+    /// Whether we are root, and this is the folder that the Debian package made.
+    var isForService: Bool {
+        let attributes = try? FileManager.default.attributesOfItem(atPath: path)
+        let group = attributes?[.groupOwnerAccountName] as? String
+        return getuid() == 0 && group == Self.serviceUser
+    }
 
     /// Creates files, given by their relative paths and texts, that only the node's user can read.
     mutating func write(_ files: [String: String]) throws {
@@ -52,7 +57,7 @@ struct NodeFolder {
         var current = path
         for component in name.split(separator: "/") {
             current += "/\(component)"
-            try FileManager.default.setAttributes([.ownerAccountName: SystemUser.serviceName], ofItemAtPath: current)
+            try FileManager.default.setAttributes([.ownerAccountName: Self.serviceUser], ofItemAtPath: current)
         }
     }
 }
