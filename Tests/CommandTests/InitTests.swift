@@ -90,6 +90,48 @@ import WeChatSimulator
         }
     }
 
+    @Test func aJoiningNodeGetsOnlyTheFilesThatAreNamed() async throws {
+        try await withFirstNode { machine in
+            let files = try await machine.run("cd b && find . -type f | sort").output
+
+            #expect(files == "./cluster-secret\n./ops.key\n./secrets/shop\n./wxkeeper.yaml\n")
+        }
+    }
+
+    @Test func aJoiningNodeKeepsTheSettingsButNotTheAddresses() async throws {
+        try await withFirstNode { machine in
+            let yaml = try await machine.run("cat b/wxkeeper.yaml").output
+
+            #expect(!yaml.contains("10.0.0.11"))
+            #expect(yaml.contains(#"public: "10.0.0.12:8080""#))
+            #expect(yaml.contains("drain: 7s"))
+            #expect(yaml.contains(#"name: "商城: \"${HOME}\"""#))
+        }
+    }
+
+    /// Joins `b` to a node `a` whose file was written by hand, and whose folder also has keys that it does not use.
+    private func withFirstNode(_ body: (Machine) async throws -> Void) async throws {
+        try await Machine.with { machine in
+            let redis = try await RedisServer(in: machine.sandbox)
+            let yaml = """
+                cluster: { name: prod, redis: '\(redis.url)', secret: { file: ./cluster-secret } }
+                node: { id: a, listen: 10.0.0.11:2130, advertise: 'http://10.0.0.11', public: 10.0.0.11:8080, drain: 7s }
+                apps: [{ appid: \(appid), name: '商城: "${HOME}"', secret: { file: secrets/shop }, tickets: [] }]
+                clients: [{ id: ops, key: { file: '${HOME}/b/ops.key' }, apps: all, can: [read, observe] }]
+                """
+            try machine.sandbox.write(yaml, to: "first.yaml")
+            let setUp = """
+                mkdir -p a/secrets && mv first.yaml a/wxkeeper.yaml && cd a
+                for file in cluster-secret secrets/shop ops.key billing.key secrets/old; do
+                    echo "the-secret-in-$file" >$file
+                done
+                """
+            try await machine.run(setUp).checked()
+            try await machine.run("wxkeeper init b --join a --id b --listen 10.0.0.12:2130").checked()
+            try await body(machine)
+        }
+    }
+
     @Test func aSecondNodeIsToldToJoinAndCanThenTakeOver() async throws {
         try await Machine.with { machine in
             let redis = try await RedisServer(in: machine.sandbox)

@@ -37,6 +37,8 @@ final class Reader {
     var knownKeys: [String: [String]] = [:]
     /// The variables that were asked for, whether they are set or not.
     var knownVariables: Set<String> = []
+    /// The paths of the files that were asked for, before `resolve`.
+    var namedFiles: Set<String> = []
     /// The key path at which each value that must be unique appeared last.
     var uniqueValues: [UniqueValue: String] = [:]
 

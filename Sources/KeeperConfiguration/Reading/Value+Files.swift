@@ -3,7 +3,10 @@ import KeeperMessages
 extension Value {
     /// Reads the path of a file, without opening it.
     func filePath() -> String? {
-        read(.readableFile, reader.resolve)
+        read(.readableFile) { path in
+            reader.namedFiles.insert(path)
+            return reader.resolve(path)
+        }
     }
 
     /// Reads the file that this value names; if it `isSecret`, a file that every user can read earns a warning.

@@ -77,10 +77,13 @@ package enum InitPhrase {
         zh: "--join：该节点是单节点，请先给它加上 cluster: 配置"
     )
 
-    package static let joinInlineSection = Localized(
-        en: "--join: write the node: section with one key per line",
-        zh: "--join：请把 node: 改成每行一个配置项的写法"
-    )
+    package static func publicAddressChanged(to address: String) -> Localized {
+        Localized(
+            en:
+                "node.public was an address of the other node, and is now \(verbatim: address); edit it if that is wrong",
+            zh: "node.public 原来是已有节点的地址，已改为 \(verbatim: address)；如果不对，请手动修改"
+        )
+    }
 
     package static func didYouMeanJoin(cluster: String) -> Localized {
         let conflict = CommandPhrase.clusterHasOtherSecret(name: cluster)

@@ -15,7 +15,8 @@ struct FirstNodeSetup {
         let appSecret = try interview.askAppSecret()
         let appName = try interview.askAppName()
         let redisURL = try interview.askRedisURL()
-        let nodeLines = try interview.askNodeLines(indent: "  ")
+        let listen = try interview.askAddress()
+        let nodeName = try interview.askNodeName()
 
         let appKey = Secret.random()
         let adminKey = Secret.random()
@@ -30,8 +31,7 @@ struct FirstNodeSetup {
             files["cluster-secret"] = Secret.random().reveal()
             sections.append(clusterSection(redisURL: redisURL))
         }
-        let stateFolder = target.isForService ? "/var/lib/wxkeeper" : "state"
-        sections.append(["node:"] + nodeLines + ["  state: \(stateFolder)"])
+        sections.append(["node:", "  id: \(nodeName)", "  listen: \"\(listen)\"", "  state: \(target.stateFolder)"])
         sections.append(appsSection(appid: appid, kind: kind, name: appName))
         sections.append(clientsSection(appKey: appKey, adminKey: adminKey))
 

@@ -52,13 +52,13 @@ struct InitCommand: AsyncParsableCommand {
         let cluster = options.cluster ?? InitOptions.defaultCluster
         let files =
             if let join {
-                try JoiningNodeSetup(source: NodeFolder(path: join), interview: interview).makeFiles()
+                try JoiningNodeSetup(source: NodeFolder(path: join), target: target, interview: interview).makeFiles()
             } else {
                 try FirstNodeSetup(interview: interview, cluster: cluster, target: target).makeFiles()
             }
 
         do {
-            try target.write(files)
+            try target.write(files, withheld: join == nil ? NodeFolder.clientKeyNames : [])
             let configuration = try await check(target)
             try Console.print(nextSteps(for: configuration, in: target, files: files.keys.sorted()))
         } catch {

@@ -67,24 +67,29 @@ struct Interview {
         return url.isEmpty ? nil : url
     }
 
-    /// Asks for the node's address and name, and returns them as lines of the `node:` section.
-    func askNodeLines(indent: String, takenID: String? = nil) throws -> [String] {
-        let listenQuestion = Question(
+    func askAddress() throws -> HostPort {
+        let question = Question(
             prompt: InitPhrase.listenPrompt,
             rule: InitPhrase.listenRule,
             option: "--listen",
             defaultAnswer: NodeSettings.defaultListen.description
         )
-        let listen = try listenQuestion.answer(given: options.listen) { HostPort($0)?.isConcrete == true }
+        return try question.answer(
+            given: options.listen,
+            parse: { text in
+                guard let address = HostPort(text), address.isConcrete else { return nil }
+                return address
+            }
+        )
+    }
 
-        let idQuestion = Question(
+    func askNodeName(taken: String? = nil) throws -> String {
+        let question = Question(
             prompt: InitPhrase.nodeNamePrompt,
             rule: InitPhrase.nodeNameRule,
             option: "--id",
             defaultAnswer: ProcessInfo.processInfo.hostName
         )
-        let id = try idQuestion.answer(given: options.id) { $0.isName() && $0 != takenID }
-
-        return ["\(indent)id: \(id)", "\(indent)listen: \"\(listen)\""]
+        return try question.answer(given: options.id) { $0.isName() && $0 != taken }
     }
 }

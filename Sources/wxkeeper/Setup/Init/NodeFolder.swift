@@ -27,8 +27,20 @@ struct NodeFolder {
         return getuid() == 0 && group == Self.serviceUser
     }
 
+    /// The value for `node.state`.
+    var stateFolder: String { isForService ? "/var/lib/wxkeeper" : "state" }
+
+    /// The path within this folder of a file that its configuration names; nil if the file is elsewhere.
+    func relativePath(of file: String) -> String? {
+        let folder = URL(filePath: path, directoryHint: .isDirectory).absoluteURL.standardized
+        let components = URL(filePath: file, relativeTo: folder).absoluteURL.standardized.pathComponents
+        guard components.starts(with: folder.pathComponents) else { return nil }
+        return components.dropFirst(folder.pathComponents.count).joined(separator: "/")
+    }
+
     /// Creates files, given by their relative paths and texts, that only the node's user can read.
-    mutating func write(_ files: [String: String]) throws {
+    /// - Parameter withheld: The files that the packaged service must not read.
+    mutating func write(_ files: [String: String], withheld: [String]) throws {
         if !FileManager.default.fileExists(atPath: path) {
             writtenPaths.append(path)
         }
@@ -38,7 +50,7 @@ struct NodeFolder {
             try PrivateFile.create(at: file, text: text)
             writtenPaths.append(file)
 
-            if isForService, !Self.clientKeyNames.contains(name) {
+            if isForService, !withheld.contains(name) {
                 try giveToService(name)
             }
         }

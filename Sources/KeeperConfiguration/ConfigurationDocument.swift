@@ -1,0 +1,33 @@
+/// A configuration file as it is written, from which `init --join` derives the file of another node.
+///
+/// It keeps `${NAME}` and the order of the keys, but not the comments.
+package struct ConfigurationDocument {
+    private var root: YAML
+    private let folder: String
+
+    /// Parses a file without judging its values.
+    package init(file: String) throws(ConfigurationError) {
+        root = try Reader(file: file, environment: [:]).parse().yaml ?? YAML(content: .null)
+        folder = Folder.parent(of: file)
+    }
+
+    package var text: String { root.fileText }
+
+    /// The text of a key in the `node` section; setting nil removes the key.
+    package subscript(node key: String) -> String? {
+        get { root["node"]?[key]?.text }
+        set {
+            var section = root["node"] ?? YAML(content: .null)
+            section[key] = newValue.map { YAML(content: .text($0)) }
+            root["node"] = section
+        }
+    }
+
+    /// The paths of the secrets and certificates that the configuration uses, as it spells them.
+    package func namedFiles(environment: [String: String]) -> Set<String> {
+        let reader = Reader(Array(text.utf8), file: "wxkeeper.yaml", folder: folder, environment: environment)
+        // Reading goes on after a mistake, such as a file that is not on this machine yet.
+        _ = try? Configuration(reader)
+        return reader.namedFiles
+    }
+}
