@@ -145,7 +145,8 @@ let package = Package(
             name: "WeChatGateway",
             dependencies: [
                 "Basics", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperHTTP", "KeeperMessages",
-                "KeeperTraffic", "WeChatAPI", .httpTypes, .hummingbirdCore, .logging, .nioCore, .nioPosix,
+                "KeeperStore", "KeeperTraffic", "WeChatAPI", .httpTypes, .hummingbirdCore, .logging, .nioCore,
+                .nioPosix,
             ],
             swiftSettings: settings
         ),

@@ -1,4 +1,4 @@
-package import Basics
+import Basics
 package import KeeperConfiguration
 package import KeeperCore
 package import KeeperMessages
@@ -19,12 +19,13 @@ package final class NodeService: Sendable {
     private static let leaveMargin = Duration.seconds(2)
     private static let historyFlushTimeout = Duration.seconds(1)
 
-    package let secret: ClusterSecret
+    package let keyring: Keyring
     package let directory: CurrentDirectory
     /// The loop has a thread of its own, so that a busy cooperative pool cannot make the node lose its lease.
     let thread = TaskThread()
 
     private let name: NodeName
+    private let fingerprints: Keyring
     private let schedule: Schedule
     private let store: any Store
     private let registrar: Registrar
@@ -48,18 +49,18 @@ package final class NodeService: Sendable {
     private let unstartedLoop: Mutex<NodeLoop?>
 
     /// Prepares a node with the registrar's configuration; nothing happens until `run`.
-    package init(registrar: Registrar, store: any Store, secret: Secret, version: String, logger: Logger) {
+    package init(registrar: Registrar, store: any Store, keyring: Keyring, version: String, logger: Logger) {
         let initial = registrar.state
         let configuration = initial.directory.configuration
-        let secret = ClusterSecret(secret, cluster: configuration.clusterName)
-        self.secret = secret
+        self.keyring = keyring
+        fingerprints = keyring.derived(for: "fingerprints \(configuration.clusterName)")
         self.store = store
         self.registrar = registrar
         name = configuration.node.id
         schedule = configuration.schedule
         facts = ProcessFacts(version: version)
 
-        let node = Self.makeNode(configuration, secret: secret)
+        let node = Self.makeNode(configuration, fingerprints: fingerprints)
         let isSingleNode = configuration.cluster == nil
         var snapshot = node.snapshot
         snapshot.isSingleNode = isSingleNode
@@ -68,7 +69,7 @@ package final class NodeService: Sendable {
         shellAlarms = ShellAlarms(directory: directory, clock: clock)
         table = ReadTable(snapshot, shellAlarms: shellAlarms, overlap: schedule.overlap, clock: clock)
 
-        peers = PeerClient(secret: secret, caFile: configuration.node.peersCA)
+        peers = PeerClient(keyring: keyring, cluster: configuration.clusterName, caFile: configuration.node.peersCA)
         alarmSender = Webhook(configuration, directory: directory).map { [name, shellAlarms] webhook in
             AlarmSender(webhook: webhook, node: name, shellAlarms: shellAlarms, logger: logger)
         }
@@ -82,7 +83,12 @@ package final class NodeService: Sendable {
             logger: logger
         )
         mirrors = MirrorWriter(table: table, directory: directory, store: store, clock: clock, logger: logger)
-        inventories = InventoryMonitor(initial.registry.file.configuration, secret: secret, peers: peers, table: table)
+        inventories = InventoryMonitor(
+            initial.registry.file.configuration,
+            keyring: keyring,
+            peers: peers,
+            table: table
+        )
         alarms = AlarmMonitor(table: table, directory: directory, clock: clock, sender: alarmSender, logger: logger)
 
         let weChat = WeChatAPI(WeChatRoute(configuration))
@@ -99,7 +105,7 @@ package final class NodeService: Sendable {
             weChat: weChat,
             peers: peers,
             directory: directory,
-            secret: secret,
+            fingerprints: fingerprints,
             inventories: inventories,
             shellAlarms: shellAlarms,
             facts: facts,
@@ -202,14 +208,14 @@ package final class NodeService: Sendable {
 
     // MARK: Details
 
-    private static func makeNode(_ configuration: Configuration, secret: ClusterSecret) -> Node {
+    private static func makeNode(_ configuration: Configuration, fingerprints: Keyring) -> Node {
         let me = Member(
             name: configuration.node.id,
             incarnation: .random(in: 1 ... .max),
             address: configuration.node.advertise.text
         )
         return Node(me: me, apps: configuration.apps, schedule: configuration.schedule, seed: .random(in: 0 ... .max)) {
-            secret.fingerprint(of: $0)
+            fingerprints.fingerprint(of: $0)
         }
     }
 
@@ -273,7 +279,11 @@ extension NodeService: Provider {
     }
 
     package func owner(of token: Token) -> AppID? {
-        table.owner(of: secret.fingerprint(of: token))
+        table.owner(of: fingerprint(of: token))
+    }
+
+    package func fingerprint(of token: Token) -> Fingerprint {
+        fingerprints.fingerprint(of: token)
     }
 
     package func refresh(_ request: RefreshRequest, isForwarded: Bool) async -> RefreshAnswer {

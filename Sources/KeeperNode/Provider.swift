@@ -2,6 +2,7 @@ package import KeeperConfiguration
 package import KeeperCore
 package import KeeperMessages
 package import KeeperRegistry
+package import KeeperStore
 
 /// What the server needs from the node.
 ///
@@ -31,8 +32,11 @@ package protocol Provider: Sendable {
     /// Whether the process is shutting down.
     var isDraining: Bool { get }
 
-    /// The keys for fingerprints, passes and messages between nodes.
-    var secret: ClusterSecret { get }
+    /// What may be shown of a token, which is the same on every node of the cluster.
+    func fingerprint(of token: Token) -> Fingerprint
+
+    /// The keyring from which those for passes, sessions and messages between nodes are derived.
+    var keyring: Keyring { get }
 
     // MARK: Observing
 

@@ -25,7 +25,7 @@ struct LogFollower: Sendable {
     private var lacking: Set<RegistryEntry.Name> = []
     /// The records up to `position` that are entries, superseded ones included.
     private var recordCount = 0
-    private var hasPreviouslySealedRecords = false
+    private var hasPreviousSecretRecords = false
 
     /// The end of the last synchronization that succeeded.
     private var lastSuccess: ContinuousClock.Instant?
@@ -73,7 +73,7 @@ struct LogFollower: Sendable {
             }
             // Somebody else may know the previous secret, so it is trusted only while the node starts.
             if lastSuccess == nil {
-                takePreviouslySealed(page.previouslySealedRecords, into: &registry, changed: &changed)
+                takePreviousSecretRecords(page.previousSecretRecords, into: &registry, changed: &changed)
             }
             position = page.end
             hasMore = page.hasMore
@@ -87,7 +87,7 @@ struct LogFollower: Sendable {
         }
         lacking = Set(registry.entries.keys)
         recordCount = 0
-        hasPreviouslySealedRecords = false
+        hasPreviousSecretRecords = false
     }
 
     private mutating func take(
@@ -105,13 +105,13 @@ struct LogFollower: Sendable {
         }
     }
 
-    private mutating func takePreviouslySealed(
+    private mutating func takePreviousSecretRecords(
         _ records: [[UInt8]],
         into registry: inout Registry,
         changed: inout Set<RegistryEntry.Name>
     ) {
         for entry in records.compactMap(RegistryEntry.init(json:)) {
-            hasPreviouslySealedRecords = true
+            hasPreviousSecretRecords = true
             if registry.merge(entry) {
                 changed.insert(entry.header.name)
             }
@@ -128,7 +128,7 @@ struct LogFollower: Sendable {
         lacking = lacking.filter { registry.entries[$0] != nil }
 
         let isBloated = recordCount > 2 * registry.entries.count + Self.maxSurplus
-        let needsRewrite = isBloated || hasPreviouslySealedRecords
+        let needsRewrite = isBloated || hasPreviousSecretRecords
         guard needsRewrite || !lacking.isEmpty else {
             lastSuccess = .now
             steadySince = steadySince ?? .now

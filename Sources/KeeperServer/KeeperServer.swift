@@ -5,6 +5,7 @@ package import KeeperConfiguration
 import KeeperCore
 import KeeperHTTP
 package import KeeperNode
+import KeeperStore
 package import KeeperTraffic
 package import Logging
 import NIOCore
@@ -59,11 +60,9 @@ package final class KeeperServer: Sendable {
         tokens = Tokens(provider: provider, logger: logger)
         log = RequestLog(logger)
 
-        // The key for passes is the one that does not depend on the cluster's name.
-        let formerPassKey = formerSecret.map { ClusterSecret($0, cluster: "").passKey }
-        let passes = PassIssuer(signingKey: provider.secret.passKey, formerSigningKey: formerPassKey)
+        let passes = PassIssuer(keyring: provider.keyring, formerSecret: formerSecret)
         let callers = Callers(passes: passes, reservedPrefixes: Routes.reservedPrefixes)
-        let sessions = Sessions(signingKey: provider.secret.sessionKey)
+        let sessions = Sessions(keyring: provider.keyring.derived(for: "sessions \(configuration.clusterName)"))
         let gatekeeper = Gatekeeper(limiter: limiter, sessions: sessions)
         gateway = Gateway(
             route: WeChatRoute(configuration),

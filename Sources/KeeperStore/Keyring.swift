@@ -1,46 +1,98 @@
 package import Basics
 import FoundationEssentials
 
-/// Encrypts and authenticates values with AES-256-GCM, under a key derived from the cluster's secret and name.
+/// Encrypts and signs with keys that are derived from `cluster.secret`, or from a single node's own secret.
 ///
-/// A value opens only for the purpose that it was sealed for, so it cannot be moved to another app, version or key.
-package struct Seal: Sendable {
-    private let key: [UInt8]
+/// Each use derives a keyring of its own with `derived(for:)`, so no two uses share a key. Encryption is AES-256-GCM,
+/// and binds a value to a *context*, such as its app and version, so that it cannot be moved to another place.
+///
+/// Purposes and contexts are part of the stored format, on which nodes of different versions must agree.
+package struct Keyring: Sendable, CustomReflectable {
+    /// The keys that come from one secret.
+    private struct Keys {
+        let root: [UInt8]
+        let encryption: [UInt8]
+        let signing: [UInt8]
 
-    package init(secret: Secret, cluster: String) {
-        key = Crypto.deriveKey(from: secret.reveal().utf8, purpose: "wxkeeper store \(cluster)")
+        init(root: [UInt8]) {
+            self.root = root
+            encryption = Crypto.deriveKey(from: root, purpose: "wxkeeper encryption")
+            signing = Crypto.deriveKey(from: root, purpose: "wxkeeper signing")
+        }
     }
 
-    /// The value as sealed JSON in base64; empty for nil.
-    package func seal(_ value: (some Encodable)?, for purpose: String) -> String {
+    /// Never empty, and the primary secret's come first.
+    private let keys: [Keys]
+
+    /// - Parameters:
+    ///   - secret: The primary secret, which encrypts, decrypts and signs.
+    ///   - secondary: Secrets that only decrypt.
+    package init(_ secret: Secret, secondary: [Secret] = []) {
+        keys = ([secret] + secondary).map { Keys(root: Array($0.reveal().utf8)) }
+    }
+
+    private init(keys: [Keys]) {
+        self.keys = keys
+    }
+
+    /// The keyring for one use; put the cluster's name into `purpose` if its keys must not work in another cluster.
+    package func derived(for purpose: String) -> Keyring {
+        Keyring(keys: keys.map { Keys(root: Crypto.deriveKey(from: $0.root, purpose: "wxkeeper purpose \(purpose)")) })
+    }
+
+    /// This keyring without its secondary secrets.
+    package var primary: Keyring { Keyring(keys: [keys[0]]) }
+
+    /// This keyring without its primary secret, to find what needs to be encrypted again; nil if that leaves none.
+    package var secondary: Keyring? { keys.count > 1 ? Keyring(keys: Array(keys.dropFirst())) : nil }
+
+    /// Keeps the keys out of `print` and `dump`.
+    package var customMirror: Mirror { Mirror(self, children: []) }
+
+    /// Returns the 32 bytes of HMAC-SHA256 under the primary secret; compare them with `Crypto.isEqual`.
+    package func hmac(_ message: some Sequence<UInt8>) -> [UInt8] {
+        Crypto.hmac(message, key: keys[0].signing)
+    }
+
+    // MARK: Bytes
+
+    /// The result begins with a random nonce, so it differs every time.
+    package func encrypt(_ plaintext: some Sequence<UInt8>, context: String) -> [UInt8] {
+        Crypto.encrypt(plaintext, key: keys[0].encryption, context: context)
+    }
+
+    /// Returns nil unless one of the secrets has encrypted these bytes for this purpose and context.
+    package func decrypt(_ ciphertext: some Collection<UInt8>, context: String) -> [UInt8]? {
+        for candidate in keys {
+            if let plaintext = Crypto.decrypt(ciphertext, key: candidate.encryption, context: context) {
+                return plaintext
+            }
+        }
+        return nil
+    }
+
+    // MARK: Base64
+
+    /// Like `encrypt`, for a place that takes only text.
+    package func encryptToBase64(_ plaintext: some Sequence<UInt8>, context: String) -> String {
+        Data(encrypt(plaintext, context: context)).base64EncodedString()
+    }
+
+    /// Undoes `encryptToBase64`.
+    package func decrypt(base64 text: String, context: String) -> [UInt8]? {
+        guard let ciphertext = Data(base64Encoded: text) else { return nil }
+        return decrypt([UInt8](ciphertext), context: context)
+    }
+
+    /// Encrypts a value's JSON to Base64; the result is empty for nil.
+    package func encryptJSON(_ value: (some Encodable)?, context: String) -> String {
         guard let value, let json = try? JSONEncoder().encode(value) else { return "" }
-        return seal(bytes: json, for: purpose).base64EncodedString()
+        return encryptToBase64(json, context: context)
     }
 
-    /// The value in `text`; nil unless a node of this cluster sealed it for this purpose.
-    ///
-    /// It is also nil if the JSON does not decode, so a format that we do not know looks like a stranger's.
-    package func open<Value: Decodable>(_ text: String, for purpose: String) -> Value? {
-        guard let sealed = Data(base64Encoded: text) else { return nil }
-        guard let json = open(bytes: sealed, for: purpose) else { return nil }
-        return try? JSONDecoder().decode(Value.self, from: json)
-    }
-
-    /// The bytes sealed, in base64.
-    package func sealAsText(_ bytes: [UInt8], for purpose: String) -> String {
-        seal(bytes: bytes, for: purpose).base64EncodedString()
-    }
-
-    /// The bytes in `text`; nil unless a node of this cluster sealed them for this purpose.
-    package func openBytes(in text: String, for purpose: String) -> [UInt8]? {
-        Data(base64Encoded: text).flatMap { Crypto.open($0, key: key, context: purpose) }
-    }
-
-    func seal(bytes: some Sequence<UInt8>, for purpose: String) -> Data {
-        Data(Crypto.seal(bytes, key: key, context: purpose))
-    }
-
-    func open(bytes: Data, for purpose: String) -> Data? {
-        Crypto.open(bytes, key: key, context: purpose).map { Data($0) }
+    /// Undoes `encryptJSON`, and also returns nil if the JSON has a format that this version does not know.
+    package func decryptJSON<Value: Decodable>(_ text: String, context: String) -> Value? {
+        guard let json = decrypt(base64: text, context: context) else { return nil }
+        return try? JSONDecoder().decode(Value.self, from: Data(json))
     }
 }

@@ -1,4 +1,3 @@
-package import Basics
 package import KeeperConfiguration
 package import KeeperCore
 package import KeeperStore
@@ -16,7 +15,7 @@ package final class Traffic: Sendable {
 
     private let node: NodeName
     private let store: any TrafficStore
-    private let seal: TrafficSeal
+    private let keyring: Keyring
     private let callReader: CallReader
     private let usageReader: UsageReader
     private let logger: Logger
@@ -26,17 +25,17 @@ package final class Traffic: Sendable {
     package init(
         _ configuration: Configuration,
         store: any TrafficStore,
-        secret: Secret,
+        keyring: Keyring,
         logsCalls: Bool,
         logger: Logger
     ) {
         self.store = store
         self.logger = logger
         node = configuration.node.id
-        seal = TrafficSeal(secret: secret, cluster: configuration.clusterName)
+        self.keyring = keyring.derived(for: "traffic \(configuration.clusterName)")
         recorder = TrafficRecorder(node: node, callLogger: logsCalls ? logger : nil)
-        callReader = CallReader(store: store, seal: seal)
-        usageReader = UsageReader(store: store, seal: seal)
+        callReader = CallReader(store: store, keyring: self.keyring)
+        usageReader = UsageReader(store: store, keyring: self.keyring)
     }
 
     /// Writes and watches until the task is cancelled; then writes what is left, and closes the store.
@@ -46,8 +45,8 @@ package final class Traffic: Sendable {
         isStoreWorking: () -> Bool = { true },
         onAlarms: (TrafficAlarms) -> Void = { _ in }
     ) async {
-        var writer = TrafficWriter(store: store, seal: seal, recorder: recorder, logger: logger)
-        var monitor = TrafficMonitor(node: node, store: store, seal: seal, usageReader: usageReader)
+        var writer = TrafficWriter(store: store, keyring: keyring, recorder: recorder, logger: logger)
+        var monitor = TrafficMonitor(node: node, store: store, keyring: keyring, usageReader: usageReader)
         while await Task.pause(for: Self.period) {
             let summaries = await writer.flush()
             let alarms = await monitor.alarms(
@@ -79,6 +78,6 @@ package final class Traffic: Sendable {
     ///
     /// A new address shows within two seconds, while the time of a known one may be ten seconds behind.
     package func sightings(ofKeys digests: [[UInt8]]) async throws(StoreError) -> [[UInt8]: [Sighting]] {
-        try await SightingBook(store: store, seal: seal).read(digests)
+        try await SightingBook(store: store, keyring: keyring).read(digests)
     }
 }

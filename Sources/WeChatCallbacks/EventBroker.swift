@@ -1,10 +1,10 @@
-package import Basics
+import Basics
 package import FoundationEssentials
 package import KeeperConfiguration
 package import KeeperCore
 import KeeperHTTP
 import KeeperMessages
-import KeeperStore
+package import KeeperStore
 package import Logging
 import Synchronization
 import Threads
@@ -56,7 +56,7 @@ package final class EventBroker: Sendable {
     private let node: NodeName
     private let logger: Logger
     private let directory: CurrentDirectory
-    private let seal: EventSeal
+    private let keyring: Keyring
     private let store: EventStore
     private let relay: Relay
     private let monitor: BacklogMonitor
@@ -74,14 +74,13 @@ package final class EventBroker: Sendable {
     /// - Parameters:
     ///   - folder: Where the outbox is kept.
     ///   - queue: Nil on a single node.
-    ///   - olderSecrets: Those that the outbox's events may have been encrypted with.
+    ///   - keyring: Its secondary secrets are those that the outbox's events may have been encrypted with.
     ///   - maxDeliveries: How many requests to subscribers may be open at once. Half of them are for replies.
     package init(
         directory: CurrentDirectory,
         folder: String,
         queue: SharedQueue?,
-        secret: Secret,
-        olderSecrets: [Secret] = [],
+        keyring: Keyring,
         maxDeliveries: Int,
         logger: Logger
     ) {
@@ -91,10 +90,12 @@ package final class EventBroker: Sendable {
         self.logger = logger
         node = settings.id
         hasOutbox = Atomic(outbox.exists)
-        seal = EventSeal(secret: secret, olderSecrets: olderSecrets)
-        store = EventStore(outbox: outbox, shared: queue, seal: seal, directory: directory)
+        // The key does not depend on the cluster's name, so a backlog survives a change of it.
+        let keyring = keyring.derived(for: "events")
+        self.keyring = keyring
+        store = EventStore(outbox: outbox, shared: queue, keyring: keyring, directory: directory)
         relay = Relay(store: store, directory: directory)
-        monitor = BacklogMonitor(node: node, store: store, relay: relay, seal: seal)
+        monitor = BacklogMonitor(node: node, store: store, relay: relay, keyring: keyring)
         sender = PushSender(maxDeliveries: maxDeliveries, log: RequestLog(logger))
 
         let half = maxDeliveries / 2
@@ -103,7 +104,7 @@ package final class EventBroker: Sendable {
             store: store,
             monitor: monitor,
             directory: directory,
-            seal: seal,
+            keyring: keyring,
             sender: sender,
             maxRequests: half
         )
@@ -190,7 +191,7 @@ package final class EventBroker: Sendable {
 
         // Without a slot, the event is not claimed, and so waits in the replier's queue like any other.
         let slot = push.replier.flatMap { jobSlots.take(for: $0.id.queueName) }
-        var arrival = seal.arrival(of: push, at: .now)
+        var arrival = keyring.encrypt(push, receivedAt: .now)
         arrival.replier = slot == nil ? nil : push.replier?.id
 
         let request = ReplyRequest(push: push, arrival: arrival, slot: slot)
@@ -290,7 +291,7 @@ package final class EventBroker: Sendable {
 
         let keys = CallbackKeys(for: subscriber, of: app)
         return claimed.compactMap { event in
-            guard let message = seal.message(in: event) else {
+            guard let message = keyring.decryptMessage(in: event) else {
                 monitor.noteFailure(.unreadable, of: subscriber.id)
                 return nil
             }
@@ -331,7 +332,7 @@ package final class EventBroker: Sendable {
         if notes == nil {
             notes = try? await store.outbox.recentNotes()
         }
-        return notes?.compactMap(seal.note) ?? []
+        return notes?.compactMap(keyring.decryptNote) ?? []
     }
 
     /// Makes a subscriber's events due: those on this node's disk, and those in Redis.

@@ -31,30 +31,30 @@ struct CryptoTests {
         let ciphertext = try #require([UInt8](hex: "cea7403d4d606b6e074ec5d3baf39d18"))
         let tag = try #require([UInt8](hex: "d0d1c8a799996bf0265b98b5d48ab919"))
 
-        let plaintext = Crypto.open(nonce + ciphertext + tag, key: key, context: "")
+        let plaintext = Crypto.decrypt(nonce + ciphertext + tag, key: key, context: "")
         #expect(plaintext == [UInt8](repeating: 0, count: 16))
     }
 
     @Test(arguments: ["", "a token"])
-    func `a sealed value opens only unchanged, with its key and context`(text: String) {
+    func `an encrypted value decrypts only unchanged, with its key and context`(text: String) {
         let key = Crypto.randomBytes(32)
-        let sealed = Crypto.seal(text.utf8, key: key, context: "a")
+        let encrypted = Crypto.encrypt(text.utf8, key: key, context: "a")
 
-        #expect(Crypto.open(sealed, key: key, context: "a") == Array(text.utf8))
-        #expect(Crypto.open(sealed, key: key, context: "b") == nil)
-        #expect(Crypto.open(sealed, key: Crypto.randomBytes(32), context: "a") == nil)
-        for index in sealed.indices {
-            var changed = sealed
+        #expect(Crypto.decrypt(encrypted, key: key, context: "a") == Array(text.utf8))
+        #expect(Crypto.decrypt(encrypted, key: key, context: "b") == nil)
+        #expect(Crypto.decrypt(encrypted, key: Crypto.randomBytes(32), context: "a") == nil)
+        for index in encrypted.indices {
+            var changed = encrypted
             changed[index] ^= 1
-            #expect(Crypto.open(changed, key: key, context: "a") == nil)
-            #expect(Crypto.open(sealed[..<index], key: key, context: "a") == nil)
+            #expect(Crypto.decrypt(changed, key: key, context: "a") == nil)
+            #expect(Crypto.decrypt(encrypted[..<index], key: key, context: "a") == nil)
         }
     }
 
     @Test(arguments: ["", "a token"])
-    func `sealing twice gives different bytes`(text: String) {
+    func `encrypting twice gives different bytes`(text: String) {
         let key = Crypto.randomBytes(32)
-        #expect(Crypto.seal(text.utf8, key: key, context: "a") != Crypto.seal(text.utf8, key: key, context: "a"))
+        #expect(Crypto.encrypt(text.utf8, key: key, context: "a") != Crypto.encrypt(text.utf8, key: key, context: "a"))
     }
 
     @Test func `secrets are equal only if every byte and the length are`() {

@@ -1,6 +1,7 @@
 import Basics
 import KeeperConfiguration
 import KeeperCore
+import KeeperStore
 import Testing
 
 @testable import KeeperNode
@@ -8,17 +9,17 @@ import Testing
 @Suite struct InventoryTests {
     /// Nodes of different versions compare these hashes, so renaming a case in Swift must not change them.
     @Test func mirrorsAreHashedInFixedWords() {
-        let secret = ClusterSecret(Secret("cluster-secret"), cluster: "prod")
+        let keyring = Keyring(Secret("cluster-secret"))
         var app = makeApp()
         app.mirrors = [MirrorKey("a", .token), MirrorKey("b", .quotedToken), MirrorKey("c", .end(lessSeconds: 120))]
 
-        let inventory = Inventory(apps: [app], clients: [], secret: secret)
+        let inventory = Inventory(apps: [app], clients: [], keyring: keyring)
 
         let facts = [
             "api stable", "corpid ", "base-url ", "drop-in false",
             "publish a token", "publish b quotedToken", "publish c end(lessSeconds: 120)",
         ]
-        #expect(inventory.items[.app(shop)]?[.settings] == secret.inventoryHash(of: facts))
+        #expect(inventory.items[.app(shop)]?[.settings] == keyring.inventoryHash(of: facts))
     }
 
     /// If this fails, add the new property to the facts in `Inventory+Configuration.swift`, and then count it here.

@@ -10,12 +10,12 @@ import Testing
     /// Another node, which asks for a refresh of an app that the recipient does not keep.
     private struct Sender {
         let responder: PeerResponder
-        var seal: Seal
+        var keyring: Keyring
         var request: PeerRequest
 
         init(to node: TestNode) {
             responder = PeerResponder(provider: node.service, logger: node.log.logger)
-            seal = node.service.secret.seal
+            keyring = node.service.keyring.derived(for: "peers default")
             request = PeerRequest(
                 question: .refresh(RefreshRequest(app: blog, reason: .forced)),
                 recipient: node.status.me.incarnation,
@@ -23,16 +23,16 @@ import Testing
             )
         }
 
-        /// The sealed reply.
+        /// The encrypted reply.
         ///
-        /// The purposes are spelled out, because nodes of different versions must agree on them.
+        /// The purpose and the contexts are spelled out, because nodes of different versions must agree on them.
         func send() async -> [UInt8]? {
-            await responder.answer(Array(seal.seal(request, for: "request").utf8))
+            await responder.answer(Array(keyring.encryptJSON(request, context: "request").utf8))
         }
 
         func sendAndOpen() async -> PeerRequest.Reply? {
-            guard let sealed = await send() else { return nil }
-            return seal.open(String(utf8: sealed), for: "reply \(request.nonce)")
+            guard let encrypted = await send() else { return nil }
+            return keyring.decryptJSON(String(utf8: encrypted), context: "reply \(request.nonce)")
         }
     }
 
@@ -76,7 +76,7 @@ import Testing
     @Test func requestFromAnotherClusterWithTheSameSecretIsIgnored() async throws {
         try await TestCluster.run { cluster in
             var sender = Sender(to: try await cluster.start())
-            sender.seal = Seal(secret: cluster.secret, cluster: "another")
+            sender.keyring = Keyring(cluster.secret).derived(for: "peers another")
 
             #expect(await sender.send() == nil)
         }

@@ -32,14 +32,14 @@ private struct Site {
         _ body: (Registrar) async throws -> Value = { $0.state }
     ) async throws -> Value {
         let route = RedisRoute.address(RedisEndpoint(host: "127.0.0.1", port: redis.port))
-        let store = RedisStore(cluster: "test", route: route, secret: secret, logger: LogBook().logger)
+        let store = RedisStore(cluster: "test", route: route, keyring: Keyring(secret), logger: LogBook().logger)
+        let keyring = Keyring(secret, secondary: [previous].compactMap(\.self))
         let copy = RegistryFile(
             folder: folder ?? "\(sandbox.path)/\(node)",
             cluster: "test",
-            secret: secret,
-            previousSecret: previous
+            keyring: keyring
         )
-        let log = RegistryLog(in: store, cluster: "test", secret: secret, previousSecret: previous)
+        let log = RegistryLog(in: store, cluster: "test", keyring: keyring)
         let registrar = try await Registrar(file: makeConfiguration(), copy: copy, log: log)
 
         return try await withThrowingDiscardingTaskGroup { group in
@@ -244,8 +244,8 @@ extension Registrar.State {
 
             func contents(previous: Secret?) throws -> RegistryFile.Contents {
                 let folder = site.sandbox.path + "/a"
-                return try RegistryFile(folder: folder, cluster: "next", secret: secret, previousSecret: previous)
-                    .read()
+                let keyring = Keyring(secret, secondary: [previous].compactMap(\.self))
+                return try RegistryFile(folder: folder, cluster: "next", keyring: keyring).read()
             }
 
             #expect(throws: RegistryFile.Unusable.self) { try contents(previous: nil) }
@@ -257,7 +257,7 @@ extension Registrar.State {
         try await Site.with { site in
             try await site.run("a") { try await $0.commit(.revoke("filed")) }
 
-            let copy = RegistryFile(folder: site.sandbox.path + "/a", secret: Secret("the-secret-of-a-single-node"))
+            let copy = RegistryFile(folder: site.sandbox.path + "/a", keyring: Keyring(Secret("a-single-nodes-secret")))
 
             #expect(throws: RegistryFile.Unusable.self) { try copy.read() }
         }
@@ -267,7 +267,7 @@ extension Registrar.State {
         try await Site.with { site in
             try site.sandbox.write(secret.reveal(), to: "secret")
             let store = try FileStore(folder: site.sandbox.path, logger: LogBook().logger)
-            let copy = RegistryFile(folder: site.sandbox.path, secret: store.secret)
+            let copy = RegistryFile(folder: site.sandbox.path, keyring: Keyring(store.secret))
             var bench = try Bench()
             try await copy.write(bench.make(.putClient("shop")).entries.map(\.json))
 

@@ -45,7 +45,7 @@ extension StoreTests {
 
         @Test(arguments: [RedisReply.null, .array([.integer(.max)]), .array([.integer(1)])])
         func replyThatNoScriptGivesIsRefused(reply: RedisReply) throws {
-            let scripts = Scripts(cluster: "test", secret: secret)
+            let scripts = Scripts(cluster: "test", keyring: Keyring(secret))
 
             let error = try #require(throws: RedisError.self) {
                 try scripts.decode(ScriptReply(reply, connectionID: 0), for: .tick(Tick(member: alice)))

@@ -109,9 +109,9 @@ extension StoreTests {
                 try await store.put(credential(version: 7))
                 let sealed = try await server.send("HGET", key("tok:wxshop"), "token").text
 
-                let otherCluster = Scripts(cluster: "other", secret: secret)
+                let otherCluster = Scripts(cluster: "other", keyring: Keyring(secret))
 
-                #expect(otherCluster.openCredential(sealed, of: shop, version: 7) == nil)
+                #expect(otherCluster.decryptCredential(sealed, of: shop, version: 7) == nil)
             }
         }
 

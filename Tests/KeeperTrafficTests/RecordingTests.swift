@@ -34,7 +34,7 @@ import Testing
             await first.writer.flush()
             await second.writer.flush()
 
-            let recent = try await CallReader(store: store, seal: seal).read()
+            let recent = try await CallReader(store: store, keyring: keyring).read()
             #expect(recent.newest(3, matching: CallFilter()).map { $0.node + $0.path } == ["a/4", "b/3", "a/2"])
         }
     }
@@ -42,7 +42,7 @@ import Testing
     @Test func `a reader gets each batch once, and starts again when its place is gone`() async throws {
         try await withStore { store in
             var node = TestNode(store: store)
-            var tail = LogTail(.succeeded, store: store, seal: seal)
+            var tail = LogTail(.succeeded, store: store, keyring: keyring)
             for path in ["/1", "/2"] {
                 node.call(path)
                 await node.writer.flush()
@@ -98,7 +98,7 @@ import Testing
         var ledger = UsageLedger(
             day: BeijingDay(of: .now),
             store: SQLiteTrafficStore(folder: "/nonexistent"),
-            seal: seal
+            keyring: keyring
         )
         let keys = (0..<6000).map { UsageKey(client: "client\($0)", app: "wx1", path: "/a") }
         _ = ledger.enter(Dictionary(uniqueKeysWithValues: keys.map { ($0, UsageCounts(calls: 1)) }), hour: 0)
@@ -144,13 +144,13 @@ import Testing
             node.call()
             await node.writer.flush()
             #expect(try await store.usage().clients["shop"]?.calls == 1)
-            #expect(try await SightingBook(store: store, seal: seal).read([[1]]).count == 1)
+            #expect(try await SightingBook(store: store, keyring: keyring).read([[1]]).count == 1)
         }
     }
 
     @Test func `a key keeps its last ten addresses, whichever nodes saw them`() async throws {
         try await withStore { store in
-            let book = SightingBook(store: store, seal: seal)
+            let book = SightingBook(store: store, keyring: keyring)
             for number in 1...12 {
                 let address = try #require(IPAddress("10.0.0.\(number)"))
                 var news: [[UInt8]: [Sighting]] = [

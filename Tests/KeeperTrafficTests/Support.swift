@@ -5,7 +5,7 @@ import TestSupport
 
 @testable import KeeperTraffic
 
-let seal = TrafficSeal(secret: Secret("a secret for tests"), cluster: "test")
+let keyring = Keyring(Secret("a secret for tests"))
 
 /// The recording side of a node, which writes when the test says so.
 struct TestNode {
@@ -15,7 +15,7 @@ struct TestNode {
 
     init(_ name: String = "a", store: any TrafficStore) {
         recorder = TrafficRecorder(node: NodeName(name), callLogger: nil)
-        writer = TrafficWriter(store: store, seal: seal, recorder: recorder, logger: log.logger)
+        writer = TrafficWriter(store: store, keyring: keyring, recorder: recorder, logger: log.logger)
     }
 
     func call(_ path: String = "/a/send", client: String = "shop", errcode: Int = 0, at time: UnixTime = .now) {
@@ -36,10 +36,10 @@ func withStore(_ body: (SQLiteTrafficStore) async throws -> Void) async throws {
 
 extension TrafficStore {
     func usage(on day: BeijingDay = BeijingDay(of: .now)) async throws -> DayUsage {
-        try await UsageReader(store: self, seal: seal).read(day)
+        try await UsageReader(store: self, keyring: keyring).read(day)
     }
 
     func calls(matching filter: CallFilter = CallFilter()) async throws -> [CallRecord] {
-        try await CallReader(store: self, seal: seal).read().newest(30_000, matching: filter)
+        try await CallReader(store: self, keyring: keyring).read().newest(30_000, matching: filter)
     }
 }

@@ -52,8 +52,8 @@ import Testing
         outage: TrafficWriter.Outage?,
         isStoreWorking: Bool = true
     ) async -> TrafficAlarms {
-        let usageReader = UsageReader(store: store, seal: seal)
-        var monitor = TrafficMonitor(node: NodeName("a"), store: store, seal: seal, usageReader: usageReader)
+        let usageReader = UsageReader(store: store, keyring: keyring)
+        var monitor = TrafficMonitor(node: NodeName("a"), store: store, keyring: keyring, usageReader: usageReader)
         return await monitor.alarms(
             adding: own,
             ownUsage: DayUsage(),

@@ -51,7 +51,7 @@ func withRedisStore(acl: [String] = [], _ body: (RedisStore, RedisServer) async 
         let store = RedisStore(
             cluster: "prod",
             route: .address(endpoint),
-            secret: Secret("secret"),
+            keyring: Keyring(Secret("secret")),
             logger: LogBook().logger
         )
         try await body(store, server)

@@ -9,7 +9,7 @@ struct ActionPerformer: Sendable {
     let weChat: WeChatAPI
     let peers: PeerClient
     let directory: CurrentDirectory
-    let secret: ClusterSecret
+    let fingerprints: Keyring
     let inventories: InventoryMonitor
     let shellAlarms: ShellAlarms
     let facts: ProcessFacts
@@ -73,7 +73,7 @@ struct ActionPerformer: Sendable {
     /// A probe would show the old account's token to the new account's server.
     private func app(_ id: AppID, ifStillOf plannedAccount: Fingerprint?) -> App? {
         guard let app = directory[id] else { return nil }
-        let account = app.account { secret.fingerprint(of: $0) }
+        let account = app.account { fingerprints.fingerprint(of: $0) }
         return account == plannedAccount ? app : nil
     }
 

@@ -1,6 +1,7 @@
 import Basics
 import KeeperConfiguration
 import KeeperCore
+import KeeperStore
 
 // Nodes of different versions compare the hashes of the texts in this file. If you reword one, they will report a
 // difference for as long as an upgrade takes. A property of an app or a client that is not among the facts below is
@@ -10,26 +11,26 @@ extension Inventory {
     /// Hashes what apps and clients do, whatever the order of the lists and wherever the secrets are kept.
     ///
     /// An app's `name` and `kind` are left out, since they are only labels.
-    init(apps: [App], clients: [Client], secret: ClusterSecret) {
+    init(apps: [App], clients: [Client], keyring: Keyring) {
         var items: [Item: [Aspect: Fingerprint]] = [:]
         for app in apps {
             items[.app(app.id)] = [
-                .secret: secret.inventoryHash(of: [app.secret.reveal()]),
-                .settings: secret.inventoryHash(of: app.settingFacts),
+                .secret: keyring.inventoryHash(of: [app.secret.reveal()]),
+                .settings: keyring.inventoryHash(of: app.settingFacts),
             ]
         }
         for client in clients {
             items[.client(client.id)] = [
-                .keys: secret.inventoryHash(of: client.keyFacts),
-                .rights: secret.inventoryHash(of: client.rightFacts),
-                .settings: secret.inventoryHash(of: client.limitFacts),
+                .keys: keyring.inventoryHash(of: client.keyFacts),
+                .rights: keyring.inventoryHash(of: client.rightFacts),
+                .settings: keyring.inventoryHash(of: client.limitFacts),
             ]
         }
 
         let allHashes = items.flatMap { item, hashes in
             hashes.map { aspect, hash in "\(item.name) \(aspect.rawValue) \(hash)" }
         }
-        self.init(items: items, digest: secret.inventoryHash(of: allHashes))
+        self.init(items: items, digest: keyring.inventoryHash(of: allHashes))
     }
 }
 

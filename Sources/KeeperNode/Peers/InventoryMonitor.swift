@@ -1,5 +1,6 @@
 import KeeperConfiguration
 import KeeperCore
+import KeeperStore
 import Synchronization
 import Threads
 
@@ -16,10 +17,10 @@ final class InventoryMonitor: Sendable {
         let clients: [Client]
         let digest: Fingerprint
 
-        init(_ configuration: Configuration, secret: ClusterSecret) {
+        init(_ configuration: Configuration, keyring: Keyring) {
             apps = configuration.apps
             clients = configuration.clients
-            digest = Inventory(apps: apps, clients: clients, secret: secret).digest
+            digest = Inventory(apps: apps, clients: clients, keyring: keyring).digest
         }
     }
 
@@ -35,13 +36,13 @@ final class InventoryMonitor: Sendable {
     private static let period = Duration.seconds(1)
 
     private let source: Mutex<Source>
-    private let secret: ClusterSecret
+    private let keyring: Keyring
     private let peers: PeerClient
     private let table: ReadTable
 
-    init(_ configuration: Configuration, secret: ClusterSecret, peers: PeerClient, table: ReadTable) {
-        source = Mutex(Source(configuration, secret: secret))
-        self.secret = secret
+    init(_ configuration: Configuration, keyring: Keyring, peers: PeerClient, table: ReadTable) {
+        self.keyring = keyring.derived(for: "inventory \(configuration.clusterName)")
+        source = Mutex(Source(configuration, keyring: self.keyring))
         self.peers = peers
         self.table = table
     }
@@ -52,12 +53,12 @@ final class InventoryMonitor: Sendable {
     /// This node's inventory; takes time in proportion to the number of apps and clients.
     var inventory: Inventory {
         let source = source.withLock { $0 }
-        return Inventory(apps: source.apps, clients: source.clients, secret: secret)
+        return Inventory(apps: source.apps, clients: source.clients, keyring: keyring)
     }
 
     /// Takes over the apps and clients of a configuration that was reloaded.
     func configure(_ configuration: Configuration) {
-        let next = Source(configuration, secret: secret)
+        let next = Source(configuration, keyring: keyring)
         source.withLock { $0 = next }
     }
 

@@ -12,13 +12,13 @@ struct PeerClient: Sendable {
     /// The first attempt may only teach us the other node's time.
     private static let maxAttempts = 2
 
-    private let seal: Seal
+    private let keyring: Keyring
     private let caFile: String?
     private let clock = PeerClock()
 
     /// - Parameter caFile: The authorities for nodes that are reached over TLS; nil means those of the system.
-    init(secret: ClusterSecret, caFile: String?) {
-        seal = secret.seal
+    init(keyring: Keyring, cluster: String, caFile: String?) {
+        self.keyring = keyring.derived(for: PeerRequest.purpose(in: cluster))
         self.caFile = caFile
     }
 
@@ -79,10 +79,11 @@ struct PeerClient: Sendable {
             let request = PeerRequest(question: question, recipient: node.incarnation, time: theirTime)
             let response = try await post(request, to: node, timeout: timeout)
 
-            guard let reply: PeerRequest.Reply = seal.open(response.text, for: request.replyPurpose) else {
+            guard let reply: PeerRequest.Reply = keyring.decryptJSON(response.text, context: request.replyContext)
+            else {
                 let error =
                     response.status == 200
-                    ? "the reply is not sealed with our cluster.secret" : "HTTP \(response.status)"
+                    ? "the reply is not encrypted with our cluster.secret" : "HTTP \(response.status)"
                 throw .forwardFailed(to: node, error: error)
             }
             switch reply {
@@ -101,7 +102,7 @@ struct PeerClient: Sendable {
                 try HTTPURL(node.address + PeerResponder.path),
                 method: "POST",
                 headers: ["Content-Type": "application/octet-stream"],
-                body: Array(seal.seal(request, for: PeerRequest.sealPurpose).utf8),
+                body: Array(keyring.encryptJSON(request, context: PeerRequest.context).utf8),
                 caFile: caFile
             )
             post.responseLimit = request.question.maxReplyBytes

@@ -39,7 +39,7 @@ struct PeerRequest: Codable {
         case wrongRecipient
     }
 
-    static let sealPurpose = "request"
+    static let context = "request"
 
     var question: Question
     var recipient: Incarnation
@@ -47,6 +47,9 @@ struct PeerRequest: Codable {
     var time: Instant
     var nonce = UInt64.random(in: 0 ... .max)
 
-    /// The purpose for which the reply to this request is sealed.
-    var replyPurpose: String { "reply \(nonce)" }
+    /// The context in which the reply to this request is encrypted.
+    var replyContext: String { "reply \(nonce)" }
+
+    /// What both sides derive their keyring for.
+    static func purpose(in cluster: String) -> String { "peers \(cluster)" }
 }

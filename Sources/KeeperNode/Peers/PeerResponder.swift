@@ -1,4 +1,5 @@
 import Basics
+import KeeperConfiguration
 import KeeperCore
 import KeeperStore
 package import Logging
@@ -14,7 +15,7 @@ package final class PeerResponder: Sendable {
     private static let tolerance = Duration.seconds(60)
 
     private let provider: any Provider
-    private let seal: Seal
+    private let keyring: Keyring
     private let logger: Logger
     private let clock = PeerClock()
     private let nonces = Mutex(RecentNonces(retention: tolerance * 2))
@@ -22,27 +23,28 @@ package final class PeerResponder: Sendable {
     package init(provider: any Provider, logger: Logger) {
         self.provider = provider
         self.logger = logger
-        seal = provider.secret.seal
+        let cluster = provider.directory.value.configuration.clusterName
+        keyring = provider.keyring.derived(for: PeerRequest.purpose(in: cluster))
     }
 
-    /// The sealed reply; nil unless the body is a new request from a node of this cluster.
+    /// The encrypted reply; nil unless the body is a new request from a node of this cluster.
     package func answer(_ body: [UInt8]) async -> [UInt8]? {
-        guard let request = open(body) else { return nil }
-        guard request.recipient == provider.state.me.incarnation else { return sealed(.wrongRecipient, for: request) }
+        guard let request = decrypt(body) else { return nil }
+        guard request.recipient == provider.state.me.incarnation else { return encrypt(.wrongRecipient, for: request) }
 
         let now = clock.now
         let validTimes = (now - Self.tolerance)...(now + Self.tolerance)
-        guard validTimes.contains(request.time) else { return sealed(.wrongTime(now: now), for: request) }
+        guard validTimes.contains(request.time) else { return encrypt(.wrongTime(now: now), for: request) }
 
         let isNew = nonces.withLock { $0.admit(request.nonce, at: now) }
         guard isNew else { return nil }
-        return sealed(await reply(to: request.question), for: request)
+        return encrypt(await reply(to: request.question), for: request)
     }
 
     /// Anybody can send these bytes, so they become a `String` only if they are short and plain ASCII.
-    private func open(_ body: [UInt8]) -> PeerRequest? {
+    private func decrypt(_ body: [UInt8]) -> PeerRequest? {
         guard body.count <= Self.maxRequestBytes, body.allSatisfy(\.isVisible) else { return nil }
-        return seal.open(String(utf8: body), for: PeerRequest.sealPurpose)
+        return keyring.decryptJSON(String(utf8: body), context: PeerRequest.context)
     }
 
     private func reply(to question: PeerRequest.Question) async -> PeerRequest.Reply {
@@ -64,7 +66,7 @@ package final class PeerResponder: Sendable {
         }
     }
 
-    private func sealed(_ reply: PeerRequest.Reply, for request: PeerRequest) -> [UInt8] {
-        Array(seal.seal(reply, for: request.replyPurpose).utf8)
+    private func encrypt(_ reply: PeerRequest.Reply, for request: PeerRequest) -> [UInt8] {
+        Array(keyring.encryptJSON(reply, context: request.replyContext).utf8)
     }
 }

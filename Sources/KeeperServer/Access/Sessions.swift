@@ -1,5 +1,6 @@
 import Basics
 import KeeperConfiguration
+import KeeperStore
 
 /// Signs and verifies the cookie of the page's login; every node can verify those of every other, and nothing is stored.
 ///
@@ -13,7 +14,7 @@ struct Sessions: Sendable {
     /// Several times the longest that we issue.
     private static let maxCookieBytes = 512
 
-    let signingKey: [UInt8]
+    let keyring: Keyring
 
     /// Returns our `NAME=VALUE` from a `Cookie` header, which may have thousands of other cookies in any encoding.
     static func cookie(in header: String) -> String? {
@@ -52,6 +53,6 @@ struct Sessions: Sendable {
 
     private func value(for holder: Directory.KeyHolder, expiry: Int) -> String {
         let signed = holder.key.digest + "\(expiry) \(holder.client.id)".utf8
-        return "\(expiry):\(Crypto.hmac(signed, key: signingKey).hex):\(holder.client.id)"
+        return "\(expiry):\(keyring.hmac(signed).hex):\(holder.client.id)"
     }
 }

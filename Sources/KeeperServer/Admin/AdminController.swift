@@ -200,7 +200,7 @@ struct AdminController: Sendable {
 
     private func document(of client: Client, in registry: Registry, sightings: SightingsByDigest?) -> ClientDocument {
         ClientDocument(client, in: registry) { key in
-            let fingerprint = provider.secret.fingerprint(of: Token(key.digest.hex))
+            let fingerprint = provider.fingerprint(of: Token(key.digest.hex))
             return ClientDocument.Key(key, fingerprint: fingerprint, sightings: sightings?[key.digest, default: []])
         }
     }

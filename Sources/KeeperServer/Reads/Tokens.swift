@@ -57,7 +57,7 @@ final class Tokens: Sendable {
     }
 
     func fingerprint(of token: Token) -> Fingerprint {
-        provider.secret.fingerprint(of: token)
+        provider.fingerprint(of: token)
     }
 
     /// Asks the leader for another token, and waits for it for at most `Schedule.maxRefreshWait`.

@@ -4,9 +4,9 @@ import FoundationEssentials
 import KeeperCore
 import Synchronization
 
-/// The file behind `FileStore`: lines of JSON, sealed as a whole and replaced atomically.
+/// The file behind `FileStore`: lines of JSON, encrypted as a whole and replaced atomically.
 ///
-/// Its folder also holds the `secret` of the seal, and a lock that keeps other processes out.
+/// Its folder also holds the node's `secret`, and a lock that keeps other processes out.
 final class StateFile: Sendable {
     struct Contents {
         var records: [CredentialID: Record] = [:]
@@ -27,7 +27,7 @@ final class StateFile: Sendable {
         let json: Data
     }
 
-    private static let sealPurpose = "state file"
+    private static let context = "state"
     private static let newline = UInt8(ascii: "\n")
     private static let newSecretBytes = 32
     private static let minSecretLength = 32
@@ -35,7 +35,7 @@ final class StateFile: Sendable {
     let secret: Secret
 
     private let folder: String
-    private let seal: Seal
+    private let keyring: Keyring
     /// A file of its own, because a lock on the state file would be lost when that is replaced.
     private let lockFile: OpenFile
     /// Writing blocks, so it happens here.
@@ -53,7 +53,7 @@ final class StateFile: Sendable {
         } else {
             secret = try Self.createSecret(in: folder)
         }
-        seal = Seal(secret: secret, cluster: "")
+        keyring = Keyring(secret).derived(for: "state file")
     }
 
     func unlock() {
@@ -81,11 +81,11 @@ final class StateFile: Sendable {
     ///
     /// A file that cannot be read may be intact, so that is an error.
     func read() throws(StoreError) -> Contents? {
-        guard let sealed = try Self.readIfPresent(folder + "/state") else { return Contents() }
-        guard let plain = seal.open(bytes: sealed, for: Self.sealPurpose) else { return nil }
+        guard let encrypted = try Self.readIfPresent(folder + "/state") else { return Contents() }
+        guard let plain = keyring.decrypt([UInt8](encrypted), context: Self.context) else { return nil }
 
         var contents = Contents()
-        for json in plain.split(separator: Self.newline) {
+        for json in Data(plain).split(separator: Self.newline) {
             guard let entry = try? JSONDecoder().decode(Entry.self, from: json) else { return nil }
             switch entry {
             case .record(let id, let record):
@@ -117,8 +117,8 @@ final class StateFile: Sendable {
 
     private func writeBlocking(_ contents: Contents) -> Result<Void, StoreError> {
         do {
-            let sealed = try seal.seal(bytes: encode(contents), for: Self.sealPurpose)
-            try OpenFile.replace("state", in: folder, with: sealed)
+            let encrypted = try keyring.encrypt(encode(contents), context: Self.context)
+            try OpenFile.replace("state", in: folder, with: Data(encrypted))
             return .success(())
         } catch let error as StoreError {
             return .failure(error)

@@ -1,4 +1,4 @@
-package import Basics
+import Basics
 package import Certificates
 package import KeeperCore
 import KeeperMessages
@@ -40,12 +40,12 @@ package final class RedisStore: Store {
     package convenience init(
         cluster: String,
         route: RedisRoute,
-        secret: Secret,
+        keyring: Keyring,
         budgetBytes: Int = RedisBudget.defaultBytes,
         logger: Logger
     ) {
         self.init(
-            scripts: Scripts(cluster: cluster, secret: secret),
+            scripts: Scripts(cluster: cluster, keyring: keyring),
             route: route,
             lookup: RedisConnector.systemLookup,
             budgetBytes: budgetBytes,

@@ -187,16 +187,16 @@ end
 
 local scripts = {}
 
-function scripts.tick(incarnation, node, address, sealedHolder, sealedMember, isLeaving, takesReleased,
+function scripts.tick(incarnation, node, address, encryptedHolder, encryptedMember, isLeaving, takesReleased,
                       expiredEpoch, expiredBeat, highestEpoch, cursor, pageSize)
-  local me = { holder = incarnation, node = node, address = address, member = sealedHolder }
+  local me = { holder = incarnation, node = node, address = address, member = encryptedHolder }
   local lease =
     renewOrTakeLease(me, takesReleased == '1', tonumber(expiredEpoch), tonumber(expiredBeat), counter(highestEpoch))
   local nodes = readNodes()
   if isLeaving == '1' then
     redis.call('HDEL', nodesKey, node)
   else
-    redis.call('HSET', nodesKey, node, digits(now) .. ' ' .. sealedMember)
+    redis.call('HSET', nodesKey, node, digits(now) .. ' ' .. encryptedMember)
   end
   local changes, nextCursor = readChanges(cursor, pageSize)
   local records = {}

@@ -1,16 +1,16 @@
-package import Basics
+import Basics
 import Dispatch
 import FoundationEssentials
 package import KeeperCore
 import Synchronization
 import Threads
 
-/// A node's own copy of the registry's entries: lines of JSON, sealed as a whole and replaced atomically.
+/// A node's own copy of the registry's entries: lines of JSON, encrypted as a whole and replaced atomically.
 ///
 /// The file appears with the first entry, so a node that only uses its configuration needs no folder. The caller
 /// must hold the folder's lock; see `StateFolder`.
 package final class RegistryFile: Sendable {
-    /// The file exists, but cannot be read or does not open.
+    /// The file exists, but cannot be read or decrypted.
     ///
     /// Starting without it could bring a revoked key back.
     package struct Unusable: Error {
@@ -19,43 +19,33 @@ package final class RegistryFile: Sendable {
 
     package struct Contents: Sendable {
         package var records: [[UInt8]] = []
-        /// Whether they came from under another seal, and so have yet to be saved under the current one.
+        /// Whether they came from under another key, and so have yet to be saved under the current one.
         package var needsSaving = false
     }
 
-    private struct ClusterMember {
-        let cluster: String
-        let secret: Secret
-        let previousSecret: Secret?
-    }
-
     private static let name = "registry"
-    /// In a cluster, the file begins with a line that has this and the cluster's name, on which the seal depends.
+    /// In a cluster, the file begins with a line that has this and the cluster's name, on which the key depends.
     private static let headerPrefix = "cluster: "
-    private static let sealPurpose = "registry file"
     private static let newline = UInt8(ascii: "\n")
     private static let writeTimeout = Duration.seconds(2)
 
     private let folder: String
-    private let seal: Seal
-    /// Nil for a single node.
-    private let member: ClusterMember?
+    /// Empty for a single node.
+    private let cluster: String
+    /// Not yet derived, because the file may have been written under another cluster's name.
+    private let keyring: Keyring
     /// Writing blocks, so it happens here.
     private let queue = DispatchQueue(label: "registry-file")
     private let isWriting = Atomic(false)
 
-    /// The copy of a single node, under the secret of its `FileStore`.
-    package init(folder: String, secret: Secret) {
+    /// - Parameters:
+    ///   - folder: The node's state folder.
+    ///   - cluster: The cluster's name; nil for a single node.
+    ///   - keyring: Its secondary secret is `cluster.previous-secret`.
+    package init(folder: String, cluster: String? = nil, keyring: Keyring) {
         self.folder = folder
-        seal = Seal(secret: secret, cluster: "")
-        member = nil
-    }
-
-    /// The copy of one node of a cluster.
-    package init(folder: String, cluster: String, secret: Secret, previousSecret: Secret?) {
-        self.folder = folder
-        seal = Seal(secret: secret, cluster: cluster)
-        member = ClusterMember(cluster: cluster, secret: secret, previousSecret: previousSecret)
+        self.cluster = cluster ?? ""
+        self.keyring = keyring
     }
 
     /// Reads the file, and blocks meanwhile.
@@ -67,13 +57,12 @@ package final class RegistryFile: Sendable {
         guard FileManager.default.fileExists(atPath: path) else { return Contents() }
         guard let bytes = FileManager.default.contents(atPath: path) else { throw Unusable(path: path) }
 
-        let (cluster, sealed) = Self.splitHeader(from: bytes)
-        if let records = Self.records(in: sealed, under: seal) { return Contents(records: records) }
-
-        for secret in formerSecrets(ofCluster: cluster) {
-            guard let records = Self.records(in: sealed, under: Seal(secret: secret, cluster: cluster)) else {
-                continue
-            }
+        let (writtenCluster, encrypted) = Self.splitHeader(from: bytes)
+        if let records = Self.decrypt(encrypted, of: cluster, with: keyring.primary) {
+            return Contents(records: records)
+        }
+        for former in formerKeyrings(ofCluster: writtenCluster) {
+            guard let records = Self.decrypt(encrypted, of: writtenCluster, with: former) else { continue }
             return Contents(records: records, needsSaving: true)
         }
         throw Unusable(path: path)
@@ -88,9 +77,9 @@ package final class RegistryFile: Sendable {
                 plain.append(contentsOf: record)
                 plain.append(Self.newline)
             }
-            let header = member.map { "\(Self.headerPrefix)\($0.cluster)\n" } ?? ""
-            let sealed = seal.seal(bytes: plain, for: Self.sealPurpose)
-            try OpenFile.replace(Self.name, in: folder, with: Data(header.utf8) + sealed)
+            let header = cluster.isEmpty ? "" : "\(Self.headerPrefix)\(cluster)\n"
+            let encrypted = keyring.derived(for: Self.purpose(of: cluster)).encrypt(plain, context: Self.name)
+            try OpenFile.replace(Self.name, in: folder, with: Data(header.utf8) + Data(encrypted))
         }
     }
 
@@ -106,25 +95,27 @@ package final class RegistryFile: Sendable {
     // MARK: Reading
 
     /// The cluster's name is empty if a single node wrote the file.
-    private static func splitHeader(from bytes: Data) -> (cluster: String, sealed: Data) {
+    private static func splitHeader(from bytes: Data) -> (cluster: String, encrypted: Data) {
         guard bytes.starts(with: headerPrefix.utf8), let end = bytes.firstIndex(of: newline) else { return ("", bytes) }
         let name = bytes[..<end].dropFirst(headerPrefix.utf8.count)
         return (String(utf8: Array(name)), Data(bytes[(end + 1)...]))
     }
 
     /// The secrets under which this node may have written the file, when it belonged to this cluster or to none.
-    private func formerSecrets(ofCluster cluster: String) -> [Secret] {
-        guard let member else { return [] }
+    private func formerKeyrings(ofCluster writtenCluster: String) -> [Keyring] {
+        guard !cluster.isEmpty else { return [] }
         // The current secret does not count for another cluster, whose apps and clients must not get in by accident.
-        guard cluster.isEmpty else { return [member.previousSecret].compactMap(\.self) }
+        guard writtenCluster.isEmpty else { return [keyring.secondary].compactMap(\.self) }
         // A single node's secret is still in the folder, or has become the cluster's.
-        return [FileStore.secret(in: folder), member.secret, member.previousSecret].compactMap(\.self)
+        return [FileStore.secret(in: folder).map { Keyring($0) }, keyring].compactMap(\.self)
     }
 
-    private static func records(in sealed: Data, under seal: Seal) -> [[UInt8]]? {
-        guard let plain = seal.open(bytes: sealed, for: sealPurpose) else { return nil }
-        return [UInt8](plain).split(separator: newline).map(Array.init)
+    private static func decrypt(_ encrypted: Data, of cluster: String, with keyring: Keyring) -> [[UInt8]]? {
+        let plain = keyring.derived(for: purpose(of: cluster)).decrypt([UInt8](encrypted), context: name)
+        return plain?.split(separator: newline).map(Array.init)
     }
+
+    private static func purpose(of cluster: String) -> String { "registry file \(cluster)" }
 
     // MARK: Writing
 

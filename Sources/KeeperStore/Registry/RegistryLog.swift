@@ -1,9 +1,7 @@
-package import Basics
-import FoundationEssentials
 package import KeeperCore
 import RedisClient
 
-/// The list in Redis through which nodes pass each other the entries of the registry, sealed and oldest first.
+/// The list in Redis through which nodes pass each other the entries of the registry, encrypted and oldest first.
 ///
 /// It is only a means of transport. Redis may lose it or go back to an older one, which a reader notices because its
 /// `Position` no longer fits.
@@ -20,26 +18,24 @@ package struct RegistryLog: Sendable {
     package struct Page: Sendable {
         /// Whether the page begins with the first record, because that was asked for or the position did not fit.
         package let isFromStart: Bool
-        /// The records that open with the cluster's secret.
+        /// The records that were encrypted with the cluster's secret.
         package var records: [[UInt8]] = []
-        /// The records that open with `cluster.previous-secret`.
-        package var previouslySealedRecords: [[UInt8]] = []
+        /// The records that were encrypted with `cluster.previous-secret`.
+        package var previousSecretRecords: [[UInt8]] = []
         package let end: Position
         package let hasMore: Bool
     }
 
-    private static let sealPurpose = "registry entry"
+    private static let context = "entry"
     private static let timeout = Duration.seconds(1)
 
     private let session: RedisSession
-    private let seal: Seal
-    private let previousSeal: Seal?
+    private let keyring: Keyring
 
     /// Uses the store's connections, and so works for as long as the store does.
-    package init(in store: RedisStore, cluster: String, secret: Secret, previousSecret: Secret?) {
+    package init(in store: RedisStore, cluster: String, keyring: Keyring) {
         session = store.session
-        seal = Seal(secret: secret, cluster: cluster)
-        previousSeal = previousSecret.map { Seal(secret: $0, cluster: cluster) }
+        self.keyring = keyring.derived(for: "registry log \(cluster)")
     }
 
     /// The records after a position: at most 500, and little more than a megabyte.
@@ -48,20 +44,20 @@ package struct RegistryLog: Sendable {
         guard let start = result[0].integer, let length = result[1].integer else {
             throw StoreError(RedisError.unexpectedReply)
         }
-        let sealedRecords = result[3].elements
+        let encryptedRecords = result[3].elements
 
         let isFromStart = start == 0
-        let endLength = (isFromStart ? 0 : position.length) + sealedRecords.count
+        let endLength = (isFromStart ? 0 : position.length) + encryptedRecords.count
         var page = Page(
             isFromStart: isFromStart,
             end: Position(length: endLength, mark: result[2].text),
             hasMore: endLength < length
         )
-        for sealed in sealedRecords.compactMap({ Data(base64Encoded: $0.text) }) {
-            if let record = seal.open(bytes: sealed, for: Self.sealPurpose) {
-                page.records.append(Array(record))
-            } else if let record = previousSeal?.open(bytes: sealed, for: Self.sealPurpose) {
-                page.previouslySealedRecords.append(Array(record))
+        for encrypted in encryptedRecords {
+            if let record = keyring.primary.decrypt(base64: encrypted.text, context: Self.context) {
+                page.records.append(record)
+            } else if let record = keyring.secondary?.decrypt(base64: encrypted.text, context: Self.context) {
+                page.previousSecretRecords.append(record)
             }
         }
         return page
@@ -80,8 +76,8 @@ package struct RegistryLog: Sendable {
         at position: Position,
         isReplacing: Bool = false
     ) async throws(StoreError) -> Bool {
-        let sealed = records.map { seal.seal(bytes: $0, for: Self.sealPurpose).base64EncodedString() }
-        let script = session.scripts.appendToRegistry(sealed, at: position, isReplacing: isReplacing)
+        let encrypted = records.map { keyring.encryptToBase64($0, context: Self.context) }
+        let script = session.scripts.appendToRegistry(encrypted, at: position, isReplacing: isReplacing)
         return try await run(script) == .integer(1)
     }
 

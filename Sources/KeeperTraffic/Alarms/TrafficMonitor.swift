@@ -26,10 +26,10 @@ struct TrafficMonitor {
     /// The last time at which the store did not answer the rest of the node either.
     private var lastStoreFailure: ContinuousClock.Instant?
 
-    init(node: NodeName, store: any TrafficStore, seal: TrafficSeal, usageReader: UsageReader) {
+    init(node: NodeName, store: any TrafficStore, keyring: Keyring, usageReader: UsageReader) {
         self.node = node
         self.usageReader = usageReader
-        tail = LogTail(.summaries, store: store, seal: seal)
+        tail = LogTail(.summaries, store: store, keyring: keyring)
     }
 
     /// The current alarms.

@@ -15,7 +15,7 @@ actor CallReader {
     private static let maxSharedNames = 2000
 
     private let store: any TrafficStore
-    private let seal: TrafficSeal
+    private let keyring: Keyring
     private var copies: [TrafficLog: Copy] = [:]
     /// Lets the calls in the copies share the memory of their names and paths.
     private var names: Set<String> = []
@@ -24,9 +24,9 @@ actor CallReader {
     /// When the last update that succeeded began.
     private var updatedAt = ContinuousClock.now - idleTime
 
-    init(store: any TrafficStore, seal: TrafficSeal) {
+    init(store: any TrafficStore, keyring: Keyring) {
         self.store = store
-        self.seal = seal
+        self.keyring = keyring
     }
 
     func read() async throws(StoreError) -> RecentCalls {
@@ -60,7 +60,7 @@ actor CallReader {
 
     /// The copy is taken out while it changes, or each change would duplicate it.
     private func catchUp(with log: TrafficLog) async throws(StoreError) {
-        var copy = copies.removeValue(forKey: log) ?? Copy(tail: LogTail(log, store: store, seal: seal))
+        var copy = copies.removeValue(forKey: log) ?? Copy(tail: LogTail(log, store: store, keyring: keyring))
         defer { copies[log] = copy }
         for _ in 1...LogTail.maxSteps {
             let step = try await copy.tail.next()

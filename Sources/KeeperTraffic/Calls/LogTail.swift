@@ -16,13 +16,13 @@ struct LogTail {
 
     private let log: TrafficLog
     private let store: any TrafficStore
-    private let seal: TrafficSeal
+    private let keyring: Keyring
     private var lastBatch: TrafficLog.Batch?
 
-    init(_ log: TrafficLog, store: any TrafficStore, seal: TrafficSeal) {
+    init(_ log: TrafficLog, store: any TrafficStore, keyring: Keyring) {
         self.log = log
         self.store = store
-        self.seal = seal
+        self.keyring = keyring
     }
 
     /// Each page begins with the last batch of the page before.
@@ -39,12 +39,12 @@ struct LogTail {
             batches = batches[(index + 1)...]
         }
         lastBatch = batches.last ?? lastBatch
-        let lines = batches.flatMap { seal.open($0.text, for: log.purpose) }
+        let lines = batches.flatMap { keyring.decryptTable($0.text, context: log.context) }
         return Step(calls: lines.compactMap(CallRecord.init(fields:)), hasMore: page.hasMore && !batches.isEmpty)
     }
 }
 
 extension TrafficLog {
-    /// What its batches are sealed for.
-    var purpose: String { "calls \(rawValue)" }
+    /// The context in which its batches are encrypted.
+    var context: String { "calls \(rawValue)" }
 }

@@ -21,7 +21,7 @@ struct TrafficWriter {
     private(set) var ledger: UsageLedger
 
     private let store: any TrafficStore
-    private let seal: TrafficSeal
+    private let keyring: Keyring
     private let recorder: TrafficRecorder
     private let logger: Logger
     private var unwrittenSightings: [[UInt8]: [Sighting]] = [:]
@@ -30,12 +30,12 @@ struct TrafficWriter {
     /// The error that has ended this round's writing.
     private var failure: StoreError?
 
-    init(store: any TrafficStore, seal: TrafficSeal, recorder: TrafficRecorder, logger: Logger) {
+    init(store: any TrafficStore, keyring: Keyring, recorder: TrafficRecorder, logger: Logger) {
         self.store = store
-        self.seal = seal
+        self.keyring = keyring
         self.recorder = recorder
         self.logger = logger
-        ledger = UsageLedger(day: BeijingDay(of: .now), store: store, seal: seal)
+        ledger = UsageLedger(day: BeijingDay(of: .now), store: store, keyring: keyring)
     }
 
     /// Writes all that has been noted, and returns the summaries of the calls whether or not that has worked.
@@ -67,7 +67,7 @@ struct TrafficWriter {
     /// Returns the number of requests that were dropped.
     private mutating func write(_ counts: [UsageKey: UsageCounts], of hour: BeijingDay.Hour) async -> Int {
         if ledger.day != hour.day {
-            ledger = UsageLedger(day: hour.day, store: store, seal: seal)
+            ledger = UsageLedger(day: hour.day, store: store, keyring: keyring)
         }
         let rows = ledger.enter(counts, hour: hour.number)
         let isWritten = await attempt { writer throws(StoreError) in try await writer.ledger.write(rows) }
@@ -79,7 +79,7 @@ struct TrafficWriter {
         var droppedCount = 0
         for batch in calls.chunks {
             let isWritten = await attempt { writer throws(StoreError) in
-                let text = writer.seal.seal(batch.map(\.fields), for: log.purpose)
+                let text = writer.keyring.encryptTable(batch.map(\.fields), context: log.context)
                 try await writer.store.append(text, count: batch.count, to: log)
             }
             droppedCount += isWritten ? 0 : batch.count
@@ -91,7 +91,7 @@ struct TrafficWriter {
         unwrittenSightings.merge(sightings) { Sighting.latest(of: $1 + $0) }
         guard !unwrittenSightings.isEmpty else { return }
         _ = await attempt { writer throws(StoreError) in
-            try await SightingBook(store: writer.store, seal: writer.seal).merge(&writer.unwrittenSightings)
+            try await SightingBook(store: writer.store, keyring: writer.keyring).merge(&writer.unwrittenSightings)
         }
     }
 

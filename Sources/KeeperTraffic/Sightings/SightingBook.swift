@@ -5,7 +5,7 @@ import KeeperStore
 /// The store's sightings, by the digests of their keys.
 struct SightingBook {
     let store: any TrafficStore
-    let seal: TrafficSeal
+    let keyring: Keyring
 
     /// A key that has not been seen has no entry.
     func read(_ digests: [[UInt8]]) async throws(StoreError) -> [[UInt8]: [Sighting]] {
@@ -30,7 +30,7 @@ struct SightingBook {
             let replacements = digests.indices.map { index in
                 let digest = digests[index]
                 let merged = Sighting.latest(of: news[digest, default: []] + open(oldTexts[index], of: digest))
-                let text = seal.seal(merged.map(\.fields), for: purpose(of: digest))
+                let text = keyring.encryptTable(merged.map(\.fields), context: context(of: digest))
                 return SightingsReplacement(id: ids[index], old: oldTexts[index], new: text)
             }
             let refusedIDs = try await store.replace(replacements)
@@ -40,11 +40,11 @@ struct SightingBook {
         }
     }
 
-    private func id(of digest: [UInt8]) -> String { seal.id(of: ["seen", digest.hex]) }
+    private func id(of digest: [UInt8]) -> String { keyring.id(of: ["seen", digest.hex]) }
 
-    private func purpose(of digest: [UInt8]) -> String { "seen \(digest.hex)" }
+    private func context(of digest: [UInt8]) -> String { "seen \(digest.hex)" }
 
     private func open(_ text: String, of digest: [UInt8]) -> [Sighting] {
-        seal.open(text, for: purpose(of: digest)).compactMap(Sighting.init(fields:))
+        keyring.decryptTable(text, context: context(of: digest)).compactMap(Sighting.init(fields:))
     }
 }

@@ -21,6 +21,6 @@ enum UsageLabel: Hashable {
         }
     }
 
-    /// What a label is sealed for, so that it cannot be moved to another row or day.
-    static func purpose(id: String, day: BeijingDay) -> String { "usage \(day.number) \(id)" }
+    /// The context in which a label is encrypted, so that it cannot be moved to another row or day.
+    static func context(id: String, day: BeijingDay) -> String { "usage \(day.number) \(id)" }
 }

@@ -25,7 +25,7 @@ struct UsageLedger {
 
     private struct Entry {
         let id: String
-        let sealedLabel: String
+        let encryptedLabel: String
         let owner: String?
         /// Whether the store has had no room for it.
         var isRefused = false
@@ -36,14 +36,14 @@ struct UsageLedger {
     private(set) var own = DayUsage()
 
     private let store: any TrafficStore
-    private let seal: TrafficSeal
+    private let keyring: Keyring
     private var entries: [UsageLabel: Entry] = [:]
     private var rowCounts: [Owner: Int] = [:]
 
-    init(day: BeijingDay, store: any TrafficStore, seal: TrafficSeal) {
+    init(day: BeijingDay, store: any TrafficStore, keyring: Keyring) {
         self.day = day
         self.store = store
-        self.seal = seal
+        self.keyring = keyring
     }
 
     /// Counts the requests of one hour here, and returns the rows that `write` has to add to.
@@ -105,20 +105,20 @@ struct UsageLedger {
     private mutating func increment(of label: UsageLabel, by counts: UsageCounts) -> UsageRow.Increment {
         let entry = entries[label] ?? makeEntry(for: label, counting: counts)
         entries[label] = entry
-        let row = UsageRow(id: entry.id, label: entry.sealedLabel, counts: counts)
+        let row = UsageRow(id: entry.id, label: entry.encryptedLabel, counts: counts)
         return UsageRow.Increment(row, owner: entry.owner, limit: Self.limit(for: label, counting: counts))
     }
 
     /// Ids differ from day to day, so that nobody can follow a row through the month.
     private func makeEntry(for label: UsageLabel, counting counts: UsageCounts) -> Entry {
-        let id = seal.id(of: [String(day.number)] + label.fields)
-        let sealedLabel = seal.seal([label.fields], for: UsageLabel.purpose(id: id, day: day))
+        let id = keyring.id(of: [String(day.number)] + label.fields)
+        let encryptedLabel = keyring.encryptTable([label.fields], context: UsageLabel.context(id: id, day: day))
         guard case .key(let key) = label, !key.isOverflow else {
-            return Entry(id: id, sealedLabel: sealedLabel, owner: nil)
+            return Entry(id: id, encryptedLabel: encryptedLabel, owner: nil)
         }
         let owner = Owner(of: key, counting: counts)
-        let ownerID = seal.id(of: [String(day.number), owner.isReading ? "reader" : "caller", owner.client])
-        return Entry(id: id, sealedLabel: sealedLabel, owner: ownerID)
+        let ownerID = keyring.id(of: [String(day.number), owner.isReading ? "reader" : "caller", owner.client])
+        return Entry(id: id, encryptedLabel: encryptedLabel, owner: ownerID)
     }
 
     /// The hours and the rest always find room, so the day's totals are exact.

@@ -17,15 +17,15 @@ actor UsageReader {
     private static let maxPages = 60
 
     private let store: any TrafficStore
-    private let seal: TrafficSeal
+    private let keyring: Keyring
     private var readings: [BeijingDay: Reading] = [:]
     /// The labels that have been opened, by their row's id; that is most of the work, and only the counts change.
     private var labels: [BeijingDay: [String: UsageLabel]] = [:]
     private var lastAskedAt = ContinuousClock.now
 
-    init(store: any TrafficStore, seal: TrafficSeal) {
+    init(store: any TrafficStore, keyring: Keyring) {
         self.store = store
-        self.seal = seal
+        self.keyring = keyring
     }
 
     /// The usage of a day; with `isUrgent`, it includes all that was written before this call.
@@ -83,7 +83,7 @@ actor UsageReader {
 
     private func label(of row: UsageRow, on day: BeijingDay) -> UsageLabel? {
         if let known = labels[day]?[row.id] { return known }
-        let lines = seal.open(row.label, for: UsageLabel.purpose(id: row.id, day: day))
+        let lines = keyring.decryptTable(row.label, context: UsageLabel.context(id: row.id, day: day))
         guard let label = lines.first.flatMap(UsageLabel.init(fields:)) else { return nil }
         labels[day, default: [:]][row.id] = label
         return label

@@ -105,9 +105,9 @@ extension Crypto {
     /// - Parameters:
     ///   - message: The plaintext.
     ///   - key: Exactly 32 bytes.
-    ///   - context: What the message is for. It is authenticated but not stored, so `open` needs the same text.
+    ///   - context: What the message is for. It is authenticated but not stored, so `decrypt` needs the same text.
     /// - Returns: A random nonce, the ciphertext and the tag, in this order.
-    package static func seal(_ message: some Sequence<UInt8>, key: [UInt8], context: String) -> [UInt8] {
+    package static func encrypt(_ message: some Sequence<UInt8>, key: [UInt8], context: String) -> [UInt8] {
         let plaintext = Array(message)
         let nonce = randomBytes(nonceSize)
         var ciphertext = [UInt8](repeating: 0, count: plaintext.count)
@@ -122,19 +122,19 @@ extension Crypto {
         require(unsafe EVP_CIPHER_CTX_ctrl(cipher, EVP_CTRL_GCM_GET_TAG, Int32(tagSize), &tag) == 1)
 
         // A message may have megabytes, and each `+` would copy it.
-        var sealed = nonce
-        sealed.reserveCapacity(nonceSize + ciphertext.count + tagSize)
-        sealed += ciphertext
-        sealed += tag
-        return sealed
+        var encrypted = nonce
+        encrypted.reserveCapacity(nonceSize + ciphertext.count + tagSize)
+        encrypted += ciphertext
+        encrypted += tag
+        return encrypted
     }
 
-    /// Undoes `seal`, or returns nil if the key, the context or any byte differs.
-    package static func open(_ sealed: some Collection<UInt8>, key: [UInt8], context: String) -> [UInt8]? {
-        guard sealed.count >= nonceSize + tagSize else { return nil }
-        let nonce = Array(sealed.prefix(nonceSize))
-        let ciphertext = Array(sealed.dropFirst(nonceSize).dropLast(tagSize))
-        var tag = Array(sealed.suffix(tagSize))
+    /// Undoes `encrypt`, or returns nil if the key, the context or any byte differs.
+    package static func decrypt(_ encrypted: some Collection<UInt8>, key: [UInt8], context: String) -> [UInt8]? {
+        guard encrypted.count >= nonceSize + tagSize else { return nil }
+        let nonce = Array(encrypted.prefix(nonceSize))
+        let ciphertext = Array(encrypted.dropFirst(nonceSize).dropLast(tagSize))
+        var tag = Array(encrypted.suffix(tagSize))
         var plaintext = [UInt8](repeating: 0, count: ciphertext.count)
         var written: Int32 = 0
 

@@ -2,6 +2,7 @@ import FoundationEssentials
 import KeeperConfiguration
 import KeeperCore
 import KeeperHTTP
+import KeeperStore
 import Synchronization
 import Threads
 
@@ -27,7 +28,7 @@ final class Dispatcher: Sendable {
     private let store: EventStore
     private let monitor: BacklogMonitor
     private let directory: CurrentDirectory
-    private let seal: EventSeal
+    private let keyring: Keyring
     private let sender: PushSender
     /// One request for each subscriber that is not hanging, so that those which are cannot lock it out.
     private let reservedSlots: Slots
@@ -39,14 +40,14 @@ final class Dispatcher: Sendable {
         store: EventStore,
         monitor: BacklogMonitor,
         directory: CurrentDirectory,
-        seal: EventSeal,
+        keyring: Keyring,
         sender: PushSender,
         maxRequests: Int
     ) {
         self.store = store
         self.monitor = monitor
         self.directory = directory
-        self.seal = seal
+        self.keyring = keyring
         self.sender = sender
         reservedSlots = Slots(total: maxRequests / 2, perHolder: 1)
         sharedSlots = Slots(total: maxRequests / 2, perHolder: .max)
@@ -194,7 +195,7 @@ final class Dispatcher: Sendable {
         guard let app = directory.app(id: event.subscriber.app.rawValue),
             let subscriber = directory.subscriber(event.subscriber)
         else { throw .noURL }
-        guard let message = seal.message(in: event) else { throw .unreadable }
+        guard let message = keyring.decryptMessage(in: event) else { throw .unreadable }
 
         let body = try await sender.send(message, eventID: event.id, to: subscriber, of: app)
         guard subscriber.replies == .ifInTime else { return }

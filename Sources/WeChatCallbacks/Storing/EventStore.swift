@@ -27,17 +27,17 @@ final class EventStore: Sendable {
     let outbox: Outbox
     /// Nil on a single node.
     let shared: SharedQueue?
-    private let seal: EventSeal
+    private let keyring: Keyring
     private let directory: CurrentDirectory
     private let additions: Batcher<(arrival: Arrival, isOffered: Bool), Result<Outbox.Addition, StoreError>>
     private let diskChanges: Batcher<[Outbox.Change], Void>
     private let redisSettlements: Batcher<[Settlement], Void>
     private let state = Mutex(State())
 
-    init(outbox: Outbox, shared: SharedQueue?, seal: EventSeal, directory: CurrentDirectory) {
+    init(outbox: Outbox, shared: SharedQueue?, keyring: Keyring, directory: CurrentDirectory) {
         self.outbox = outbox
         self.shared = shared
-        self.seal = seal
+        self.keyring = keyring
         self.directory = directory
         additions = Batcher { batch in
             do throws(StoreError) {
@@ -82,10 +82,10 @@ final class EventStore: Sendable {
 
     /// Encrypts all rows with the current secret, so that the older ones can be removed from the configuration.
     func reencryptOutbox() async {
-        guard seal.hasOlderSecrets else { return }
+        guard keyring.secondary != nil else { return }
         var position: Int? = 0
         while let start = position, !Task.isCancelled {
-            position = try? await outbox.rewrite(after: start, with: seal.reencrypted)
+            position = try? await outbox.rewrite(after: start, with: keyring.reencrypted)
         }
     }
 
@@ -172,7 +172,7 @@ final class EventStore: Sendable {
     /// Offers claimed rows to Redis, records the reply, and returns those that Redis has not taken, still claimed.
     func offerReturningRejected(_ events: [StoredEvent]) async -> [StoredEvent] {
         guard !events.isEmpty, let queue = acceptingQueue else { return events }
-        let reply = try? await queue.offer(events.map(seal.reencrypted), subscriberCount: subscriberCount)
+        let reply = try? await queue.offer(events.map(keyring.reencrypted), subscriberCount: subscriberCount)
         guard let statuses = reply else { return events }
 
         var changes: [Outbox.Change] = []

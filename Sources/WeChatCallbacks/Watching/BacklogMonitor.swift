@@ -37,13 +37,13 @@ final class BacklogMonitor: Sendable {
 
     private let store: EventStore
     private let relay: Relay
-    private let seal: EventSeal
+    private let keyring: Keyring
     private let state: Mutex<State>
 
-    init(node: NodeName, store: EventStore, relay: Relay, seal: EventSeal) {
+    init(node: NodeName, store: EventStore, relay: Relay, keyring: Keyring) {
         self.store = store
         self.relay = relay
-        self.seal = seal
+        self.keyring = keyring
         state = Mutex(State(own: NodeReport(node: node), summary: Outbox.Summary(id: node.rawValue)))
     }
 
@@ -96,7 +96,10 @@ final class BacklogMonitor: Sendable {
         var overview = InboxOverview(own: own, redis: nil)
         if let shared = store.shared {
             do {
-                let snapshot = try await shared.exchangeReports(outbox: summary.id, text: seal.text(of: own.abridged))
+                let snapshot = try await shared.exchangeReports(
+                    outbox: summary.id,
+                    text: keyring.encryptReport(own.abridged)
+                )
                 let peers = await peers(in: snapshot, besides: summary.id)
                 overview = InboxOverview(own: own, peers: peers, redis: snapshot)
                 overview.redis = InboxOverview.Usage(bytes: snapshot.bytes, maxBytes: shared.budget.eventBytes)
@@ -138,7 +141,7 @@ final class BacklogMonitor: Sendable {
     /// Decrypts the other nodes' reports, deletes the obsolete ones, and restores those that Redis has lost.
     private func peers(in snapshot: SharedQueue.Snapshot, besides ownOutbox: String) async -> [PeerReport] {
         var peers = snapshot.reports.filter { $0.outbox != ownOutbox }.compactMap { report in
-            seal.report(in: report.text).map { PeerReport(outbox: report.outbox, age: report.age, content: $0) }
+            keyring.decryptReport(report.text).map { PeerReport(outbox: report.outbox, age: report.age, content: $0) }
         }
         for peer in lostReports(besides: snapshot.reports) {
             await publish(peer)
@@ -169,7 +172,9 @@ final class BacklogMonitor: Sendable {
     }
 
     private func publish(_ peer: PeerReport) async {
-        try? await store.shared?.replace(.init(outbox: peer.outbox, age: peer.age, text: seal.text(of: peer.content)))
+        try? await store.shared?.replace(
+            .init(outbox: peer.outbox, age: peer.age, text: keyring.encryptReport(peer.content))
+        )
     }
 
     /// The queues that Redis no longer has, although rows here are offered.

@@ -1,10 +1,11 @@
-import Basics
+package import Basics
 import FoundationEssentials
 import HTTPTypes
 package import KeeperConfiguration
 package import KeeperCore
 import KeeperHTTP
 import KeeperMessages
+package import KeeperStore
 
 /// Signs and verifies passes; every node can verify those of every other, and nothing is stored.
 ///
@@ -14,25 +15,27 @@ package struct PassIssuer: Sendable {
     package static let announcedSeconds = 7200
     /// Five minutes more, for clocks that differ between nodes.
     static let lifetimeSeconds = announcedSeconds + 300
+    /// Leaves out the cluster's name, so that passes stay valid when a single node becomes a cluster.
+    static let purpose = "passes"
 
-    private let signingKey: [UInt8]
-    private let formerSigningKey: [UInt8]?
+    private let keyring: Keyring
+    private let formerKeyring: Keyring?
     /// No pass from before this process started expires later; in Unix seconds.
     ///
     /// We do not know when the node joined its cluster, so each restart accepts the former key for another lifetime.
     private let lastFormerExpiry = Self.now + lifetimeSeconds
 
-    /// - Parameter formerSigningKey: what this node signed with before it joined a cluster.
-    package init(signingKey: [UInt8], formerSigningKey: [UInt8]?) {
-        self.signingKey = signingKey
-        self.formerSigningKey = formerSigningKey
+    /// - Parameter formerSecret: what this node signed with before it joined a cluster.
+    package init(keyring: Keyring, formerSecret: Secret?) {
+        self.keyring = keyring.derived(for: Self.purpose)
+        formerKeyring = formerSecret.map { Keyring($0).derived(for: Self.purpose) }
     }
 
     private static var now: Int { Int(Date.now.timeIntervalSince1970) }
 
     package func issue(for app: App, to holder: Directory.KeyHolder) -> String {
         let pass = Pass(app: app.id.rawValue, client: holder.client.id, expiry: Self.now + Self.lifetimeSeconds)
-        return Self.sign(pass, clientKey: holder.key, app: app, with: signingKey)
+        return Self.sign(pass, clientKey: holder.key, app: app, with: keyring)
     }
 
     /// The claims of a pass that holds under the current configuration, and the key that fetched it.
@@ -59,20 +62,20 @@ package struct PassIssuer: Sendable {
     ///
     /// The app's corporation and server are signed too, so that the pass ends when its name comes to mean another
     /// account. Its secret is not: programs keep their passes for hours, and a reset should not stop them.
-    static func sign(_ pass: Pass, clientKey: Client.Key, app: App?, with signingKey: [UInt8]) -> String {
+    static func sign(_ pass: Pass, clientKey: Client.Key, app: App?, with keyring: Keyring) -> String {
         let account = [app?.corporation, app?.baseURL].compactMap(\.self).joined(separator: " ")
         let signed = clientKey.digest + Crypto.sha256(account.utf8) + pass.claims
-        let signature = Crypto.hmac(signed, key: signingKey).prefix(Pass.signatureBytes)
+        let signature = keyring.hmac(signed).prefix(Pass.signatureBytes)
         return pass.text(withSignature: Array(signature))
     }
 
     private func isGenuine(_ text: String, claiming pass: Pass, clientKey: Client.Key, app: App?) -> Bool {
-        var signingKeys = [signingKey]
-        if let formerSigningKey, pass.expiry <= lastFormerExpiry {
-            signingKeys.append(formerSigningKey)
+        var keyrings = [keyring]
+        if let formerKeyring, pass.expiry <= lastFormerExpiry {
+            keyrings.append(formerKeyring)
         }
-        return signingKeys.contains { signingKey in
-            Crypto.isEqual(Self.sign(pass, clientKey: clientKey, app: app, with: signingKey).utf8, text.utf8)
+        return keyrings.contains { keyring in
+            Crypto.isEqual(Self.sign(pass, clientKey: clientKey, app: app, with: keyring).utf8, text.utf8)
         }
     }
 }

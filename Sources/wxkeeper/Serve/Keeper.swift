@@ -49,16 +49,21 @@ struct Keeper {
 
         let stores = try Stores(for: configuration, logger: logger)
         let registrar = try await Registrar(file: configuration, copy: stores.registryCopy, log: stores.registryLog)
-        let secret = stores.secret
+        let keyring = stores.keyring
         let version = Wxkeeper.configuration.version
-        node = NodeService(registrar: registrar, store: stores.tokens, secret: secret, version: version, logger: logger)
-        traffic = Traffic(configuration, store: stores.traffic, secret: secret, logsCalls: logsCalls, logger: logger)
+        node = NodeService(
+            registrar: registrar,
+            store: stores.tokens,
+            keyring: keyring,
+            version: version,
+            logger: logger
+        )
+        traffic = Traffic(configuration, store: stores.traffic, keyring: keyring, logsCalls: logsCalls, logger: logger)
         broker = EventBroker(
             directory: node.directory,
             folder: configuration.node.state,
             queue: stores.redis.map(SharedQueue.init(beside:)),
-            secret: secret,
-            olderSecrets: [configuration.cluster?.previousSecret, stores.formerSecret].compactMap(\.self),
+            keyring: stores.eventKeyring,
             maxDeliveries: budget.deliveries,
             logger: logger
         )

@@ -24,10 +24,15 @@ struct ReleaseCommand: AsyncParsableCommand {
         // A single node has no lease that anybody else could be waiting for.
         guard let membership else { return }
 
-        // The secret is empty here, which is enough, because `release` seals and opens nothing.
+        // The secret is empty here, which is enough, because `release` encrypts and decrypts nothing.
         let cluster = membership.cluster
         let silent = Logger(label: "wxkeeper") { _ in SwiftLogNoOpLogHandler() }
-        let store = RedisStore(cluster: cluster.name, route: cluster.redis, secret: cluster.secret, logger: silent)
+        let store = RedisStore(
+            cluster: cluster.name,
+            route: cluster.redis,
+            keyring: Keyring(cluster.secret),
+            logger: silent
+        )
         _ = try await store.perform(.release(membership.node), before: .now + Self.timeout)
     }
 }

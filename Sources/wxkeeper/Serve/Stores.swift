@@ -14,8 +14,10 @@ struct Stores {
     /// The same as `tokens`; nil on a single node.
     let redis: RedisStore?
 
-    /// What all of them are sealed with.
-    let secret: Secret
+    /// Has only the current secret.
+    let keyring: Keyring
+    /// Also decrypts what this node has stored under its earlier secrets.
+    let eventKeyring: Keyring
     /// What a node of a cluster had as a single node; the passes that it signed then go on working.
     let formerSecret: Secret?
 
@@ -30,22 +32,23 @@ struct Stores {
     }
 
     private init(for node: NodeSettings, in cluster: ClusterSettings, logger: Logger) {
+        keyring = Keyring(cluster.secret)
         let store = RedisStore(
             cluster: cluster.name,
             route: cluster.redis,
-            secret: cluster.secret,
+            keyring: keyring,
             budgetBytes: cluster.redisBudget,
             logger: logger
         )
         tokens = store
         redis = store
         traffic = RedisTrafficStore(beside: store)
-        secret = cluster.secret
         formerSecret = FileStore.secret(in: node.state)
+        eventKeyring = Keyring(cluster.secret, secondary: [cluster.previousSecret, formerSecret].compactMap(\.self))
 
-        let previous = cluster.previousSecret
-        registryLog = RegistryLog(in: store, cluster: cluster.name, secret: secret, previousSecret: previous)
-        registryCopy = RegistryFile(folder: node.state, cluster: cluster.name, secret: secret, previousSecret: previous)
+        let registryKeyring = Keyring(cluster.secret, secondary: [cluster.previousSecret].compactMap(\.self))
+        registryLog = RegistryLog(in: store, cluster: cluster.name, keyring: registryKeyring)
+        registryCopy = RegistryFile(folder: node.state, cluster: cluster.name, keyring: registryKeyring)
     }
 
     private init(alone node: NodeSettings, logger: Logger) throws(StoreError) {
@@ -54,10 +57,11 @@ struct Stores {
         tokens = store
         redis = nil
         traffic = SQLiteTrafficStore(folder: folder)
-        secret = store.secret
+        keyring = Keyring(store.secret)
+        eventKeyring = keyring
         formerSecret = nil
 
         registryLog = nil
-        registryCopy = RegistryFile(folder: folder, secret: secret)
+        registryCopy = RegistryFile(folder: folder, keyring: keyring)
     }
 }

@@ -109,7 +109,7 @@ struct LiveCheck {
         let store = RedisStore(
             cluster: cluster.name,
             route: cluster.redis,
-            secret: cluster.secret,
+            keyring: Keyring(cluster.secret),
             logger: silentLogger
         )
         do {

@@ -7,7 +7,7 @@ extension RedisInspection {
         try await self.init(
             cluster: cluster.name,
             route: cluster.redis,
-            secret: cluster.secret,
+            keyring: Keyring(cluster.secret),
             hasMirrors: hasMirrors,
             patience: .seconds(5)
         )

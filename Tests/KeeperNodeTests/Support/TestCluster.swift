@@ -59,12 +59,12 @@ final class TestCluster {
         spy.update { $0.isDown = isStoreDown }
 
         let log = LogBook()
-        let copy = RegistryFile(folder: "\(folder)/\(name)", secret: secret)
+        let copy = RegistryFile(folder: "\(folder)/\(name)", keyring: Keyring(secret))
         let registrar = try await Registrar(file: configuration, copy: copy, log: nil)
         let service = NodeService(
             registrar: registrar,
             store: spy,
-            secret: secret,
+            keyring: Keyring(secret),
             version: "1.2.3",
             logger: log.logger
         )

@@ -2,6 +2,7 @@ import Basics
 import KeeperConfiguration
 import KeeperCore
 import KeeperNode
+import KeeperStore
 import TestSupport
 import Testing
 import WeChatSimulator
@@ -49,9 +50,9 @@ import WeChatSimulator
     @Test func `a wrong credential gets WeChat's errcode, and never reaches WeChat`() async throws {
         try await TestServer.withSimulatorAndToken { node, wechat in
             let realToken = try #require(wechat.token(of: "wx1"))
-            let otherCluster = ClusterSecret(Secret("other"), cluster: "test")
-            let expiredPass = try forgePass(at: node, expiry: 1, secret: node.provider.secret)
-            let foreignPass = try forgePass(at: node, expiry: .max, secret: otherCluster)
+            let otherCluster = Keyring(Secret("other"))
+            let expiredPass = try forgePass(at: node, expiry: 1, keyring: node.provider.keyring)
+            let foreignPass = try forgePass(at: node, expiry: .max, keyring: otherCluster)
             let passOfWide = try await node.pass(of: "wide")
             let errcodeByCredential = [
                 realToken: 40001,
@@ -170,9 +171,9 @@ import WeChatSimulator
         }
     }
 
-    private func forgePass(at node: TestServer, expiry: Int, secret: ClusterSecret) throws -> String {
+    private func forgePass(at node: TestServer, expiry: Int, keyring: Keyring) throws -> String {
         let clientKey = try #require(node.server.directory.value.client(id: "bot")?.keys.first)
         let pass = Pass(app: "wx1", client: "bot", expiry: expiry)
-        return PassIssuer.sign(pass, clientKey: clientKey, app: nil, with: secret.passKey)
+        return PassIssuer.sign(pass, clientKey: clientKey, app: nil, with: keyring.derived(for: PassIssuer.purpose))
     }
 }

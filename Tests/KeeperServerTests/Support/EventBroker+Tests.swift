@@ -1,5 +1,6 @@
 import Basics
 import KeeperConfiguration
+import KeeperStore
 import TestSupport
 import WeChatCallbacks
 
@@ -10,7 +11,7 @@ extension EventBroker {
             directory: directory,
             folder: "/dev/null/state",
             queue: nil,
-            secret: Secret("secret"),
+            keyring: Keyring(Secret("secret")),
             maxDeliveries: 16,
             logger: LogBook().logger
         )

@@ -3,6 +3,7 @@ import KeeperConfiguration
 import KeeperMessages
 import KeeperNode
 import KeeperRegistry
+import KeeperStore
 import NIOCore
 import NIOPosix
 import Synchronization
@@ -31,7 +32,7 @@ final class FakeProvider: Provider {
         var readersEventLoop: (any EventLoop)?
     }
 
-    let secret = ClusterSecret(Secret("a cluster secret for tests"), cluster: "test")
+    let keyring = Keyring(Secret("a cluster secret for tests"))
     let directory: CurrentDirectory
     let measurements = Measurements()
     let inventory = Inventory(items: [:], digest: Fingerprint("none"))
@@ -49,7 +50,7 @@ final class FakeProvider: Provider {
         node.confirmedAt = .seconds(100)
         node.lastEventAt = .seconds(100)
 
-        let specs = configuration.apps.flatMap { [secret] app in app.credentials { secret.fingerprint(of: $0) } }
+        let specs = configuration.apps.flatMap { [keyring] app in app.credentials { keyring.fingerprint(of: $0) } }
         let snapshot = Snapshot(node: node, credentials: specs.map { CredentialState(spec: $0) })
         current = Mutex(State(snapshot: snapshot))
         for spec in specs {
@@ -88,7 +89,7 @@ final class FakeProvider: Provider {
                 version: 1,
                 epoch: 7,
                 token: Token(token),
-                fingerprint: secret.fingerprint(of: Token(token)),
+                fingerprint: keyring.fingerprint(of: Token(token)),
                 earlier: [],
                 life: .seconds(7200),
                 fetchedAt: .origin,
@@ -159,6 +160,10 @@ final class FakeProvider: Provider {
         if let reading = credential.reading(staleAt: state.staleAt, at: now) { return .token(reading) }
         let wait = credential.nextAttempt.map { $0 - now } ?? .seconds(1)
         return .missing(credential.lastFailure.map(Obstacle.fetchFailed), retryAfter: wait)
+    }
+
+    func fingerprint(of token: Token) -> Fingerprint {
+        keyring.fingerprint(of: token)
     }
 
     func owner(of token: Token) -> AppID? {

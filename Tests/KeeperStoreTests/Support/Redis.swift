@@ -16,7 +16,7 @@ func withStore(
     _ body: (RedisStore) async throws -> Void
 ) async throws {
     let store = RedisStore(
-        scripts: Scripts(cluster: "test", secret: secret),
+        scripts: Scripts(cluster: "test", keyring: Keyring(secret)),
         route: route,
         lookup: lookup,
         budgetBytes: budgetBytes,
@@ -50,7 +50,7 @@ func inspect(_ endpoint: RedisEndpoint, hasMirrors: Bool = false) async throws -
         return try await RedisInspection(
             cluster: "test",
             route: .address(endpoint),
-            secret: secret,
+            keyring: Keyring(secret),
             hasMirrors: hasMirrors,
             patience: .seconds(5)
         )

@@ -1,4 +1,4 @@
-package import Basics
+import Basics
 package import KeeperCore
 package import KeeperMessages
 package import RedisClient
@@ -34,11 +34,11 @@ package struct RedisInspection: Sendable {
     package init(
         cluster: String,
         route: RedisRoute,
-        secret: Secret,
+        keyring: Keyring,
         hasMirrors: Bool,
         patience: Duration
     ) async throws(Failure) {
-        let trial = RedisTrial(cluster: cluster, route: route, secret: secret, timeout: patience)
+        let trial = RedisTrial(cluster: cluster, route: route, keyring: keyring, timeout: patience)
 
         var failure: Failure?
         do {

@@ -23,16 +23,16 @@ struct RedisTrial {
     /// The time limit of each command.
     private let timeout: Duration
 
-    init(cluster: String, route: RedisRoute, secret: Secret, timeout: Duration) {
+    init(cluster: String, route: RedisRoute, keyring: Keyring, timeout: Duration) {
         let scratch = "check:\(UInt32.random(in: 0 ... .max)):"
         let silentLogger = Logger(label: "check") { _ in SwiftLogNoOpLogHandler() }
         session = RedisSession(
-            scripts: Scripts(cluster: cluster, secret: secret, scratch: scratch),
+            scripts: Scripts(cluster: cluster, keyring: keyring, scratch: scratch),
             route: route,
             logger: TopicLogger(silentLogger)
         )
         traffic = RedisTrafficStore(beside: session)
-        clusterScripts = Scripts(cluster: cluster, secret: secret)
+        clusterScripts = Scripts(cluster: cluster, keyring: keyring)
         self.timeout = timeout
     }
 
@@ -126,17 +126,17 @@ struct RedisTrial {
         let redis = try await connection()
         let lease = try await redis.send(["HMGET", clusterScripts.keys.lease, "holder", "member"], before: deadline)
         let holder = lease[0].text
-        let sealedHolder = lease[1].text
+        let encryptedHolder = lease[1].text
         if !holder.isEmpty {
-            let isOurs = clusterScripts.openHolder(sealedHolder, incarnation: holder) != nil
+            let isOurs = clusterScripts.decryptHolder(encryptedHolder, incarnation: holder) != nil
             return isOurs ? nil : .running
         }
 
         // Nobody leads, but a cluster that has run before has left its last term in the history.
         let lastTerm = try await redis.run(clusterScripts.history(.terms, limit: 1), before: deadline)
         let storedCount = lastTerm.result.elements.count
-        let openedCount = clusterScripts.entries(in: lastTerm, of: .terms).count
-        return openedCount < storedCount ? .stopped : nil
+        let decryptedCount = clusterScripts.entries(in: lastTerm, of: .terms).count
+        return decryptedCount < storedCount ? .stopped : nil
     }
 
     /// Removes the scratch keys with `UNLINK`, which nodes need too.

@@ -36,7 +36,7 @@ struct TickResult {
     let heartbeat: Heartbeat
     /// The incarnation of the lease's holder; empty if there is none.
     let holder: String
-    let sealedHolder: String
+    let encryptedHolder: String
     let nodes: [StoredNode]
     let changes: [CredentialID]
     let cursor: UInt64
@@ -47,7 +47,7 @@ struct TickResult {
         var fields = FieldReader(result)
         heartbeat = try Heartbeat(epoch: fields.counter(), beat: fields.counter())
         holder = fields.text()
-        sealedHolder = fields.text()
+        encryptedHolder = fields.text()
         nodes = try fields.list().map(StoredNode.init)
         changes = fields.list().map { CredentialID(parsing: $0.text) }
         cursor = try fields.counter()
@@ -60,13 +60,13 @@ struct StoredNode {
     let name: String
     /// The time since its last tick.
     let silence: Duration
-    let sealedMember: String
+    let encryptedMember: String
 
     init(_ reply: RedisReply) throws(RedisError) {
         var fields = FieldReader(reply)
         name = fields.text()
         silence = try fields.milliseconds()
-        sealedMember = fields.text()
+        encryptedMember = fields.text()
     }
 }
 
@@ -76,16 +76,16 @@ struct StoredRecord {
     static let noCall: OpenCall.ID = 0
 
     let version: UInt64
-    let sealedCredential: String
-    let sealedFailure: String
+    let encryptedCredential: String
+    let encryptedFailure: String
     let call: OpenCall?
     let isInDoubt: Bool
 
     init(_ reply: RedisReply) throws(RedisError) {
         var fields = FieldReader(reply)
         version = try fields.counter()
-        sealedCredential = fields.text()
-        sealedFailure = fields.text()
+        encryptedCredential = fields.text()
+        encryptedFailure = fields.text()
         let callID = try fields.callID()
         let window = try fields.milliseconds()
         isInDoubt = fields.flag()

@@ -1,16 +1,15 @@
 import Basics
-import FoundationEssentials
 import KeeperCore
 import RedisClient
 import Synchronization
 
-/// The Swift side of `scripts.lua`: it seals the arguments of the scripts, and opens their results.
+/// The Swift side of `scripts.lua`: it encrypts the arguments of the scripts, and decrypts their results.
 ///
 /// Each list of arguments has the order of the parameters of the Lua function of the same name. In the longer
 /// lists, a comment names the parameter at each position.
 final class Scripts: Sendable {
-    /// A node's description, sealed for each of the two places where a tick writes it.
-    private struct SealedMember {
+    /// A node's description, encrypted for each of the two places where a tick writes it.
+    private struct EncryptedMember {
         let member: Member
         let forLease: String
         let forNodeList: String
@@ -21,14 +20,14 @@ final class Scripts: Sendable {
 
     let keys: RedisKeys
 
-    private let seal: Seal
-    /// Ticks reuse their seals, because a key is only good for about four billion random nonces.
-    private let lastSealedMember = Mutex<SealedMember?>(nil)
+    private let keyring: Keyring
+    /// Ticks reuse their ciphertexts, because a key is only good for about four billion random nonces.
+    private let lastEncryptedMember = Mutex<EncryptedMember?>(nil)
 
     /// `scratch` extends the prefix of all keys, for trials that must not touch the cluster's own.
-    init(cluster: String, secret: Secret, scratch: String = "") {
+    init(cluster: String, keyring: Keyring, scratch: String = "") {
         keys = RedisKeys(prefix: "wxkeeper:{\(cluster)}:\(scratch)")
-        seal = Seal(secret: secret, cluster: cluster + scratch)
+        self.keyring = keyring.derived(for: "store \(cluster) \(scratch)")
     }
 
     // MARK: The protocol's commands
@@ -51,13 +50,13 @@ final class Scripts: Sendable {
     }
 
     private func arguments(of tick: Tick) -> [String] {
-        let sealed = sealed(tick.member)
+        let encrypted = encrypt(tick.member)
         return [
             number(tick.member.incarnation),  // incarnation
             tick.member.name.rawValue,  // node
             tick.member.address,  // address
-            sealed.forLease,  // sealedHolder
-            sealed.forNodeList,  // sealedMember
+            encrypted.forLease,  // encryptedHolder
+            encrypted.forNodeList,  // encryptedMember
             flag(tick.isLeaving),  // isLeaving
             flag(tick.takesReleased),  // takesReleased
             number(tick.expired?.epoch),  // expiredEpoch
@@ -82,22 +81,24 @@ final class Scripts: Sendable {
 
     private func arguments(of store: StoreCommand.Store) -> [String] {
         let version = Record.version(holding: store.credential)
-        let purpose = Purpose.credential(store.credentialID, version: version)
+        let context = Context.credential(store.credentialID, version: version)
         return [
             number(store.callID),  // callID
             number(version),  // version
-            seal.seal(store.credential, for: purpose),  // credential
+            keyring.encryptJSON(store.credential, context: context),  // credential
             store.credential.fingerprint.rawValue,  // fingerprint
         ]
     }
 
     private func arguments(of put: StoreCommand.Put) -> [String] {
         let version = Record.version(holding: put.credential)
+        let credentialContext = Context.credential(put.credentialID, version: version)
+        let failureContext = Context.failure(put.credentialID, version: version)
         return [
             number(version),  // version
-            seal.seal(put.credential, for: Purpose.credential(put.credentialID, version: version)),  // credential
+            keyring.encryptJSON(put.credential, context: credentialContext),  // credential
             put.credential?.fingerprint.rawValue ?? "",  // fingerprint
-            seal.seal(put.lastFailure, for: Purpose.failure(put.credentialID, version: version)),  // lastFailure
+            keyring.encryptJSON(put.lastFailure, context: failureContext),  // lastFailure
             number(put.expectedVersion),  // expectedVersion
             number(put.placeholder.id),  // placeholderID
             number(put.placeholder.window.milliseconds),  // window
@@ -105,23 +106,23 @@ final class Scripts: Sendable {
         ]
     }
 
-    private func sealed(_ member: Member) -> SealedMember {
-        lastSealedMember.withLock { last in
+    private func encrypt(_ member: Member) -> EncryptedMember {
+        lastEncryptedMember.withLock { last in
             if let last, last.member == member { return last }
 
-            let sealed = SealedMember(
+            let encrypted = EncryptedMember(
                 member: member,
-                forLease: seal.seal(member, for: Purpose.holder(number(member.incarnation))),
-                forNodeList: seal.seal(member, for: Purpose.node(member.name.rawValue))
+                forLease: keyring.encryptJSON(member, context: Context.holder(number(member.incarnation))),
+                forNodeList: keyring.encryptJSON(member, context: Context.node(member.name.rawValue))
             )
-            last = sealed
-            return sealed
+            last = encrypted
+            return encrypted
         }
     }
 
     // MARK: The protocol's replies
 
-    /// Opens the reply to a command; a value whose seal does not open counts as missing.
+    /// Decodes the reply to a command; a value that cannot be decrypted counts as missing.
     ///
     /// - Throws: `unexpectedReply` if no script would have given this reply.
     func decode(_ scriptReply: ScriptReply, for command: StoreCommand) throws(RedisError) -> StoreReply {
@@ -134,19 +135,19 @@ final class Scripts: Sendable {
         return reply
     }
 
-    func openHolder(_ sealed: String, incarnation: String) -> Member? {
-        seal.open(sealed, for: Purpose.holder(incarnation))
+    func decryptHolder(_ encrypted: String, incarnation: String) -> Member? {
+        keyring.decryptJSON(encrypted, context: Context.holder(incarnation))
     }
 
-    func openCredential(_ sealed: String, of id: CredentialID, version: UInt64) -> Credential? {
-        seal.open(sealed, for: Purpose.credential(id, version: version))
+    func decryptCredential(_ encrypted: String, of id: CredentialID, version: UInt64) -> Credential? {
+        keyring.decryptJSON(encrypted, context: Context.credential(id, version: version))
     }
 
     private func fill(_ reply: inout StoreReply, from result: TickResult, of tick: Tick) throws(RedisError) {
         reply.heartbeat = result.heartbeat
         reply.isHeld = !result.holder.isEmpty
-        reply.holder = openHolder(result.sealedHolder, incarnation: result.holder)
-        reply.members = result.nodes.compactMap(openNode).sorted { $0.member.name < $1.member.name }
+        reply.holder = decryptHolder(result.encryptedHolder, incarnation: result.holder)
+        reply.members = result.nodes.compactMap(decryptNode).sorted { $0.member.name < $1.member.name }
         reply.changes = result.changes
         reply.cursor = result.cursor
 
@@ -156,8 +157,10 @@ final class Scripts: Sendable {
         }
     }
 
-    private func openNode(_ node: StoredNode) -> SeenMember? {
-        guard let member: Member = seal.open(node.sealedMember, for: Purpose.node(node.name)) else { return nil }
+    private func decryptNode(_ node: StoredNode) -> SeenMember? {
+        guard let member: Member = keyring.decryptJSON(node.encryptedMember, context: Context.node(node.name)) else {
+            return nil
+        }
         return SeenMember(member, silence: node.silence)
     }
 
@@ -167,8 +170,11 @@ final class Scripts: Sendable {
 
         var record = Record()
         record.version = stored.version
-        record.credential = openCredential(stored.sealedCredential, of: id, version: stored.version)
-        record.lastFailure = seal.open(stored.sealedFailure, for: Purpose.failure(id, version: stored.version))
+        record.credential = decryptCredential(stored.encryptedCredential, of: id, version: stored.version)
+        record.lastFailure = keyring.decryptJSON(
+            stored.encryptedFailure,
+            context: Context.failure(id, version: stored.version)
+        )
         record.call = stored.call
         record.isInDoubt = stored.isInDoubt
         return record
@@ -181,20 +187,17 @@ final class Scripts: Sendable {
     }
 
     func append(_ entry: [UInt8], to list: HistoryList) -> ScriptCall {
-        let sealed = seal.seal(bytes: Data(entry), for: Purpose.history(list)).base64EncodedString()
-        return script("append", keys: [keys.history(list)], arguments: [sealed, number(list.capacity)])
+        let encrypted = keyring.encryptToBase64(entry, context: Context.history(list))
+        return script("append", keys: [keys.history(list)], arguments: [encrypted, number(list.capacity)])
     }
 
     func history(_ list: HistoryList, limit: Int) -> ScriptCall {
         script("history", keys: [keys.history(list)], arguments: [number(min(limit, list.capacity))])
     }
 
-    /// The entries in the reply to `history` whose seals open.
+    /// The entries in the reply to `history` that can be decrypted.
     func entries(in reply: ScriptReply, of list: HistoryList) -> [[UInt8]] {
-        reply.result.elements.compactMap { element in
-            guard let sealed = Data(base64Encoded: element.text) else { return nil }
-            return seal.open(bytes: sealed, for: Purpose.history(list)).map(Array.init)
-        }
+        reply.result.elements.compactMap { keyring.decrypt(base64: $0.text, context: Context.history(list)) }
     }
 
     func readRegistry(after position: RegistryLog.Position) -> ScriptCall {
@@ -245,10 +248,10 @@ final class Scripts: Sendable {
     }
 }
 
-/// What each sealed value is bound to.
+/// What each encrypted value is bound to.
 ///
-/// These texts are part of the stored format: if one changes, the values that are already in Redis no longer open.
-private enum Purpose {
+/// These texts are part of the stored format: if one changes, the values that are already in Redis can no longer be decrypted.
+private enum Context {
     static func credential(_ id: CredentialID, version: UInt64) -> String { "token \(version) \(id)" }
     static func failure(_ id: CredentialID, version: UInt64) -> String { "trouble \(version) \(id)" }
     static func holder(_ incarnation: String) -> String { "holder \(incarnation)" }

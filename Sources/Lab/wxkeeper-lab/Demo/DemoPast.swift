@@ -28,11 +28,12 @@ struct DemoPast {
         guard let settings = configuration.cluster else { throw LabError("the demo's nodes have no Redis") }
 
         let logger = Logger(label: "demo")
-        let redis = RedisStore(cluster: settings.name, route: settings.redis, secret: settings.secret, logger: logger)
+        let keyring = Keyring(settings.secret)
+        let redis = RedisStore(cluster: settings.name, route: settings.redis, keyring: keyring, logger: logger)
         let traffic = Traffic(
             configuration,
             store: RedisTrafficStore(beside: redis),
-            secret: settings.secret,
+            keyring: keyring,
             logsCalls: false,
             logger: logger
         )

@@ -1,0 +1,29 @@
+import Basics
+import KeeperStore
+import Testing
+
+@Suite struct KeyringTests {
+    private let old = Keyring(Secret("old")).derived(for: "a")
+    private let new = Keyring(Secret("new")).derived(for: "a")
+    private let both = Keyring(Secret("new"), secondary: [Secret("old")]).derived(for: "a")
+
+    @Test func `purposes share no key`() {
+        let other = Keyring(Secret("new")).derived(for: "b")
+
+        #expect(other.decrypt(new.encrypt([1], context: "c"), context: "c") == nil)
+        #expect(other.hmac([1]) != new.hmac([1]))
+    }
+
+    @Test func `a secondary secret decrypts`() {
+        let encrypted = old.encrypt([1], context: "c")
+
+        #expect(both.decrypt(encrypted, context: "c") == [1])
+        #expect(both.secondary?.decrypt(encrypted, context: "c") == [1])
+        #expect(both.primary.decrypt(encrypted, context: "c") == nil)
+    }
+
+    @Test func `only the primary secret encrypts and signs`() {
+        #expect(new.decrypt(both.encrypt([1], context: "c"), context: "c") == [1])
+        #expect(both.hmac([1]) == new.hmac([1]))
+    }
+}
