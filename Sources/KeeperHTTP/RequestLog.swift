@@ -6,26 +6,16 @@ import Synchronization
 
 /// The log for what callers can cause: it counts refusals, and keeps a flood of them from filling the disk.
 package final class RequestLog: Sendable {
-    private struct Topic: Hashable {
-        let code: String
-        let client: String?
-    }
-
-    private struct Silence {
-        let end: ContinuousClock.Instant
-        var suppressedCount = 0
-    }
-
-    private static let silenceLength = Duration.seconds(60)
     private static let refusingStatuses: [HTTPResponse.Status] = [.unauthorized, .forbidden, .tooManyRequests]
 
     private let logger: Logger
-    private let silences = Mutex<[Topic: Silence]>([:])
+    private let throttled: ThrottledLogger
     /// These start at zero, or Prometheus's `increase` would miss the first refusal.
     private let counts = Mutex(Dictionary(uniqueKeysWithValues: refusingStatuses.map { ($0.code, 0) }))
 
     package init(_ logger: Logger) {
         self.logger = logger
+        throttled = ThrottledLogger(logger)
     }
 
     /// How many requests were refused for their key, rights or rate, by HTTP status.
@@ -51,24 +41,6 @@ package final class RequestLog: Sendable {
 
     /// Logs a kind of message at most once a minute for each client, and says how many were left out before it.
     package func warn(_ message: Message, client: String? = nil, metadata: Logger.Metadata = [:]) {
-        guard let suppressedCount = breakSilence(on: Topic(code: message.code, client: client)) else { return }
-        var metadata = metadata
-        if suppressedCount > 0 {
-            metadata["suppressed"] = "\(suppressedCount)"
-        }
-        logger.log(message, metadata: metadata)
-    }
-
-    /// Returns nil while the topic is silenced, and otherwise how many messages the last silence swallowed.
-    private func breakSilence(on topic: Topic) -> Int? {
-        let now = ContinuousClock.now
-        return silences.withLock { silences in
-            if let silence = silences[topic], now < silence.end {
-                silences[topic]?.suppressedCount += 1
-                return nil
-            }
-            let last = silences.updateValue(Silence(end: now + Self.silenceLength), forKey: topic)
-            return last?.suppressedCount ?? 0
-        }
+        throttled.log(message, about: client, metadata: metadata)
     }
 }

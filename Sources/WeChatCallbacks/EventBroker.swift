@@ -96,7 +96,7 @@ package final class EventBroker: Sendable {
         store = EventStore(outbox: outbox, shared: queue, keyring: keyring, directory: directory)
         relay = Relay(store: store, directory: directory)
         monitor = BacklogMonitor(node: node, store: store, relay: relay, keyring: keyring)
-        sender = PushSender(maxDeliveries: maxDeliveries, log: RequestLog(logger))
+        sender = PushSender(maxDeliveries: maxDeliveries, logger: ThrottledLogger(logger))
 
         let half = maxDeliveries / 2
         jobSlots = Slots(total: half, perHolder: min(half / 2, Self.maxRepliesPerSubscriber))

@@ -1,5 +1,6 @@
 import KeeperConfiguration
 import KeeperCore
+import KeeperMessages
 import KeeperStore
 import WeChatAPI
 

@@ -12,15 +12,15 @@ final class PushSender: Sendable {
     private static let maxReplyBytes = 256 << 10
 
     private let curl: CurlClient
-    private let log: RequestLog
+    private let logger: ThrottledLogger
     /// These start at zero, or Prometheus's `increase` would miss the first of each.
     private let currentCounts = Mutex(["delivered": 0, "failed": 0])
     private let underWay = Atomic(0)
 
-    init(maxDeliveries: Int, log: RequestLog) {
+    init(maxDeliveries: Int, logger: ThrottledLogger) {
         // In the shared cache, the hosts of many subscribers could evict WeChat's and Redis's.
         curl = CurlClient(limit: maxDeliveries, keepsConnections: true, hostNames: HostNames())
-        self.log = log
+        self.logger = logger
     }
 
     /// How many tries this node has made, by their outcome.
@@ -46,7 +46,7 @@ final class PushSender: Sendable {
             return response.body
         } catch {
             currentCounts.withLock { $0["failed", default: 0] += 1 }
-            log.warn(.deliveryFailed(to: subscriber.id, because: error), client: subscriber.id.description)
+            logger.log(.deliveryFailed(to: subscriber.id, because: error), about: subscriber.id.description)
             throw error
         }
     }
@@ -60,7 +60,7 @@ final class PushSender: Sendable {
         let body = try await send(push.message, eventID: eventID, to: replier, of: push.app)
         let keys = CallbackKeys(for: replier, of: push.app)
         guard body.count <= Self.maxReplyBytes, let reply = PassiveReply(body: body, keys: keys) else {
-            log.warn(.replyUnusable(from: replier.id), client: replier.id.description)
+            logger.log(.replyUnusable(from: replier.id), about: replier.id.description)
             throw .unusableReply
         }
         return reply

@@ -1,0 +1,50 @@
+package import Logging
+import Synchronization
+
+/// Logs each kind of message at most once a minute, for failures that can repeat for hours or that callers can cause.
+package final class ThrottledLogger: Sendable {
+    private struct Topic: Hashable {
+        let code: String
+        let subject: String?
+    }
+
+    private struct Silence {
+        let end: ContinuousClock.Instant
+        var suppressedCount = 0
+    }
+
+    private static let silenceLength = Duration.seconds(60)
+
+    private let logger: Logger
+    private let silences = Mutex<[Topic: Silence]>([:])
+
+    package init(_ logger: Logger) {
+        self.logger = logger
+    }
+
+    /// Logs the message unless its code is throttled, and says how many were suppressed before it.
+    ///
+    /// Each `subject`, such as a client, is throttled separately and is never forgotten, so it must not be text that
+    /// a caller can choose.
+    package func log(_ message: Message, about subject: String? = nil, metadata: Logger.Metadata = [:]) {
+        guard let suppressedCount = breakSilence(on: Topic(code: message.code, subject: subject)) else { return }
+        var metadata = metadata
+        if suppressedCount > 0 {
+            metadata["suppressed"] = "\(suppressedCount)"
+        }
+        logger.log(message, metadata: metadata)
+    }
+
+    /// Returns nil while the topic is silenced, and otherwise how many messages the last silence swallowed.
+    private func breakSilence(on topic: Topic) -> Int? {
+        let now = ContinuousClock.now
+        return silences.withLock { silences in
+            if let silence = silences[topic], now < silence.end {
+                silences[topic]?.suppressedCount += 1
+                return nil
+            }
+            let last = silences.updateValue(Silence(end: now + Self.silenceLength), forKey: topic)
+            return last?.suppressedCount ?? 0
+        }
+    }
+}
