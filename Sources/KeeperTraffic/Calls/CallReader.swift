@@ -1,5 +1,6 @@
 import KeeperCore
 import KeeperStore
+import Threads
 
 /// Keeps a copy of the call log while somebody is looking at it, so that each question costs the store only the news.
 actor CallReader {
@@ -9,7 +10,6 @@ actor CallReader {
         var calls: [CallRecord] = []
     }
 
-    private static let freshness = Duration.milliseconds(500)
     /// A full copy takes about 4 MB, so it is dropped when nobody has asked for this long.
     private static let idleTime = Duration.seconds(60)
     private static let maxSharedNames = 2000
@@ -19,10 +19,8 @@ actor CallReader {
     private var copies: [TrafficLog: Copy] = [:]
     /// Lets the calls in the copies share the memory of their names and paths.
     private var names: Set<String> = []
-    /// The update that is under way, which all who ask meanwhile share.
-    private var update: Task<StoreError?, Never>?
-    /// When the last update that succeeded began.
-    private var updatedAt = ContinuousClock.now - idleTime
+    private let reads = SharedReads<TrafficLog, Result<[CallRecord], StoreError>>(lifetime: .milliseconds(500))
+    private var lastAskedAt = ContinuousClock.now
 
     init(store: any TrafficStore, keyring: Keyring) {
         self.store = store
@@ -30,46 +28,36 @@ actor CallReader {
     }
 
     func read() async throws(StoreError) -> RecentCalls {
-        if .now - updatedAt > Self.freshness {
-            // The task ends by itself, as each of its steps has a time limit.
-            let update = update ?? Task { await updateCopies() }
-            self.update = update
-            if let error = await update.value { throw error }
-        }
-        return RecentCalls(succeeded: copies[.succeeded]?.calls ?? [], failed: copies[.failed]?.calls ?? [])
+        lastAskedAt = .now
+        let succeeded = try await reads.value(for: .succeeded) { await self.catchUp(with: .succeeded) }.get()
+        let failed = try await reads.value(for: .failed) { await self.catchUp(with: .failed) }.get()
+        return RecentCalls(succeeded: succeeded, failed: failed)
     }
 
-    func forgetIfUnused() {
-        guard update == nil, .now - updatedAt > Self.idleTime else { return }
+    func forgetIfUnused() async {
+        await reads.removeStale()
+        guard .now - lastAskedAt > Self.idleTime else { return }
         copies = [:]
         names = []
     }
 
-    private func updateCopies() async -> StoreError? {
-        defer { update = nil }
-        let start = ContinuousClock.now
-        do {
-            try await catchUp(with: .succeeded)
-            try await catchUp(with: .failed)
-        } catch {
-            return error
-        }
-        updatedAt = start
-        return nil
-    }
-
     /// The copy is taken out while it changes, or each change would duplicate it.
-    private func catchUp(with log: TrafficLog) async throws(StoreError) {
+    private func catchUp(with log: TrafficLog) async -> Result<[CallRecord], StoreError> {
         var copy = copies.removeValue(forKey: log) ?? Copy(tail: LogTail(log, store: store, keyring: keyring))
         defer { copies[log] = copy }
         for _ in 1...LogTail.maxSteps {
-            let step = try await copy.tail.next()
-            if step.hasRestarted {
-                copy.calls = []
+            do {
+                let step = try await copy.tail.next()
+                if step.hasRestarted {
+                    copy.calls = []
+                }
+                add(step.calls, to: &copy.calls)
+                guard step.hasMore else { break }
+            } catch {
+                return .failure(error)
             }
-            add(step.calls, to: &copy.calls)
-            guard step.hasMore else { return }
         }
+        return .success(copy.calls)
     }
 
     private func add(_ news: [CallRecord], to calls: inout [CallRecord]) {

@@ -1,14 +1,9 @@
 import KeeperCore
 import KeeperStore
+import Threads
 
 /// Reads a day's usage from the store; those who ask at about the same time share one reading.
 actor UsageReader {
-    private struct Reading {
-        let task: Task<Result<DayUsage, StoreError>, Never>
-        let staleAt: ContinuousClock.Instant
-    }
-
-    private static let freshness = Duration.seconds(1)
     /// A full day takes a megabyte.
     private static let maxDays = 3
     /// The labels are dropped when nobody has asked for this long.
@@ -18,7 +13,7 @@ actor UsageReader {
 
     private let store: any TrafficStore
     private let keyring: Keyring
-    private var readings: [BeijingDay: Reading] = [:]
+    private let reads = SharedReads<BeijingDay, Result<DayUsage, StoreError>>(lifetime: .seconds(1))
     /// The labels that have been opened, by their row's id; that is most of the work, and only the counts change.
     private var labels: [BeijingDay: [String: UsageLabel]] = [:]
     private var lastAskedAt = ContinuousClock.now
@@ -34,22 +29,14 @@ actor UsageReader {
         guard age <= TrafficLimits.usageDays else { return DayUsage() }
 
         lastAskedAt = .now
-        forgetWhatIsStale()
-        if let reading = readings[day], !isUrgent {
-            return try await reading.task.value.get()
-        }
         if labels[day] == nil, labels.count >= Self.maxDays {
-            readings = [:]
             labels = [:]
         }
-        // The reading belongs to none of its callers. It ends by itself, as each of its steps has a time limit.
-        let task = Task { await outcome(ofReading: day) }
-        readings[day] = Reading(task: task, staleAt: .now + Self.freshness)
-        return try await task.value.get()
+        return try await reads.value(for: day, startsAnew: isUrgent) { await self.outcome(ofReading: day) }.get()
     }
 
-    func forgetWhatIsStale() {
-        readings = readings.filter { .now < $0.value.staleAt }
+    func forgetWhatIsStale() async {
+        await reads.removeStale()
         if .now - lastAskedAt > Self.idleTime {
             labels = [:]
         }

@@ -1,0 +1,20 @@
+import Testing
+import Threads
+
+@Suite(.timeLimit(.minutes(1))) struct SharedReadsTests {
+    @Test func `a fresh result is shared for its key, unless the caller insists`() async {
+        let reads = SharedReads<String, Int>(lifetime: .seconds(3600))
+        _ = await reads.value(for: "a") { 1 }
+
+        #expect(await reads.value(for: "a") { 2 } == 1)
+        #expect(await reads.value(for: "b") { 3 } == 3)
+        #expect(await reads.value(for: "a", startsAnew: true) { 4 } == 4)
+    }
+
+    @Test func `a stale result is read again`() async {
+        let reads = SharedReads<String, Int>(lifetime: .zero)
+        _ = await reads.value(for: "a") { 1 }
+
+        #expect(await reads.value(for: "a") { 2 } == 2)
+    }
+}
