@@ -106,7 +106,7 @@ struct Replica: Sendable {
             request: request,
             registry: state.registry,
             directory: state.directory,
-            unixMilliseconds: Int(Date.now.timeIntervalSince1970 * 1000),
+            unixMilliseconds: Date.now.unixMilliseconds,
             versionID: .random(in: 0 ... .max),
             newKey: GeneratedKey.make()
         )

@@ -1,4 +1,5 @@
 import Basics
+import FoundationEssentials
 import HTTPTypes
 package import HummingbirdCore
 import KeeperConfiguration

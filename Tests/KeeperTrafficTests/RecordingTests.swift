@@ -1,4 +1,5 @@
 import Basics
+import FoundationEssentials
 import KeeperCore
 import KeeperStore
 import TestSupport
@@ -27,10 +28,10 @@ import Testing
         try await withStore { store in
             var first = TestNode("a", store: store)
             var second = TestNode("b", store: store)
-            first.call("/2", at: UnixTime(milliseconds: 2))
-            first.call("/4", at: UnixTime(milliseconds: 4))
-            second.call("/1", at: UnixTime(milliseconds: 1))
-            second.call("/3", errcode: 1, at: UnixTime(milliseconds: 3))
+            first.call("/2", at: Date(unixMilliseconds: 2))
+            first.call("/4", at: Date(unixMilliseconds: 4))
+            second.call("/1", at: Date(unixMilliseconds: 1))
+            second.call("/3", errcode: 1, at: Date(unixMilliseconds: 3))
             await first.writer.flush()
             await second.writer.flush()
 
@@ -112,8 +113,8 @@ import Testing
             let today = BeijingDay(of: .now)
             let midnight = (today.number * 24 - 8) * 3_600_000
             var node = TestNode(store: store)
-            node.call(at: UnixTime(milliseconds: midnight - 1))
-            node.call(at: UnixTime(milliseconds: midnight))
+            node.call(at: Date(unixMilliseconds: midnight - 1))
+            node.call(at: Date(unixMilliseconds: midnight))
             await node.writer.flush()
 
             let usage = try await store.usage(on: today)
@@ -154,12 +155,12 @@ import Testing
             for number in 1...12 {
                 let address = try #require(IPAddress("10.0.0.\(number)"))
                 var news: [[UInt8]: [Sighting]] = [
-                    [1]: [Sighting(address: address, at: UnixTime(milliseconds: number))]
+                    [1]: [Sighting(address: address, at: Date(unixMilliseconds: number))]
                 ]
                 try await book.merge(&news)
             }
             let found = try await book.read([[1], [2]])
-            #expect(found.mapValues { $0.map(\.at.milliseconds) } == [[1]: Array((3...12).reversed())])
+            #expect(found.mapValues { $0.map(\.at.unixMilliseconds) } == [[1]: Array((3...12).reversed())])
         }
     }
 

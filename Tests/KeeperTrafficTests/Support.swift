@@ -1,4 +1,5 @@
 import Basics
+import FoundationEssentials
 import KeeperCore
 import KeeperStore
 import TestSupport
@@ -18,7 +19,7 @@ struct TestNode {
         writer = TrafficWriter(store: store, keyring: keyring, recorder: recorder, logger: log.logger)
     }
 
-    func call(_ path: String = "/a/send", client: String = "shop", errcode: Int = 0, at time: UnixTime = .now) {
+    func call(_ path: String = "/a/send", client: String = "shop", errcode: Int = 0, at time: Date = .now) {
         var call = CallRecord(at: time, client: client, app: "wx1", path: path)
         call.errcode = errcode
         recorder.noteCall(call)

@@ -1,3 +1,5 @@
+import Basics
+import FoundationEssentials
 import KeeperCore
 import KeeperMessages
 import Testing
@@ -13,7 +15,7 @@ import Testing
         var seconds = 0
         var isWeCom = false
 
-        var now: UnixTime { UnixTime(milliseconds: (Self.noon + seconds) * 1000) }
+        var now: Date { Date(unixMilliseconds: (Self.noon + seconds) * 1000) }
 
         var alarms: [Alarm] {
             mutating get { watch.alarms(at: now) { _ in [] } }

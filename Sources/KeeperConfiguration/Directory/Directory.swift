@@ -152,6 +152,6 @@ extension Client.Key {
     /// Whether its `until` has passed, or it has been revoked.
     package var hasExpired: Bool {
         // Most keys have no end, and every read would pay for the clock.
-        expiry != nil && !works(at: Int(Date.now.timeIntervalSince1970))
+        expiry != nil && !works(at: Date.now.unixSeconds)
     }
 }

@@ -17,7 +17,7 @@ extension Value {
         // An empty `tls:` is a mistake, not plain HTTP.
         guard isPresent, let identity = identity() else { return nil }
 
-        let expiry = Date(timeIntervalSince1970: Double(identity.expiry))
+        let expiry = Date(unixSeconds: identity.expiry)
         if expiry.timeIntervalSinceNow < CertificateLimits.expiryWarning.inSeconds {
             let day = expiry.rfc3339(utcOffset: 0).prefix { $0 != "T" }
             key("certificate").warn(.certificateExpires(lastDay: String(day)))

@@ -1,3 +1,4 @@
+import Basics
 import FoundationEssentials
 import HTTPTypes
 import KeeperConfiguration
@@ -62,7 +63,7 @@ struct Gatekeeper: Sendable {
     }
 
     private func authenticate(session: String, from requester: Requester, isCrossSite: Bool) throws(Failure) -> Client {
-        let now = Int(Date.now.timeIntervalSince1970)
+        let now = Date.now.unixSeconds
         guard let holder = sessions.holder(of: session, in: requester.directory, at: now) else { throw .keyMissing }
         // `SameSite` does not keep out a page on another port or a sibling host.
         guard !isCrossSite else { throw Failure(.forbidden, .crossSite) }

@@ -20,7 +20,7 @@ struct LoginController: Sendable {
         try context.requester.accept(as: holder)
         try holder.client.require(.observe)
 
-        let cookie = sessions.issue(to: holder, at: Int(Date.now.timeIntervalSince1970))
+        let cookie = sessions.issue(to: holder, at: Date.now.unixSeconds)
         var response = Response(json: ["client": holder.client.id])
         response.headers[.setCookie] = header(cookie, maxAge: Sessions.lifetimeSeconds, for: request, context)
         return response

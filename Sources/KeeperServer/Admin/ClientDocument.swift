@@ -101,7 +101,7 @@ extension ClientDocument.Key {
     init(_ key: Client.Key, fingerprint: Fingerprint, sightings: [Sighting]?) {
         id = String(fingerprint.rawValue.prefix(Self.idLength))
         createdAt = key.createdAt.map(rfc3339(unixSeconds:))
-        seen = sightings?.map { ClientDocument.Use(address: $0.address.description, at: $0.at.date.rfc3339()) }
+        seen = sightings?.map { ClientDocument.Use(address: $0.address.description, at: $0.at.rfc3339()) }
         lastSeen = seen?.first?.at
         lastAddress = seen?.first?.address
 
@@ -116,5 +116,5 @@ extension ClientDocument.Key {
 }
 
 func rfc3339(unixSeconds: Int) -> String {
-    Date(timeIntervalSince1970: Double(unixSeconds)).rfc3339(withMilliseconds: false)
+    Date(unixSeconds: unixSeconds).rfc3339(withMilliseconds: false)
 }

@@ -1,4 +1,5 @@
 import Basics
+import FoundationEssentials
 import KeeperMessages
 import KeeperTraffic
 
@@ -38,7 +39,7 @@ package struct CallsDocument: Codable, Sendable {
 
 extension CallsDocument.Call {
     fileprivate init(_ record: CallRecord) {
-        at = record.at.date.rfc3339()
+        at = record.at.rfc3339()
         node = record.node
         client = record.client
         appid = record.app

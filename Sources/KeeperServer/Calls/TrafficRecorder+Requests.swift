@@ -1,3 +1,4 @@
+import FoundationEssentials
 import KeeperCore
 import KeeperHTTP
 import KeeperTraffic

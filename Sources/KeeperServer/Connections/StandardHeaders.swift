@@ -31,7 +31,7 @@ final class StandardHeaders: Sendable {
 
     private var date: String {
         let now = Date.now
-        let second = Int(now.timeIntervalSince1970)
+        let second = now.unixSeconds
         return latestDate.withLock { latest in
             if let latest, latest.second == second { return latest.text }
             let text = now.httpDate

@@ -1,4 +1,5 @@
 import Basics
+import FoundationEssentials
 import HTTPTypes
 import KeeperConfiguration
 import KeeperHTTP

@@ -23,7 +23,7 @@ struct SignatureController: Sendable {
         let ticket = try tokens.serve(app, ticket: type).credential
 
         let nonce = Crypto.randomBytes(8).hex
-        let timestamp = Int(Date.now.timeIntervalSince1970)
+        let timestamp = Date.now.unixSeconds
         let signed = "jsapi_ticket=\(ticket.token.secret)&noncestr=\(nonce)&timestamp=\(timestamp)&url=\(page)"
 
         var json = JSONWriter()
@@ -41,7 +41,7 @@ struct SignatureController: Sendable {
         let ticket = try tokens.serve(app, ticket: type).credential
 
         let nonce = Crypto.randomBytes(8).hex
-        let timestamp = Int(Date.now.timeIntervalSince1970)
+        let timestamp = Date.now.unixSeconds
         let given = ["card_id", "code", "openid"].compactMap { context.query[$0] }
         let values = (given + [nonce, String(timestamp), ticket.token.secret]).map(\.utf8)
         let signed = values.sorted { $0.lexicographicallyPrecedes($1) }.joined()

@@ -73,8 +73,7 @@ package actor FileStore: Store {
         _ command: StoreCommand,
         before deadline: ContinuousClock.Instant
     ) async throws(StoreError) -> StoreReply {
-        let unixMilliseconds = Int64(Date.now.timeIntervalSince1970 * 1000)
-        let outcome = memory.perform(command, at: Instant(.milliseconds(unixMilliseconds)))
+        let outcome = memory.perform(command, at: Instant(.milliseconds(Date.now.unixMilliseconds)))
         var reply = outcome.reply
 
         switch command {

@@ -115,7 +115,7 @@ package struct RedisTrafficStore: TrafficStore {
 
     @discardableResult
     private func run(_ function: String, keys: [String], arguments: [String]) async throws(StoreError) -> RedisReply {
-        let unixSeconds = Int(Date.now.timeIntervalSince1970)
+        let unixSeconds = Date.now.unixSeconds
         let header = [function, prefix, "\(budget.value.callLogBytes)", "\(unixSeconds)"]
         let deadline = ContinuousClock.now + TrafficLimits.timeout
         return try await connection.run(Self.script, keys: keys, arguments: header + arguments, before: deadline)

@@ -1,4 +1,5 @@
 import Basics
+import FoundationEssentials
 import KeeperCore
 
 /// The calls of one app, from a failure on and for as long as most of them fail.
@@ -52,13 +53,13 @@ struct FailureStreak {
     /// Bounds the clients and the symptoms that a slice tells apart.
     private static let maxNames = 10
 
-    let start: UnixTime
-    private var lastFailure: UnixTime
-    private var lastSuccess: UnixTime
+    let start: Date
+    private var lastFailure: Date
+    private var lastSuccess: Date
     private var successesSinceFailure = 0
     private var slices: [Int: Slice] = [:]
 
-    init(start: UnixTime) {
+    init(start: Date) {
         self.start = start
         lastFailure = start
         lastSuccess = start
@@ -77,14 +78,14 @@ struct FailureStreak {
     }
 
     /// Whether calls succeed again, most of them do, or none has failed for a whole window.
-    func isOver(at now: UnixTime) -> Bool {
+    func isOver(at now: Date) -> Bool {
         let hasRecovered = successesSinceFailure >= Self.recoveryCalls && lastSuccess - lastFailure >= Self.recoveryTime
         let total = total(at: now)
         return hasRecovered || total.failed * 2 <= total.calls
     }
 
     /// Nil while the streak is too short or too thin.
-    func alarm(about app: AppID, at now: UnixTime) -> Alarm? {
+    func alarm(about app: AppID, at now: Date) -> Alarm? {
         let total = total(at: now)
         guard lastFailure - start >= Self.window, total.failed >= Self.minFailures else { return nil }
 
@@ -105,23 +106,23 @@ struct FailureStreak {
     }
 
     private mutating func count(_ call: CallRecord, hasFailed: Bool) {
-        let index = call.at.milliseconds / Self.sliceMilliseconds
+        let index = call.at.unixMilliseconds / Self.sliceMilliseconds
         if slices[index] == nil {
             slices = slices.filter { Self.isInWindow($0.key, at: call.at) }
         }
         slices[index, default: Slice()].add(call, hasFailed: hasFailed)
     }
 
-    private func total(at now: UnixTime) -> Counts {
+    private func total(at now: Date) -> Counts {
         recentSlices(at: now).map(\.total).reduce(Counts(), +)
     }
 
-    private func recentSlices(at now: UnixTime) -> some Sequence<Slice> {
+    private func recentSlices(at now: Date) -> some Sequence<Slice> {
         slices.filter { Self.isInWindow($0.key, at: now) }.values
     }
 
-    private static func isInWindow(_ index: Int, at now: UnixTime) -> Bool {
-        let end = UnixTime(milliseconds: (index + 1) * sliceMilliseconds)
+    private static func isInWindow(_ index: Int, at now: Date) -> Bool {
+        let end = Date(unixMilliseconds: (index + 1) * sliceMilliseconds)
         return now - end < window
     }
 }

@@ -1,3 +1,5 @@
+import Basics
+import FoundationEssentials
 package import KeeperCore
 import KeeperStore
 

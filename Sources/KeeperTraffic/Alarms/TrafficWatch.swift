@@ -1,3 +1,5 @@
+import Basics
+import FoundationEssentials
 import KeeperCore
 
 /// Decides the alarms about calls from their summaries.
@@ -11,7 +13,7 @@ struct TrafficWatch {
     }
 
     private struct Refusal {
-        let start: UnixTime
+        let start: Date
         let last: CallRecord
         let isDaily: Bool
     }
@@ -29,17 +31,17 @@ struct TrafficWatch {
     private var refusals: [Quota: Refusal] = [:]
     private var streaks: [AppID: FailureStreak] = [:]
     /// The time of each node's latest summary, by which those are known that come a second time.
-    private var seenUntil: [String: UnixTime] = [:]
+    private var seenUntil: [String: Date] = [:]
 
     /// The quotas that have an alarm.
     var quotas: Set<Quota> { Set(refusals.keys) }
 
     /// Takes summaries in the order in which they were written, and skips those that it has had before.
-    mutating func observe(_ summaries: [CallRecord], at now: UnixTime, isWeCom: (AppID) -> Bool) {
+    mutating func observe(_ summaries: [CallRecord], at now: Date, isWeCom: (AppID) -> Bool) {
         // These are in the future only after our clock was set back, and would hide all calls until it has caught up.
         seenUntil = seenUntil.filter { $0.value <= now }
         let seenBefore = seenUntil
-        var latest: UnixTime?
+        var latest: Date?
         for call in summaries {
             if let seen = seenBefore[call.node], call.at <= seen { continue }
             // A clock that is ahead for a while must not hide what its node reports afterwards.
@@ -54,7 +56,7 @@ struct TrafficWatch {
     }
 
     /// The current alarms; `clients` says who has used a quota up.
-    mutating func alarms(at now: UnixTime, clients: (Quota) -> [FailedCalls.Share]) -> [Alarm] {
+    mutating func alarms(at now: Date, clients: (Quota) -> [FailedCalls.Share]) -> [Alarm] {
         forgetWhatIsOver(at: now)
         seenUntil = seenUntil.filter { now - $0.value < Schedule.day }
 
@@ -107,7 +109,7 @@ struct TrafficWatch {
         refusals[quota] = Refusal(start: known.start, last: call, isDaily: isDaily)
     }
 
-    private mutating func forgetWhatIsOver(at now: UnixTime) {
+    private mutating func forgetWhatIsOver(at now: Date) {
         streaks = streaks.filter { !$0.value.isOver(at: now) }
         refusals = refusals.filter { _, refusal in
             guard refusal.isDaily else { return now - refusal.last.at < Self.frequencyAlarmTime }

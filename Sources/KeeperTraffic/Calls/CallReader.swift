@@ -1,3 +1,5 @@
+import Basics
+import FoundationEssentials
 import KeeperCore
 import KeeperStore
 import Threads

@@ -1,9 +1,11 @@
+import Basics
+package import FoundationEssentials
 import KeeperCore
 
 /// One entry of the call log: what a caller asked of WeChat through the gateway, and what it got.
 package struct CallRecord: Hashable, Sendable {
     /// When the answer began.
-    package var at: UnixTime
+    package var at: Date
     package var node = ""
     /// Empty for a call that needs no key.
     package var client: String
@@ -23,8 +25,9 @@ package struct CallRecord: Hashable, Sendable {
     /// How many calls it stands for; more than one only in a summary.
     var count = 1
 
-    package init(at: UnixTime, client: String, app: String, path: String) {
-        self.at = at
+    package init(at: Date, client: String, app: String, path: String) {
+        // The store has whole milliseconds, and a record must equal its stored copy.
+        self.at = Date(unixMilliseconds: at.unixMilliseconds)
         self.client = client
         self.app = app
         self.path = path
@@ -32,7 +35,7 @@ package struct CallRecord: Hashable, Sendable {
 
     package var hasFailed: Bool { errcode != 0 || status >= 400 }
 
-    var startedAt: UnixTime { UnixTime(milliseconds: at.milliseconds - milliseconds) }
+    var startedAt: Date { Date(unixMilliseconds: at.unixMilliseconds - milliseconds) }
 
     /// Why it has failed, if it has.
     var cause: FailedCalls.Cause {
@@ -48,17 +51,17 @@ extension CallRecord {
 
     var fields: [String] {
         [
-            String(at.milliseconds), node, client, app, path, String(status), String(errcode), rid ?? "",
+            String(at.unixMilliseconds), node, client, app, path, String(status), String(errcode), rid ?? "",
             String(milliseconds), error ?? "", String(count),
         ]
     }
 
     /// Nil if a field is missing or malformed.
     init?(fields: [String]) {
-        guard fields.count >= Self.fieldCount, let at = UnixTime(field: fields[0]) else { return nil }
+        guard fields.count >= Self.fieldCount, let time = Int(fields[0]) else { return nil }
         guard let status = Int(fields[5]), let errcode = Int(fields[6]) else { return nil }
         guard let milliseconds = Int(fields[8]), let count = Int(fields[10]) else { return nil }
-        self.init(at: at, client: fields[2], app: fields[3], path: fields[4])
+        self.init(at: Date(unixMilliseconds: time), client: fields[2], app: fields[3], path: fields[4])
         self.node = fields[1]
         self.status = status
         self.errcode = errcode

@@ -1,3 +1,5 @@
+import FoundationEssentials
+
 /// The last calls that succeeded and the last that failed, each oldest first.
 package struct RecentCalls: Sendable {
     let succeeded: [CallRecord]

@@ -1,3 +1,4 @@
+import FoundationEssentials
 import KeeperCore
 import KeeperMessages
 import KeeperStore

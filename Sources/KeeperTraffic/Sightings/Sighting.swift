@@ -1,4 +1,5 @@
 package import Basics
+package import FoundationEssentials
 
 /// The last time that a key was used from an address.
 package struct Sighting: Hashable, Sendable {
@@ -6,7 +7,7 @@ package struct Sighting: Hashable, Sendable {
     static let maxPerKey = 10
 
     package let address: IPAddress
-    package let at: UnixTime
+    package let at: Date
 
     /// The latest sighting of each of the last `maxPerKey` addresses, newest first.
     static func latest(of sightings: [Sighting]) -> [Sighting] {
@@ -17,12 +18,12 @@ package struct Sighting: Hashable, Sendable {
 }
 
 extension Sighting {
-    var fields: [String] { [address.description, String(at.milliseconds)] }
+    var fields: [String] { [address.description, String(at.unixMilliseconds)] }
 
     init?(fields: [String]) {
-        guard fields.count >= 2, let address = IPAddress(fields[0]), let at = UnixTime(field: fields[1]) else {
+        guard fields.count >= 2, let address = IPAddress(fields[0]), let time = Int(fields[1]) else {
             return nil
         }
-        self.init(address: address, at: at)
+        self.init(address: address, at: Date(unixMilliseconds: time))
     }
 }

@@ -1,5 +1,5 @@
 import Basics
-import FoundationEssentials
+package import FoundationEssentials
 
 /// A day in Beijing, at whose end WeChat's daily quotas begin again; China has no summer time.
 package struct BeijingDay: Hashable, Sendable, CustomStringConvertible {
@@ -13,8 +13,8 @@ package struct BeijingDay: Hashable, Sendable, CustomStringConvertible {
         /// From 0 to 23.
         let number: Int
 
-        init(of time: UnixTime) {
-            let hours = time.milliseconds / millisecondsPerHour + utcOffsetHours
+        init(of time: Date) {
+            let hours = time.unixMilliseconds / millisecondsPerHour + utcOffsetHours
             day = BeijingDay(number: hours / hourCount)
             number = hours % hourCount
         }
@@ -31,7 +31,7 @@ package struct BeijingDay: Hashable, Sendable, CustomStringConvertible {
 }
 
 extension BeijingDay {
-    package init(of time: UnixTime) {
+    package init(of time: Date) {
         self = Hour(of: time).day
     }
 

@@ -1,3 +1,4 @@
+import Basics
 import FoundationEssentials
 package import NIOCore
 import NIOSSL
@@ -83,7 +84,7 @@ package enum TLSFailure: Error, Equatable {
 
 extension NIOSSLCertificate {
     fileprivate var isOutOfDate: Bool {
-        let now = Int(Date.now.timeIntervalSince1970)
+        let now = Date.now.unixSeconds
         return now < notValidBefore || notValidAfter < now
     }
 }

@@ -67,7 +67,3 @@ struct Lane {
         failureCount += 1
     }
 }
-
-extension Date {
-    fileprivate var unixSeconds: Int { unixMilliseconds / 1000 }
-}

@@ -15,7 +15,7 @@ struct CallbackKeys {
 
         static func fresh() -> Stamp {
             Stamp(
-                timestamp: "\(Int(Date.now.timeIntervalSince1970))",
+                timestamp: "\(Date.now.unixSeconds)",
                 nonce: "\(Int32.random(in: 1 ... .max))",
                 random: Crypto.randomBytes(CallbackCipher.randomSize)
             )

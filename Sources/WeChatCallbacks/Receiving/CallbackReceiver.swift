@@ -98,7 +98,7 @@ package final class CallbackReceiver: Sendable {
         guard let app, let verifier = CallbackVerifier(for: app) else {
             return refusePush(request, because: .unknownApp, app: app, from: requester)
         }
-        let now = Int(Date.now.timeIntervalSince1970)
+        let now = Date.now.unixSeconds
         let signature: String
         do {
             signature = try verifier.checkQuery(ofPush: query, unixSeconds: now)

@@ -101,12 +101,3 @@ extension Subscriber.ID {
         self.init(app: AppID(parts[0]), name: parts[1], corporation: parts.dropFirst(2).first)
     }
 }
-
-extension Date {
-    var unixMilliseconds: Int { Int((timeIntervalSince1970 * 1000).rounded()) }
-
-    /// Clamps the time to the years 1970 to 2248, so that arithmetic on it cannot overflow.
-    init(unixMilliseconds: Int) {
-        self.init(timeIntervalSince1970: Double(min(max(unixMilliseconds, 0), 1 << 43)) / 1000)
-    }
-}

@@ -1,4 +1,5 @@
 import Basics
+import FoundationEssentials
 import HTTPTypes
 import HummingbirdCore
 import KeeperConfiguration

@@ -31,7 +31,7 @@ package struct PassIssuer: Sendable {
         formerKeyring = formerSecret.map { Keyring($0).derived(for: Self.purpose) }
     }
 
-    private static var now: Int { Int(Date.now.timeIntervalSince1970) }
+    private static var now: Int { Date.now.unixSeconds }
 
     package func issue(for app: App, to holder: Directory.KeyHolder) -> String {
         let pass = Pass(app: app.id.rawValue, client: holder.client.id, expiry: Self.now + Self.lifetimeSeconds)

@@ -34,7 +34,7 @@ struct HistoryCommand: AsyncParsableCommand {
 
         var table = TextTable(columns: RemotePhrase.historyColumns)
         for entry in newestFirst {
-            let date = Date(timeIntervalSince1970: Double(entry.atMs / 1000))
+            let date = Date(unixMilliseconds: Int(entry.atMs))
             table.add(
                 date.localRFC3339,
                 entry.node,

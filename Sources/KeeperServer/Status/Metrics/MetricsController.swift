@@ -130,6 +130,6 @@ struct MetricsController: Sendable {
 
     /// Negative once the certificate has expired; nil without TLS.
     private var certificateSecondsLeft: Int? {
-        tls.map { $0.identity.expiry - Int(Date.now.timeIntervalSince1970) }
+        tls.map { $0.identity.expiry - Date.now.unixSeconds }
     }
 }

@@ -1,5 +1,6 @@
 import Basics
 import ClusterLab
+import FoundationEssentials
 import KeeperConfiguration
 import KeeperStore
 import KeeperTraffic
@@ -47,9 +48,9 @@ struct DemoPast {
         await redis.close()
     }
 
-    private func noteDay(endingAt end: UnixTime) {
+    private func noteDay(endingAt end: Date) {
         for minutesAgo in (1...Self.minutes).reversed() {
-            let start = end.milliseconds - minutesAgo * Self.millisecondsPerMinute
+            let start = end.unixMilliseconds - minutesAgo * Self.millisecondsPerMinute
 
             var requests: [(time: Int, program: DemoProgram)] = []
             for program in DemoProgram.all {
@@ -58,7 +59,7 @@ struct DemoPast {
                 }
             }
             for request in requests.sorted(by: { $0.time < $1.time }) {
-                noteRequest(of: request.program, at: UnixTime(milliseconds: request.time))
+                noteRequest(of: request.program, at: Date(unixMilliseconds: request.time))
             }
         }
     }
@@ -74,7 +75,7 @@ struct DemoPast {
         return Int(meanCount + .random(in: 0..<1))
     }
 
-    private func noteRequest(of program: DemoProgram, at time: UnixTime) {
+    private func noteRequest(of program: DemoProgram, at time: Date) {
         let path = program.request.path
         if program.request == .token || program.request == .ticket {
             recorder.noteRead(
@@ -88,7 +89,7 @@ struct DemoPast {
         var call = CallRecord(at: time, client: program.client, app: program.app, path: path)
         call.milliseconds = .random(in: 30...120)
         if Double.random(in: 0..<1) < program.unsubscribedShare {
-            let seconds = String(time.milliseconds / 1000, radix: 16)
+            let seconds = String(time.unixMilliseconds / 1000, radix: 16)
             call.errcode = 43004
             call.rid = "\(seconds)-\(Crypto.randomBytes(4).hex)-\(Crypto.randomBytes(4).hex)"
         }

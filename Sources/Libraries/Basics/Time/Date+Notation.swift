@@ -2,9 +2,6 @@ package import FoundationEssentials
 import Glibc
 
 extension Date {
-    /// The last day of the year 9999, in seconds since 1970.
-    private static let maxUnixTime: TimeInterval = 253_402_200_000
-
     /// Reads a time such as `2026-01-31T08:00:00+08:00` or `2026-01-31T00:00:00.25Z`.
     ///
     /// It returns nil without a zone, and for a day that does not exist.
@@ -41,23 +38,15 @@ extension Date {
 
     /// How many seconds this machine's time zone is east of UTC at this date.
     package var localUTCOffset: Int {
-        var seconds = unixMilliseconds / 1000
+        var seconds = unixSeconds
         // SAFETY: `localtime_r` only fills in `parts`, and we do not follow the pointer to the zone's name in it.
         var parts = unsafe tm()
         unsafe localtime_r(&seconds, &parts)
         return unsafe parts.tm_gmtoff
     }
 
-    /// The milliseconds since 1970.
-    ///
-    /// A date may come from outside, so it is clamped to the years 1970 to 9999.
-    private var unixMilliseconds: Int {
-        let seconds = min(max(0, timeIntervalSince1970), Self.maxUnixTime)
-        return Int((seconds * 1000).rounded())
-    }
-
     private func text(format: String, utcOffset: Int) -> String {
-        var seconds = unixMilliseconds / 1000 + utcOffset
+        var seconds = unixSeconds + utcOffset
         let capacity = 64
         var bytes = [UInt8](repeating: 0, count: capacity)
 

@@ -1,3 +1,4 @@
+import Basics
 import Certificates
 import FoundationEssentials
 import KeeperConfiguration
@@ -90,7 +91,7 @@ final class CertificateWatcher: Service {
     /// Judges the certificate that is in use, which is not the one in the files while those are unusable.
     private var expiryAlarm: Alarm? {
         guard let identity = activeConfiguration.certificates(for: role)?.identity else { return nil }
-        let timeLeft = Duration.seconds(identity.expiry - Int(Date.now.timeIntervalSince1970))
+        let timeLeft = Duration.seconds(identity.expiry - Date.now.unixSeconds)
 
         if timeLeft <= .zero {
             return .certificateExpired(node.state.me.name, role)

@@ -1,0 +1,31 @@
+package import FoundationEssentials
+
+/// `Date` is our type for the wall clock; stores and protocols have it as whole seconds or milliseconds since 1970.
+///
+/// A time may come from outside, so these clamp it to the years 1970 to 9999, where no arithmetic on it overflows.
+extension Date {
+    private static let maxUnixMilliseconds = 253_402_200_000_000
+
+    package init(unixMilliseconds: Int) {
+        self.init(timeIntervalSince1970: Double(min(max(0, unixMilliseconds), Self.maxUnixMilliseconds)) / 1000)
+    }
+
+    package init(unixSeconds: Int) {
+        self.init(unixMilliseconds: min(max(0, unixSeconds), Self.maxUnixMilliseconds / 1000) * 1000)
+    }
+
+    /// Rounded down.
+    package var unixMilliseconds: Int {
+        // A `Double` may hold a whole millisecond as slightly less, which must not become the one before.
+        let milliseconds = timeIntervalSince1970 * 1000 + 0.1
+        return Int(min(max(0, milliseconds), Double(Self.maxUnixMilliseconds)))
+    }
+
+    /// Rounded down.
+    package var unixSeconds: Int { unixMilliseconds / 1000 }
+
+    /// The time between two dates, in whole milliseconds.
+    package static func - (later: Date, earlier: Date) -> Duration {
+        .milliseconds(later.unixMilliseconds - earlier.unixMilliseconds)
+    }
+}
