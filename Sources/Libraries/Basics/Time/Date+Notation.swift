@@ -25,13 +25,27 @@ extension Date {
 
     /// Returns a time such as `2026-01-31T08:00:00.250+08:00`; `utcOffset` is in seconds east of UTC.
     package func rfc3339(utcOffset: Int = 0, withMilliseconds: Bool = true) -> String {
-        let time = text(format: "%Y-%m-%dT%H:%M:%S", utcOffset: utcOffset)
-        let fraction = withMilliseconds ? "." + Self.padded(unixMilliseconds % 1000, to: 3) : ""
-        return time + fraction + Self.zone(utcOffset: utcOffset)
+        let style = ISO8601FormatStyle(
+            timeZoneSeparator: .colon,
+            includingFractionalSeconds: withMilliseconds,
+            timeZone: TimeZone(secondsFromGMT: utcOffset) ?? .gmt
+        )
+        // Foundation truncates, so aim at the middle of the millisecond.
+        return style.format(Date(unixMilliseconds: unixMilliseconds) + 0.0005)
     }
 
     /// The date as the value of an HTTP `Date` header.
-    package var httpDate: String { text(format: "%a, %d %b %Y %H:%M:%S GMT", utcOffset: 0) }
+    package var httpDate: String {
+        var seconds = unixSeconds
+        let capacity = 64
+        var bytes = [UInt8](repeating: 0, count: capacity)
+
+        // SAFETY: `gmtime_r` fills in `parts`, and `strftime` writes at most `capacity` bytes.
+        var parts = unsafe tm()
+        unsafe gmtime_r(&seconds, &parts)
+        let count = unsafe strftime(&bytes, capacity, "%a, %d %b %Y %H:%M:%S GMT", &parts)
+        return String(utf8: bytes[..<count])
+    }
 
     /// The date to the second in this machine's time zone, as commands print it.
     package var localRFC3339: String { rfc3339(utcOffset: localUTCOffset, withMilliseconds: false) }
@@ -43,30 +57,6 @@ extension Date {
         var parts = unsafe tm()
         unsafe localtime_r(&seconds, &parts)
         return unsafe parts.tm_gmtoff
-    }
-
-    private func text(format: String, utcOffset: Int) -> String {
-        var seconds = unixSeconds + utcOffset
-        let capacity = 64
-        var bytes = [UInt8](repeating: 0, count: capacity)
-
-        // SAFETY: `gmtime_r` fills in `parts`, and `strftime` writes at most `capacity` bytes.
-        var parts = unsafe tm()
-        unsafe gmtime_r(&seconds, &parts)
-        let count = unsafe strftime(&bytes, capacity, format, &parts)
-        return String(utf8: bytes[..<count])
-    }
-
-    private static func zone(utcOffset: Int) -> String {
-        guard utcOffset != 0 else { return "Z" }
-        let sign = utcOffset < 0 ? "-" : "+"
-        let minutes = abs(utcOffset) / 60
-        return sign + padded(minutes / 60, to: 2) + ":" + padded(minutes % 60, to: 2)
-    }
-
-    /// Returns the number with leading zeros, for a width of up to three digits.
-    private static func padded(_ number: Int, to width: Int) -> String {
-        String("00\(number)".suffix(width))
     }
 
     /// Returns the value of an optional part of the pattern, which is zero if the part is missing.
