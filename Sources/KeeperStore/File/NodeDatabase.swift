@@ -43,7 +43,7 @@ package final class NodeDatabase: Sendable {
 
     private let folder: String
     private let path: String
-    private let schema: String
+    private let migrations: [String]
     private let minFreeBytes: Int
     /// All use of the file happens here, because it blocks.
     private let queue = DispatchQueue(label: "sqlite")
@@ -51,10 +51,10 @@ package final class NodeDatabase: Sendable {
     private let waitingCount = Atomic(0)
     private let lastDamage = Mutex<Date?>(nil)
 
-    /// - Parameter schema: statements that create whatever is missing; they run whenever the file is opened.
-    package init(name: String, in folder: String, schema: String, minFreeBytes: Int = minFreeBytes) {
+    /// - Parameter migrations: The SQL for each version of the schema, which runs once per file. Only ever append.
+    package init(name: String, in folder: String, migrations: [String], minFreeBytes: Int = minFreeBytes) {
         self.folder = folder
-        self.schema = schema
+        self.migrations = migrations
         self.minFreeBytes = minFreeBytes
         path = "\(folder)/\(name)"
     }
@@ -138,7 +138,13 @@ package final class NodeDatabase: Sendable {
             Glibc.close(descriptor)
         }
         let connection = try DatabaseQueue(path: path)
-        try connection.inDatabase { try $0.execute(sql: Self.settings + schema) }
+        try connection.inDatabase { try $0.execute(sql: Self.settings) }
+
+        var migrator = DatabaseMigrator()
+        for (index, sql) in migrations.enumerated() {
+            migrator.registerMigration("v\(index + 1)") { try $0.execute(sql: sql) }
+        }
+        try migrator.migrate(connection)
         return connection
     }
 

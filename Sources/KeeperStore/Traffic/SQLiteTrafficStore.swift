@@ -5,17 +5,17 @@ package import KeeperCore
 /// The traffic of a single node: `traffic.sqlite` in its state folder.
 package struct SQLiteTrafficStore: TrafficStore {
     private static let schema = """
-        CREATE TABLE IF NOT EXISTS batches (
+        CREATE TABLE batches (
             log TEXT NOT NULL, position INTEGER NOT NULL, text TEXT NOT NULL,
             PRIMARY KEY (log, position)
         );
-        CREATE TABLE IF NOT EXISTS usage (
+        CREATE TABLE usage (
             day INTEGER NOT NULL, id TEXT NOT NULL, owner TEXT, label TEXT NOT NULL,
             calls INTEGER NOT NULL, failed INTEGER NOT NULL, reads INTEGER NOT NULL,
             PRIMARY KEY (day, id)
         );
-        CREATE INDEX IF NOT EXISTS usage_by_owner ON usage (day, owner);
-        CREATE TABLE IF NOT EXISTS sightings (id TEXT PRIMARY KEY, text TEXT NOT NULL, written_at REAL NOT NULL);
+        CREATE INDEX usage_by_owner ON usage (day, owner);
+        CREATE TABLE sightings (id TEXT PRIMARY KEY, text TEXT NOT NULL, written_at REAL NOT NULL);
         """
 
     private let database: NodeDatabase
@@ -29,7 +29,7 @@ package struct SQLiteTrafficStore: TrafficStore {
         database = NodeDatabase(
             name: "traffic.sqlite",
             in: folder,
-            schema: Self.schema,
+            migrations: [Self.schema],
             minFreeBytes: minFreeBytes
         )
     }

@@ -48,34 +48,34 @@ struct Outbox: Sendable {
 
     /// Times are Unix milliseconds, and `due` is 0 for a new event.
     private static let schema = """
-        CREATE TABLE IF NOT EXISTS identity AS SELECT lower(hex(randomblob(8))) AS id;
+        CREATE TABLE identity AS SELECT lower(hex(randomblob(8))) AS id;
 
-        CREATE TABLE IF NOT EXISTS event (
+        CREATE TABLE event (
             position INTEGER PRIMARY KEY, queue TEXT NOT NULL, id TEXT NOT NULL, receivedAt INTEGER NOT NULL,
             isOffered INTEGER NOT NULL, due INTEGER NOT NULL, text TEXT NOT NULL, UNIQUE (queue, id)
         );
-        CREATE INDEX IF NOT EXISTS eventByDue ON event (isOffered, queue, due);
-        CREATE INDEX IF NOT EXISTS eventByAge ON event (queue, receivedAt);
+        CREATE INDEX eventByDue ON event (isOffered, queue, due);
+        CREATE INDEX eventByAge ON event (queue, receivedAt);
 
-        CREATE TABLE IF NOT EXISTS queue (
+        CREATE TABLE queue (
             name TEXT PRIMARY KEY, held INTEGER DEFAULT 0, offered INTEGER DEFAULT 0, bytes INTEGER DEFAULT 0,
             lost INTEGER DEFAULT 0, lostAt INTEGER
         );
-        CREATE TRIGGER IF NOT EXISTS eventAdded AFTER INSERT ON event BEGIN
+        CREATE TRIGGER eventAdded AFTER INSERT ON event BEGIN
             INSERT INTO queue (name) VALUES (new.queue) ON CONFLICT DO NOTHING;
             UPDATE queue SET held = held + 1, offered = offered + new.isOffered,
                 bytes = bytes + length(new.text) + \(rowOverhead) WHERE name = new.queue;
         END;
-        CREATE TRIGGER IF NOT EXISTS eventMoved AFTER UPDATE ON event WHEN new.isOffered != old.isOffered BEGIN
+        CREATE TRIGGER eventMoved AFTER UPDATE ON event WHEN new.isOffered != old.isOffered BEGIN
             UPDATE queue SET offered = offered + new.isOffered - old.isOffered WHERE name = new.queue;
         END;
-        CREATE TRIGGER IF NOT EXISTS eventRemoved AFTER DELETE ON event BEGIN
+        CREATE TRIGGER eventRemoved AFTER DELETE ON event BEGIN
             UPDATE queue SET held = held - 1, offered = offered - old.isOffered,
                 bytes = bytes - length(old.text) - \(rowOverhead) WHERE name = old.queue;
         END;
 
-        CREATE TABLE IF NOT EXISTS receipt (position INTEGER PRIMARY KEY, name TEXT UNIQUE, expiry INTEGER);
-        CREATE TABLE IF NOT EXISTS note (position INTEGER PRIMARY KEY, text TEXT NOT NULL);
+        CREATE TABLE receipt (position INTEGER PRIMARY KEY, name TEXT UNIQUE, expiry INTEGER);
+        CREATE TABLE note (position INTEGER PRIMARY KEY, text TEXT NOT NULL);
         """
 
     /// Beyond this size, the largest queue loses its oldest events.
@@ -85,7 +85,7 @@ struct Outbox: Sendable {
     /// The file is opened or created by the first command.
     init(folder: String, maxBytes: Int) {
         self.maxBytes = maxBytes
-        database = NodeDatabase(name: "outbox.sqlite", in: folder, schema: Self.schema)
+        database = NodeDatabase(name: "outbox.sqlite", in: folder, migrations: [Self.schema])
     }
 
     var exists: Bool { database.exists }
