@@ -283,7 +283,7 @@ let package = Package(
                 "Admin", "Alarms", "Basics", "Callbacks", "CallLog", "Certificates", "CLinux", "Console", "CurlClient",
                 "Gateway", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperNode", "KeeperRegistry",
                 "KeeperServer", "KeeperStore", "Localization", "RedisClient", "Storage", "Threads", "TokenAPI",
-                "WeChatAPI", .argumentParser, .logging, .nioCore, .serviceLifecycle, .unixSignals,
+                "WeChatAPI", .argumentParser, .logging, .nioCore, .nioPosix, .serviceLifecycle, .unixSignals,
             ],
             swiftSettings: settings,
             plugins: ["CommitPlugin"]
@@ -383,6 +383,12 @@ let package = Package(
             swiftSettings: settings
         ),
         .testTarget(
+            name: "ThreadsTests",
+            dependencies: [],
+            path: "Tests/Libraries/ThreadsTests",
+            swiftSettings: settings
+        ),
+        .testTarget(
             name: "AlarmsTests",
             dependencies: [
                 "Alarms", "Basics", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperNode", "Localization",
@@ -414,6 +420,12 @@ let package = Package(
             name: "LocalizationTests",
             dependencies: ["Localization"],
             path: "Tests/Platform/LocalizationTests",
+            swiftSettings: settings
+        ),
+        .testTarget(
+            name: "StorageTests",
+            dependencies: [],
+            path: "Tests/Platform/StorageTests",
             swiftSettings: settings
         ),
         .testTarget(

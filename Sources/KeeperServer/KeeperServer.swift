@@ -8,6 +8,7 @@ package import HTTPServer
 import HTTPTypes
 import HummingbirdCore
 package import KeeperNode
+import KeeperStore
 package import Logging
 import TokenAPI
 
@@ -40,16 +41,14 @@ package struct KeeperServer: Sendable {
         resources = try ServerResources(
             directory: node.directory,
             limits: limits,
-            sessionKey: node.secret.sessionKey,
+            keyring: node.keyring,
             logger: logger
         )
         tokens = Tokens(provider: node, logger: logger)
         callLog = CallLogService(traffic: traffic, node: node, resources: resources)
         callbacks = CallbackService(broker: broker, node: node, resources: resources, logger: logger)
 
-        // The key for passes is the one that does not depend on the cluster's name.
-        let formerPassKey = formerSecret.map { ClusterSecret($0, cluster: "").passKey }
-        let passes = PassIssuer(signingKey: node.secret.passKey, formerSigningKey: formerPassKey)
+        let passes = PassIssuer(keyring: node.keyring, formerSecret: formerSecret)
         let callers = Callers(passes: passes, limiter: resources.limiter)
 
         var routes = TokenRoutes.all(node: node, tokens: tokens, passes: callers, resources: resources, logger: logger)

@@ -1,6 +1,7 @@
 import KeeperConfiguration
 import KeeperCore
 import KeeperStore
+import Localization
 import Logging
 import Storage
 import Synchronization

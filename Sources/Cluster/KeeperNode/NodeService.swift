@@ -1,11 +1,12 @@
 package import Alarms
-package import Basics
+import Basics
 package import KeeperConfiguration
 package import KeeperCore
 package import KeeperRegistry
 package import KeeperStore
 package import Localization
 package import Logging
+package import Storage
 import Synchronization
 import Threads
 import WeChatAPI
@@ -20,12 +21,13 @@ package final class NodeService: Sendable {
     private static let leaveMargin = Duration.seconds(2)
     private static let historyFlushTimeout = Duration.seconds(1)
 
-    package let secret: ClusterSecret
+    package let keyring: Keyring
     package let directory: CurrentDirectory
     /// The loop has a thread of its own, so that a busy cooperative pool cannot make the node lose its lease.
     let thread = TaskThread()
 
     private let name: NodeName
+    private let fingerprints: Keyring
     private let schedule: Schedule
     private let store: any Store
     private let registrar: Registrar
@@ -48,18 +50,18 @@ package final class NodeService: Sendable {
     private let unstartedLoop: Mutex<NodeLoop?>
 
     /// Prepares a node with the registrar's configuration; nothing happens until `run`.
-    package init(registrar: Registrar, store: any Store, secret: Secret, version: String, logger: Logger) {
+    package init(registrar: Registrar, store: any Store, keyring: Keyring, version: String, logger: Logger) {
         let initial = registrar.state
         let configuration = initial.directory.configuration
-        let secret = ClusterSecret(secret, cluster: configuration.clusterName)
-        self.secret = secret
+        self.keyring = keyring
+        fingerprints = keyring.derived(for: "fingerprints \(configuration.clusterName)")
         self.store = store
         self.registrar = registrar
         name = configuration.node.id
         schedule = configuration.schedule
         facts = ProcessFacts(version: version)
 
-        let node = Self.makeNode(configuration, secret: secret)
+        let node = Self.makeNode(configuration, fingerprints: fingerprints)
         let isSingleNode = configuration.cluster == nil
         var snapshot = node.snapshot
         snapshot.isSingleNode = isSingleNode
@@ -68,7 +70,7 @@ package final class NodeService: Sendable {
         alarms = NodeAlarms(directory: directory, clock: clock)
         table = ReadTable(snapshot, overlap: schedule.overlap, clock: clock)
 
-        peers = PeerClient(secret: secret, caFile: configuration.node.peersCA)
+        peers = PeerClient(keyring: keyring, cluster: configuration.clusterName, caFile: configuration.node.peersCA)
         historyWriter = HistoryWriter(store: store, logger: logger)
         historyReader = HistoryReader(store: store)
         reporter = Reporter(
@@ -79,7 +81,12 @@ package final class NodeService: Sendable {
             logger: logger
         )
         mirrors = MirrorWriter(table: table, directory: directory, store: store, clock: clock, logger: logger)
-        inventories = InventoryMonitor(initial.registry.file.configuration, secret: secret, peers: peers, table: table)
+        inventories = InventoryMonitor(
+            initial.registry.file.configuration,
+            keyring: keyring,
+            peers: peers,
+            table: table
+        )
         alarmMonitor = AlarmMonitor(directory: directory, board: alarms.board, logger: logger)
 
         let weChat = WeChatAPI(WeChatRoute(configuration))
@@ -96,7 +103,7 @@ package final class NodeService: Sendable {
             weChat: weChat,
             peers: peers,
             directory: directory,
-            secret: secret,
+            fingerprints: fingerprints,
             inventories: inventories,
             alarms: alarms,
             facts: facts,
@@ -127,7 +134,6 @@ package final class NodeService: Sendable {
             group.addTask { await self.registrar.run(apply: self.apply) }
             group.addTask { await self.watchRegistry() }
             group.addTask { await self.historyWriter.run() }
-            group.addTask { await self.historyReader.run() }
             group.addTask { await self.mirrors.run() }
             group.addTask { await self.watchAlarms() }
             group.addTask { await self.compareInventories() }
@@ -178,7 +184,7 @@ package final class NodeService: Sendable {
 
     // MARK: Details
 
-    private static func makeNode(_ configuration: Configuration, secret: ClusterSecret) -> Node {
+    private static func makeNode(_ configuration: Configuration, fingerprints: Keyring) -> Node {
         let me = Member(
             name: configuration.node.id,
             incarnation: .random(in: 1 ... .max),
@@ -190,7 +196,7 @@ package final class NodeService: Sendable {
             schedule: configuration.schedule,
             seed: .random(in: 0 ... .max)
         ) {
-            secret.fingerprint(of: $0)
+            fingerprints.fingerprint(of: $0)
         }
     }
 
@@ -260,7 +266,11 @@ extension NodeService: Provider {
     }
 
     package func owner(of token: Token) -> AppID? {
-        table.owner(of: secret.fingerprint(of: token))
+        table.owner(of: fingerprint(of: token))
+    }
+
+    package func fingerprint(of token: Token) -> Fingerprint {
+        fingerprints.fingerprint(of: token)
     }
 
     package func refresh(_ request: RefreshRequest, isForwarded: Bool) async -> RefreshAnswer {

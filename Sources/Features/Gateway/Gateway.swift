@@ -1,5 +1,6 @@
 import Basics
 package import CallLog
+import FoundationEssentials
 package import HTTPServer
 import HTTPTypes
 package import HummingbirdCore

@@ -1,7 +1,9 @@
+import Basics
 import Certificates
 import FoundationEssentials
 package import KeeperConfiguration
 package import Logging
+package import Storage
 
 /// What the server shares with the controllers of all modules.
 package struct ServerResources: Sendable {
@@ -19,13 +21,13 @@ package struct ServerResources: Sendable {
     /// Nil if `node.listen` uses plain HTTP.
     let tls: ServerTLS?
 
-    /// - Parameter sessionKey: Signs the console's cookies, and must be the same on all nodes.
+    /// - Parameter keyring: Signs the console's cookies, and must be the same on all nodes.
     /// - Throws: If NIOSSL rejects the certificate.
-    package init(directory: CurrentDirectory, limits: ConnectionLimits, sessionKey: [UInt8], logger: Logger) throws {
+    package init(directory: CurrentDirectory, limits: ConnectionLimits, keyring: Keyring, logger: Logger) throws {
         self.directory = directory
         self.limits = limits
         log = RequestLog(logger)
-        sessions = Sessions(signingKey: sessionKey)
+        sessions = Sessions(keyring: keyring.derived(for: "sessions \(directory.value.configuration.clusterName)"))
         renderQueue = RenderQueue(cap: limits.budget.renders)
         operationSlots = Slots(limits.budget.operations)
         connections = ConnectionTable(limit: limits.count)
@@ -41,7 +43,7 @@ extension ServerResources: MetricsSource {
         metrics.add("refused_total", "Requests refused, by HTTP status.", by: "status", log.refusalCounts)
         metrics.add("connections", "Open connections.", connections.count)
 
-        let certificateSecondsLeft = tls.map { $0.identity.expiry - Int(Date.now.timeIntervalSince1970) }
+        let certificateSecondsLeft = tls.map { $0.identity.expiry - Date.now.unixSeconds }
         metrics.add("certificate_left_seconds", "Time until node.tls expires.", certificateSecondsLeft)
     }
 }

@@ -47,22 +47,21 @@ struct Keeper {
 
         let stores = try Stores(for: configuration, logger: logger)
         let registrar = try await Registrar(file: configuration, copy: stores.registryCopy, log: stores.registryLog)
-        let secret = stores.secret
+        let keyring = stores.keyring
         let version = Wxkeeper.configuration.version
-        node = NodeService(registrar: registrar, store: stores.tokens, secret: secret, version: version, logger: logger)
-        let traffic = Traffic(
-            configuration,
-            store: stores.traffic,
-            secret: secret,
-            logsCalls: logsCalls,
+        node = NodeService(
+            registrar: registrar,
+            store: stores.tokens,
+            keyring: keyring,
+            version: version,
             logger: logger
         )
+        let traffic = Traffic(configuration, store: stores.traffic, keyring: keyring, logsCalls: logsCalls, logger: logger)
         let broker = EventBroker(
             directory: node.directory,
             folder: configuration.node.state,
             queue: stores.redis.map { SharedQueue(in: $0.session) },
-            secret: secret,
-            olderSecrets: [configuration.cluster?.previousSecret, stores.formerSecret].compactMap(\.self),
+            keyring: stores.eventKeyring,
             maxDeliveries: budget.deliveries,
             logger: logger
         )
@@ -90,7 +89,11 @@ struct Keeper {
             startedWithClients: !loaded.clients.isEmpty,
             logger: logger
         )
-        reloadListener = ReloadListener(configurationFile: source.file, reloader: reloader)
+        reloadListener = await ReloadListener(
+            stateFolder: configuration.node.state,
+            configurationFile: source.file,
+            reloader: reloader
+        )
         if reloadListener == nil {
             logger.log(.noReloadSocket)
         }

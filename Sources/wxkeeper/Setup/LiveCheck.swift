@@ -7,6 +7,7 @@ import KeeperCore
 import KeeperStore
 import Localization
 import Logging
+import Storage
 import WeChatAPI
 
 /// Tries what a node would do at its start, without disturbing one that is running.
@@ -107,16 +108,16 @@ struct LiveCheck {
         let store = RedisStore(
             cluster: cluster.name,
             route: cluster.redis,
-            secret: cluster.secret,
+            keyring: Keyring(cluster.secret),
             logger: silentLogger
         )
-        do {
+        do throws(StoreError) {
             try await RedisTrafficStore.check(in: store.session)
         } catch {
             Terminal.warn(Message.callsUnrecorded(on: nil, because: error).sentence(in: .user))
         }
         if configuration.apps.contains(where: { $0.callback?.subscribers.isEmpty == false }) {
-            do {
+            do throws(StoreError) {
                 try await SharedQueue.check(in: store.session)
             } catch {
                 Terminal.warn(Message.inboxUnavailable(because: error).sentence(in: .user))

@@ -1,6 +1,7 @@
 import HTTPServer
 import KeeperConfiguration
 import KeeperStore
+import Storage
 
 extension RedisInspection {
     /// Inspects the Redis of a configuration, for a person who is waiting.
@@ -8,7 +9,7 @@ extension RedisInspection {
         try await self.init(
             cluster: cluster.name,
             route: cluster.redis,
-            secret: cluster.secret,
+            keyring: Keyring(cluster.secret),
             hasMirrors: hasMirrors,
             patience: .seconds(5)
         )

@@ -1,6 +1,7 @@
 import Basics
 import KeeperCore
 import RedisClient
+import Storage
 import TestSupport
 import Testing
 
@@ -110,9 +111,9 @@ extension StoreTests {
                 try await store.put(credential(version: 7))
                 let sealed = try await server.send("HGET", key("tok:wxshop"), "token").text
 
-                let otherCluster = Scripts(cluster: "other", secret: secret)
+                let otherCluster = Scripts(cluster: "other", keyring: Keyring(secret))
 
-                #expect(otherCluster.openCredential(sealed, of: shop, version: 7) == nil)
+                #expect(otherCluster.decryptCredential(sealed, of: shop, version: 7) == nil)
             }
         }
 

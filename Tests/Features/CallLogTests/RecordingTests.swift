@@ -1,4 +1,5 @@
 import Basics
+import FoundationEssentials
 import KeeperCore
 import TestSupport
 import Testing
@@ -26,14 +27,14 @@ import Testing
         try await withStore { store in
             var first = TestNode("a", store: store)
             var second = TestNode("b", store: store)
-            first.call("/2", at: UnixTime(milliseconds: 2))
-            first.call("/4", at: UnixTime(milliseconds: 4))
-            second.call("/1", at: UnixTime(milliseconds: 1))
-            second.call("/3", errcode: 1, at: UnixTime(milliseconds: 3))
+            first.call("/2", at: Date(unixMilliseconds: 2))
+            first.call("/4", at: Date(unixMilliseconds: 4))
+            second.call("/1", at: Date(unixMilliseconds: 1))
+            second.call("/3", errcode: 1, at: Date(unixMilliseconds: 3))
             await first.writer.flush()
             await second.writer.flush()
 
-            let recent = try await CallReader(store: store, seal: seal).read()
+            let recent = try await CallReader(store: store, keyring: keyring).read()
             #expect(recent.newest(3, matching: CallFilter()).map { $0.node + $0.path } == ["a/4", "b/3", "a/2"])
         }
     }
@@ -41,7 +42,7 @@ import Testing
     @Test func `a reader gets each batch once, and starts again when its place is gone`() async throws {
         try await withStore { store in
             var node = TestNode(store: store)
-            var tail = LogTail(.succeeded, store: store, seal: seal)
+            var tail = LogTail(.succeeded, store: store, keyring: keyring)
             for path in ["/1", "/2"] {
                 node.call(path)
                 await node.writer.flush()
@@ -97,7 +98,7 @@ import Testing
         var ledger = UsageLedger(
             day: BeijingDay(of: .now),
             store: SQLiteTrafficStore(folder: "/nonexistent"),
-            seal: seal
+            keyring: keyring
         )
         let keys = (0..<6000).map { UsageKey(client: "client\($0)", app: "wx1", path: "/a") }
         _ = ledger.enter(Dictionary(uniqueKeysWithValues: keys.map { ($0, UsageCounts(calls: 1)) }), hour: 0)
@@ -111,8 +112,8 @@ import Testing
             let today = BeijingDay(of: .now)
             let midnight = (today.number * 24 - 8) * 3_600_000
             var node = TestNode(store: store)
-            node.call(at: UnixTime(milliseconds: midnight - 1))
-            node.call(at: UnixTime(milliseconds: midnight))
+            node.call(at: Date(unixMilliseconds: midnight - 1))
+            node.call(at: Date(unixMilliseconds: midnight))
             await node.writer.flush()
 
             let usage = try await store.usage(on: today)
@@ -143,22 +144,22 @@ import Testing
             node.call()
             await node.writer.flush()
             #expect(try await store.usage().clients["shop"]?.calls == 1)
-            #expect(try await SightingBook(store: store, seal: seal).read([[1]]).count == 1)
+            #expect(try await SightingBook(store: store, keyring: keyring).read([[1]]).count == 1)
         }
     }
 
     @Test func `a key keeps its last ten addresses, whichever nodes saw them`() async throws {
         try await withStore { store in
-            let book = SightingBook(store: store, seal: seal)
+            let book = SightingBook(store: store, keyring: keyring)
             for number in 1...12 {
                 let address = try #require(IPAddress("10.0.0.\(number)"))
                 var news: [[UInt8]: [Sighting]] = [
-                    [1]: [Sighting(address: address, at: UnixTime(milliseconds: number))]
+                    [1]: [Sighting(address: address, at: Date(unixMilliseconds: number))]
                 ]
                 try await book.merge(&news)
             }
             let found = try await book.read([[1], [2]])
-            #expect(found.mapValues { $0.map(\.at.milliseconds) } == [[1]: Array((3...12).reversed())])
+            #expect(found.mapValues { $0.map(\.at.unixMilliseconds) } == [[1]: Array((3...12).reversed())])
         }
     }
 

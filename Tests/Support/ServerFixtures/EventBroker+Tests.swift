@@ -1,6 +1,7 @@
 import Basics
 import Callbacks
 import KeeperConfiguration
+import Storage
 import TestSupport
 
 extension EventBroker {
@@ -10,7 +11,7 @@ extension EventBroker {
             directory: directory,
             folder: "/dev/null/state",
             queue: nil,
-            secret: Secret("secret"),
+            keyring: Keyring(Secret("secret")),
             maxDeliveries: 16,
             logger: LogBook().logger
         )

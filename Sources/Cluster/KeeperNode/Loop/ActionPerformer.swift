@@ -1,6 +1,9 @@
 import KeeperConfiguration
 import KeeperCore
+import KeeperMessages
 import KeeperStore
+import Localization
+import Storage
 import WeChatAPI
 
 /// Performs the core's I/O with the store, WeChat and other nodes.
@@ -9,7 +12,7 @@ struct ActionPerformer: Sendable {
     let weChat: WeChatAPI
     let peers: PeerClient
     let directory: CurrentDirectory
-    let secret: ClusterSecret
+    let fingerprints: Keyring
     let inventories: InventoryMonitor
     let alarms: NodeAlarms
     let facts: ProcessFacts
@@ -73,7 +76,7 @@ struct ActionPerformer: Sendable {
     /// serve it. A probe would send the old account's token to the new account's server.
     private func app(_ id: AppID, ifStillOf plannedAccount: Fingerprint?) -> App? {
         guard let app = directory[id] else { return nil }
-        let account = app.spec.account { secret.fingerprint(of: $0) }
+        let account = app.spec.account { fingerprints.fingerprint(of: $0) }
         return account == plannedAccount ? app : nil
     }
 

@@ -45,7 +45,7 @@ struct PeerRequest: Codable {
         case wrongRecipient
     }
 
-    static let sealPurpose = "request"
+    static let context = "request"
 
     var question: Question
     var recipient: Incarnation
@@ -53,6 +53,9 @@ struct PeerRequest: Codable {
     var time: Instant
     var nonce = UInt64.random(in: 0 ... .max)
 
-    /// The purpose that the reply is encrypted for, which binds it to this request.
-    var replyPurpose: String { "reply \(nonce)" }
+    /// The context in which the reply to this request is encrypted.
+    var replyContext: String { "reply \(nonce)" }
+
+    /// What both sides derive their keyring for.
+    static func purpose(in cluster: String) -> String { "peers \(cluster)" }
 }

@@ -28,7 +28,7 @@ final class StateFile: Sendable {
         let json: Data
     }
 
-    private static let sealPurpose = "state file"
+    private static let context = "state"
     private static let newline = UInt8(ascii: "\n")
     private static let newSecretBytes = 32
     private static let minSecretLength = 32
@@ -36,7 +36,7 @@ final class StateFile: Sendable {
     let secret: Secret
 
     private let folder: String
-    private let seal: Seal
+    private let keyring: Keyring
     /// The lock is a separate file, because a lock on the state file would be lost when that file is replaced.
     private let lockFile: OpenFile
     /// Writes run on this queue, because they block.
@@ -54,7 +54,7 @@ final class StateFile: Sendable {
         } else {
             secret = try Self.createSecret(in: folder)
         }
-        seal = Seal(secret: secret, cluster: "")
+        keyring = Keyring(secret).derived(for: "state file")
     }
 
     func unlock() {
@@ -82,11 +82,11 @@ final class StateFile: Sendable {
     ///
     /// Throws if the file cannot be read, because it may still be intact.
     func read() throws(StoreError) -> Contents? {
-        guard let sealed = try Self.readIfPresent(folder + "/state") else { return Contents() }
-        guard let plain = seal.open(bytes: sealed, for: Self.sealPurpose) else { return nil }
+        guard let encrypted = try Self.readIfPresent(folder + "/state") else { return Contents() }
+        guard let plain = keyring.decrypt([UInt8](encrypted), context: Self.context) else { return nil }
 
         var contents = Contents()
-        for json in plain.split(separator: Self.newline) {
+        for json in Data(plain).split(separator: Self.newline) {
             guard let entry = try? JSONDecoder().decode(Entry.self, from: json) else { return nil }
             switch entry {
             case .record(let id, let record):
@@ -120,8 +120,8 @@ final class StateFile: Sendable {
 
     private func writeBlocking(_ contents: Contents) -> Result<Void, StoreError> {
         do {
-            let sealed = try seal.seal(bytes: encode(contents), for: Self.sealPurpose)
-            try OpenFile.replace("state", in: folder, with: sealed)
+            let encrypted = try keyring.encrypt(encode(contents), context: Self.context)
+            try OpenFile.replace("state", in: folder, with: Data(encrypted))
             return .success(())
         } catch let error as StoreError {
             return .failure(error)

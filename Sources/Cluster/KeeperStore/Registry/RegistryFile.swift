@@ -1,8 +1,8 @@
-package import Basics
+import Basics
 import Dispatch
 import FoundationEssentials
 package import KeeperCore
-import Storage
+package import Storage
 import Synchronization
 import Threads
 
@@ -24,39 +24,29 @@ package final class RegistryFile: Sendable {
         package var needsSaving = false
     }
 
-    private struct ClusterMember {
-        let cluster: String
-        let secret: Secret
-        let previousSecret: Secret?
-    }
-
     private static let name = "registry"
     /// In a cluster, the first line of the file is this prefix and the cluster's name, which decryption depends on.
     private static let headerPrefix = "cluster: "
-    private static let sealPurpose = "registry file"
     private static let newline = UInt8(ascii: "\n")
     private static let writeTimeout = Duration.seconds(2)
 
     private let folder: String
-    private let seal: Seal
-    /// Nil for a single node.
-    private let member: ClusterMember?
+    /// Empty for a single node.
+    private let cluster: String
+    /// Not yet derived, because the file may have been written under another cluster's name.
+    private let keyring: Keyring
     /// Writes run on this queue, because they block.
     private let queue = DispatchQueue(label: "registry-file")
     private let isWriting = Atomic(false)
 
-    /// Creates the file of a single node, encrypted with the secret of its `FileStore`.
-    package init(folder: String, secret: Secret) {
+    /// - Parameters:
+    ///   - folder: The node's state folder.
+    ///   - cluster: The cluster's name; nil for a single node.
+    ///   - keyring: Its secondary secret is `cluster.previous-secret`.
+    package init(folder: String, cluster: String? = nil, keyring: Keyring) {
         self.folder = folder
-        seal = Seal(secret: secret, cluster: "")
-        member = nil
-    }
-
-    /// Creates the file of a cluster node.
-    package init(folder: String, cluster: String, secret: Secret, previousSecret: Secret?) {
-        self.folder = folder
-        seal = Seal(secret: secret, cluster: cluster)
-        member = ClusterMember(cluster: cluster, secret: secret, previousSecret: previousSecret)
+        self.cluster = cluster ?? ""
+        self.keyring = keyring
     }
 
     /// Reads the file, blocking the calling thread.
@@ -68,13 +58,12 @@ package final class RegistryFile: Sendable {
         guard FileManager.default.fileExists(atPath: path) else { return Contents() }
         guard let bytes = FileManager.default.contents(atPath: path) else { throw Unusable(path: path) }
 
-        let (cluster, sealed) = Self.splitHeader(from: bytes)
-        if let records = Self.records(in: sealed, under: seal) { return Contents(records: records) }
-
-        for secret in formerSecrets(ofCluster: cluster) {
-            guard let records = Self.records(in: sealed, under: Seal(secret: secret, cluster: cluster)) else {
-                continue
-            }
+        let (writtenCluster, encrypted) = Self.splitHeader(from: bytes)
+        if let records = Self.decrypt(encrypted, of: cluster, with: keyring.primary) {
+            return Contents(records: records)
+        }
+        for former in formerKeyrings(ofCluster: writtenCluster) {
+            guard let records = Self.decrypt(encrypted, of: writtenCluster, with: former) else { continue }
             return Contents(records: records, needsSaving: true)
         }
         throw Unusable(path: path)
@@ -91,9 +80,9 @@ package final class RegistryFile: Sendable {
                 plain.append(contentsOf: record)
                 plain.append(Self.newline)
             }
-            let header = member.map { "\(Self.headerPrefix)\($0.cluster)\n" } ?? ""
-            let sealed = seal.seal(bytes: plain, for: Self.sealPurpose)
-            try OpenFile.replace(Self.name, in: folder, with: Data(header.utf8) + sealed)
+            let header = cluster.isEmpty ? "" : "\(Self.headerPrefix)\(cluster)\n"
+            let encrypted = keyring.derived(for: Self.purpose(of: cluster)).encrypt(plain, context: Self.name)
+            try OpenFile.replace(Self.name, in: folder, with: Data(header.utf8) + Data(encrypted))
         }
     }
 
@@ -109,25 +98,27 @@ package final class RegistryFile: Sendable {
     // MARK: Reading
 
     /// The cluster's name is empty if a single node wrote the file.
-    private static func splitHeader(from bytes: Data) -> (cluster: String, sealed: Data) {
+    private static func splitHeader(from bytes: Data) -> (cluster: String, encrypted: Data) {
         guard bytes.starts(with: headerPrefix.utf8), let end = bytes.firstIndex(of: newline) else { return ("", bytes) }
         let name = bytes[..<end].dropFirst(headerPrefix.utf8.count)
         return (String(utf8: Array(name)), Data(bytes[(end + 1)...]))
     }
 
     /// The secrets that this node may have encrypted the file with, when it belonged to `cluster` or was a single node.
-    private func formerSecrets(ofCluster cluster: String) -> [Secret] {
-        guard let member else { return [] }
+    private func formerKeyrings(ofCluster writtenCluster: String) -> [Keyring] {
+        guard !cluster.isEmpty else { return [] }
         // Do not try the current secret for another cluster, or its apps and clients could be imported by accident.
-        guard cluster.isEmpty else { return [member.previousSecret].compactMap(\.self) }
+        guard writtenCluster.isEmpty else { return [keyring.secondary].compactMap(\.self) }
         // A single node's secret is still in the folder, or has become the cluster's.
-        return [FileStore.secret(in: folder), member.secret, member.previousSecret].compactMap(\.self)
+        return [FileStore.secret(in: folder).map { Keyring($0) }, keyring].compactMap(\.self)
     }
 
-    private static func records(in sealed: Data, under seal: Seal) -> [[UInt8]]? {
-        guard let plain = seal.open(bytes: sealed, for: sealPurpose) else { return nil }
-        return [UInt8](plain).split(separator: newline).map(Array.init)
+    private static func decrypt(_ encrypted: Data, of cluster: String, with keyring: Keyring) -> [[UInt8]]? {
+        let plain = keyring.derived(for: purpose(of: cluster)).decrypt([UInt8](encrypted), context: name)
+        return plain?.split(separator: newline).map(Array.init)
     }
+
+    private static func purpose(of cluster: String) -> String { "registry file \(cluster)" }
 
     // MARK: Writing
 

@@ -1,8 +1,6 @@
-package import Basics
-import FoundationEssentials
 package import KeeperCore
 import RedisClient
-import Storage
+package import Storage
 
 /// The Redis list through which nodes exchange the registry's entries, encrypted and oldest first.
 ///
@@ -26,23 +24,21 @@ package struct RegistryLog: Sendable {
         /// The records that were encrypted with the cluster's secret.
         package var records: [[UInt8]] = []
         /// The records that were encrypted with `cluster.previous-secret`.
-        package var previouslySealedRecords: [[UInt8]] = []
+        package var previousSecretRecords: [[UInt8]] = []
         package let end: Position
         package let hasMore: Bool
     }
 
-    private static let sealPurpose = "registry entry"
+    private static let context = "entry"
     private static let timeout = Duration.seconds(1)
 
     private let runner: ScriptRunner
-    private let seal: Seal
-    private let previousSeal: Seal?
+    private let keyring: Keyring
 
     /// Creates a log that uses the store's connections, so it works for as long as the store is open.
-    package init(in store: RedisStore, cluster: String, secret: Secret, previousSecret: Secret?) {
+    package init(in store: RedisStore, cluster: String, keyring: Keyring) {
         runner = store.runner
-        seal = Seal(secret: secret, cluster: cluster)
-        previousSeal = previousSecret.map { Seal(secret: $0, cluster: cluster) }
+        self.keyring = keyring.derived(for: "registry log \(cluster)")
     }
 
     /// Reads the records after a position, up to 500 records or slightly more than a megabyte.
@@ -51,20 +47,20 @@ package struct RegistryLog: Sendable {
         guard let start = result[0].integer, let length = result[1].integer else {
             throw StoreError(RedisError.unexpectedReply)
         }
-        let sealedRecords = result[3].elements
+        let encryptedRecords = result[3].elements
 
         let isFromStart = start == 0
-        let endLength = (isFromStart ? 0 : position.length) + sealedRecords.count
+        let endLength = (isFromStart ? 0 : position.length) + encryptedRecords.count
         var page = Page(
             isFromStart: isFromStart,
             end: Position(length: endLength, mark: result[2].text),
             hasMore: endLength < length
         )
-        for sealed in sealedRecords.compactMap({ Data(base64Encoded: $0.text) }) {
-            if let record = seal.open(bytes: sealed, for: Self.sealPurpose) {
-                page.records.append(Array(record))
-            } else if let record = previousSeal?.open(bytes: sealed, for: Self.sealPurpose) {
-                page.previouslySealedRecords.append(Array(record))
+        for encrypted in encryptedRecords {
+            if let record = keyring.primary.decrypt(base64: encrypted.text, context: Self.context) {
+                page.records.append(record)
+            } else if let record = keyring.secondary?.decrypt(base64: encrypted.text, context: Self.context) {
+                page.previousSecretRecords.append(record)
             }
         }
         return page
@@ -83,8 +79,8 @@ package struct RegistryLog: Sendable {
         at position: Position,
         isReplacing: Bool = false
     ) async throws(StoreError) -> Bool {
-        let sealed = records.map { seal.seal(bytes: $0, for: Self.sealPurpose).base64EncodedString() }
-        let script = runner.scripts.appendToRegistry(sealed, at: position, isReplacing: isReplacing)
+        let encrypted = records.map { keyring.encryptToBase64($0, context: Self.context) }
+        let script = runner.scripts.appendToRegistry(encrypted, at: position, isReplacing: isReplacing)
         return try await run(script) == .integer(1)
     }
 

@@ -1,5 +1,8 @@
 import Alarms
+import Basics
+import FoundationEssentials
 import KeeperCore
+import Storage
 
 /// Feeds the `TrafficWatch` with the calls of this node and, as far as the store has them, with those of the others.
 struct TrafficMonitor {
@@ -18,10 +21,10 @@ struct TrafficMonitor {
     /// The last time at which the store did not answer the rest of the node either.
     private var lastStoreFailure: ContinuousClock.Instant?
 
-    init(node: NodeName, store: any TrafficStore, seal: TrafficSeal, usageReader: UsageReader) {
+    init(node: NodeName, store: any TrafficStore, keyring: Keyring, usageReader: UsageReader) {
         self.node = node
         self.usageReader = usageReader
-        tail = LogTail(.summaries, store: store, seal: seal)
+        tail = LogTail(.summaries, store: store, keyring: keyring)
     }
 
     /// The current alarms.

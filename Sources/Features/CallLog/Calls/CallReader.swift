@@ -1,4 +1,8 @@
+import Basics
+import FoundationEssentials
 import KeeperCore
+import Storage
+import Threads
 
 /// Caches the call log while it is being viewed, so that each query fetches only new entries from the store.
 actor CallReader {
@@ -8,67 +12,54 @@ actor CallReader {
         var calls: [CallRecord] = []
     }
 
-    private static let freshness = Duration.milliseconds(500)
     /// A full copy takes about 4 MB, so it is dropped after this long without a query.
     private static let idleTime = Duration.seconds(60)
     private static let maxSharedNames = 2000
 
     private let store: any TrafficStore
-    private let seal: TrafficSeal
+    private let keyring: Keyring
     private var copies: [TrafficLog: Copy] = [:]
     /// Interns names and paths, so that the cached calls share their memory.
     private var names: Set<String> = []
-    /// The update in progress, which concurrent readers share.
-    private var update: Task<StoreError?, Never>?
-    /// When the last successful update started.
-    private var updatedAt = ContinuousClock.now - idleTime
+    private let reads = SharedReads<TrafficLog, Result<[CallRecord], StoreError>>(lifetime: .milliseconds(500))
+    private var lastAskedAt = ContinuousClock.now
 
-    init(store: any TrafficStore, seal: TrafficSeal) {
+    init(store: any TrafficStore, keyring: Keyring) {
         self.store = store
-        self.seal = seal
+        self.keyring = keyring
     }
 
     func read() async throws(StoreError) -> RecentCalls {
-        if .now - updatedAt > Self.freshness {
-            // The task always finishes, because each of its steps has a timeout.
-            let update = update ?? Task { await updateCopies() }
-            self.update = update
-            if let error = await update.value { throw error }
-        }
-        return RecentCalls(succeeded: copies[.succeeded]?.calls ?? [], failed: copies[.failed]?.calls ?? [])
+        lastAskedAt = .now
+        let succeeded = try await reads.value(for: .succeeded) { await self.catchUp(with: .succeeded) }.get()
+        let failed = try await reads.value(for: .failed) { await self.catchUp(with: .failed) }.get()
+        return RecentCalls(succeeded: succeeded, failed: failed)
     }
 
-    func forgetIfUnused() {
-        guard update == nil, .now - updatedAt > Self.idleTime else { return }
+    func forgetIfUnused() async {
+        await reads.removeStale()
+        guard .now - lastAskedAt > Self.idleTime else { return }
         copies = [:]
         names = []
     }
 
-    private func updateCopies() async -> StoreError? {
-        defer { update = nil }
-        let start = ContinuousClock.now
-        do {
-            try await catchUp(with: .succeeded)
-            try await catchUp(with: .failed)
-        } catch {
-            return error
-        }
-        updatedAt = start
-        return nil
-    }
-
     /// Removes the copy from the dictionary while updating it, to avoid a copy-on-write for each change.
-    private func catchUp(with log: TrafficLog) async throws(StoreError) {
-        var copy = copies.removeValue(forKey: log) ?? Copy(tail: LogTail(log, store: store, seal: seal))
+    private func catchUp(with log: TrafficLog) async -> Result<[CallRecord], StoreError> {
+        var copy = copies.removeValue(forKey: log) ?? Copy(tail: LogTail(log, store: store, keyring: keyring))
         defer { copies[log] = copy }
         for _ in 1...LogTail.maxSteps {
-            let step = try await copy.tail.next()
-            if step.hasRestarted {
-                copy.calls = []
+            do {
+                let step = try await copy.tail.next()
+                if step.hasRestarted {
+                    copy.calls = []
+                }
+                add(step.calls, to: &copy.calls)
+                guard step.hasMore else { break }
+            } catch {
+                return .failure(error)
             }
-            add(step.calls, to: &copy.calls)
-            guard step.hasMore else { return }
         }
+        return .success(copy.calls)
     }
 
     private func add(_ news: [CallRecord], to calls: inout [CallRecord]) {

@@ -1,7 +1,10 @@
+import Basics
+package import FoundationEssentials
+
 /// One entry in the call log: a request to WeChat through the gateway, and its result.
 package struct CallRecord: Hashable, Sendable {
     /// When the response started.
-    package var at: UnixTime
+    package var at: Date
     package var node = ""
     /// The client's id, or empty for a keyless call.
     package var client: String
@@ -21,8 +24,9 @@ package struct CallRecord: Hashable, Sendable {
     /// How many calls this entry represents, which is more than one only in a summary.
     var count = 1
 
-    package init(at: UnixTime, client: String, app: String, path: String) {
-        self.at = at
+    package init(at: Date, client: String, app: String, path: String) {
+        // The store has whole milliseconds, and a record must equal its stored copy.
+        self.at = Date(unixMilliseconds: at.unixMilliseconds)
         self.client = client
         self.app = app
         self.path = path
@@ -30,7 +34,7 @@ package struct CallRecord: Hashable, Sendable {
 
     package var hasFailed: Bool { errcode != 0 || status >= 400 }
 
-    var startedAt: UnixTime { UnixTime(milliseconds: at.milliseconds - milliseconds) }
+    var startedAt: Date { Date(unixMilliseconds: at.unixMilliseconds - milliseconds) }
 
     /// Why the call failed, if it did.
     var cause: FailedCalls.Cause {
@@ -46,17 +50,17 @@ extension CallRecord {
 
     var fields: [String] {
         [
-            String(at.milliseconds), node, client, app, path, String(status), String(errcode), rid ?? "",
+            String(at.unixMilliseconds), node, client, app, path, String(status), String(errcode), rid ?? "",
             String(milliseconds), error ?? "", String(count),
         ]
     }
 
     /// Parses the stored fields, or returns nil if one is missing or malformed.
     init?(fields: [String]) {
-        guard fields.count >= Self.fieldCount, let at = UnixTime(field: fields[0]) else { return nil }
+        guard fields.count >= Self.fieldCount, let time = Int(fields[0]) else { return nil }
         guard let status = Int(fields[5]), let errcode = Int(fields[6]) else { return nil }
         guard let milliseconds = Int(fields[8]), let count = Int(fields[10]) else { return nil }
-        self.init(at: at, client: fields[2], app: fields[3], path: fields[4])
+        self.init(at: Date(unixMilliseconds: time), client: fields[2], app: fields[3], path: fields[4])
         self.node = fields[1]
         self.status = status
         self.errcode = errcode

@@ -1,4 +1,5 @@
 import KeeperCore
+import Storage
 
 /// Follows one of the store's logs, and reads each batch once.
 struct LogTail {
@@ -15,13 +16,13 @@ struct LogTail {
 
     private let log: TrafficLog
     private let store: any TrafficStore
-    private let seal: TrafficSeal
+    private let keyring: Keyring
     private var lastBatch: TrafficLog.Batch?
 
-    init(_ log: TrafficLog, store: any TrafficStore, seal: TrafficSeal) {
+    init(_ log: TrafficLog, store: any TrafficStore, keyring: Keyring) {
         self.log = log
         self.store = store
-        self.seal = seal
+        self.keyring = keyring
     }
 
     /// Reads the next page, which overlaps the previous page by one batch to detect a reset.
@@ -38,12 +39,12 @@ struct LogTail {
             batches = batches[(index + 1)...]
         }
         lastBatch = batches.last ?? lastBatch
-        let lines = batches.flatMap { seal.open($0.text, for: log.purpose) }
+        let lines = batches.flatMap { keyring.decryptTable($0.text, context: log.context) }
         return Step(calls: lines.compactMap(CallRecord.init(fields:)), hasMore: page.hasMore && !batches.isEmpty)
     }
 }
 
 extension TrafficLog {
-    /// The purpose that the encryption of this log's batches is bound to.
-    var purpose: String { "calls \(rawValue)" }
+    /// The context in which its batches are encrypted.
+    var context: String { "calls \(rawValue)" }
 }

@@ -1,3 +1,5 @@
+import FoundationEssentials
+
 /// The most recent successful and failed calls, each list oldest first.
 package struct RecentCalls: Sendable {
     let succeeded: [CallRecord]

@@ -1,4 +1,5 @@
 import Basics
+import FoundationEssentials
 import Localization
 
 /// The body of `GET /calls`.
@@ -37,7 +38,7 @@ package struct CallsDocument: Codable, Sendable {
 
 extension CallsDocument.Call {
     fileprivate init(_ record: CallRecord) {
-        at = record.at.date.rfc3339()
+        at = record.at.rfc3339()
         node = record.node
         client = record.client
         appid = record.app

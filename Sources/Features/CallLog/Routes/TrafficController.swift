@@ -1,4 +1,5 @@
 import Basics
+import FoundationEssentials
 import HTTPServer
 import HTTPTypes
 import HummingbirdCore

@@ -1,10 +1,11 @@
 import Basics
 import KeeperCore
+import Storage
 
 /// Reads and writes the sightings in the store, by key digest.
 struct SightingBook {
     let store: any TrafficStore
-    let seal: TrafficSeal
+    let keyring: Keyring
 
     /// Returns the sightings of each key, with no entry for a key that has never been used.
     func read(_ digests: [[UInt8]]) async throws(StoreError) -> [[UInt8]: [Sighting]] {
@@ -29,7 +30,7 @@ struct SightingBook {
             let replacements = digests.indices.map { index in
                 let digest = digests[index]
                 let merged = Sighting.latest(of: news[digest, default: []] + open(oldTexts[index], of: digest))
-                let text = seal.seal(merged.map(\.fields), for: purpose(of: digest))
+                let text = keyring.encryptTable(merged.map(\.fields), context: context(of: digest))
                 return SightingsReplacement(id: ids[index], old: oldTexts[index], new: text)
             }
             let refusedIDs = try await store.replace(replacements)
@@ -39,11 +40,11 @@ struct SightingBook {
         }
     }
 
-    private func id(of digest: [UInt8]) -> String { seal.id(of: ["seen", digest.hex]) }
+    private func id(of digest: [UInt8]) -> String { keyring.id(of: ["seen", digest.hex]) }
 
-    private func purpose(of digest: [UInt8]) -> String { "seen \(digest.hex)" }
+    private func context(of digest: [UInt8]) -> String { "seen \(digest.hex)" }
 
     private func open(_ text: String, of digest: [UInt8]) -> [Sighting] {
-        seal.open(text, for: purpose(of: digest)).compactMap(Sighting.init(fields:))
+        keyring.decryptTable(text, context: context(of: digest)).compactMap(Sighting.init(fields:))
     }
 }

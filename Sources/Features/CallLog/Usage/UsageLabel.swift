@@ -21,6 +21,6 @@ enum UsageLabel: Hashable {
         }
     }
 
-    /// The purpose that a label's encryption is bound to, so that it cannot be moved to another row or day.
-    static func purpose(id: String, day: BeijingDay) -> String { "usage \(day.number) \(id)" }
+    /// The context in which a label is encrypted, so that it cannot be moved to another row or day.
+    static func context(id: String, day: BeijingDay) -> String { "usage \(day.number) \(id)" }
 }

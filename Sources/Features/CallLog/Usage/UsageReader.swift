@@ -1,13 +1,11 @@
+import Basics
+import FoundationEssentials
 import KeeperCore
+import Storage
+import Threads
 
 /// Reads a day's usage from the store, sharing one read among requests that arrive close together.
 actor UsageReader {
-    private struct Reading {
-        let task: Task<Result<DayUsage, StoreError>, Never>
-        let staleAt: ContinuousClock.Instant
-    }
-
-    private static let freshness = Duration.seconds(1)
     /// A full day takes about 1 MB.
     private static let maxDays = 3
     /// The cached labels are dropped after this long without a query.
@@ -16,15 +14,15 @@ actor UsageReader {
     private static let maxPages = 60
 
     private let store: any TrafficStore
-    private let seal: TrafficSeal
-    private var readings: [BeijingDay: Reading] = [:]
+    private let keyring: Keyring
+    private let reads = SharedReads<BeijingDay, Result<DayUsage, StoreError>>(lifetime: .seconds(1))
     /// The decrypted labels by row id, cached because decryption is most of the work and only the counts change.
     private var labels: [BeijingDay: [String: UsageLabel]] = [:]
     private var lastAskedAt = ContinuousClock.now
 
-    init(store: any TrafficStore, seal: TrafficSeal) {
+    init(store: any TrafficStore, keyring: Keyring) {
         self.store = store
-        self.seal = seal
+        self.keyring = keyring
     }
 
     /// Returns a day's usage, which with `isUrgent` includes everything written before this call.
@@ -33,22 +31,14 @@ actor UsageReader {
         guard age <= TrafficLimits.usageDays else { return DayUsage() }
 
         lastAskedAt = .now
-        forgetWhatIsStale()
-        if let reading = readings[day], !isUrgent {
-            return try await reading.task.value.get()
-        }
         if labels[day] == nil, labels.count >= Self.maxDays {
-            readings = [:]
             labels = [:]
         }
-        // The task is shared, so no caller may cancel it. It always finishes, because each of its steps has a timeout.
-        let task = Task { await outcome(ofReading: day) }
-        readings[day] = Reading(task: task, staleAt: .now + Self.freshness)
-        return try await task.value.get()
+        return try await reads.value(for: day, startsAnew: isUrgent) { await self.outcome(ofReading: day) }.get()
     }
 
-    func forgetWhatIsStale() {
-        readings = readings.filter { .now < $0.value.staleAt }
+    func forgetWhatIsStale() async {
+        await reads.removeStale()
         if .now - lastAskedAt > Self.idleTime {
             labels = [:]
         }
@@ -82,7 +72,7 @@ actor UsageReader {
 
     private func label(of row: UsageRow, on day: BeijingDay) -> UsageLabel? {
         if let known = labels[day]?[row.id] { return known }
-        let lines = seal.open(row.label, for: UsageLabel.purpose(id: row.id, day: day))
+        let lines = keyring.decryptTable(row.label, context: UsageLabel.context(id: row.id, day: day))
         guard let label = lines.first.flatMap(UsageLabel.init(fields:)) else { return nil }
         labels[day, default: [:]][row.id] = label
         return label

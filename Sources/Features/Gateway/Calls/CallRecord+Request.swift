@@ -1,5 +1,6 @@
 import Basics
 import CallLog
+import FoundationEssentials
 import HTTPServer
 import HTTPTypes
 import HummingbirdCore

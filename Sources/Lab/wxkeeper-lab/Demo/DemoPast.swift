@@ -1,9 +1,11 @@
 import Basics
 import CallLog
 import ClusterLab
+import FoundationEssentials
 import KeeperConfiguration
 import KeeperStore
 import Logging
+import Storage
 
 /// Fabricates the last 24 hours of traffic, so that the demo's chart and usage are not empty at the start.
 ///
@@ -28,11 +30,12 @@ struct DemoPast {
         guard let settings = configuration.cluster else { throw LabError("the demo's nodes have no Redis") }
 
         let logger = Logger(label: "demo")
-        let redis = RedisStore(cluster: settings.name, route: settings.redis, secret: settings.secret, logger: logger)
+        let keyring = Keyring(settings.secret)
+        let redis = RedisStore(cluster: settings.name, route: settings.redis, keyring: keyring, logger: logger)
         let traffic = Traffic(
             configuration,
             store: RedisTrafficStore(in: redis.session),
-            secret: settings.secret,
+            keyring: keyring,
             logsCalls: false,
             logger: logger
         )
@@ -46,9 +49,9 @@ struct DemoPast {
         await redis.close()
     }
 
-    private func noteDay(endingAt end: UnixTime) {
+    private func noteDay(endingAt end: Date) {
         for minutesAgo in (1...Self.minutes).reversed() {
-            let start = end.milliseconds - minutesAgo * Self.millisecondsPerMinute
+            let start = end.unixMilliseconds - minutesAgo * Self.millisecondsPerMinute
 
             var requests: [(time: Int, program: DemoProgram)] = []
             for program in DemoProgram.all {
@@ -57,7 +60,7 @@ struct DemoPast {
                 }
             }
             for request in requests.sorted(by: { $0.time < $1.time }) {
-                noteRequest(of: request.program, at: UnixTime(milliseconds: request.time))
+                noteRequest(of: request.program, at: Date(unixMilliseconds: request.time))
             }
         }
     }
@@ -73,7 +76,7 @@ struct DemoPast {
         return Int(meanCount + .random(in: 0..<1))
     }
 
-    private func noteRequest(of program: DemoProgram, at time: UnixTime) {
+    private func noteRequest(of program: DemoProgram, at time: Date) {
         let path = program.request.path
         if program.request == .token || program.request == .ticket {
             recorder.noteRead(
@@ -87,7 +90,7 @@ struct DemoPast {
         var call = CallRecord(at: time, client: program.client, app: program.app, path: path)
         call.milliseconds = .random(in: 30...120)
         if Double.random(in: 0..<1) < program.unsubscribedShare {
-            let seconds = String(time.milliseconds / 1000, radix: 16)
+            let seconds = String(time.unixMilliseconds / 1000, radix: 16)
             call.errcode = 43004
             call.rid = "\(seconds)-\(Crypto.randomBytes(4).hex)-\(Crypto.randomBytes(4).hex)"
         }

@@ -6,26 +6,16 @@ import Synchronization
 
 /// Logs events that callers can trigger, with throttling so that a flood of rejections cannot fill the disk.
 package final class RequestLog: Sendable {
-    private struct Topic: Hashable {
-        let code: String
-        let client: String?
-    }
-
-    private struct Silence {
-        let end: ContinuousClock.Instant
-        var suppressedCount = 0
-    }
-
-    private static let silenceLength = Duration.seconds(60)
     private static let refusingStatuses: [HTTPResponse.Status] = [.unauthorized, .forbidden, .tooManyRequests]
 
     private let logger: Logger
-    private let silences = Mutex<[Topic: Silence]>([:])
+    private let throttled: ThrottledLogger
     /// The counts start at zero, or Prometheus's `increase` would miss the first rejection.
     private let counts = Mutex(Dictionary(uniqueKeysWithValues: refusingStatuses.map { ($0.code, 0) }))
 
     package init(_ logger: Logger) {
         self.logger = logger
+        throttled = ThrottledLogger(logger)
     }
 
     /// The number of requests rejected for their key, permissions or rate, by HTTP status.
@@ -53,24 +43,6 @@ package final class RequestLog: Sendable {
 
     /// Logs each kind of message at most once a minute per client, along with how many were suppressed before it.
     package func warn(_ message: Message, client: String? = nil, metadata: Logger.Metadata = [:]) {
-        guard let suppressedCount = breakSilence(on: Topic(code: message.code, client: client)) else { return }
-        var metadata = metadata
-        if suppressedCount > 0 {
-            metadata["suppressed"] = "\(suppressedCount)"
-        }
-        logger.log(message, metadata: metadata)
-    }
-
-    /// Returns nil while the topic is throttled, or else the number of messages suppressed since it was last logged.
-    private func breakSilence(on topic: Topic) -> Int? {
-        let now = ContinuousClock.now
-        return silences.withLock { silences in
-            if let silence = silences[topic], now < silence.end {
-                silences[topic]?.suppressedCount += 1
-                return nil
-            }
-            let last = silences.updateValue(Silence(end: now + Self.silenceLength), forKey: topic)
-            return last?.suppressedCount ?? 0
-        }
+        throttled.log(message, about: client, metadata: metadata)
     }
 }

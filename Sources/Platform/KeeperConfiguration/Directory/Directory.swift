@@ -154,6 +154,6 @@ extension Client.Key {
     /// Whether the key is past its `until` date or has been revoked.
     package var hasExpired: Bool {
         // Most keys never expire, so avoid reading the clock on every request.
-        expiry != nil && !works(at: Int(Date.now.timeIntervalSince1970))
+        expiry != nil && !works(at: Date.now.unixSeconds)
     }
 }

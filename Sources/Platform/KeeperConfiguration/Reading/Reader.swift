@@ -19,8 +19,6 @@ final class Reader {
     /// The file path, or nil if the configuration comes only from variables.
     let file: String?
     let environment: [String: String]
-    /// The user that will run the node, if it is known and differs from the current user.
-    let serviceUser: SystemUser?
     private let bytes: [UInt8]
     /// The base folder for relative paths.
     private let folder: String
@@ -38,42 +36,29 @@ final class Reader {
     var knownKeys: [String: [String]] = [:]
     /// The variables that were read, whether or not they are set.
     var knownVariables: Set<String> = []
+    /// The paths of the files that were asked for, before `resolve`.
+    var namedFiles: Set<String> = []
     /// The key path at which each unique value was last seen.
     var uniqueValues: [UniqueValue: String] = [:]
 
-    init(
-        _ bytes: [UInt8],
-        file: String?,
-        folder: String,
-        environment: [String: String],
-        serviceUser: SystemUser? = nil
-    ) {
+    init(_ bytes: [UInt8], file: String?, folder: String, environment: [String: String]) {
         self.bytes = bytes
         self.file = file
         self.folder = folder
         self.environment = environment
-        self.serviceUser = serviceUser
     }
 
     /// Loads the file at `path`, if there is one.
-    convenience init(
-        file path: String?,
-        environment: [String: String],
-        serviceUser: SystemUser? = nil
-    ) throws(ConfigurationError) {
+    convenience init(file path: String?, environment: [String: String]) throws(ConfigurationError) {
         guard let path else {
-            self.init([], file: nil, folder: ".", environment: environment, serviceUser: serviceUser)
+            self.init([], file: nil, folder: ".", environment: environment)
             return
         }
 
         let file = try Self.load(path)
         let folder = Folder.parent(of: path)
-        self.init(file.bytes, file: path, folder: folder, environment: environment, serviceUser: serviceUser)
-
+        self.init(file.bytes, file: path, folder: folder, environment: environment)
         owesPublicFileWarning = file.isPublic
-        if let denial = denial(ofReading: path) {
-            mistakes.append(Problem(denial, source: path))
-        }
     }
 
     private static func load(_ path: String) throws(ConfigurationError) -> SmallFile {
@@ -132,14 +117,5 @@ final class Reader {
     func resolve(_ path: String) -> String? {
         if path.isEmpty || path.utf8.contains(0) { return nil }
         return path.hasPrefix("/") ? path : "\(folder)/\(path)"
-    }
-
-    /// Returns the error to show root if the service user cannot read a file, or nil if it can or that is unknown.
-    func denial(ofReading path: String) -> ProblemText? {
-        // systemd reads these files as root and gives the service a copy.
-        if let credentials = environment["CREDENTIALS_DIRECTORY"], path.hasPrefix(credentials + "/") { return nil }
-
-        guard let serviceUser, serviceUser.isDenied(reading: path) else { return nil }
-        return .userCannotRead(user: serviceUser.name, path: path)
     }
 }

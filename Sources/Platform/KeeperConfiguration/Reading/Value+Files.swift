@@ -1,7 +1,10 @@
 extension Value {
     /// Reads a file path without opening the file.
     func filePath() -> String? {
-        read(.readableFile, reader.resolve)
+        read(.readableFile) { path in
+            reader.namedFiles.insert(path)
+            return reader.resolve(path)
+        }
     }
 
     /// Reads the file that this value names, and warns if it holds a secret but is world-readable.
@@ -18,9 +21,6 @@ extension Value {
 
         if isSecret && file.isPublic {
             warn(.publicSecretFile)
-        }
-        if let denial = reader.denial(ofReading: path) {
-            reject(denial)
         }
         return file
     }

@@ -9,12 +9,10 @@ extension Configuration {
     ///
     /// - Parameters:
     ///   - file: The path of the YAML file, if there is one.
-    ///   - environment: The environment variables.
-    ///   - user: The user that will run the node, if root is reading on its behalf. A file that this user cannot open
-    ///     is an error.
-    /// - Throws: All errors at once.
-    package init(file: String?, environment: [String: String], for user: SystemUser? = nil) throws(ConfigurationError) {
-        try self.init(Reader(file: file, environment: environment, serviceUser: user))
+    ///   - environment: The variables.
+    /// - Throws: All mistakes at once.
+    package init(file: String?, environment: [String: String]) throws(ConfigurationError) {
+        try self.init(Reader(file: file, environment: environment))
     }
 
     /// Reads YAML text, resolving relative paths against `folder`.
@@ -60,5 +58,13 @@ extension Configuration {
         }
         try reader.finish()
         return membership
+    }
+
+    /// Reads only `node.state`, so other sections may be wrong and no secret file is opened.
+    package static func stateFolder(file: String?, environment: [String: String]) throws(ConfigurationError) -> String {
+        let reader = try Reader(file: file, environment: environment)
+        let folder = NodeSettings.state(in: try reader.parse(only: ["node"]).key("node"), isEssential: false)
+        try reader.finish()
+        return folder
     }
 }

@@ -52,13 +52,13 @@ struct InitCommand: AsyncParsableCommand {
         let cluster = options.cluster ?? InitOptions.defaultCluster
         let files =
             if let join {
-                try JoiningNodeSetup(source: NodeFolder(path: join), interview: interview).makeFiles()
+                try JoiningNodeSetup(source: NodeFolder(path: join), target: target, interview: interview).makeFiles()
             } else {
                 try FirstNodeSetup(interview: interview, cluster: cluster, target: target).makeFiles()
             }
 
         do {
-            try target.write(files)
+            try target.write(files, withheld: join == nil ? NodeFolder.clientKeyNames : [])
             let configuration = try await check(target)
             try Terminal.print(nextSteps(for: configuration, in: target, files: files.keys.sorted()))
         } catch {
@@ -103,11 +103,12 @@ struct InitCommand: AsyncParsableCommand {
         let url = configuration.node.localURL.text.shellQuoted
         let isForService = target.isForService
         let program = isForService ? "sudo wxkeeper" : "wxkeeper"
+        let check = isForService ? "sudo -u \(NodeFolder.serviceUser) wxkeeper check" : "wxkeeper check"
         let start = isForService ? "sudo systemctl enable --now wxkeeper" : "wxkeeper serve --config \(quotedFile)"
 
         var paragraphs = [
             InitPhrase.wrote(files, to: folder).translated,
-            indented("\(program) check --live --config \(quotedFile)", start),
+            indented("\(check) --live --config \(quotedFile)", start),
         ]
 
         if let join {

@@ -1,9 +1,10 @@
 import FoundationEssentials
 import Glibc
-import KeeperConfiguration
 
 /// A folder with a node's configuration and secrets, as `wxkeeper init` lays it out.
 struct NodeFolder {
+    /// The name of the user and of the group that the Debian package creates.
+    static let serviceUser = "wxkeeper"
     static let configurationName = "wxkeeper.yaml"
     static let appKeyName = "app.key"
     static let adminKeyName = "admin.key"
@@ -19,11 +20,27 @@ struct NodeFolder {
 
     var configurationFile: String { "\(path)/\(Self.configurationName)" }
 
-    /// Whether root is writing to the folder that the Debian package made.
-    var isForService: Bool { getuid() == 0 && SystemUser(ofPackageFolder: path) != nil }
+    /// Whether we are root, and this is the folder that the Debian package made.
+    var isForService: Bool {
+        let attributes = try? FileManager.default.attributesOfItem(atPath: path)
+        let group = attributes?[.groupOwnerAccountName] as? String
+        return getuid() == 0 && group == Self.serviceUser
+    }
+
+    /// The value for `node.state`.
+    var stateFolder: String { isForService ? "/var/lib/wxkeeper" : "state" }
+
+    /// The path within this folder of a file that its configuration names; nil if the file is elsewhere.
+    func relativePath(of file: String) -> String? {
+        let folder = URL(filePath: path, directoryHint: .isDirectory).absoluteURL.standardized
+        let components = URL(filePath: file, relativeTo: folder).absoluteURL.standardized.pathComponents
+        guard components.starts(with: folder.pathComponents) else { return nil }
+        return components.dropFirst(folder.pathComponents.count).joined(separator: "/")
+    }
 
     /// Creates files, given by their relative paths and texts, that only the node's user can read.
-    mutating func write(_ files: [String: String]) throws {
+    /// - Parameter withheld: The files that the packaged service must not read.
+    mutating func write(_ files: [String: String], withheld: [String]) throws {
         if !FileManager.default.fileExists(atPath: path) {
             writtenPaths.append(path)
         }
@@ -33,7 +50,7 @@ struct NodeFolder {
             try PrivateFile.create(at: file, text: text)
             writtenPaths.append(file)
 
-            if isForService, !Self.clientKeyNames.contains(name) {
+            if isForService, !withheld.contains(name) {
                 try giveToService(name)
             }
         }
@@ -52,7 +69,7 @@ struct NodeFolder {
         var current = path
         for component in name.split(separator: "/") {
             current += "/\(component)"
-            try FileManager.default.setAttributes([.ownerAccountName: SystemUser.serviceName], ofItemAtPath: current)
+            try FileManager.default.setAttributes([.ownerAccountName: Self.serviceUser], ofItemAtPath: current)
         }
     }
 }

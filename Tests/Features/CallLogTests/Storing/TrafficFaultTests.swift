@@ -88,7 +88,8 @@ extension StoreTests {
                 await #expect(throws: refused(.commandUnavailable)) {
                     try await RedisTrafficStore.check(in: store.session)
                 }
-                #expect(try await server.send("DBSIZE").integer == 0)
+                let keyCount = try await server.send("DBSIZE").integer
+                #expect(keyCount == 0)
             }
         }
 

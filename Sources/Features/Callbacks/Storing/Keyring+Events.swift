@@ -1,0 +1,79 @@
+import Basics
+package import FoundationEssentials
+import KeeperConfiguration
+package import KeeperCore
+import Storage
+
+/// What the console shows of an event: everything but its content.
+package struct EventNote: Codable, Sendable {
+    package let id: String
+    package let app: AppID
+    package let type: String
+    package let receivedAt: Date
+}
+
+/// Names and encrypts events, so that neither the disk nor Redis reveals their content or can forge one.
+extension Keyring {
+    private static let noteContext = "note"
+    private static let reportContext = "report"
+    private static let idSize = 16
+
+    /// An event is identified by all its bytes.
+    ///
+    /// Tencent advises sender and time, but different events share those.
+    func encrypt(_ push: IncomingPush, receivedAt time: Date) -> Arrival {
+        let app = push.app.id
+        let id = hash("event \(app) ".utf8 + push.message)
+        let context = Self.context(of: id, app: app, corporation: push.app.corporation)
+        let text = encryptToBase64(push.message, context: context)
+        let events = push.queued.map { StoredEvent(subscriber: $0, id: id, receivedAt: time, encryptedMessage: text) }
+
+        var arrival = Arrival(eventID: id, events: events)
+        let note = EventNote(id: id, app: app, type: push.head.type, receivedAt: time)
+        arrival.note = encryptJSON(note, context: Self.noteContext)
+        if let signature = push.plainSignature {
+            let name = "signature \(app) \(signature)"
+            arrival.signature = Arrival.Signature(alone: hash(name.utf8), withBody: hash("\(name) \(id)".utf8))
+        }
+        return arrival
+    }
+
+    /// Nil unless one of our secrets encrypted it for this account.
+    func decryptMessage(in event: StoredEvent) -> [UInt8]? {
+        decrypt(base64: event.encryptedMessage, context: Self.context(of: event))
+    }
+
+    /// The event under the primary secret.
+    ///
+    /// Other nodes may lack a secondary one, such as that of a former single node.
+    func reencrypted(_ event: StoredEvent) -> StoredEvent {
+        guard let message = secondary?.decryptMessage(in: event) else { return event }
+        var event = event
+        event.encryptedMessage = encryptToBase64(message, context: Self.context(of: event))
+        return event
+    }
+
+    func decryptNote(_ text: String) -> EventNote? {
+        decryptJSON(text, context: Self.noteContext)
+    }
+
+    func encryptReport(_ report: NodeReport) -> String {
+        encryptJSON(report, context: Self.reportContext)
+    }
+
+    func decryptReport(_ text: String) -> NodeReport? {
+        decryptJSON(text, context: Self.reportContext)
+    }
+
+    private func hash(_ content: some Sequence<UInt8>) -> String {
+        hmac(content).prefix(Self.idSize).hex
+    }
+
+    private static func context(of event: StoredEvent) -> String {
+        context(of: event.id, app: event.subscriber.app, corporation: event.subscriber.corporation)
+    }
+
+    private static func context(of id: String, app: AppID, corporation: String?) -> String {
+        "event \(app) \(corporation ?? "") \(id)"
+    }
+}
