@@ -117,6 +117,29 @@ import WeChatSimulator
         }
     }
 
+    @Test(.enabled { await canUnshare() }) func aFullDiskTakesPushesAgainOnceItsBacklogHasDrained() async throws {
+        let plan = { (plan: inout ClusterPlan) in
+            plan.isSingleNode = true
+            plan.startsNodes = false
+        }
+        try await Stage.with(behavior: Self.isDown, plan: plan) { stage in
+            // A node leaves 128 MB free, so this disk has room for two.
+            try await stage.cluster.nodes[0].start(stage.cluster.launcher(mounting: "130m", at: "state-a"))
+
+            var messages: Set<String> = []
+            try await eventually("a push is not acknowledged") {
+                let message = SimulatedPusher.text("\(messages.count)" + String(repeating: ".", count: 50_000))
+                guard try await stage.push(message, .init { $0.attempts = 1 }) == .success else { return true }
+                messages.insert(message)
+                return false
+            }
+            try await eventually(stage.cluster.front, shows: "outbox.sqlite has less than 128 MB free")
+            try await stage.expectToArrive(messages)
+
+            #expect(try await stage.push(SimulatedPusher.text("one more")) == .success)
+        }
+    }
+
     @Test func theQueueDrainsWhileNobodyLeads() async throws {
         try await Stage.with(nodes: 2, behavior: Self.isDown) { stage in
             let messages = try await stage.pushMany(10)
@@ -245,6 +268,21 @@ import WeChatSimulator
             let fields = ["appid": "hr", "subscriber": "worker", "corpid": first.receiver]
             #expect(try await node.http.post("/operate/events/discard", fields)["discarded"] == "1")
         }
+    }
+}
+
+extension Cluster {
+    /// Returns a script that runs `wxkeeper` with a file system of this size at a folder of the sandbox.
+    fileprivate func launcher(mounting size: String, at folder: String) async throws -> String {
+        let path = "\(sandbox.path)/\(folder)"
+        let mount = "mkdir -p \(path) && mount -t tmpfs -o size=\(size),mode=700 none \(path)"
+        let script = """
+            #!/bin/sh
+            exec unshare -Urm sh -c '\(mount) && exec "$@"' sh '\(try Program.find("wxkeeper"))' "$@"
+            """
+        let launcher = try sandbox.write(script, to: "wxkeeper-on-a-small-disk")
+        try await Finished(running: "chmod", ["+x", launcher]).checked()
+        return launcher
     }
 }
 

@@ -12,6 +12,12 @@ package let hostileMarks = String(repeating: "\u{301}", count: 16_000) + String(
 /// The root folder of the repository, which is this file's path without `Tests/TestSupport/` and the name.
 package let repositoryPath = "/" + #filePath.split(separator: "/").dropLast(3).joined(separator: "/")
 
+/// Whether this user may create namespaces, in which a process can be PID 1 or mount a file system.
+package func canUnshare() async -> Bool {
+    let result = try? await Finished(running: "unshare", ["-Urpf", "true"])
+    return result?.ending == .exited(0)
+}
+
 /// Runs `body` with a server of its own, started with the given command-line arguments.
 package func withRedisServer<Value>(
     _ arguments: [String] = [],

@@ -12,12 +12,6 @@ func clusterSection(_ redis: RedisServer, secret: String = "the-secret-of-this-c
     "cluster: { name: prod, redis: '\(redis.url)', secret: { value: \(secret) } }\n"
 }
 
-/// Whether this user may create the namespaces in which a process is PID 1.
-func canUnshare() async -> Bool {
-    let result = try? await Finished(running: "unshare", ["-Urpf", "true"])
-    return result?.ending == .exited(0)
-}
-
 /// A fresh home folder, a free port and a simulated WeChat with one app.
 struct Machine {
     let sandbox: Sandbox
