@@ -122,7 +122,8 @@ private final class Hanging: Sendable {
                 let text = String(repeating: unit, count: 16_000)
                 return try await node.http.send("POST", target, json: "<xml><Encrypt>\(text)</Encrypt></xml>")
             }
-            #expect(ratio < 2)
+            // It is about 0.7, and 2 to 8 if the body is parsed before its signature is checked.
+            #expect(ratio < 1.5)
         }
     }
 
