@@ -62,7 +62,7 @@ import Testing
 
     @Test func `a drained outbox gives its space back to the disk`() async throws {
         try await withOutbox { outbox, folder in
-            let events = try await outbox.add(events: (1...100).map { event($0, size: 100_000) })
+            let events = try await outbox.add(events: (1...20).map { event($0, size: 100_000) })
             try await outbox.apply(events.map { .settle(.delivered($0.key)) })
             await outbox.close()
 

@@ -57,9 +57,13 @@ import Testing
     ])
     func `a key that is repeated in a body is emptied`(path: String, body: String, expected: String) async throws {
         try await TestServer.withScriptedWeChat(clients: client) { node, wechat in
-            _ = try await node.post(path, body, key: Self.key)
+            // Otherwise WeChat would respond to the head and hang up, perhaps before it has read the body.
+            wechat.holdResponses()
+            async let reply = node.post(path, body, key: Self.key)
 
             try await eventually("WeChat has the body") { wechat.receivedText.hasSuffix("\r\n\r\n" + expected) }
+            wechat.releaseResponses()
+            _ = try await reply
         }
     }
 
