@@ -92,10 +92,8 @@ import WeChatSimulator
 
     @Test func aJoiningNodeGetsOnlyTheFilesThatAreNamed() async throws {
         try await withFirstNode { machine in
-            #expect(
-                try await machine.run("cd b && find . -type f | sort").output
-                    == "./cluster-secret\n./ops.key\n./secrets/shop\n./wxkeeper.yaml\n"
-            )
+            let files = try await machine.run("cd b && find . -type f | sort").output
+            #expect(files == "./cluster-secret\n./ops.key\n./secrets/shop\n./wxkeeper.yaml\n")
         }
     }
 

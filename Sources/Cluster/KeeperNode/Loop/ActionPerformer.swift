@@ -1,6 +1,5 @@
 import KeeperConfiguration
 import KeeperCore
-import KeeperMessages
 import KeeperStore
 import Localization
 import Storage
