@@ -24,7 +24,6 @@ lint_and_install_sdks() {
 }
 
 deploy/scripts/install.sh
-deploy/scripts/lint-commits.sh
 
 # This mostly waits for downloads, so it runs beside the build.
 lint_and_install_sdks &

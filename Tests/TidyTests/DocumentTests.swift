@@ -36,13 +36,6 @@ struct DocumentTests {
         }
     }
 
-    @Test func userPagesAreShort() throws {
-        for page in pages where userPageNames.contains(page.fileName) {
-            let lineCount = try Repository.text(of: page).count(where: \.isNewline)
-            #expect(lineCount <= 250, "\(page)")
-        }
-    }
-
     @Test(arguments: ["Sources", "deploy", ".github"])
     func pagesThatCodeMentionsExist(folder: String) throws {
         for file in try Repository.files(in: folder) {

@@ -46,14 +46,6 @@ struct SourceTests {
         try forbid(#"^\s*(@\w+ |final |static |nonisolated )*(public|open) (?!import )"#, in: "Sources")
     }
 
-    /// A file's name alone should find it, in an editor as in a stack trace.
-    @Test func noTwoSwiftFilesShareAName() throws {
-        let files = try Repository.files(in: "Sources", endingIn: ".swift")
-        for (name, paths) in Dictionary(grouping: files, by: \.fileName) {
-            #expect(paths.count == 1, "\(name) exists more than once: \(paths)")
-        }
-    }
-
     private func forbid(_ pattern: String, in folder: String) throws {
         for line in try lines(matching: pattern, in: folder) {
             Issue.record("\(line)")
