@@ -352,7 +352,7 @@ let package = Package(
             dependencies: ["ClusterSimulation", "KeeperCore"],
             swiftSettings: settings
         ),
-        .testTarget(name: "TidyTests", dependencies: [], swiftSettings: settings),
+        .testTarget(name: "TidyTests", dependencies: ["TestSupport"], swiftSettings: settings),
         // These three run the built programs.
         .testTarget(name: "CommandTests", dependencies: ["TestSupport", "WeChatSimulator"], swiftSettings: settings),
         .testTarget(

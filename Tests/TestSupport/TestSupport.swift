@@ -9,8 +9,14 @@ package let isLongRun = ProcessInfo.processInfo.environment["WXKEEPER_LONG"] != 
 /// A run of equal marks is harmless.
 package let hostileMarks = String(repeating: "\u{301}", count: 16_000) + String(repeating: "\u{316}", count: 16_000)
 
-/// The root folder of the repository, which is this file's path without `Tests/TestSupport/` and the name.
-package let repositoryPath = "/" + #filePath.split(separator: "/").dropLast(3).joined(separator: "/")
+/// The root folder of the repository: the nearest folder above this file that has a `Package.swift`.
+package let repositoryPath: String = {
+    var folder = URL(filePath: #filePath)
+    while folder.path != "/", !FileManager.default.fileExists(atPath: folder.path + "/Package.swift") {
+        folder.deleteLastPathComponent()
+    }
+    return folder.path
+}()
 
 /// Runs `body` with a server of its own, started with the given command-line arguments.
 package func withRedisServer<Value>(

@@ -11,11 +11,10 @@ struct ManifestTests {
 
     private let targets: [Target]
 
-    init() throws {
-        targets = try Target.all()
+    init() async throws {
+        targets = try await Target.all()
     }
 
-    /// The other tests here would not notice a target that they fail to read.
     @Test(arguments: ["Sources", "Tests"])
     func everySwiftFileBelongsToATarget(folder: String) throws {
         for file in try Repository.files(in: folder, endingIn: ".swift") {
@@ -57,8 +56,8 @@ struct ManifestTests {
     }
 
     /// Without Foundation, Dispatch and Glibc, the core has no way to reach the outside.
-    @Test func theCoreImportsOnlyBasics() throws {
-        let core = try #require(targets.first { $0.name == "KeeperCore" })
+    @Test func theCoreImportsOnlyBasics() async throws {
+        let core = try await Target.named("KeeperCore")
         #expect(try core.imports().isSubset(of: ["Basics"]))
     }
 

@@ -1,13 +1,11 @@
 import Foundation
+import TestSupport
 
 /// The files of this repository.
 ///
 /// All paths are relative to its root.
 enum Repository {
-    private static let root = URL(filePath: #filePath)
-        .deletingLastPathComponent()
-        .deletingLastPathComponent()
-        .deletingLastPathComponent()
+    private static let root = URL(filePath: repositoryPath)
 
     static func exists(_ path: String) -> Bool {
         FileManager.default.fileExists(atPath: root.appending(path: path).path)

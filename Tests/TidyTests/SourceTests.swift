@@ -3,34 +3,40 @@ import Testing
 /// Rules for the sources that neither the compiler nor swift-format can express.
 struct SourceTests {
     /// The modules that run inside a simulated world, which a seed must replay exactly.
-    private static let deterministicFolders = ["Sources/KeeperCore", "Sources/Lab/ClusterSimulation"]
+    private static let deterministicModules = ["KeeperCore", "ClusterSimulation"]
 
     /// The parts of Basics that call into the system: libcrypto, the resolver and threads.
     private static let impureNames = ["Crypto", "HostNames", "startThread"]
 
     /// The standard library offers clocks without an import.
-    @Test(arguments: deterministicFolders)
-    func timeComesFromOutside(folder: String) throws {
+    @Test(arguments: deterministicModules)
+    func timeComesFromOutside(module: String) async throws {
+        let folder = try await Target.named(module).folder
         try forbid("ContinuousClock|SuspendingClock", in: folder)
     }
 
-    @Test(arguments: deterministicFolders)
-    func randomnessComesFromOutside(folder: String) throws {
+    @Test(arguments: deterministicModules)
+    func randomnessComesFromOutside(module: String) async throws {
+        let folder = try await Target.named(module).folder
         try forbid("SystemRandomNumberGenerator", in: folder)
         try forbid(#"\.(random|randomElement|shuffle|shuffled)\((?!.*using:)"#, in: folder)
     }
 
-    @Test func theCoreIsSynchronous() throws {
-        try forbid(#"\b(Task|async|await)\b"#, in: "Sources/KeeperCore")
+    @Test func theCoreIsSynchronous() async throws {
+        let core = try await Target.named("KeeperCore")
+        try forbid(#"\b(Task|async|await)\b"#, in: core.folder)
     }
 
     @Test(arguments: impureNames)
-    func theCoreUsesOnlyThePurePartsOfBasics(impureName: String) throws {
+    func theCoreUsesOnlyThePurePartsOfBasics(impureName: String) async throws {
+        let core = try await Target.named("KeeperCore")
+        let basics = try await Target.named("Basics")
+
         // After a renaming, the old name would be forbidden in vain.
-        let declarations = try lines(matching: #"(enum|struct|class|func) \#(impureName)\b"#, in: "Sources/Libraries")
+        let declarations = try lines(matching: #"(enum|struct|class|func) \#(impureName)\b"#, in: basics.folder)
         try #require(!declarations.isEmpty, "\(impureName) no longer exists; update the list")
 
-        try forbid(#"\b\#(impureName)\b"#, in: "Sources/KeeperCore")
+        try forbid(#"\b\#(impureName)\b"#, in: core.folder)
     }
 
     /// Foundation's `Process` can crash a program that has many threads.

@@ -1,7 +1,12 @@
+import Foundation
+import TestSupport
 import Testing
 
-/// A target as `Package.swift` declares it.
+/// A target as SwiftPM reads it from `Package.swift`.
 struct Target {
+    /// SwiftPM takes a few seconds, so all tests share one run.
+    private static let loading = Task { try await load() }
+
     let name: String
     let folder: String
     /// The names of the modules that the target lists, be they other targets or products of packages.
@@ -12,29 +17,37 @@ struct Target {
     var isTest: Bool { folder.hasPrefix("Tests/") }
 
     /// All targets but plugins, in the order of the manifest.
-    static func all() throws -> [Target] {
-        let manifest = try Repository.text(of: "Package.swift")
-
-        // A declaration reaches up to the next one, or to the end of the file.
-        let start = #"\.(?:target|executableTarget|testTarget|systemLibrary)\("#
-        let declarations = try manifest.captures(of: #"(?s)(\#(start).*?)(?=\#(start)|\.plugin\(|\z)"#)
-        return try declarations.map { try Target(declaration: $0, manifest: manifest) }
+    static func all() async throws -> [Target] {
+        try await loading.value
     }
 
-    private init(declaration: String, manifest: String) throws {
-        name = try #require(declaration.captures(of: #"name: "([\w-]+)""#).first)
+    static func named(_ name: String) async throws -> Target {
+        let target = try await all().first { $0.name == name }
+        return try #require(target, "Package.swift has no target \(name)")
+    }
 
-        let defaultParent = declaration.hasPrefix(".testTarget") ? "Tests" : "Sources"
-        folder = try declaration.captures(of: #"path: "(.+?)""#).first ?? "\(defaultParent)/\(name)"
-
-        // Targets are listed as "Basics", and products by a shorthand such as .nioCore.
-        let list = try declaration.captures(of: #"dependencies: \[([^\]]*)\]"#).first ?? ""
-        let targets = try list.captures(of: #""([\w-]+)""#)
-        let products = try list.captures(of: #"\.(\w+)"#).map { shorthand in
-            let definition = #"static let \#(shorthand): Self = \.product\(\s*name: "(\w+)""#
-            return try #require(manifest.captures(of: definition).first)
+    private static func load() async throws -> [Target] {
+        let json = try await Sandbox.with { sandbox in
+            // A running `swift test` holds the lock on the usual build folder.
+            let arguments = ["package", "--scratch-path", sandbox.path, "dump-package"]
+            let environment = ProcessInfo.processInfo.environment
+            let dump = try await Finished(running: "swift", arguments, environment: environment, in: repositoryPath)
+            return try dump.checked()
         }
-        dependencies = Set(targets + products)
+        let manifest = try #require(JSONSerialization.jsonObject(with: Data(json.utf8)) as? [String: Any])
+        let declarations = try #require(manifest["targets"] as? [[String: Any]])
+        return try declarations.filter { $0["type"] as? String != "plugin" }.map(Target.init)
+    }
+
+    private init(declaration: [String: Any]) throws {
+        name = try #require(declaration["name"] as? String)
+
+        let defaultParent = declaration["type"] as? String == "test" ? "Tests" : "Sources"
+        folder = declaration["path"] as? String ?? "\(defaultParent)/\(name)"
+
+        // An entry looks like {"byName": ["Basics", null]} or {"product": ["NIOCore", "swift-nio", null, null]}.
+        let entries = try #require(declaration["dependencies"] as? [[String: [Any]]])
+        dependencies = Set(entries.compactMap { $0.values.first?.first as? String })
     }
 
     /// The names of the modules that the target's files import.
