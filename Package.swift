@@ -12,11 +12,16 @@ var settings: [SwiftSetting] = [
     .strictMemorySafety(),
 ]
 
-// The test scripts set this variable. It is off by default, so that a newer compiler's new warning never breaks a
-// user's build.
+// `deploy/test.sh --all` sets this variable. It is off by default, so that a newer compiler's new warning never
+// breaks a user's build.
 if Context.environment["WXKEEPER_STRICT"] != nil {
     settings.append(.treatAllWarnings(as: .error))
 }
+
+/// The settings of the modules that run inside the simulation.
+///
+/// Its tests simulate days of cluster time, which takes minutes without optimization. Remove `-O` to use a debugger.
+let optimizedSettings = settings + [.unsafeFlags(["-O"], .when(configuration: .debug))]
 
 extension Target.Dependency {
     static let argumentParser: Self = .product(name: "ArgumentParser", package: "swift-argument-parser")
@@ -67,7 +72,12 @@ let package = Package(
         .systemLibrary(name: "CHiredis", path: "Sources/Libraries/CHiredis", providers: [.apt(["libhiredis-dev"])]),
         .systemLibrary(name: "CLibYAML", path: "Sources/Libraries/CLibYAML", providers: [.apt(["libyaml-dev"])]),
         .systemLibrary(name: "CLinux", path: "Sources/Libraries/CLinux"),
-        .target(name: "Basics", dependencies: ["CCrypto"], path: "Sources/Libraries/Basics", swiftSettings: settings),
+        .target(
+            name: "Basics",
+            dependencies: ["CCrypto"],
+            path: "Sources/Libraries/Basics",
+            swiftSettings: optimizedSettings
+        ),
         .target(
             name: "Certificates",
             dependencies: ["Basics", "CCrypto", .nioCore, .nioSSL],
@@ -94,7 +104,7 @@ let package = Package(
         ),
 
         // The product.
-        .target(name: "KeeperCore", dependencies: ["Basics"], swiftSettings: settings),
+        .target(name: "KeeperCore", dependencies: ["Basics"], swiftSettings: optimizedSettings),
         .target(name: "KeeperMessages", dependencies: ["Basics", "KeeperCore", .logging], swiftSettings: settings),
         .target(
             name: "KeeperConfiguration",
@@ -241,7 +251,7 @@ let package = Package(
             name: "ClusterSimulation",
             dependencies: ["Basics", "KeeperCore"],
             path: "Sources/Lab/ClusterSimulation",
-            swiftSettings: settings
+            swiftSettings: optimizedSettings
         ),
         .executableTarget(
             name: "wxkeeper-lab",
