@@ -96,7 +96,7 @@ import Testing
     /// Runs `body` for each balancer, once that has found the nodes.
     private func withScriptedNodes(_ body: (LabClient, Child) async throws -> Void) async throws {
         try await withCluster {
-            $0.balancers = Balancer.allCases
+            $0.balancers = Balancer.installed
             $0.startsNodes = false
         } do: { cluster in
             let ports = cluster.nodes.map { "\($0.http.port)" }

@@ -7,7 +7,7 @@ import WeChatSimulator
 @Suite(.serialized) struct BalancerTests {
     @Test func statusPageAndReasonStayReachableWithoutAnyToken() async throws {
         try await withCluster {
-            $0.balancers = Balancer.allCases
+            $0.balancers = Balancer.installed
             $0.startsNodes = false
         } do: { cluster in
             cluster.wechat.put(SimulatedApp(id: stable, secret: "changed"))
@@ -27,7 +27,7 @@ import WeChatSimulator
 
     @Test func readsPassAFrozenNodeAndUnsentCallsADeadOne() async throws {
         try await withCluster {
-            $0.balancers = Balancer.allCases
+            $0.balancers = Balancer.installed
             $0.isPatient = false
         } do: { cluster in
             // Three requests in a row meet each of the three nodes.
@@ -74,7 +74,7 @@ import WeChatSimulator
     }
 
     /// curl itself resends a request if a connection that it has used before closes without an answer.
-    @Test(arguments: Balancer.allCases, ["GET", "POST"])
+    @Test(arguments: Balancer.installed, ["GET", "POST"])
     func callIsNotRepeatedWhenItsNodeDies(balancer: Balancer, method: String) async throws {
         try await withCluster {
             $0.balancers = [balancer]
@@ -95,7 +95,7 @@ import WeChatSimulator
         }
     }
 
-    @Test(arguments: Balancer.allCases)
+    @Test(arguments: Balancer.installed)
     func codeIsNotSentAgainWhenItsNodeDies(balancer: Balancer) async throws {
         try await withCluster {
             $0.balancers = [balancer]
@@ -124,7 +124,7 @@ import WeChatSimulator
 
     @Test func aProxyBeforeTheBalancerDoesNotLendItsAddress() async throws {
         try await withCluster {
-            $0.balancers = Balancer.allCases
+            $0.balancers = Balancer.installed
             $0.nodes = 1
         } do: { cluster in
             for front in cluster.fronts {
@@ -142,7 +142,7 @@ import WeChatSimulator
     @Test func nodesLearnTheCallersAddressWhichItCannotForge() async throws {
         let key = "a-key-that-works-from-one-address"
         try await withCluster {
-            $0.balancers = Balancer.allCases
+            $0.balancers = Balancer.installed
             $0.nodes = 1
             $0.clients = ["{ id: shop, key: { value: \(key) }, apps: all, can: [login], from: [127.0.0.7] }"]
         } do: { cluster in
@@ -162,7 +162,7 @@ import WeChatSimulator
 
     @Test func largeBodiesStream() async throws {
         try await withCluster {
-            $0.balancers = Balancer.allCases
+            $0.balancers = Balancer.installed
             $0.nodes = 1
         } do: { cluster in
             let size = 24_000_000

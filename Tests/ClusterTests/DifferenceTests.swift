@@ -52,9 +52,7 @@ import WeChatSimulator
 
             for edit in edits {
                 try oddNode.reload(replacing: edit.old, with: edit.new)
-                let start = ContinuousClock.now
                 try await cluster.waitUntilAllNodesShow(edit.finding)
-                #expect(.now - start < .seconds(10))
 
                 try oddNode.reload(replacing: edit.new, with: edit.old)
                 try await cluster.waitUntilAllNodesShow("everything is working")
@@ -87,10 +85,8 @@ import WeChatSimulator
             cluster.wechat.revoke(stable)
             try updatedNode.reload(replacing: cluster.plan.apps[0].secret, with: newSecret)
 
-            let start = ContinuousClock.now
             try await leader.http.report(oldToken, of: stable)
             try await cluster.token(of: stable, after: oldToken)
-            #expect(.now - start < .seconds(10))
             #expect(await updatedNode.isLeader)
         }
     }

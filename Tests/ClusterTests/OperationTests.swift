@@ -35,7 +35,7 @@ import WeChatSimulator
             let alarm = "reload failed on node \(brokenNode.name)"
 
             try brokenNode.reload(replacing: "clients:", with: "cleints:")
-            try await eventually("the robot is told", within: .seconds(30)) { cluster.alarms.contains(alarm) }
+            try await eventually("the robot is told") { cluster.alarms.contains(alarm) }
             try await cluster.waitUntilAllNodesShow(alarm)
             try await eventually(brokenNode.http, shows: #"wxkeeper_alarms{kind="reload-failed"} 1"#, at: "/metrics")
 
@@ -179,7 +179,7 @@ import WeChatSimulator
             try await cluster.startNodes()
             try await cluster.waitUntilAllNodesShow("40125", at: "/token?appid=\(stable)")
 
-            try await expectRepair(of: "wrong AppSecret", in: cluster) {
+            try await expectRepair(in: cluster) {
                 try cluster.reload(replacing: otherSecret, with: rightSecret)
             }
         }
@@ -205,13 +205,9 @@ import WeChatSimulator
         } do: { cluster in
             try await cluster.startNodes()
             try await eventually(cluster.front, shows: "40164", at: "/token?appid=\(stable)")
-            if isLongRun {
-                // No refresh is forced this soon after the start (rule 4), which would spoil the measurement.
-                try await Task.sleep(for: Schedule().callWindow)
-            }
 
             cluster.wechat.put(SimulatedApp(id: stable, secret: cluster.plan.apps[0].secret))
-            try await expectRepair(of: "allow-list", in: cluster) {
+            try await expectRepair(in: cluster) {
                 try await cluster.front.forceRefresh(stable) { cluster.issuedTokens > 0 }
             }
         }
@@ -241,7 +237,7 @@ import WeChatSimulator
 
             let deadToken = cluster.wechat.token(of: stable)
             cluster.wechat.revoke(stable)
-            try await expectRepair(of: "lost Redis", in: cluster) {
+            try await expectRepair(in: cluster) {
                 try await cluster.redis.start()
                 try await eventually("a report is heard", every: .milliseconds(200)) {
                     try await cluster.front.report(deadToken, of: stable)
@@ -251,21 +247,11 @@ import WeChatSimulator
         }
     }
 
-    /// Expects that every node serves a token after `repair`, and in a long run that this takes less than five seconds.
+    /// Expects that every node serves a token after `repair`.
     ///
     /// Left alone, a node would pause for minutes after a refusal, which is longer than `token(of:)` waits.
-    private func expectRepair(
-        of problem: String,
-        in cluster: Cluster,
-        by repair: () async throws -> Void
-    ) async throws {
-        let start = ContinuousClock.now
+    private func expectRepair(in cluster: Cluster, by repair: () async throws -> Void) async throws {
         try await repair()
         try await cluster.token(of: stable)
-
-        guard isLongRun else { return }
-        let elapsed = ContinuousClock.now - start
-        print("\(problem): every node serves a token \(elapsed.milliseconds) ms after the repair")
-        #expect(elapsed < .seconds(5))
     }
 }

@@ -75,7 +75,7 @@ import WeChatSimulator
                 try await Task.sleep(for: lifetime + .seconds(10))
             }
 
-            #expect(recording.violations(neededRotations: .max, maxDeadTime: .seconds(2)) == [])
+            #expect(recording.violations(neededRotations: .max, maxDeadTime: maxDeadTime) == [])
             #expect(recording.deadReads(of: stable) == 0)
             #expect(cluster.wechat.calls.allSatisfy { !$0.isRotating })
             print("\(recording.rotations) tokens issued; a dead WeCom token was served for \(recording.deadTime)")

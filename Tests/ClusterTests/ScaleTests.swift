@@ -5,8 +5,8 @@ import TestSupport
 import Testing
 import WeChatSimulator
 
-/// Measurements, which need a quiet machine and a release build: name its `wxkeeper` in `WXKEEPER_PROGRAM`.
-@Suite(.serialized, .enabled(if: isLongRun)) struct ScaleTests {
+/// Time and memory with many apps, which `make bench` measures with a release build.
+@Suite(.serialized, .enabled(if: isBenchmarkRun)) struct ScaleTests {
     @Test func newTokenReachesEveryNodeWithinTenMilliseconds() async throws {
         try await Cluster.with(plan(apps: 500)) { cluster in
             try await cluster.startNodes()

@@ -13,8 +13,8 @@ let office = "office"
 
 /// How long a dead token may be served.
 ///
-/// Only a long run has the machine to itself.
-let maxDeadTime = Duration.seconds(isLongRun ? 5 : 30)
+/// This is generous enough for a busy machine. `wxkeeper-lab drill` checks the five seconds that we promise.
+let maxDeadTime = Duration.seconds(30)
 
 /// Runs `body` with a cluster that logs all it can, and expects neither overlapping calls nor a secret in any log.
 func withCluster(

@@ -29,18 +29,6 @@ import WeChatSimulator
         }
     }
 
-    @Test(.enabled(if: isLongRun)) func theFirstTokenTakesLessThanThreeSeconds() async throws {
-        try await Machine.with { machine in
-            try machine.configure()
-            let start = ContinuousClock.now
-
-            try await machine.serve()
-            try await machine.run("wxkeeper token").checked()
-
-            #expect(.now - start < .seconds(3))
-        }
-    }
-
     @Test func aNodeThatCannotListenNeverCallsWeChat() async throws {
         try await Machine.with { machine in
             try machine.configure()

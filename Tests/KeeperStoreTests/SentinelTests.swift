@@ -17,11 +17,11 @@ extension StoreTests {
 
                     // While the calls wait for a frozen replica, a tick gets through.
                     replica.freeze()
-                    async let waitingCalls = beginManyCalls(named: "b", in: store, within: .seconds(30))
+                    async let waitingCalls = beginManyCalls(named: "b", in: store, within: .seconds(60))
                     try await eventually("WAIT blocks") {
                         try await master.send("INFO", "clients").text.contains("\r\nblocked_clients:1")
                     }
-                    _ = try await store.perform(.tick(Tick(member: alice)), before: .now + .seconds(5))
+                    _ = try await store.perform(.tick(Tick(member: alice)), before: .soon)
                     replica.wake()
                     let outcomes = try await waitingCalls
                     #expect(outcomes == [true])

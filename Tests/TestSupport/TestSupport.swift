@@ -1,8 +1,16 @@
 @_exported public import ClusterLab
 import FoundationEssentials
 
-/// Whether `WXKEEPER_LONG` asks for the tests that take minutes or measure speed.
+/// Whether `WXKEEPER_LONG` asks for the tests that take minutes.
 package let isLongRun = ProcessInfo.processInfo.environment["WXKEEPER_LONG"] != nil
+
+/// Whether `WXKEEPER_BENCHMARK` asks for the suites that limit time, CPU or memory, as `make bench` does.
+///
+/// It finds them by name, so end such a suite's name in `ScaleTests`, `SpeedTests` or `CostTests`.
+package let isBenchmarkRun = ProcessInfo.processInfo.environment["WXKEEPER_BENCHMARK"] != nil
+
+/// Whether nginx is installed, which the demo does not need.
+package let hasNginx = (try? Program.find("nginx")) != nil
 
 /// 64 000 bytes of combining marks that Swift must reorder, which takes it seconds.
 ///
@@ -38,4 +46,9 @@ extension SentinelSet {
             return try await body(set)
         }
     }
+}
+
+extension Balancer {
+    /// HAProxy, and nginx if it is installed, as it is after `deploy/test.sh --all`.
+    package static let installed: [Balancer] = hasNginx ? [.haproxy, .nginx] : [.haproxy]
 }

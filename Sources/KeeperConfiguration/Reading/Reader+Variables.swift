@@ -5,6 +5,7 @@ extension Reader {
     /// The variables that the commands and the tests read by themselves.
     private static let otherVariables = [
         "WXKEEPER_URL", "WXKEEPER_KEY", "WXKEEPER_LANG", "WXKEEPER_STRICT", "WXKEEPER_LONG", "WXKEEPER_SDKS",
+        "WXKEEPER_BENCHMARK", "WXKEEPER_PROGRAM",
     ]
 
     /// The value of a variable; only variables that are asked for count as known.

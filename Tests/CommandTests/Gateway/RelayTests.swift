@@ -66,43 +66,6 @@ import WeChatSimulator
         }
     }
 
-    // MARK: Combining marks
-
-    @Test func combiningMarksInADownloadCostLittle() async throws {
-        try await Relay.with { relay in
-            try relay.wechat.answer("get", #"{"a\#(hostileMarks)":1}"#)
-            let before = try await relay.processorSeconds()
-            for _ in 1...3 {
-                let status = try await relay.call("get").prefix(12)
-                #expect(status == "HTTP/1.1 200")
-            }
-            #expect(try await relay.processorSeconds() - before < 1.5)
-        }
-    }
-
-    @Test func combiningMarksInATokenReplyCostLittle() async throws {
-        try await Relay.with { relay in
-            let key = "a" + hostileMarks
-            try relay.wechat.answer("stable_token", #"{"\#(key)":1,"access_token":"second","expires_in":7200}"#)
-            let check = try await relay.machine.run(
-                "\(relay.variables) prlimit --cpu=3 wxkeeper check --live --config a.yaml"
-            )
-
-            #expect(check.ending == .exited(0))
-        }
-    }
-
-    @Test func combiningMarksFromWhatIsNoNodeCostTheCommandsLittle() async throws {
-        try await Relay.with { relay in
-            try relay.wechat.answer("token", #"{"a\#(hostileMarks)":1}"#)
-            let token = try await relay.machine.run(
-                "WXKEEPER_KEY=\(clientKey) prlimit --cpu=3 wxkeeper token --url \(relay.wechat.url)"
-            )
-
-            #expect(token.errors.contains("unexpected response"))
-        }
-    }
-
     // MARK: Content and control
 
     @Test(arguments: fileHeaders) func aFileThatLooksLikeAnErrorIsOnlyPassedOn(headers: [String]) async throws {

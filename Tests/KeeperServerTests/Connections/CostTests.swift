@@ -1,10 +1,11 @@
 import Basics
 import Glibc
 import NIOCore
+import TestSupport
 import Testing
 
 /// No shape of request lets a caller without a key buy much more CPU per byte than a stream of wrong keys does.
-@Suite struct CostTests {
+@Suite(.enabled(if: isBenchmarkRun)) struct CostTests {
     private static let maxCostRatio = 9.0
     /// Swift must reorder these two combining marks whenever it compares them.
     private static let marks = "\u{301}\u{316}"

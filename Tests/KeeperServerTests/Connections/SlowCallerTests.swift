@@ -31,15 +31,17 @@ import Testing
 
     @Test(arguments: LargeResponse.allCases)
     func `an unread response holds its slot until it has left`(response: LargeResponse) async throws {
-        try await withUnread(response, limits: ConnectionLimits()) { node, connection in
+        // The transfer timeout would free the slot too.
+        var limits = ConnectionLimits()
+        limits.transfer = .seconds(3600)
+        try await withUnread(response, limits: limits) { node, connection in
             // The router has finished by now; if that freed the slot, this pause would let it show.
             try await Task.sleep(for: .milliseconds(200))
             #expect(response.takenSlots(at: node) == 1)
 
             try await connection.channel.setOption(.autoRead, value: true).get()
             #expect(try await connection.reply().status == 200)
-            // After 30 seconds the transfer timeout would free it anyway.
-            try await eventually("the slot is free", within: .seconds(20)) { response.takenSlots(at: node) == 0 }
+            try await eventually("the slot is free") { response.takenSlots(at: node) == 0 }
         }
     }
 

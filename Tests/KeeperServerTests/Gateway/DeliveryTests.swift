@@ -162,7 +162,8 @@ import WeChatSimulator
         }
     }
 
-    @Test func `a TLS connection that WeChat closed while it was idle costs no call`() async throws {
+    @Test(.enabled(if: hasNginx, "needs nginx"))
+    func `a TLS connection that WeChat closed while it was idle costs no call`() async throws {
         try await TestServer.withNginx(keepAlive: "1ms") { node, nginxPort in
             _ = try await node.sendMessage()
 

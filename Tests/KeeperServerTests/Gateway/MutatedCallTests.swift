@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// Sends calls with damaged targets through the gateway, and lets nginx judge what each one means.
-@Suite struct MutatedCallTests {
+@Suite(.enabled(if: hasNginx, "needs nginx")) struct MutatedCallTests {
     private static let forbiddenPaths = [
         "/sns/component/a",
         "/cgi-bin/clear_quota",

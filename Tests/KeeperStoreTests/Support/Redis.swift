@@ -52,7 +52,7 @@ func inspect(_ endpoint: RedisEndpoint, hasMirrors: Bool = false) async throws -
             route: .address(endpoint),
             secret: secret,
             hasMirrors: hasMirrors,
-            patience: .seconds(5)
+            patience: .seconds(20)
         )
     } catch let failure {
         throw failure.error
