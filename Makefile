@@ -1,7 +1,7 @@
 # Shortcuts for the scripts under deploy/. Each script begins with a description of itself and its options.
 
 .DEFAULT_GOAL := help
-.PHONY: help demo test test-quick format bench package
+.PHONY: help demo test test-all format bench package
 
 help: ## List these targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-12s%s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -9,17 +9,21 @@ help: ## List these targets
 demo: ## Build and start a cluster on this machine, with a simulated WeChat
 	deploy/demo.sh
 
-test: ## Run the linters and every test; installs what is missing with apt
+test: ## Run the tests that need little more than the demo
 	deploy/test.sh
 
-test-quick: ## Run the tests that need no cluster and no SDKs; installs nothing
-	deploy/scripts/test-quick.sh
+test-all: ## Also run the SDK and browser tests and the linters; installs them with apt and pip
+	deploy/test.sh --all
 
 format: ## Format the Swift sources in place
 	swift format --in-place --recursive --parallel Package.swift Sources Tests deploy
 
-bench: ## Measure CPU per request against nginx
-	deploy/benchmark.sh
+bench: ## Check the targets for CPU per request, latency and memory; needs a quiet machine
+	deploy/scripts/install.sh wrk nginx
+	status=0; \
+	deploy/benchmark.sh || status=1; \
+	deploy/test.sh --release benchmarks || status=1; \
+	exit $$status
 
 package: ## Build a .deb and a .tar.gz in .build/packages
 	deploy/scripts/package.sh

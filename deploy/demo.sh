@@ -14,12 +14,12 @@ announce "Step 1 of 4: fetching the dependencies"
 deploy/scripts/install.sh
 swift package resolve
 
-# Only editors and `swift test` need the index, and writing it takes time.
+# The flags are the same as in test.sh, so that neither script compiles again what the other has built.
 announce "Step 2 of 4: building wxkeeper and its libraries, which takes most of the time"
-deploy/scripts/build.sh --disable-index-store --product wxkeeper
+deploy/scripts/build.sh --product wxkeeper
 
 announce "Step 3 of 4: building wxkeeper-lab"
-deploy/scripts/build.sh --disable-index-store --product wxkeeper-lab
+deploy/scripts/build.sh --product wxkeeper-lab
 
 announce "Step 4 of 4: starting the cluster"
 exec .build/debug/wxkeeper-lab demo "$@"

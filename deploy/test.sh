@@ -1,34 +1,44 @@
 #!/usr/bin/env bash
-# Runs every test: lints sources, commits and deployment files, builds with warnings as errors, and runs all suites.
-# Servers start on free ports and are gone afterwards. Valkey is tested too if `valkey-server` is on the PATH.
+# Builds and runs the tests, including real failovers through HAProxy and a minute of random faults. It needs the demo's
+# packages and python3, and installs them if they are missing. Servers start on free ports and are gone afterwards.
 #
-#   --long   Also the slow tests and those that measure time. They need a quiet machine.
+#   deploy/test.sh [--all] [--long] [--release] [GROUP...]
+#
+#   --all       Also test nginx, the SDKs and the console, run the linters, and treat warnings as errors. This installs
+#               nginx, Java, Go, Node, PHP and a browser.
+#   --long      Also run the slow tests, which take about an hour.
+#   --release   Run the clusters with an optimized wxkeeper, which takes another build.
+#   GROUP       Run only these groups; see deploy/scripts/run-tests.sh.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-case ${1:-} in
-'') ;;
---long) export WXKEEPER_LONG=1 ;;
-*)
-    echo "usage: deploy/test.sh [--long]" >&2
-    exit 64
-    ;;
-esac
-export WXKEEPER_STRICT=1
-export WXKEEPER_SDKS=$PWD/.build/sdks
+groups=()
+default_groups=standard
+packages=(python3)
+is_release=false
 
-lint_and_install_sdks() {
-    swift format lint --strict --recursive Package.swift Sources Tests deploy
-    deploy/scripts/lint-deployment.sh
-    deploy/scripts/install-sdks.sh "$WXKEEPER_SDKS"
-}
+for argument in "$@"; do
+    case $argument in
+    --all)
+        export WXKEEPER_STRICT=1
+        packages+=(nginx)
+        default_groups=all
+        ;;
+    --long) export WXKEEPER_LONG=1 ;;
+    --release) is_release=true ;;
+    -*)
+        echo "usage: deploy/test.sh [--all] [--long] [--release] [GROUP...]" >&2
+        exit 64
+        ;;
+    *) groups+=("$argument") ;;
+    esac
+done
 
-deploy/scripts/install.sh
-
-# This mostly waits for downloads, so it runs beside the build.
-lint_and_install_sdks &
-background_job=$!
+deploy/scripts/install.sh "${packages[@]}"
+if $is_release; then
+    deploy/scripts/build-release.sh
+    export WXKEEPER_PROGRAM=$PWD/.build/release/wxkeeper
+fi
 deploy/scripts/build.sh --build-tests
-wait "$background_job"
 
-deploy/scripts/run-tests.sh computing servers sdks cluster serial storm
+exec deploy/scripts/run-tests.sh "${groups[@]:-$default_groups}"

@@ -1,4 +1,7 @@
-# Runs the README's test command on every push to a branch and on every pull request. release.yml calls it for tags.
+# Does what `deploy/test.sh --all` does, with one job to build and one for each group of tests. It runs on every push to
+# a branch and on every pull request, and release.yml calls it for tags.
+#
+# This workflow has not been run yet, so watch its first run.
 name: Test
 
 on:
@@ -11,21 +14,69 @@ permissions:
   contents: read
 
 jobs:
-  test:
+  build:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
-    container:
-      image: swift:6.3-bookworm
-      # The tests kill processes, and somebody has to reap their orphans.
-      options: --init
+    timeout-minutes: 45
+    container: swift:6.3-bookworm
+    env:
+      WXKEEPER_STRICT: "1"
     steps:
       - uses: actions/checkout@v6
         with:
-          # The subjects of all commits are checked.
-          fetch-depth: 0
           persist-credentials: false
 
       - name: Let Git read the checkout, which belongs to the runner's user
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
 
-      - run: deploy/test.sh
+      - run: deploy/scripts/install.sh
+
+      - name: Identify the compiler
+        id: compiler
+        run: echo "hash=$(swift --version 2>&1 | sha256sum | cut -c 1-16)" >>"$GITHUB_OUTPUT"
+
+      # This saves compiling the dependencies. Our own modules are compiled anyway, because a checkout has new timestamps.
+      - uses: actions/cache@v5
+        with:
+          path: |
+            .build
+            Package.resolved
+          key: build-${{ steps.compiler.outputs.hash }}-${{ hashFiles('Package.swift', 'deploy/scripts/build.sh') }}
+          restore-keys: build-${{ steps.compiler.outputs.hash }}-
+
+      - run: deploy/scripts/build.sh --build-tests
+
+      # An artifact loses the files' permissions unless they are in an archive.
+      - name: Pack the programs
+        run: tar -cf programs.tar .build/debug/wxkeeper .build/debug/wxkeeper-lab .build/debug/wxkeeperPackageTests.xctest
+
+      - uses: actions/upload-artifact@v7
+        with:
+          name: test-programs
+          path: programs.tar
+          retention-days: 1
+
+  test:
+    needs: build
+    strategy:
+      fail-fast: false
+      matrix:
+        # deploy/scripts/run-tests.sh defines these.
+        group: [computing, modules, cluster, callbacks, storm, sdks, lint]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    container:
+      image: swift:6.3-bookworm
+      # The tests kill processes, and an init process has to reap their orphans.
+      options: --init
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+
+      - uses: actions/download-artifact@v8
+        with:
+          name: test-programs
+
+      - run: tar -xf programs.tar
+      - run: deploy/scripts/install.sh python3 nginx
+      - run: deploy/scripts/run-tests.sh ${{ matrix.group }}

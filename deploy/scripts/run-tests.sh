@@ -1,42 +1,126 @@
 #!/usr/bin/env bash
-# Runs groups of tests that are already built.
+# Runs groups of tests that are already built, and ends with a summary. A group that fails does not stop the others.
 #
 #   deploy/scripts/run-tests.sh GROUP...
 #
-#   computing   The core, the simulated worlds, the configuration and the repository's own rules.
-#   servers     All that no other group has: tests with sockets, a Redis or a single node.
-#   sdks        Programs in other languages against a cluster. Needs WXKEEPER_SDKS, see install-sdks.sh.
-#   cluster     Clusters of real processes, and the drills.
-#   serial      Clusters that must not be starved: the demo has real timeouts, and callbacks expect no duplicate.
-#   storm       One minute of every load under random faults.
+#   computing    The core, the simulated worlds and the repository's own rules.
+#   modules      Everything that is in no other group: tests with sockets, a Redis or a single node.
+#   cluster      Clusters of real processes, and the drills.
+#   callbacks    Clusters that deliver callbacks, and the demo.
+#   storm        One minute of every load under random faults.
+#   sdks         Programs in other languages and a browser against a cluster. Installs them first.
+#   lint         The linters for Swift, the scripts and the deployment files. Installs them first.
+#   benchmarks   Limits on time, CPU and memory. Needs wrk, a release build and a quiet machine.
 #
-# The groups take turns, because tests that only compute would starve those that wait for a server with a deadline.
-set -euo pipefail
-cd "$(dirname "$0")/../.."
+#   standard     The first five.
+#   all          All but the benchmarks.
+#
+# The groups take turns, because tests that only compute would starve those that wait for a server.
+set -uo pipefail
+cd "$(dirname "$0")/../.." || exit
 
-computing='^(KeeperCore|KeeperConfiguration|ClusterSimulation|Tidy)Tests\.'
-sdks='^SDKTests\.'
+# The matrix in .github/workflows/test.yml has a job for each of these.
+standard_groups=(computing modules cluster callbacks storm)
+all_groups=("${standard_groups[@]}" sdks lint)
+
+# These match test ids, which look like Module.Suite/function().
+computing='^(KeeperCore|ClusterSimulation|Tidy)Tests\.'
 cluster='^ClusterTests\.'
-serial='^ClusterTests\.(SubscriberTests|EventLossTests|CallbackFailoverTests|IsolationTests|LabTests/demo)'
+callbacks='^ClusterTests\.(SubscriberTests|EventLossTests|CallbackFailoverTests|IsolationTests|LabTests/demo)'
 storm='^ClusterTests\.StormTests'
+sdks='^SDKTests\.'
+benchmarks='(Scale|Speed|Cost)Tests/'
+
+logs=.build/test-logs
 export SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=16
 
-# Output is flushed line by line, so that it shows where a group hangs. Swift may block SIGTERM, hence SIGKILL.
-swift_test() {
-    timeout --signal=KILL 30m stdbuf --output=L swift test --skip-build "$@"
+run_group() {
+    case $1 in
+    computing) run_tests --filter "$computing" ;;
+    modules) run_tests --skip "$computing" --skip "$cluster" --skip "$sdks" --skip "$benchmarks" ;;
+    cluster) run_tests --filter "$cluster" --skip "$callbacks" --skip "$storm" --skip "$benchmarks" ;;
+    callbacks) run_tests --filter "$callbacks" --skip "$benchmarks" ;;
+    storm) run_tests --filter "$storm" ;;
+    sdks)
+        export WXKEEPER_SDKS=${WXKEEPER_SDKS:-$PWD/.build/sdks}
+        deploy/scripts/install-sdks.sh "$WXKEEPER_SDKS" && run_tests --filter "$sdks"
+        ;;
+    lint) swift format lint --strict --recursive Package.swift Sources Tests deploy && deploy/scripts/lint-deployment.sh ;;
+    benchmarks) WXKEEPER_BENCHMARK=1 run_tests --no-parallel --filter "$benchmarks" ;;
+    esac
 }
 
-for group in "$@"; do
-    case $group in
-    computing) swift_test --filter "$computing" ;;
-    servers) swift_test --skip "$computing" --skip "$sdks" --skip "$cluster" ;;
-    sdks) swift_test --filter "$sdks" ;;
-    cluster) swift_test --filter "$cluster" --skip "$serial" --skip "$storm" ;;
-    serial) swift_test --no-parallel --filter "$serial" ;;
-    storm) swift_test --filter "$storm" ;;
-    *)
-        echo "unknown group $group: use computing, servers, sdks, cluster, serial or storm" >&2
+# Runs the program that `swift test` would run, which fails if no test matches. Its output is flushed line by line, so
+# that the log shows where a group hangs. Swift may block SIGTERM, hence SIGKILL.
+run_tests() {
+    local limit=30m
+    if [[ -v WXKEEPER_LONG ]]; then
+        limit=2h
+    fi
+    timeout --foreground --signal=KILL "$limit" stdbuf --output=L \
+        .build/debug/wxkeeperPackageTests.xctest --testing-library swift-testing "$@"
+}
+
+# tests_that OUTCOME GROUP: prints the log's line for each test that passed, failed or was skipped.
+tests_that() {
+    grep --text --extended-regexp "^[^ ]+ +Test .* $1( after [0-9.]+ seconds|\.$|: )" "$logs/$2.log" |
+        grep --text --invert-match 'Test run with'
+}
+
+print_row() {
+    printf '%-12s %-8s %7s %7s %8s %8s\n' "$@"
+}
+
+print_summary() {
+    local group outcome counts
+    echo
+    print_row group result passed failed skipped seconds
+    for group in "${groups[@]}"; do
+        counts=()
+        for outcome in passed failed skipped; do
+            counts+=("$(tests_that "$outcome" "$group" | wc --lines)")
+        done
+        print_row "$group" "${results[$group]}" "${counts[@]}" "${durations[$group]}"
+    done
+
+    for group in "${failed_groups[@]}"; do
+        printf '\n%s failed; see %s\n' "$group" "$logs/$group.log"
+        tests_that failed "$group"
+    done
+    printf '\n%d of %d groups passed in %d seconds.\n' $((${#groups[@]} - ${#failed_groups[@]})) ${#groups[@]} "$SECONDS"
+}
+
+groups=()
+for name in "${@:-standard}"; do
+    if [[ $name == standard ]]; then
+        groups+=("${standard_groups[@]}")
+    elif [[ $name == all ]]; then
+        groups+=("${all_groups[@]}")
+    elif printf '%s\n' "${all_groups[@]}" benchmarks | grep --line-regexp --fixed-strings -- "$name" >/dev/null; then
+        groups+=("$name")
+    else
+        echo "unknown group $name: use ${all_groups[*]} benchmarks standard or all" >&2
         exit 64
-        ;;
-    esac
+    fi
 done
+
+# Without this, Ctrl-C could count as the failure of one group, and start the next.
+trap 'exit 130' INT
+
+declare -A results durations
+failed_groups=()
+mkdir -p "$logs"
+for group in "${groups[@]}"; do
+    echo "==> $group"
+    start=$SECONDS
+    if run_group "$group" 2>&1 | tee "$logs/$group.log"; then
+        results[$group]=ok
+    else
+        results[$group]=FAILED
+        failed_groups+=("$group")
+    fi
+    durations[$group]=$((SECONDS - start))
+done
+
+print_summary
+((${#failed_groups[@]} == 0))
