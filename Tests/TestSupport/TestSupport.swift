@@ -1,16 +1,30 @@
 @_exported public import ClusterLab
 import FoundationEssentials
 
-/// Whether `WXKEEPER_LONG` asks for the tests that take minutes or measure speed.
+/// Whether `WXKEEPER_LONG` asks for the tests that take minutes.
 package let isLongRun = ProcessInfo.processInfo.environment["WXKEEPER_LONG"] != nil
+
+/// Whether `WXKEEPER_BENCHMARK` asks for the suites that limit time, CPU or memory, as `make bench` does.
+///
+/// It finds them by name, so end such a suite's name in `ScaleTests`, `SpeedTests` or `CostTests`.
+package let isBenchmarkRun = ProcessInfo.processInfo.environment["WXKEEPER_BENCHMARK"] != nil
+
+/// Whether nginx is installed, which the demo does not need.
+package let hasNginx = (try? Program.find("nginx")) != nil
 
 /// 64 000 bytes of combining marks that Swift must reorder, which takes it seconds.
 ///
 /// A run of equal marks is harmless.
 package let hostileMarks = String(repeating: "\u{301}", count: 16_000) + String(repeating: "\u{316}", count: 16_000)
 
-/// The root folder of the repository, which is this file's path without `Tests/TestSupport/` and the name.
-package let repositoryPath = "/" + #filePath.split(separator: "/").dropLast(3).joined(separator: "/")
+/// The root folder of the repository: the nearest folder above this file that has a `Package.swift`.
+package let repositoryPath: String = {
+    var folder = URL(filePath: #filePath)
+    while folder.path != "/", !FileManager.default.fileExists(atPath: folder.path + "/Package.swift") {
+        folder.deleteLastPathComponent()
+    }
+    return folder.path
+}()
 
 /// Whether this user may create namespaces, in which a process can be PID 1 or mount a file system.
 package func canUnshare() async -> Bool {
@@ -38,4 +52,9 @@ extension SentinelSet {
             return try await body(set)
         }
     }
+}
+
+extension Balancer {
+    /// HAProxy, and nginx if it is installed, as it is after `deploy/test.sh --all`.
+    package static let installed: [Balancer] = hasNginx ? [.haproxy, .nginx] : [.haproxy]
 }

@@ -6,7 +6,7 @@ import Testing
 @testable import ServerFixtures
 
 /// Sends calls with damaged targets through the gateway, and lets nginx judge what each one means.
-@Suite struct MutatedCallTests {
+@Suite(.enabled(if: hasNginx, "needs nginx")) struct MutatedCallTests {
     private static let forbiddenPaths = [
         "/sns/component/a",
         "/cgi-bin/clear_quota",
