@@ -1,7 +1,7 @@
 # Shortcuts for the scripts under deploy/. Each script begins with a description of itself and its options.
 
 .DEFAULT_GOAL := help
-.PHONY: help demo test test-all format bench package
+.PHONY: help demo test test-all format fuzz bench package
 
 help: ## List these targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-12s%s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -17,6 +17,9 @@ test-all: ## Also run the SDK and browser tests and the linters; installs them w
 
 format: ## Format the Swift sources in place
 	swift format --in-place --recursive --parallel Package.swift Sources Tests deploy
+
+fuzz: ## Fuzz each parser of outside input for a minute
+	deploy/scripts/fuzz.sh
 
 bench: ## Check the targets for CPU per request, latency and memory; needs a quiet machine
 	deploy/scripts/install.sh wrk nginx

@@ -18,6 +18,12 @@ if Context.environment["WXKEEPER_STRICT"] != nil {
     settings.append(.treatAllWarnings(as: .error))
 }
 
+// `make fuzz` sets this variable. Only our own modules are instrumented, so the dependencies are not built again.
+let isFuzzing = Context.environment["WXKEEPER_FUZZ"] != nil
+if isFuzzing {
+    settings += [.unsafeFlags(["-sanitize=fuzzer"]), .define("FUZZING"), .enableExperimentalFeature("Extern")]
+}
+
 /// The settings of the modules that run inside the simulation.
 ///
 /// Its tests simulate days of cluster time, which takes minutes without optimization. Remove `-O` to use a debugger.
@@ -544,6 +550,15 @@ let package = Package(
             ],
             swiftSettings: settings
         ),
+        .testTarget(
+            name: "FuzzTests",
+            dependencies: [
+                "Basics", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperHTTP", "KeeperStore", "RedisClient",
+                "WeChatAPI", "WeChatCallbacks", "WeChatGateway", .httpTypes, .nioCore,
+            ],
+            path: "Tests/FuzzTests",
+            swiftSettings: settings
+        ),
         .testTarget(name: "TidyTests", dependencies: ["TestSupport"], swiftSettings: settings),
         // These three run the built programs.
         .testTarget(name: "CommandTests", dependencies: ["TestSupport", "WeChatSimulator"], swiftSettings: settings),
@@ -560,3 +575,15 @@ let package = Package(
         ),
     ]
 )
+
+// libFuzzer needs a program of its own, so FuzzTests becomes one. It cannot always be one, because it uses `@testable`,
+// which would break a release build.
+if isFuzzing, let index = package.targets.firstIndex(where: { $0.name == "FuzzTests" }) {
+    package.targets[index] = .executableTarget(
+        name: "fuzzer",
+        dependencies: package.targets[index].dependencies,
+        path: package.targets[index].path,
+        swiftSettings: settings,
+        linkerSettings: [.unsafeFlags(["-sanitize=fuzzer"])]
+    )
+}

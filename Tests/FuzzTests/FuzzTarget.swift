@@ -1,0 +1,134 @@
+import Basics
+import FoundationEssentials
+import HTTPTypes
+import KeeperConfiguration
+import KeeperCore
+import KeeperHTTP
+import NIOCore
+import WeChatAPI
+
+@testable import CurlClient
+@testable import KeeperStore
+@testable import RedisClient
+@testable import WeChatCallbacks
+@testable import WeChatGateway
+
+/// A parser of outside input, which must not crash, hang or run out of memory on any bytes.
+enum FuzzTarget: String, CaseIterable {
+    case parameters
+    case gatewayTarget = "gateway-target"
+    case json
+    case callback
+    case callbackCipher = "callback-cipher"
+    case configuration
+    case redisReply = "redis-reply"
+    case redisRecord = "redis-record"
+    case weChatReply = "wechat-reply"
+
+    /// Parses `input`, and returns whether the parser accepted it.
+    ///
+    /// It traps if the result breaks one of the parser's guarantees, because libFuzzer only notices crashes.
+    @discardableResult
+    func run(_ input: [UInt8]) -> Bool {
+        switch self {
+        case .parameters: parseParameters(input)
+        case .gatewayTarget: parseGatewayTarget(input)
+        case .json: parseJSON(input)
+        case .callback: parseCallback(input)
+        case .callbackCipher: decryptCallback(input)
+        case .configuration: parseConfiguration(input)
+        case .redisReply: (try? parseRedisReplies(input)) != nil
+        case .redisRecord: parseRedisRecord(input)
+        case .weChatReply: parseWeChatReply(input)
+        }
+    }
+
+    private func parseParameters(_ input: [UInt8]) -> Bool {
+        let query = RequestParameters(query: input[...])
+        let encoded = Form.encode(query.pairs)
+        let reparsed = RequestParameters(query: ArraySlice(encoded.utf8))
+        precondition(Form.encode(reparsed.pairs).hasSameBytes(as: encoded), "encoding changes the parameters")
+
+        let body = try? RequestParameters(query: RequestParameters(), method: .post, body: input)
+        return body?["appid"] != nil
+    }
+
+    private func parseGatewayTarget(_ input: [UInt8]) -> Bool {
+        let pathBytes = input.prefix { $0 != UInt8(ascii: "?") }
+        let path = WeChatPath(String(utf8: pathBytes))
+        precondition(WeChatPath(path.text).pattern == path.pattern, "WeChat gets another path than we checked")
+
+        let fields = QueryField.all(in: String(utf8: input.dropFirst(pathBytes.count + 1))) ?? []
+        for field in fields {
+            precondition(field.encoded.utf8.allSatisfy(\.isVisible), "a parameter can break the request line")
+        }
+        return path.isPlain
+    }
+
+    private func parseJSON(_ input: [UInt8]) -> Bool {
+        _ = try? JSON.decode([String: [String]].self, from: input)
+
+        let text = String(utf8: input)
+        let object = JSON.Object("{\"text\":\(JSON.quoted(text))}".utf8)
+        precondition(object?.string("text")?.hasSameBytes(as: text) == true, "quoting changes the text")
+
+        return JSON.Object(input) != nil
+    }
+
+    private func parseCallback(_ input: [UInt8]) -> Bool {
+        _ = CiphertextScanner.ciphertext(in: input)
+        precondition(MessageHead(of: input).type.utf8.allSatisfy(\.isVisible), "the type is not safe to log")
+        return Envelope.isWellFormed(input)
+    }
+
+    /// Encrypts the input first, since random ciphertext would hardly ever get past the padding.
+    private func decryptCallback(_ input: [UInt8]) -> Bool {
+        guard let cipher = CallbackCipher(aesKey: Secret(String(repeating: "A", count: 43))) else { return false }
+        _ = cipher.open(String(utf8: input))
+
+        let zeroKey = [UInt8](repeating: 0, count: 32)
+        let wholeBlocks = Array(input.dropLast(input.count % Crypto.blockSize))
+        let ciphertext = Crypto.encryptCBC(wholeBlocks, key: zeroKey, iv: Array(zeroKey.prefix(Crypto.blockSize)))
+        return cipher.open(Data(ciphertext).base64EncodedString()) != nil
+    }
+
+    private func parseConfiguration(_ input: [UInt8]) -> Bool {
+        let environment = ["S": "k3b9x7q2m5w8r4t6"]
+        do {
+            _ = try Configuration(yaml: String(utf8: input), environment: environment, folder: "/nonexistent")
+            return true
+        } catch {
+            for problem in error.problems {
+                precondition(problem.description.utf8.allSatisfy { $0 >= 0x20 }, "an error has a control character")
+            }
+            return false
+        }
+    }
+
+    private func parseRedisReplies(_ input: [UInt8]) throws {
+        let decoder = RedisReplyDecoder()
+        try decoder.feed(ByteBuffer(bytes: input))
+        while let reply = try decoder.next() {
+            let tick = try TickResult(ScriptReply(reply, connectionID: 1).result)
+            _ = try tick.records.map(StoredRecord.init)
+        }
+    }
+
+    private func parseRedisRecord(_ input: [UInt8]) -> Bool {
+        let record = try? JSON.decode(Record.self, from: input)
+        let member = try? JSON.decode(Member.self, from: input)
+        return record != nil || member != nil
+    }
+
+    private func parseWeChatReply(_ input: [UInt8]) -> Bool {
+        var response = CurlResponse()
+        response.status = 200
+        response.body = input
+        response.isComplete = true
+        guard let reply = WeChatReply(response) else { return false }
+
+        _ = reply.requestID
+        _ = reply.refusal(for: App(id: AppID("wx1"), secret: Secret("k3b9x7q2m5w8r4t6")), token: nil)
+        return true
+    }
+}

@@ -1,0 +1,46 @@
+#if FUZZING
+    import FoundationEssentials
+
+    /// Hands the target in `FUZZ_TARGET` to libFuzzer, after writing its seeds to the folder in `FUZZ_CORPUS`.
+    ///
+    /// All arguments are libFuzzer's. Without a target, it lists the targets.
+    @main enum Fuzzer {
+        static let environment = ProcessInfo.processInfo.environment
+        static let target = environment["FUZZ_TARGET"].flatMap(FuzzTarget.init)
+
+        static func main() throws {
+            guard environment["FUZZ_TARGET"] != nil else {
+                print(FuzzTarget.allCases.map(\.rawValue).joined(separator: "\n"))
+                return
+            }
+            guard let target else { fatalError("FUZZ_TARGET names no target; run without it to list them") }
+
+            if let corpus = environment["FUZZ_CORPUS"] {
+                for (index, seed) in target.seeds.enumerated() {
+                    try Data(seed.utf8).write(to: URL(filePath: "\(corpus)/seed-\(index)"))
+                }
+            }
+
+            var argumentCount = CommandLine.argc
+            var arguments = unsafe CommandLine.unsafeArgv
+            // SAFETY: These are the process's own arguments. libFuzzer ends the process when it has finished.
+            _ = unsafe runDriver(&argumentCount, &arguments, testOneInput)
+        }
+    }
+
+    /// See https://llvm.org/docs/LibFuzzer.html#using-libfuzzer-as-a-library.
+    @_extern(c, "LLVMFuzzerRunDriver")
+    private func runDriver(
+        _ argumentCount: UnsafeMutablePointer<Int32>,
+        _ arguments: UnsafeMutablePointer<UnsafeMutablePointer<UnsafeMutablePointer<CChar>?>>,
+        _ testOneInput: @convention(c) (UnsafeRawPointer?, Int) -> Int32
+    ) -> Int32
+
+    @_cdecl("LLVMFuzzerTestOneInput")
+    func testOneInput(_ start: UnsafeRawPointer?, _ count: Int) -> Int32 {
+        // SAFETY: libFuzzer passes `count` bytes, which are copied here.
+        let input = unsafe Array(UnsafeRawBufferPointer(start: start, count: count))
+        Fuzzer.target?.run(input)
+        return 0
+    }
+#endif

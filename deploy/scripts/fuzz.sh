@@ -1,0 +1,37 @@
+#!/usr/bin/env bash
+# Fuzzes the parsers of outside input with libFuzzer, which comes with the Swift toolchain. The targets are in FuzzTests.
+#
+#   deploy/scripts/fuzz.sh [SECONDS [TARGET...]]     Default: every target, for 60 seconds each.
+#
+# The corpus stays in .build/fuzz for the next run, and so does any input that crashes or hangs. To replay one:
+#
+#   FUZZ_TARGET=TARGET .build/debug/fuzzer FILE
+set -euo pipefail
+cd "$(dirname "$0")/../.."
+
+seconds=${1:-60}
+targets=("${@:2}")
+fuzzer=.build/debug/fuzzer
+
+deploy/scripts/install.sh
+WXKEEPER_FUZZ=1 deploy/scripts/build.sh --product fuzzer
+if ((${#targets[@]} == 0)); then
+    mapfile -t targets < <("$fuzzer")
+fi
+
+status=0
+for target in "${targets[@]}"; do
+    folder=.build/fuzz/$target
+    mkdir -p "$folder/corpus"
+    options=(-max_total_time="$seconds" -max_len=4096 -timeout=10 -artifact_prefix="$folder/")
+
+    # Swift's crash handler would keep libFuzzer from saving the input.
+    if SWIFT_BACKTRACE=enable=no FUZZ_TARGET=$target FUZZ_CORPUS=$folder/corpus \
+        "$fuzzer" "${options[@]}" "$folder/corpus" >"$folder/log" 2>&1; then
+        echo "$target: $(tail --lines 1 "$folder/log")"
+    else
+        echo "$target: FAILED; see $folder/log"
+        status=1
+    fi
+done
+exit "$status"
