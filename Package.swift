@@ -127,7 +127,7 @@ let package = Package(
         .target(
             name: "KeeperConfiguration",
             dependencies: [
-                "Basics", "Certificates", "CLibYAML", "CLinux", "KeeperCore", "Localization", "RedisClient", .logging,
+                "Basics", "Certificates", "CLibYAML", "KeeperCore", "Localization", "RedisClient", .logging,
             ],
             path: "Sources/Platform/KeeperConfiguration",
             swiftSettings: settings
@@ -135,8 +135,8 @@ let package = Package(
         .target(
             name: "Storage",
             dependencies: [
-                "Basics", "Certificates", "KeeperConfiguration", "KeeperCore", "Localization", "RedisClient", "Threads",
-                .grdb, .nioCore, .nioPosix,
+                "Basics", "Certificates", "KeeperCore", "Localization", "RedisClient", "Threads", .grdb, .nioCore,
+                .nioPosix,
             ],
             path: "Sources/Platform/Storage",
             swiftSettings: settings
@@ -158,9 +158,9 @@ let package = Package(
         .target(
             name: "HTTPServer",
             dependencies: [
-                "Basics", "Certificates", "KeeperConfiguration", "KeeperCore", "Localization", "Threads", .httpTypes,
-                .hummingbird, .hummingbirdCore, .logging, .nioCore, .nioHTTP1, .nioHTTPTypes, .nioHTTPTypesHTTP1,
-                .nioPosix, .nioSSL, .nioTLS,
+                "Basics", "Certificates", "KeeperConfiguration", "KeeperCore", "Localization", "Storage", "Threads",
+                .httpTypes, .hummingbird, .hummingbirdCore, .logging, .nioCore, .nioHTTP1, .nioHTTPTypes,
+                .nioHTTPTypesHTTP1, .nioPosix, .nioSSL, .nioTLS,
             ],
             path: "Sources/Platform/HTTPServer",
             swiftSettings: settings
@@ -220,7 +220,8 @@ let package = Package(
             name: "Gateway",
             dependencies: [
                 "Basics", "CallLog", "CurlClient", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperNode",
-                "Localization", "TokenAPI", "WeChatAPI", .httpTypes, .hummingbirdCore, .logging, .nioCore, .nioPosix,
+                "Localization", "Storage", "TokenAPI", "WeChatAPI", .httpTypes, .hummingbirdCore, .logging, .nioCore,
+                .nioPosix,
             ],
             path: "Sources/Features/Gateway",
             swiftSettings: settings
@@ -287,8 +288,8 @@ let package = Package(
         .target(
             name: "KeeperServer",
             dependencies: [
-                "Admin", "Basics", "Callbacks", "CallLog", "Console", "Gateway", "HTTPServer", "KeeperNode", "TokenAPI",
-                .httpTypes, .hummingbirdCore, .logging,
+                "Admin", "Basics", "Callbacks", "CallLog", "Console", "Gateway", "HTTPServer", "KeeperNode",
+                "KeeperStore", "TokenAPI", .httpTypes, .hummingbirdCore, .logging,
             ],
             resources: [.embedInCode("openapi.yaml")],
             swiftSettings: settings
@@ -340,7 +341,7 @@ let package = Package(
             name: "wxkeeper-lab",
             dependencies: [
                 "Basics", "CallLog", "ClusterLab", "ClusterSimulation", "CurlClient", "KeeperConfiguration",
-                "KeeperCore", "KeeperStore", "Localization", "WeChatSimulator", .argumentParser, .logging,
+                "KeeperCore", "KeeperStore", "Localization", "Storage", "WeChatSimulator", .argumentParser, .logging,
                 .systemPackage, .unixSignals,
             ],
             path: "Sources/Lab/wxkeeper-lab",
@@ -351,7 +352,7 @@ let package = Package(
         .target(
             name: "TestSupport",
             dependencies: ["ClusterLab", .logging],
-            path: "Tests/TestSupport",
+            path: "Tests/Support/TestSupport",
             swiftSettings: settings
         ),
         // Fixtures that several test targets share. They are test targets too, so that they can use `@testable`.
@@ -366,8 +367,8 @@ let package = Package(
             dependencies: [
                 "Alarms", "Basics", "Callbacks", "CallLog", "Certificates", "Console", "CurlClient", "HTTPServer",
                 "KeeperConfiguration", "KeeperCore", "KeeperNode", "KeeperRegistry", "KeeperServer", "Localization",
-                "TestSupport", "WeChatAPI", "WeChatSimulator", .logging, .nioCore, .nioEmbedded, .nioHTTP1, .nioPosix,
-                .nioSSL, .serviceLifecycle,
+                "Storage", "TestSupport", "WeChatAPI", "WeChatSimulator", .logging, .nioCore, .nioEmbedded, .nioHTTP1,
+                .nioPosix, .nioSSL, .serviceLifecycle,
             ],
             path: "Tests/Support/ServerFixtures",
             swiftSettings: settings
@@ -400,7 +401,7 @@ let package = Package(
         ),
         .testTarget(
             name: "ThreadsTests",
-            dependencies: [],
+            dependencies: ["Threads"],
             path: "Tests/Libraries/ThreadsTests",
             swiftSettings: settings
         ),
@@ -440,7 +441,7 @@ let package = Package(
         ),
         .testTarget(
             name: "StorageTests",
-            dependencies: [],
+            dependencies: ["Basics", "Storage"],
             path: "Tests/Platform/StorageTests",
             swiftSettings: settings
         ),
@@ -472,7 +473,7 @@ let package = Package(
             name: "KeeperRegistryTests",
             dependencies: [
                 "Basics", "KeeperConfiguration", "KeeperCore", "KeeperRegistry", "KeeperStore", "RedisClient",
-                "TestSupport",
+                "Storage", "TestSupport",
             ],
             path: "Tests/Cluster/KeeperRegistryTests",
             swiftSettings: settings
@@ -517,7 +518,7 @@ let package = Package(
             name: "ConsoleTests",
             dependencies: [
                 "Basics", "Console", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperNode", "KeeperServer",
-                "Localization", "ServerFixtures", "TestSupport", .httpTypes, .hummingbirdCore, .nioHTTP1,
+                "Localization", "ServerFixtures", "Storage", "TestSupport", .httpTypes, .hummingbirdCore, .nioHTTP1,
             ],
             path: "Tests/Features/ConsoleTests",
             swiftSettings: settings
@@ -526,7 +527,7 @@ let package = Package(
             name: "GatewayTests",
             dependencies: [
                 "Basics", "CurlClient", "Gateway", "HTTPServer", "KeeperConfiguration", "KeeperCore", "KeeperNode",
-                "KeeperServer", "ServerFixtures", "TestSupport", "WeChatSimulator", .nioCore,
+                "KeeperServer", "ServerFixtures", "Storage", "TestSupport", "WeChatSimulator", .nioCore,
             ],
             path: "Tests/Features/GatewayTests",
             swiftSettings: settings
@@ -553,23 +554,30 @@ let package = Package(
         .testTarget(
             name: "FuzzTests",
             dependencies: [
-                "Basics", "CurlClient", "KeeperConfiguration", "KeeperCore", "KeeperHTTP", "KeeperStore", "RedisClient",
-                "WeChatAPI", "WeChatCallbacks", "WeChatGateway", .httpTypes, .nioCore,
+                "Basics", "Callbacks", "CurlClient", "Gateway", "HTTPServer", "KeeperConfiguration", "KeeperCore",
+                "KeeperStore", "RedisClient", "WeChatAPI", .httpTypes, .nioCore,
             ],
             path: "Tests/FuzzTests",
             swiftSettings: settings
         ),
         .testTarget(name: "TidyTests", dependencies: ["TestSupport"], swiftSettings: settings),
         // These three run the built programs.
-        .testTarget(name: "CommandTests", dependencies: ["TestSupport", "WeChatSimulator"], swiftSettings: settings),
+        .testTarget(
+            name: "CommandTests",
+            dependencies: ["TestSupport", "WeChatSimulator"],
+            path: "Tests/EndToEnd/CommandTests",
+            swiftSettings: settings
+        ),
         .testTarget(
             name: "ClusterTests",
             dependencies: ["Basics", "CurlClient", "KeeperCore", "TestSupport", "WeChatSimulator"],
+            path: "Tests/EndToEnd/ClusterTests",
             swiftSettings: settings
         ),
         .testTarget(
             name: "SDKTests",
             dependencies: ["KeeperCore", "TestSupport", "WeChatSimulator"],
+            path: "Tests/EndToEnd/SDKTests",
             exclude: ["Programs"],
             swiftSettings: settings
         ),

@@ -1,17 +1,17 @@
 import Basics
 import FoundationEssentials
+import HTTPServer
 import HTTPTypes
 import KeeperConfiguration
 import KeeperCore
-import KeeperHTTP
 import NIOCore
 import WeChatAPI
 
+@testable import Callbacks
 @testable import CurlClient
+@testable import Gateway
 @testable import KeeperStore
 @testable import RedisClient
-@testable import WeChatCallbacks
-@testable import WeChatGateway
 
 /// A parser of outside input, which must not crash, hang or run out of memory on any bytes.
 enum FuzzTarget: String, CaseIterable {

@@ -49,6 +49,19 @@ struct ManifestTests {
         }
     }
 
+    @Test func theClusterUsesNoFeature() {
+        for target in targets where target.isCluster {
+            expectNoDependency(of: target, on: targets.filter(\.isFeature))
+        }
+    }
+
+    @Test func thePlatformUsesNoFeatureAndOfTheClusterOnlyTheCore() {
+        let forbidden = targets.filter { $0.isFeature || ($0.isCluster && $0.name != "KeeperCore") }
+        for target in targets where target.isPlatform {
+            expectNoDependency(of: target, on: forbidden)
+        }
+    }
+
     @Test func theProductDoesNotUseTheLaboratory() {
         for target in targets where !target.isLaboratory && !target.isTest {
             expectNoDependency(of: target, on: targets.filter(\.isLaboratory))

@@ -13,6 +13,9 @@ struct Target {
     let dependencies: Set<String>
 
     var isLibrary: Bool { folder.hasPrefix("Sources/Libraries/") }
+    var isFeature: Bool { folder.hasPrefix("Sources/Features/") }
+    var isPlatform: Bool { folder.hasPrefix("Sources/Platform/") }
+    var isCluster: Bool { folder.hasPrefix("Sources/Cluster/") }
     var isLaboratory: Bool { folder.hasPrefix("Sources/Lab/") }
     var isTest: Bool { folder.hasPrefix("Tests/") }
 

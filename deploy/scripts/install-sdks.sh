@@ -4,7 +4,7 @@
 set -euo pipefail
 folder=$(realpath --canonicalize-missing "${1:?usage: deploy/scripts/install-sdks.sh FOLDER}")
 cd "$(dirname "$0")/../.."
-requirements=Tests/SDKTests/Programs/requirements.txt
+requirements=Tests/EndToEnd/SDKTests/Programs/requirements.txt
 
 # `venv --clear` below empties the folder.
 if [[ -e $folder && ! -e $folder/pyvenv.cfg ]]; then

@@ -56,7 +56,13 @@ struct Keeper {
             version: version,
             logger: logger
         )
-        let traffic = Traffic(configuration, store: stores.traffic, keyring: keyring, logsCalls: logsCalls, logger: logger)
+        let traffic = Traffic(
+            configuration,
+            store: stores.traffic,
+            keyring: keyring,
+            logsCalls: logsCalls,
+            logger: logger
+        )
         let broker = EventBroker(
             directory: node.directory,
             folder: configuration.node.state,

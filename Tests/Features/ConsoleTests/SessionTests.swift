@@ -1,6 +1,7 @@
 import Basics
 import KeeperConfiguration
 import NIOHTTP1
+import Storage
 import Testing
 
 @testable import HTTPServer
@@ -91,7 +92,7 @@ import Testing
     @Test func `a session ends with its time and with its key, and cannot be altered`() throws {
         var configuration = try Configuration(yaml: configuration)
         let directory = Directory(configuration)
-        let sessions = Sessions(signingKey: Crypto.randomBytes(32))
+        let sessions = Sessions(keyring: Keyring(Secret("secret")))
         let cookie = sessions.issue(to: try #require(directory.holder(ofKey: "watcher-key")), at: 1000)
         let end = 1000 + Sessions.lifetimeSeconds
 

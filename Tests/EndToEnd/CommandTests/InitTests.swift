@@ -93,6 +93,7 @@ import WeChatSimulator
     @Test func aJoiningNodeGetsOnlyTheFilesThatAreNamed() async throws {
         try await withFirstNode { machine in
             let files = try await machine.run("cd b && find . -type f | sort").output
+
             #expect(files == "./cluster-secret\n./ops.key\n./secrets/shop\n./wxkeeper.yaml\n")
         }
     }

@@ -7,7 +7,7 @@ enum SDKPaths {
     /// The folder that `deploy/scripts/install-sdks.sh` has filled, or the empty string if none was named.
     static let installation = ProcessInfo.processInfo.environment["WXKEEPER_SDKS"] ?? ""
     static let python = installation + "/bin/python3"
-    static let programs = repositoryPath + "/Tests/SDKTests/Programs"
+    static let programs = repositoryPath + "/Tests/EndToEnd/SDKTests/Programs"
     /// The classes that the SDK guide tells users to copy.
     static let examples = repositoryPath + "/docs/examples"
 }
