@@ -26,7 +26,9 @@ package struct KeeperServer: Sendable {
     let resources: ServerResources
     let tokens: Tokens
 
-    /// Prepares the server and the features. Nothing happens until each of them runs.
+    /// Prepares the server and the features.
+    ///
+    /// Nothing happens until each of them runs.
     ///
     /// - Parameter formerSecret: What this node had as a single node. Passes signed with it work until they expire.
     /// - Throws: If NIOSSL rejects a certificate.

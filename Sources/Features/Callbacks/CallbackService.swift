@@ -41,7 +41,9 @@ package struct CallbackService: Service {
         ]
     }
 
-    /// Delivers events and posts their alarms. At a graceful shutdown, it lets the deliveries in progress end first.
+    /// Delivers events and posts their alarms.
+    ///
+    /// At a graceful shutdown, it lets the deliveries in progress end first.
     package func run() async throws {
         await withDiscardingTaskGroup { group in
             group.addTask { await broker.run(role: { role }, alarms: node.alarmBoard) }

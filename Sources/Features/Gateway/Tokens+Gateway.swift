@@ -9,7 +9,9 @@ extension Tokens {
     private static let maxFetchWait = Duration.seconds(5)
     private static let fetchPollInterval = Duration.milliseconds(50)
 
-    /// The app's token. It waits a few seconds for one that is being fetched, and throws if there is none.
+    /// The app's token.
+    ///
+    /// It waits a few seconds for one that is being fetched, and throws if there is none.
     func token(of app: App) async throws(Failure) -> Credential {
         let deadline = ContinuousClock.now + Self.maxFetchWait
         // A token that is missing without a reason is being fetched right now.

@@ -31,9 +31,13 @@ package struct Alarm: Hashable, Sendable {
     package var isUrgent: Bool
     /// How often the webhook is reminded of it.
     package var reminderInterval = Duration.seconds(3600)
-    /// Identifies what the operator has to do. When it changes to another non-nil value, the alarm is sent again.
+    /// Identifies what the operator has to do.
+    ///
+    /// When it changes to another non-nil value, the alarm is sent again.
     package var remedy: String?
-    /// Whether it gets a line in the log when it begins. Turn this off if its cause is already logged.
+    /// Whether it gets a line in the log when it begins.
+    ///
+    /// Turn this off if its cause is already logged.
     package var isLogged = true
 
     /// The subjects whose alarms cannot be observed while this one lasts, and so must not get an all-clear.
@@ -64,7 +68,9 @@ package struct Alarm: Hashable, Sendable {
 }
 
 extension [Alarm] {
-    /// Sorted by severity. Alarms of equal severity keep their order.
+    /// Sorted by severity.
+    ///
+    /// Alarms of equal severity keep their order.
     package var mostSeriousFirst: [Alarm] {
         sorted { $0.message.severity > $1.message.severity }
     }

@@ -1,6 +1,8 @@
 import Synchronization
 
-/// Where the parts of a node post their current alarms. Any thread may use it.
+/// Where the parts of a node post their current alarms.
+///
+/// Any thread may use it.
 package final class AlarmBoard: Sendable {
     /// Alarms, divided by which node has to send them to the webhook.
     package struct Alarms: Sendable {
@@ -30,7 +32,9 @@ package final class AlarmBoard: Sendable {
         bySource.withLock { $0[source] = alarms }
     }
 
-    /// Replaces the alarms of a source that has only alarms about this node. An empty list clears them.
+    /// Replaces the alarms of a source that has only alarms about this node.
+    ///
+    /// An empty list clears them.
     package func set(_ own: [Alarm], from source: String) {
         set(Alarms(own: own), from: source)
     }

@@ -55,7 +55,9 @@ package struct AlarmMonitor: Sendable {
         }
     }
 
-    /// Posts a test message, or returns nil without a webhook. A failure raises an alarm, and a success clears it.
+    /// Posts a test message, or returns nil without a webhook.
+    ///
+    /// A failure raises an alarm, and a success clears it.
     package func sendTest() async -> Webhook.Delivery? {
         await sender?.send(.test)
     }

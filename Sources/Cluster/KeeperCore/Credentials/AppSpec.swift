@@ -8,7 +8,9 @@ package struct AppSpec: Equatable, Sendable {
     package var tokenType: TokenType
     /// The tickets to manage in addition to the token, without duplicates.
     package var tickets: [TicketType]
-    /// What selects the account besides the appid, or nil if nothing does. It may contain the secret.
+    /// What selects the account besides the appid, or nil if nothing does.
+    ///
+    /// It may contain the secret.
     private var accountIdentity: Token?
 
     package init(

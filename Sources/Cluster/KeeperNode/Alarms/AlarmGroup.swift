@@ -38,7 +38,9 @@ struct AlarmGroup {
         return first.replacingFailure(with: FetchFailure(refusedWith: error))
     }
 
-    /// Divides alarms into groups. The groups, and the alarms within each, keep their order.
+    /// Divides alarms into groups.
+    ///
+    /// The groups, and the alarms within each, keep their order.
     static func groups(of alarms: [ClusterAlarm]) -> [AlarmGroup] {
         alarms.grouped(by: Key.init).map(AlarmGroup.init)
     }

@@ -124,7 +124,9 @@ extension ClusterAlarm {
         }
     }
 
-    /// The alarm without WeChat's rid and libcurl's English, which would fill the headline. The history has both.
+    /// The alarm without WeChat's rid and libcurl's English, which would fill the headline.
+    ///
+    /// The history has both.
     fileprivate var withoutDetailsOfTheCall: ClusterAlarm {
         if var error = failure?.weChatError {
             error.requestID = nil

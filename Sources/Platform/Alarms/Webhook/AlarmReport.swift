@@ -18,7 +18,9 @@ struct AlarmReport {
     }
 
     let state: State
-    /// Never empty. They have the same kind and message.
+    /// Never empty.
+    ///
+    /// They have the same kind and message.
     let alarms: [Alarm]
 
     var kind: String { alarms[0].kind }

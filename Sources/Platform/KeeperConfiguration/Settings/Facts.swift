@@ -6,7 +6,9 @@ import KeeperCore
 // compared, so a test counts the properties.
 
 extension App {
-    /// One line for each setting that changes what the app does, apart from its secret. Some contain other secrets.
+    /// One line for each setting that changes what the app does, apart from its secret.
+    ///
+    /// Some contain other secrets.
     package var settingFacts: [String] {
         var facts = [
             "api \(tokenType.name)",
