@@ -33,7 +33,7 @@ package struct KeeperServer: Sendable {
     /// - Parameter formerSecret: What this node had as a single node. Passes signed with it work until they expire.
     /// - Throws: If NIOSSL rejects a certificate.
     package init(
-        node: any Provider,
+        node: any NodeAPI,
         traffic: Traffic,
         broker: EventBroker,
         limits: ConnectionLimits = ConnectionLimits(),
@@ -46,7 +46,7 @@ package struct KeeperServer: Sendable {
             keyring: node.keyring,
             logger: logger
         )
-        tokens = Tokens(provider: node, logger: logger)
+        tokens = Tokens(node: node, logger: logger)
         callLog = CallLogService(traffic: traffic, node: node, resources: resources)
         callbacks = CallbackService(broker: broker, node: node, resources: resources, logger: logger)
 
@@ -55,7 +55,7 @@ package struct KeeperServer: Sendable {
 
         var routes = TokenRoutes.all(node: node, tokens: tokens, passes: callers, resources: resources, logger: logger)
         routes += ConsoleRoutes.all(node: node, tokens: tokens, resources: resources)
-        routes += AdminController(provider: node, traffic: traffic, resources: resources).routes
+        routes += AdminController(node: node, traffic: traffic, resources: resources).routes
         routes += callLog.routes
         routes += callbacks.routes
         routes.append(Route(.get, "/openapi.yaml", for: .anyone) { _, _ in Self.openAPI })
@@ -68,7 +68,7 @@ package struct KeeperServer: Sendable {
             ownPaths: routes.filter { $0.audience != .sdk }.map(\.path) + [MetricsController.path]
         )
         let sources: [any MetricsSource] = [tokens, resources, gateway, callLog, callbacks]
-        routes.append(MetricsController(provider: node, sources: sources, renderQueue: resources.renderQueue).route)
+        routes.append(MetricsController(node: node, sources: sources, renderQueue: resources.renderQueue).route)
 
         http = try NodeServer(
             routes: routes,

@@ -128,7 +128,7 @@ enum FuzzTarget: String, CaseIterable {
         guard let reply = WeChatReply(response) else { return false }
 
         _ = reply.requestID
-        _ = reply.refusal(for: App(id: AppID("wx1"), secret: Secret("k3b9x7q2m5w8r4t6")), token: nil)
+        _ = reply.rejection(for: App(id: AppID("wx1"), secret: Secret("k3b9x7q2m5w8r4t6")), token: nil)
         return true
     }
 }

@@ -34,7 +34,12 @@ struct Target {
             // A running `swift test` holds the lock on the usual build folder.
             let arguments = ["package", "--scratch-path", sandbox.path, "dump-package"]
             let environment = ProcessInfo.processInfo.environment
-            let dump = try await Finished(running: "swift", arguments, environment: environment, in: repositoryPath)
+            let dump = try await ProcessResult(
+                running: "swift",
+                arguments,
+                environment: environment,
+                in: repositoryPath
+            )
             return try dump.checked()
         }
         let manifest = try #require(JSONSerialization.jsonObject(with: Data(json.utf8)) as? [String: Any])

@@ -138,7 +138,7 @@ package struct Node: Sendable {
     private mutating func updateSituation() {
         let old = plannedFor
         // Restart the wait for the last leader's response when the leader or the store's availability changes.
-        if lease.holder?.incarnation != old.holder || storeHealth.isWithoutStore != old.isWithoutStore {
+        if lease.holder?.incarnation != old.holder || storeHealth.isStoreUnavailable != old.isStoreUnavailable {
             context.unansweredSince = nil
         }
         context.lastLeader = lease.holder
@@ -170,7 +170,7 @@ package struct Node: Sendable {
         situation.canAskLeader = otherLeader != nil && now < context.leaderAnswerDeadline
         situation.leaderHasProvisional = otherLeader?.hasProvisional == true
         situation.isStoreReachable = storeHealth.isStoreReachable
-        situation.isWithoutStore = storeHealth.isWithoutStore
+        situation.isStoreUnavailable = storeHealth.isStoreUnavailable
         situation.isIsolated = now - lastConfirmation >= context.schedule.isolatedAfter
         return situation
     }
@@ -219,14 +219,14 @@ package struct Node: Sendable {
 
     /// Adds what only this node knows to an error from WeChat.
     private func interpret(_ outcome: CallOutcome, of id: CredentialID) -> CallOutcome {
-        guard case .refused(var refusal) = outcome else { return outcome }
-        refusal.failure = refusal.failure.naming(state.me.name)
+        guard case .refused(var rejection) = outcome else { return outcome }
+        rejection.failure = rejection.failure.naming(state.me.name)
 
         // A reload during the call may have fixed the secret.
-        if refusal.reaction == .stop, let start = credentials[id]?.activity.callStart, start < lastReload {
-            refusal.reaction = .backOff
+        if rejection.reaction == .stop, let start = credentials[id]?.activity.callStart, start < lastReload {
+            rejection.reaction = .backOff
         }
-        return .refused(refusal)
+        return .refused(rejection)
     }
 
     private func interpret(_ outcome: ProbeOutcome) -> ProbeOutcome {
@@ -237,7 +237,7 @@ package struct Node: Sendable {
     private mutating func called(_ id: CredentialID, _ outcome: CallOutcome) {
         noteContact(outcome.contact, for: id)
         // Resign before responding to the callers, so that their requests go to the new leader instead of failing.
-        if case .refused(let refusal) = outcome, refusal.reaction == .stop, !id.isTicket {
+        if case .refused(let rejection) = outcome, rejection.reaction == .stop, !id.isTicket {
             handOverIfSecretsDiffer(for: id.app)
         }
         credentials.update(id, &context) { keeper, context in keeper.called(outcome, &context) }
@@ -275,7 +275,7 @@ package struct Node: Sendable {
     }
 
     private mutating func handOverIfSecretsDiffer(for app: AppID) {
-        guard context.situation.isLeader, !context.situation.isWithoutStore else { return }
+        guard context.situation.isLeader, !context.situation.isStoreUnavailable else { return }
         let token = credentials[CredentialID(app)]?.current?.fingerprint
         if handover.shouldResign(over: app, token: token, peers: context.peers) {
             resign(.secretRefused)
@@ -290,7 +290,7 @@ package struct Node: Sendable {
 
     // MARK: Asking the last leader
 
-    private mutating func forwarded(_ forward: Forward, _ answer: RefreshAnswer?) {
+    private mutating func forwarded(_ forward: Forward, _ answer: RefreshResponse?) {
         guard let policy = credentials[forward.request.credentialID]?.policy else { return }
         credentials.forwarded(forward, answer, &context)
 
@@ -377,8 +377,8 @@ package struct Node: Sendable {
 
     private mutating func writeEnded(_ command: StoreCommand, _ result: Result<StoreReply, StoreError>) {
         guard let id = command.credentialID else { return }
-        if case .failure(.rejected(let refusal)) = result {
-            storeHealth.writeWasRefused(refusal, &context)
+        if case .failure(.rejected(let rejection)) = result {
+            storeHealth.writeWasRefused(rejection, &context)
         }
 
         // Read the record again, because the keeper has ignored the ticks that raced with its write.

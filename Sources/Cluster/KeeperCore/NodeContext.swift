@@ -68,7 +68,7 @@ struct NodeContext {
         unansweredSince = unansweredSince ?? now
     }
 
-    mutating func answer(_ waiter: WaiterID, _ answer: RefreshAnswer) {
+    mutating func answer(_ waiter: WaiterID, _ answer: RefreshResponse) {
         waiterCount -= 1
         actions.append(.answer(waiter, answer))
     }

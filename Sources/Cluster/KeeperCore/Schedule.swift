@@ -135,7 +135,7 @@ package struct Schedule: Equatable, Sendable {
     /// The delay after the given number of consecutive failed calls.
     ///
     /// `jitter` is in `0..<1`.
-    package func pause(after reaction: Refusal.Reaction, failures: Int, jitter: Double) -> Duration {
+    package func pause(after reaction: Rejection.Reaction, failures: Int, jitter: Double) -> Duration {
         switch reaction {
         case .backOff: backoff(failures: failures, jitter: jitter)
         // WeChat's limit is per minute, and the two seconds are a margin.
@@ -237,5 +237,5 @@ package struct Schedule: Equatable, Sendable {
     /// The same for another process with this node's name.
     static let duplicateNameMemory = Duration.seconds(5)
     /// How long a write that the store rejected keeps counting as a store error.
-    static let writeRefusalMemory = Duration.seconds(5)
+    static let writeRejectionMemory = Duration.seconds(5)
 }

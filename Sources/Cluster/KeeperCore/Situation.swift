@@ -6,11 +6,11 @@
 /// | after | name | what changes |
 /// |---|---|---|
 /// | one failed tick | not `isStoreReachable` | It plans no writes and announces no calls. |
-/// | 0.5 s | `isWithoutStore` | Calls that replace nothing continue without the store. See `Duty`. |
+/// | 0.5 s | `isStoreUnavailable` | Calls that replace nothing continue without the store. See `Duty`. |
 /// | 5 s | stale (`NodeState.staleAt`) | Its responses are marked `stale`. |
 /// | 210 s | `isIsolated` | It checks its classic tokens itself, and asks its peers for newer ones. |
 ///
-/// `CredentialState.isWithheld` and `isOutOfStep` are not further stages. They are an isolated node's conclusions about
+/// `CredentialState.isWithheld` and `isOutOfSync` are not further stages. They are an isolated node's conclusions about
 /// one token: that it must not be served, and that callers should go to other nodes.
 struct Situation: Equatable {
     // The lease.
@@ -40,7 +40,7 @@ struct Situation: Equatable {
     /// Whether the last tick succeeded.
     var isStoreReachable = false
     /// Whether ticks have been failing for `Schedule.outageAfter`.
-    var isWithoutStore = false
+    var isStoreUnavailable = false
     /// Whether the store has been unreachable for so long that a token replaced in the meantime may be about to die.
     var isIsolated = false
 

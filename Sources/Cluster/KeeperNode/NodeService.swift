@@ -31,7 +31,7 @@ package final class NodeService: Sendable {
     private let schedule: Schedule
     private let store: any Store
     private let registrar: Registrar
-    private let changes: ChangeMaker
+    private let changes: ChangeCoordinator
     private let clock = NodeClock()
     private let inbox = LoopInbox()
     private let alarms: NodeAlarms
@@ -90,7 +90,7 @@ package final class NodeService: Sendable {
         alarmMonitor = AlarmMonitor(directory: directory, board: alarms.board, logger: logger)
 
         let weChat = WeChatAPI(WeChatRoute(configuration))
-        changes = ChangeMaker(
+        changes = ChangeCoordinator(
             registrar: registrar,
             weChat: weChat,
             peers: peers,
@@ -242,7 +242,7 @@ package final class NodeService: Sendable {
     }
 }
 
-extension NodeService: Provider {
+extension NodeService: NodeAPI {
     package var now: Instant { clock.now }
     package var state: NodeState { table.node }
     package var snapshot: Snapshot { table.snapshot }
@@ -251,7 +251,7 @@ extension NodeService: Provider {
     package var isDraining: Bool { table.isDraining }
     package var inventory: Inventory { inventories.inventory }
     package var inventoryDigest: Fingerprint { inventories.digest }
-    package var measurements: Measurements { reporter.measurements.withLock { $0 } }
+    package var measurements: NodeMetrics { reporter.measurements.withLock { $0 } }
 
     package var registryState: Registrar.State { registrar.state }
 
@@ -274,7 +274,7 @@ extension NodeService: Provider {
         fingerprints.fingerprint(of: token)
     }
 
-    package func refresh(_ request: RefreshRequest, isForwarded: Bool) async -> RefreshAnswer {
+    package func refresh(_ request: RefreshRequest, isForwarded: Bool) async -> RefreshResponse {
         let start = clock.now
         let answer = await inbox.refresh(request, isForwarded: isForwarded)
 
@@ -285,8 +285,8 @@ extension NodeService: Provider {
         return answer ?? .noLeader
     }
 
-    package func noteAddressRefusal(_ failure: FetchFailure?, app: AppID) {
-        alarms.setAddressRefusal(failure?.naming(name), of: app)
+    package func noteAddressRejection(_ failure: FetchFailure?, app: AppID) {
+        alarms.setAddressRejection(failure?.naming(name), of: app)
     }
 
     package func history(of app: AppID?, limit: Int) async throws(StoreError) -> History {
@@ -295,7 +295,7 @@ extension NodeService: Provider {
 
     package func stepDown(for client: String) async -> StepDownOutcome {
         let start = clock.now
-        if let refusal = table.node.refusalToStepDown(at: start) { return refusal }
+        if let rejection = table.node.rejectionToStepDown(at: start) { return rejection }
 
         let entry = HistoryEntry(.requestedStepDown(client: client), client: client)
         inbox.post(.operatorRequest(entry))
@@ -309,7 +309,7 @@ extension NodeService: Provider {
         try await peers.askToStepDown(leader, for: client)
     }
 
-    package func make(_ request: ChangeRequest) async throws(ChangeRefusal) -> ChangeReceipt {
+    package func make(_ request: ChangeRequest) async throws(ChangeRejection) -> ChangeReceipt {
         try await changes.make(request)
     }
 

@@ -21,7 +21,7 @@ struct ChangePlanner {
     /// The key to issue if the change needs one.
     let newKey: Secret
 
-    func plan() throws(ChangeRefusal) -> Change {
+    func plan() throws(ChangeRejection) -> Change {
         try checkAuthor()
         return switch request.action {
         case .putClient(let id, let patch): try putClient(id, patch)
@@ -36,7 +36,7 @@ struct ChangePlanner {
     ///
     /// Otherwise an attacker with a stolen key could start a request, wait for the revocation, and only then
     /// send the body.
-    private func checkAuthor() throws(ChangeRefusal) {
+    private func checkAuthor() throws(ChangeRejection) {
         guard let author = directory.client(id: request.author), author.can(.admin),
             author.keys.contains(where: { $0.digest == request.authorKey && $0.works(at: now) })
         else { throw .authorRevoked }
@@ -44,7 +44,7 @@ struct ChangePlanner {
 
     // MARK: Clients
 
-    private func putClient(_ id: String, _ patch: Setting) throws(ChangeRefusal) -> Change {
+    private func putClient(_ id: String, _ patch: JSONValue) throws(ChangeRejection) -> Change {
         let previous = try entryToEdit()
         let settings = (previous?.settings ?? .null).patched(with: patch)
         do {
@@ -64,7 +64,7 @@ struct ChangePlanner {
         return Change(summary: summary, entries: [definition(settings, keys: previous.keys)])
     }
 
-    private func rotateKey(of id: String, grace: Duration) throws(ChangeRefusal) -> Change {
+    private func rotateKey(of id: String, grace: Duration) throws(ChangeRejection) -> Change {
         guard let previous = try entryToEdit(), let settings = previous.settings else { throw .notFound }
 
         let workingKeys = (previous.keys ?? []).filter { registry.works(key: $0.digest, at: now) }
@@ -84,7 +84,7 @@ struct ChangePlanner {
     /// Revokes a client's keys and removes its entry.
     ///
     /// Each key gets its own entry, so it stays revoked even if a conflicting change overrides the client's removal.
-    private func revokeClient(_ id: String) throws(ChangeRefusal) -> Change {
+    private func revokeClient(_ id: String) throws(ChangeRejection) -> Change {
         let previous = registry.entry(defining: .client(id))?.stored
         let fromFile = registry.file.client(id: id)
         try checkPrecondition()
@@ -106,7 +106,7 @@ struct ChangePlanner {
     }
 
     /// Throws if this client is currently an admin, and there is no other admin with a valid key.
-    private func requireAnotherAdmin(than id: String) throws(ChangeRefusal) {
+    private func requireAnotherAdmin(than id: String) throws(ChangeRejection) {
         guard !request.isForced, directory.client(id: id)?.can(.admin) == true else { return }
 
         let hasAnother = directory.configuration.clients.contains { other in
@@ -117,7 +117,7 @@ struct ChangePlanner {
 
     // MARK: Apps
 
-    private func putApp(_ id: AppID, _ patch: Setting) throws(ChangeRefusal) -> Change {
+    private func putApp(_ id: AppID, _ patch: JSONValue) throws(ChangeRejection) -> Change {
         let previous = try entryToEdit()
         let settings = (previous?.settings ?? .null).patched(with: patch)
         do {
@@ -137,7 +137,7 @@ struct ChangePlanner {
     /// Removes an app's entry.
     ///
     /// If the file defines the app too, the app stays and the conflict is resolved.
-    private func removeApp(_ id: AppID) throws(ChangeRefusal) -> Change {
+    private func removeApp(_ id: AppID) throws(ChangeRejection) -> Change {
         try checkPrecondition()
         guard registry.entry(defining: .app(id)) != nil else {
             throw registry.file.contains(.app(id)) ? .definedInFile : .notFound
@@ -150,13 +150,13 @@ struct ChangePlanner {
     /// The item's entry, or nil if the item is new.
     ///
     /// Throws if the item is defined in the file or the precondition fails.
-    private func entryToEdit() throws(ChangeRefusal) -> RegistryEntry.Stored? {
+    private func entryToEdit() throws(ChangeRejection) -> RegistryEntry.Stored? {
         guard !registry.file.contains(request.item) else { throw .definedInFile }
         try checkPrecondition()
         return registry.entry(defining: request.item)?.stored
     }
 
-    private func checkPrecondition() throws(ChangeRefusal) {
+    private func checkPrecondition() throws(ChangeRejection) {
         let exists = registry.source(of: request.item) != nil
         let version = registry.header(of: request.item)?.version.description
 
@@ -170,7 +170,7 @@ struct ChangePlanner {
         guard holds else { throw .preconditionFailed }
     }
 
-    private func editedKeys(from previous: RegistryEntry.Stored, to settings: Setting) -> [String] {
+    private func editedKeys(from previous: RegistryEntry.Stored, to settings: JSONValue) -> [String] {
         let old = previous.settings?.members ?? [:]
         let new = settings.members
         return Set(old.keys).union(new.keys).filter { old[$0] != new[$0] }.sorted()
@@ -188,7 +188,7 @@ struct ChangePlanner {
         RegistryEntry(.init(header: nextHeader(for: .item(request.item))))
     }
 
-    private func definition(_ settings: Setting, keys: [RegistryEntry.IssuedKey]? = nil) -> RegistryEntry {
+    private func definition(_ settings: JSONValue, keys: [RegistryEntry.IssuedKey]? = nil) -> RegistryEntry {
         RegistryEntry(.init(header: nextHeader(for: .item(request.item)), settings: settings, keys: keys))
     }
 

@@ -6,7 +6,7 @@ package import KeeperCore
 package struct ChangeRequest: Sendable {
     package enum Action: Sendable {
         /// Adds a client with a new key, or patches the settings of one that exists.
-        case putClient(String, Setting)
+        case putClient(String, JSONValue)
         /// Gives a client a new key.
         ///
         /// Its other keys stay valid for at most `grace`.
@@ -14,7 +14,7 @@ package struct ChangeRequest: Sendable {
         /// Permanently revokes a client's keys, and removes the client unless it is defined in the file.
         case revokeClient(String)
         /// Adds an app, or patches the settings of one that exists.
-        case putApp(AppID, Setting)
+        case putApp(AppID, JSONValue)
         case removeApp(AppID)
     }
 
@@ -71,7 +71,7 @@ package struct Change: Sendable {
 /// Why a request was rejected or failed.
 ///
 /// Nothing has changed, unless the case says otherwise.
-package enum ChangeRefusal: Error, Sendable {
+package enum ChangeRejection: Error, Sendable {
     /// Since the request arrived, its key has expired, been revoked or lost the `admin` permission.
     case authorRevoked
     case mistakes([Problem])

@@ -122,13 +122,13 @@ package final class Registrar: Sendable {
     }
 
     /// Returns the change that `commit` would make now, without making it.
-    package func preview(_ request: ChangeRequest) async throws(ChangeRefusal) -> Change {
-        try await retrying { replica throws(ChangeRefusal) in try await replica.plan(request) }
+    package func preview(_ request: ChangeRequest) async throws(ChangeRejection) -> Change {
+        try await retrying { replica throws(ChangeRejection) in try await replica.plan(request) }
     }
 
     /// Makes a change, or throws within about ten seconds.
-    package func commit(_ request: ChangeRequest) async throws(ChangeRefusal) -> Commit {
-        try await retrying { replica throws(ChangeRefusal) -> Commit? in
+    package func commit(_ request: ChangeRequest) async throws(ChangeRejection) -> Commit {
+        try await retrying { replica throws(ChangeRejection) -> Commit? in
             guard let change = try await replica.commit(request) else { return nil }
             return Commit(change: change, state: replica.state)
         }
@@ -153,8 +153,8 @@ package final class Registrar: Sendable {
 
     /// Retries the work while it returns nil, for at most `commitTimeout`.
     private func retrying<Value: Sendable>(
-        _ work: @escaping @Sendable (inout Replica) async throws(ChangeRefusal) -> Value?
-    ) async throws(ChangeRefusal) -> Value {
+        _ work: @escaping @Sendable (inout Replica) async throws(ChangeRejection) -> Value?
+    ) async throws(ChangeRejection) -> Value {
         let deadline = ContinuousClock.now + Self.commitTimeout
         repeat {
             if let value = try await inTurn(before: deadline, work) { return value }
@@ -165,11 +165,11 @@ package final class Registrar: Sendable {
     /// Queues the work, and skips it if the deadline has passed by the time its turn comes.
     private func inTurn<Value: Sendable>(
         before deadline: ContinuousClock.Instant,
-        _ work: @escaping @Sendable (inout Replica) async throws(ChangeRefusal) -> Value
-    ) async throws(ChangeRefusal) -> Value {
-        let result = await inTurn { replica -> Result<Value, ChangeRefusal> in
+        _ work: @escaping @Sendable (inout Replica) async throws(ChangeRejection) -> Value
+    ) async throws(ChangeRejection) -> Value {
+        let result = await inTurn { replica -> Result<Value, ChangeRejection> in
             guard .now < deadline else { return .failure(.storeUnavailable(replica.state.storeError ?? .timedOut)) }
-            do throws(ChangeRefusal) {
+            do throws(ChangeRejection) {
                 return .success(try await work(&replica))
             } catch {
                 return .failure(error)

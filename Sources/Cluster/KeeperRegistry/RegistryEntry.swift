@@ -55,7 +55,7 @@ package struct RegistryEntry: Sendable, CustomReflectable {
     struct Stored: Codable {
         let header: Header
         /// For an app or a client, its settings as they would appear in the file.
-        var settings: Setting?
+        var settings: JSONValue?
         /// For a client, its keys, newest first.
         var keys: [IssuedKey]?
         /// For a key, its expiry time in Unix seconds.

@@ -101,7 +101,7 @@ struct Replica: Sendable {
     /// Plans a change against the latest entries, without making it.
     ///
     /// Returns nil while other nodes may still write back newer entries.
-    mutating func plan(_ request: ChangeRequest) async throws(ChangeRefusal) -> Change? {
+    mutating func plan(_ request: ChangeRequest) async throws(ChangeRejection) -> Change? {
         await synchronize()
         if let error = state.storeError { throw .storeUnavailable(error) }
         if let follower, !follower.isSettled { return nil }
@@ -120,7 +120,7 @@ struct Replica: Sendable {
     /// Makes a change.
     ///
     /// Returns nil if nothing was done and a retry may succeed shortly.
-    mutating func commit(_ request: ChangeRequest) async throws(ChangeRefusal) -> Change? {
+    mutating func commit(_ request: ChangeRequest) async throws(ChangeRejection) -> Change? {
         guard let change = try await plan(request) else { return nil }
 
         var next = state.registry
@@ -135,7 +135,7 @@ struct Replica: Sendable {
     }
 
     /// Writes the change to the log and the disk, or returns false if another node's change came first.
-    private mutating func store(_ change: Change, leadingTo next: Registry) async throws(ChangeRefusal) -> Bool {
+    private mutating func store(_ change: Change, leadingTo next: Registry) async throws(ChangeRejection) -> Bool {
         do {
             try await checkDisk()
         } catch {
@@ -146,7 +146,7 @@ struct Replica: Sendable {
             if try await follower?.append(change.entries) == false { return false }
         } catch {
             // Only an error reply from the store proves that nothing was written.
-            throw error.refusal == nil ? .unconfirmed(change.summary) : .storeUnavailable(error)
+            throw error.rejection == nil ? .unconfirmed(change.summary) : .storeUnavailable(error)
         }
 
         do {

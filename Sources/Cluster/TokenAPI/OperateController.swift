@@ -31,13 +31,13 @@ struct OperateController: Sendable {
         let answer: String
     }
 
-    let provider: any Provider
+    let node: any NodeAPI
     let tokens: Tokens
     let limiter: RateLimiter
     let slots: Slots
 
     /// `POST /operate/refresh`: replaces a token even if it still works.
-    func forceRefresh(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+    func forceRefresh(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         let client = try context.requireClient()
         let body = try await request.collectJSON(members: ["appid"])
         let app = try context.app(named: body["appid"])
@@ -45,7 +45,7 @@ struct OperateController: Sendable {
 
         let slot = try context.keepConnectionOpen(in: slots)
         defer { extendLifetime(slot) }
-        provider.noteForcedRefresh(of: app.id, by: client.id)
+        node.noteForcedRefresh(of: app.id, by: client.id)
         let result = try await tokens.refresh(app, because: .forced, for: client, from: context.requester)
         let credential = result.reading.credential
         let mayReadToken = client.can(.read) && request.headers.contains(.authorization)
@@ -61,50 +61,50 @@ struct OperateController: Sendable {
     }
 
     /// `POST /operate/step-down`: answers once another node leads.
-    func stepDown(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+    func stepDown(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         let client = try context.requireClient()
         let slot = try context.keepConnectionOpen(in: slots)
         defer { extendLifetime(slot) }
-        let start = provider.now
+        let start = node.now
 
         switch try await unseatLeader(for: client) {
         case .handedOver(let leader, let epoch, let gap):
-            let took = provider.now - start
+            let took = node.now - start
             return Response(
                 json: HandedOver(leader: leader, epoch: epoch, gapMs: gap.milliseconds, tookMs: took.milliseconds)
             )
         case .notLeader(let leader?):
-            throw Failure(.conflict, .stepDownLeaderChanged(to: leader.name))
+            throw APIError(.conflict, .stepDownLeaderChanged(to: leader.name))
         case .notLeader(nil):
-            throw Failure(.serviceUnavailable, .stepDownNoLeader)
+            throw APIError(.serviceUnavailable, .stepDownNoLeader)
         case .noPeer:
-            throw Failure(.conflict, .stepDownNoPeer)
+            throw APIError(.conflict, .stepDownNoPeer)
         case .timedOut:
-            throw Failure(.gatewayTimeout, .stepDownTimedOut)
+            throw APIError(.gatewayTimeout, .stepDownTimedOut)
         }
     }
 
     /// `POST /operate/alarm-test`: posts a message to this node's webhook, and tells what that answered.
-    func testAlarm(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+    func testAlarm(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         try limiter.admit(context.requireClient(), .reports)
         let slot = try context.keepConnectionOpen(in: slots)
         defer { extendLifetime(slot) }
 
-        guard let delivery = await provider.sendTestAlarm() else { throw Failure(.conflict, .noWebhook) }
-        guard delivery.isDelivered else { throw Failure(.badGateway, .webhookFailed(error: delivery.answer)) }
-        return Response(json: TestSent(node: provider.state.me.name, answer: delivery.answer))
+        guard let delivery = await node.sendTestAlarm() else { throw APIError(.conflict, .noWebhook) }
+        guard delivery.isDelivered else { throw APIError(.badGateway, .webhookFailed(error: delivery.answer)) }
+        return Response(json: TestSent(node: node.state.me.name, answer: delivery.answer))
     }
 
     /// Asks this node, and then the leader that it names.
     ///
     /// If that one names yet another, the lead has just moved. The operator did not mean the new leader, so it stays.
-    private func unseatLeader(for client: Client) async throws(Failure) -> StepDownOutcome {
-        let outcome = await provider.stepDown(for: client.id)
+    private func unseatLeader(for client: Client) async throws(APIError) -> StepDownOutcome {
+        let outcome = await node.stepDown(for: client.id)
         guard case .notLeader(let leader?) = outcome else { return outcome }
         do {
-            return try await provider.askToStepDown(leader, for: client.id)
+            return try await node.askToStepDown(leader, for: client.id)
         } catch {
-            throw Failure(.badGateway, .stepDownUnanswered(cause: error))
+            throw APIError(.badGateway, .stepDownUnanswered(cause: error))
         }
     }
 }

@@ -8,15 +8,15 @@ import Logging
 struct PeerController: Sendable {
     private let responder: PeerResponder
 
-    init(provider: any Provider, logger: Logger) {
-        responder = PeerResponder(provider: provider, logger: logger)
+    init(node: any NodeAPI, logger: Logger) {
+        responder = PeerResponder(node: node, logger: logger)
     }
 
     /// `POST /internal/refresh`.
-    func answer(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+    func answer(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         let sealed = try await request.collectBody(maxBytes: PeerResponder.maxRequestBytes)
         guard let answer = await responder.answer(sealed) else {
-            throw Failure(.unauthorized, .notAPeer)
+            throw APIError(.unauthorized, .notAPeer)
         }
         return Response(answer, type: "application/octet-stream")
     }

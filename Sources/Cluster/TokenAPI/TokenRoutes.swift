@@ -8,7 +8,7 @@ package import Logging
 package enum TokenRoutes {
     /// The routes for clients, SDKs, load balancers, operators and other nodes.
     package static func all(
-        node: any Provider,
+        node: any NodeAPI,
         tokens: Tokens,
         passes: any PassProvider,
         resources: ServerResources,
@@ -18,14 +18,14 @@ package enum TokenRoutes {
         let reads = TokenController(tokens: tokens, limiter: limiter)
         let signatures = SignatureController(tokens: tokens)
         let dropIn = DropInController(tokens: tokens, passes: passes, limiter: limiter)
-        let health = HealthController(provider: node)
+        let health = HealthController(node: node)
         let operate = OperateController(
-            provider: node,
+            node: node,
             tokens: tokens,
             limiter: limiter,
             slots: resources.operationSlots
         )
-        let peers = PeerController(provider: node, logger: logger)
+        let peers = PeerController(node: node, logger: logger)
 
         let reader = Route.Audience.client(.read)
         return [

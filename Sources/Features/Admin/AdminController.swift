@@ -10,19 +10,19 @@ import KeeperRegistry
 
 /// Lists apps and clients, and changes them for the whole cluster.
 package struct AdminController: Sendable {
-    private typealias SightingsByDigest = [[UInt8]: [Sighting]]
+    private typealias KeyUsesByDigest = [[UInt8]: [KeyUse]]
 
     private static let defaultGrace = Duration.seconds(86_400)
     /// Room for a client that lists three thousand apps.
     private static let maxBodyBytes = 64 << 10
 
-    let provider: any Provider
+    let node: any NodeAPI
     let traffic: Traffic
     let renderQueue: RenderQueue
     private let changeSlots: Slots
 
-    package init(provider: any Provider, traffic: Traffic, resources: ServerResources) {
-        self.provider = provider
+    package init(node: any NodeAPI, traffic: Traffic, resources: ServerResources) {
+        self.node = node
         self.traffic = traffic
         renderQueue = resources.renderQueue
         changeSlots = Slots(resources.budget.changes)
@@ -49,37 +49,37 @@ package struct AdminController: Sendable {
     // MARK: Clients
 
     /// `GET /admin/clients`.
-    func listClients(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+    func listClients(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         let slot = try renderQueue.admit(context)
-        let state = provider.registryState
+        let state = node.registryState
         let clients = state.directory.configuration.clients
-        let sightings = await sightings(of: clients)
+        let keyUses = await keyUses(of: clients)
 
         return await renderQueue.render(in: slot) {
-            let documents = clients.map { document(of: $0, in: state.registry, sightings: sightings) }
+            let documents = clients.map { document(of: $0, in: state.registry, keyUses: keyUses) }
             return Response(json: ClientDocument.List(clients: documents.sorted { $0.id < $1.id }))
         }
     }
 
     /// `GET /admin/clients/ID`.
-    func showClient(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+    func showClient(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         let slot = try renderQueue.admit(context)
         defer { extendLifetime(slot) }
 
-        let state = provider.registryState
+        let state = node.registryState
         let client = try client(context.name, in: state)
-        let document = document(of: client, in: state.registry, sightings: await sightings(of: [client]))
+        let document = document(of: client, in: state.registry, keyUses: await keyUses(of: [client]))
         return Response(json: document, version: document.version)
     }
 
     /// `PUT /admin/clients/ID`.
-    func putClient(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+    func putClient(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         let settings = try await settings(in: request, context)
         return try await change(.putClient(context.name, settings), request, context)
     }
 
     /// `POST /admin/clients/ID/rotate`.
-    func rotateKey(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+    func rotateKey(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         let body = try await settings(in: request, context)
         let grace: Duration
         do {
@@ -91,51 +91,51 @@ package struct AdminController: Sendable {
     }
 
     /// `DELETE /admin/clients/ID`.
-    func revokeClient(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+    func revokeClient(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         try await change(.revokeClient(context.name), request, context)
     }
 
     // MARK: Apps
 
     /// `GET /admin/apps`.
-    func listApps(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+    func listApps(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         let slot = try renderQueue.admit(context)
         return await renderQueue.render(in: slot) {
-            let state = provider.registryState
+            let state = node.registryState
             let apps = state.directory.configuration.apps.sorted { $0.id < $1.id }
             return Response(json: AppDocument.List(apps: apps.map { AppDocument($0, in: state.registry) }))
         }
     }
 
     /// `GET /admin/apps/APPID`.
-    func showApp(_ request: Request, context: RouteContext) throws(Failure) -> Response {
-        try response(withApp: AppID(context.name), in: provider.registryState)
+    func showApp(_ request: Request, context: RouteContext) throws(APIError) -> Response {
+        try response(withApp: AppID(context.name), in: node.registryState)
     }
 
     /// `PUT /admin/apps/APPID`.
-    func putApp(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+    func putApp(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         let settings = try await settings(in: request, context)
         return try await change(.putApp(AppID(context.name), settings), request, context)
     }
 
     /// `DELETE /admin/apps/APPID`.
-    func removeApp(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+    func removeApp(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         try await change(.removeApp(AppID(context.name)), request, context)
     }
 
     // MARK: Changing
 
     /// The JSON object in the body, which may be left out.
-    private func settings(in request: Request, _ context: RouteContext) async throws(Failure) -> Setting {
-        context.requester.connection.inviteBody()
+    private func settings(in request: Request, _ context: RouteContext) async throws(APIError) -> JSONValue {
+        context.requester.connection.sendContinue()
         let body = try await request.collectBody(maxBytes: Self.maxBodyBytes)
         if body.isEmpty { return .mapping([:]) }
-        guard let settings = try? JSON.decode(Setting.self, from: body), case .mapping = settings else {
-            throw Failure(.badRequest, .settingsRequired)
+        guard let settings = try? JSON.decode(JSONValue.self, from: body), case .mapping = settings else {
+            throw APIError(.badRequest, .settingsRequired)
         }
         // They are stored in our encoding, in which the number 1e15 takes 18 bytes.
         guard JSON.encode(settings).count <= Self.maxBodyBytes else {
-            throw Failure(.contentTooLarge, .bodyTooLarge(maxBytes: Self.maxBodyBytes))
+            throw APIError(.contentTooLarge, .bodyTooLarge(maxBytes: Self.maxBodyBytes))
         }
         return settings
     }
@@ -144,7 +144,7 @@ package struct AdminController: Sendable {
         _ action: ChangeRequest.Action,
         _ request: Request,
         _ context: RouteContext
-    ) async throws(Failure) -> Response {
+    ) async throws(APIError) -> Response {
         guard let key = context.requester.attribution.facts.keyDigest else { throw .keyMissing }
         var change = ChangeRequest(action, by: try context.requireClient().id, holding: key)
         change.authorAddress = context.requester.address
@@ -152,13 +152,13 @@ package struct AdminController: Sendable {
         change.isForced = try context.query.flag("force")
 
         guard let slot = changeSlots.take(for: change.author) else {
-            throw Failure(.tooManyRequests, .tooManyChanges, retryAfter: .seconds(1))
+            throw APIError(.tooManyRequests, .tooManyChanges, retryAfter: .seconds(1))
         }
         try context.requester.connection.keepOpen(holding: slot)
 
         let receipt: ChangeReceipt
         do {
-            receipt = try await provider.make(change)
+            receipt = try await node.make(change)
         } catch {
             return Response(refusing: change, because: error, in: request.language)
         }
@@ -168,7 +168,7 @@ package struct AdminController: Sendable {
         switch action {
         case .putClient(let id, _), .rotateKey(let id, _):
             // The key exists nowhere else, so the answer must not depend on another trip to the store.
-            var document = document(of: try client(id, in: state), in: state.registry, sightings: nil)
+            var document = document(of: try client(id, in: state), in: state.registry, keyUses: nil)
             document.key = receipt.commit.change.key?.reveal()
             document.pending = pending
             return Response(json: document, version: document.version)
@@ -196,29 +196,29 @@ package struct AdminController: Sendable {
         withApp id: AppID,
         in state: Registrar.State,
         pending: [String]? = nil
-    ) throws(Failure) -> Response {
-        guard let app = state.directory.app(id: id.rawValue) else { throw Failure(.notFound, .appNotKept) }
+    ) throws(APIError) -> Response {
+        guard let app = state.directory.app(id: id.rawValue) else { throw APIError(.notFound, .appNotFound) }
         var document = AppDocument(app, in: state.registry)
         document.pending = pending
         return Response(json: document, version: document.version)
     }
 
-    private func client(_ id: String, in state: Registrar.State) throws(Failure) -> Client {
+    private func client(_ id: String, in state: Registrar.State) throws(APIError) -> Client {
         guard let client = state.directory.client(id: id) else {
-            throw Failure(.notFound, .noSuchItem(like: .client(id)))
+            throw APIError(.notFound, .noSuchItem(like: .client(id)))
         }
         return client
     }
 
     /// Nil while the store is away; the clients are listed all the same.
-    private func sightings(of clients: [Client]) async -> SightingsByDigest? {
-        try? await traffic.sightings(ofKeys: clients.flatMap(\.keys).map(\.digest))
+    private func keyUses(of clients: [Client]) async -> KeyUsesByDigest? {
+        try? await traffic.keyUses(ofKeys: clients.flatMap(\.keys).map(\.digest))
     }
 
-    private func document(of client: Client, in registry: Registry, sightings: SightingsByDigest?) -> ClientDocument {
+    private func document(of client: Client, in registry: Registry, keyUses: KeyUsesByDigest?) -> ClientDocument {
         ClientDocument(client, in: registry) { key in
-            let fingerprint = provider.fingerprint(of: Token(key.digest.hex))
-            return ClientDocument.Key(key, fingerprint: fingerprint, sightings: sightings?[key.digest, default: []])
+            let fingerprint = node.fingerprint(of: Token(key.digest.hex))
+            return ClientDocument.Key(key, fingerprint: fingerprint, keyUses: keyUses?[key.digest, default: []])
         }
     }
 }

@@ -86,7 +86,7 @@ package struct ClientDocument: Codable, Sendable {
         changedAt = header.map { rfc3339(unixSeconds: $0.changedAt) }
 
         apps = client.apps.map { .listed($0.map(\.rawValue).sorted()) } ?? .all
-        can = Client.Right.allCases.filter(client.rights.contains).map(\.rawValue)
+        can = Client.Permission.allCases.filter(client.permissions.contains).map(\.rawValue)
         calls = client.calls.isEmpty ? nil : client.calls
         from = client.networks.isEmpty ? nil : client.networks.map(\.description)
         let rates = ["reads": client.limits.reads, "reports": client.limits.reports, "calls": client.limits.calls]
@@ -98,10 +98,10 @@ package struct ClientDocument: Codable, Sendable {
 extension ClientDocument.Key {
     private static let idLength = 8
 
-    init(_ key: Client.Key, fingerprint: Fingerprint, sightings: [Sighting]?) {
+    init(_ key: Client.Key, fingerprint: Fingerprint, keyUses: [KeyUse]?) {
         id = String(fingerprint.rawValue.prefix(Self.idLength))
         createdAt = key.createdAt.map(rfc3339(unixSeconds:))
-        seen = sightings?.map { ClientDocument.Use(address: $0.address.description, at: $0.at.rfc3339()) }
+        seen = keyUses?.map { ClientDocument.Use(address: $0.address.description, at: $0.at.rfc3339()) }
         lastSeen = seen?.first?.at
         lastAddress = seen?.first?.address
 

@@ -8,10 +8,10 @@ import ServiceLifecycle
 /// The call log as the wiring sees it: its routes, its metrics and its background work.
 package struct CallLogService: Service, MetricsSource {
     let traffic: Traffic
-    private let node: any Provider
+    private let node: any NodeAPI
     private let controller: TrafficController
 
-    package init(traffic: Traffic, node: any Provider, resources: ServerResources) {
+    package init(traffic: Traffic, node: any NodeAPI, resources: ServerResources) {
         self.traffic = traffic
         self.node = node
         controller = TrafficController(traffic: traffic, renderQueue: resources.renderQueue)

@@ -80,7 +80,7 @@ package final class Traffic: Sendable {
     /// Where in the cluster the keys with these digests were last used, newest first; a key that was not has no entry.
     ///
     /// A new address shows within two seconds, while the time of a known one may be ten seconds behind.
-    package func sightings(ofKeys digests: [[UInt8]]) async throws(StoreError) -> [[UInt8]: [Sighting]] {
-        try await SightingBook(store: store, keyring: keyring).read(digests)
+    package func keyUses(ofKeys digests: [[UInt8]]) async throws(StoreError) -> [[UInt8]: [KeyUse]] {
+        try await KeyUseStore(store: store, keyring: keyring).read(digests)
     }
 }

@@ -15,15 +15,15 @@ package struct CallbackService: Service {
 
     private let broker: EventBroker
     private let receiver: CallbackReceiver
-    private let node: any Provider
+    private let node: any NodeAPI
 
-    package init(broker: EventBroker, node: any Provider, resources: ServerResources, logger: Logger) {
+    package init(broker: EventBroker, node: any NodeAPI, resources: ServerResources, logger: Logger) {
         self.broker = broker
         self.node = node
         receiver = CallbackReceiver(broker: broker, budget: resources.budget, log: resources.log)
 
         let pushes = CallbackController(receiver: receiver)
-        let events = EventsController(broker: broker, provider: node, budget: resources.budget)
+        let events = EventsController(broker: broker, node: node, budget: resources.budget)
         let inbox = InboxController(
             broker: broker,
             renderQueue: resources.renderQueue,

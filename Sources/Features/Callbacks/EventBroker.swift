@@ -67,7 +67,7 @@ package final class EventBroker: Sendable {
     private let jobs = AsyncStream<Job>.makeStream()
     /// Bounds the jobs, so a push that gets no slot gets no reply.
     private let jobSlots: Slots
-    private let refusals = Mutex(RefusalWatch())
+    private let rejections = Mutex(RejectionWatch())
     private let waitingFetchCount = Atomic(0)
     private let hasOutbox: Atomic<Bool>
 
@@ -210,11 +210,11 @@ package final class EventBroker: Sendable {
     }
 
     func noteGenuinePush(for app: AppID) {
-        refusals.withLock { $0.noteGenuinePush(for: app) }
+        rejections.withLock { $0.noteGenuinePush(for: app) }
     }
 
-    func noteRefusal(_ refusal: CallbackRefusal, of app: AppID) {
-        refusals.withLock { $0.noteRefusal(refusal, of: app, at: .now) }
+    func noteRejection(_ rejection: CallbackRejection, of app: AppID) {
+        rejections.withLock { $0.noteRejection(rejection, of: app, at: .now) }
     }
 
     private struct ReplyRequest {
@@ -365,7 +365,7 @@ package final class EventBroker: Sendable {
         } else if isStoreWorking, let error = overview.redisError ?? store.shared?.recentRejection {
             own.append(.queueFailing(node, error))
         }
-        own += refusals.withLock { $0.alarms(on: node, at: .now) }
+        own += rejections.withLock { $0.alarms(on: node, at: .now) }
 
         // Without Redis, the leader does not know about this node's events.
         let aboutEvents = overview.eventAlarms(in: directory.value, at: .now)

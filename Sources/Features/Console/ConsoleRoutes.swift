@@ -7,13 +7,13 @@ package import TokenAPI
 /// The routes of the console.
 package enum ConsoleRoutes {
     /// The page, its login, and the status and history that it displays.
-    package static func all(node: any Provider, tokens: Tokens, resources: ServerResources) -> [Route] {
-        let status = StatusController(provider: node, tokens: tokens, renderQueue: resources.renderQueue)
+    package static func all(node: any NodeAPI, tokens: Tokens, resources: ServerResources) -> [Route] {
+        let status = StatusController(node: node, tokens: tokens, renderQueue: resources.renderQueue)
         let login = LoginController(sessions: resources.sessions)
 
         let observer = Route.Audience.client(.observe)
         return [
-            Route(.get, "/", for: observer) { _, _ in EmbeddedFiles.statusPage }.behind(LoginPageMiddleware()),
+            Route(.get, "/", for: observer) { _, _ in EmbeddedFiles.consolePage }.behind(LoginPageMiddleware()),
             Route(.get, "/status", for: observer, parameters: ["search", "sort", "page", "limit"], use: status.status),
             Route(.get, "/history", for: observer, parameters: ["appid", "limit"], use: status.history),
             Route(.post, "/login", for: .anyone, use: login.logIn),

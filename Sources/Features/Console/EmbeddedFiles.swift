@@ -7,7 +7,7 @@ import HummingbirdCore
 /// The files that are compiled into the program, as responses.
 enum EmbeddedFiles {
     /// One self-contained file, whose policy admits its own style and script by their hashes and nothing else.
-    static let statusPage: Response = {
+    static let consolePage: Response = {
         let style = PackageResources.page_css
         let script = Array(scripts.joined())
         let html = PackageResources.page_html.replacing("{{css}}".utf8, with: style).replacing(

@@ -85,7 +85,7 @@ package final class Gateway: Sendable {
         let start = ContinuousClock.now
         let path = WeChatPath(request.uri.path)
         var response: Response?
-        var failure: Failure?
+        var failure: APIError?
         var isRefused = false
         do {
             response = try await dispatch(request, to: path, query: query, from: requester)
@@ -111,7 +111,7 @@ package final class Gateway: Sendable {
             failure: failure,
             took: took
         ) {
-            let isLogged = !isRefused || refusalDeservesEntry(ofClient: call.client, requester.directory)
+            let isLogged = !isRefused || rejectionDeservesEntry(ofClient: call.client, requester.directory)
             recorder.noteCall(call, isLogged: isLogged)
         }
         return response
@@ -136,7 +136,7 @@ package final class Gateway: Sendable {
         to path: WeChatPath,
         query: RequestParameters,
         from requester: Requester
-    ) async throws(Failure) -> Response? {
+    ) async throws(APIError) -> Response? {
         if let meant = path.likelyMeant {
             let message = Message.wrongBaseURL(path: meant)
             log.warn(message, metadata: ["address": "\(requester.address)"])
@@ -149,32 +149,32 @@ package final class Gateway: Sendable {
             guard let caller = try callers.caller(of: request, to: path, query: query, from: requester) else {
                 return nil
             }
-            return try await tokenCalls.passOn(request, to: path, by: caller, from: requester)
+            return try await tokenCalls.forward(request, to: path, by: caller, from: requester)
         case .appSecret:
-            return try await logins.passOn(request, to: path, query: query, from: requester)
-        case .keyless(let right, let server):
-            return try await keylessCalls.passOn(request, to: path, at: server, needing: right, from: requester)
+            return try await logins.forward(request, to: path, query: query, from: requester)
+        case .keyless(let permission, let server):
+            return try await keylessCalls.forward(request, to: path, at: server, needing: permission, from: requester)
         case .refused(let reason):
             // No key would help, so the response is the same with or without one.
             let client = (try? callers.caller(of: request, to: path, query: query, from: requester))?.client.id
-            throw Failure(.forbidden, reason.message(path: path.pattern ?? "", client: client), client: client)
+            throw APIError(.forbidden, reason.message(path: path.pattern ?? "", client: client), client: client)
         }
     }
 
     /// Whether to log a forbidden call individually, which we do until its client exceeds a rate limit.
-    private func deservesOwnLine(_ failure: Failure, _ directory: Directory) -> Bool {
+    private func deservesOwnLine(_ failure: APIError, _ directory: Directory) -> Bool {
         guard failure.status == .forbidden, let id = failure.client, let client = directory.client(id: id) else {
             return false
         }
-        return limiter.tryToAdmit(client, .loggedRefusals) == .admitted
+        return limiter.tryToAdmit(client, .loggedRejections) == .admitted
     }
 
     /// Whether a rejected call gets an entry in the call log.
     ///
     /// Rejections cost the caller nothing, so one client in a loop could push all other failures out of the log.
-    private func refusalDeservesEntry(ofClient id: String, _ directory: Directory) -> Bool {
+    private func rejectionDeservesEntry(ofClient id: String, _ directory: Directory) -> Bool {
         guard let client = directory.client(id: id) else { return true }
-        return limiter.tryToAdmit(client, .recordedRefusals) == .admitted
+        return limiter.tryToAdmit(client, .recordedRejections) == .admitted
     }
 }
 
@@ -203,8 +203,8 @@ extension Gateway: MetricsSource {
 extension Requester {
     /// Takes a slot for a call, and keeps the connection open until the response has been sent.
     /// - Throws: 429 if no slot is free. The errcode is -1, because nothing was sent and a retry is safe.
-    func beginCall(in slots: Slots, as holder: String) throws(Failure) -> Slots.Slot {
-        guard let slot = slots.take(for: holder) else { throw Failure(.tooManyRequests, .gatewayBusy, errcode: -1) }
+    func beginCall(in slots: Slots, as holder: String) throws(APIError) -> Slots.Slot {
+        guard let slot = slots.take(for: holder) else { throw APIError(.tooManyRequests, .gatewayBusy, errcode: -1) }
         try connection.keepOpen(holding: slot)
         return slot
     }

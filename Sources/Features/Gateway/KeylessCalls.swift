@@ -19,16 +19,16 @@ struct KeylessCalls: Sendable {
     let log: RequestLog
     let limiter = AddressLimiter(maxCallsPerSecond, per: rateWindow)
 
-    func passOn(
+    func forward(
         _ request: Request,
         to path: WeChatPath,
         at server: WeChatPath.Server,
-        needing right: Client.Right,
+        needing permission: Client.Permission,
         from requester: Requester
-    ) async throws(Failure) -> Response {
+    ) async throws(APIError) -> Response {
         let directory = requester.directory
         guard let queryFields = Call.fields(of: request, to: path, knownTo: directory) else {
-            throw Failure(.forbidden, .malformedCall(client: nil))
+            throw APIError(.forbidden, .malformedCall(client: nil))
         }
         // SDKs post the parameters of `/sns/` as a form, with the key as `secret`. Only robot calls have a real body.
         let isForm = request.method == .post && server == .weChat
@@ -41,21 +41,21 @@ struct KeylessCalls: Sendable {
             : Call(request, to: path, query: query, as: .keyless(server), from: requester)
 
         let address = requester.address
-        guard isOwnRequest(request, of: requester), directory.hasClient(at: address, with: right) else {
-            let message = Message.keylessRedirected(address: address, right: right.rawValue)
+        guard isOwnRequest(request, of: requester), directory.hasClient(at: address, with: permission) else {
+            let message = Message.keylessRedirected(address: address, permission: permission.rawValue)
             log.warn(message)
             // After a 307 the caller would resend its body to WeChat, key included. After a 303 it sends a bare GET.
             let hasKeyInForm = safeFormFields.count < formFields.count
             let isGetWithBody = request.method == .get && request.announcesBody
             let status: HTTPResponse.Status = hasKeyInForm || isGetWithBody ? .seeOther : .temporaryRedirect
             // The body is for programs that do not follow redirects.
-            var response = Response(Failure(status, message, errcode: 48_001), to: request)
+            var response = Response(APIError(status, message, errcode: 48_001), to: request)
             response.headers[.location] = url(of: call, at: server, in: directory.configuration)
             return response
         }
         guard limiter.admits(address) else {
             let message = Message.keylessRateLimited(address: address, callsPerSecond: Self.maxCallsPerSecond)
-            throw Failure(.tooManyRequests, message, retryAfter: Self.rateWindow)
+            throw APIError(.tooManyRequests, message, retryAfter: Self.rateWindow)
         }
 
         requester.attribution.note { $0.client = "" }
@@ -65,10 +65,10 @@ struct KeylessCalls: Sendable {
         return Response(relaying: answer, on: requester.connection, holding: slot)
     }
 
-    private func fields(inBodyOf request: Request) async throws(Failure) -> [QueryField] {
+    private func fields(inBodyOf request: Request) async throws(APIError) -> [QueryField] {
         let body = try await request.collectUnauthenticatedBody()
         let parameters = try RequestParameters(query: RequestParameters(), method: .post, body: body)
-        guard !parameters.areTooMany else { throw Failure(.forbidden, .malformedCall(client: nil)) }
+        guard !parameters.areTooMany else { throw APIError(.forbidden, .malformedCall(client: nil)) }
         return parameters.pairs.map { QueryField(name: $0.name, value: $0.value) }
     }
 

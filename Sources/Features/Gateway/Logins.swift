@@ -18,12 +18,12 @@ struct Logins: Sendable {
     let limiter: RateLimiter
     let log: RequestLog
 
-    func passOn(
+    func forward(
         _ request: Request,
         to path: WeChatPath,
         query: RequestParameters,
         from requester: Requester
-    ) async throws(Failure) -> Response {
+    ) async throws(APIError) -> Response {
         // A HEAD request would consume the code without returning the result.
         guard request.method != .head else { throw .weChat(43_001, .wrongMethod(allowed: "GET, POST")) }
         let body = try await request.collectUnauthenticatedBody()
@@ -42,13 +42,14 @@ struct Logins: Sendable {
     /// Authenticates the client and checks that it may log users in to the app.
     ///
     /// The errors reveal nothing about apps that the client may not use.
-    private func identify(_ parameters: RequestParameters, from requester: Requester) throws(Failure) -> (Client, App) {
+    private func identify(_ parameters: RequestParameters, from requester: Requester) throws(APIError) -> (Client, App)
+    {
         let appid = try parameters.require("appid", errcode: 41_002)
         let secret = try parameters.require("secret", errcode: 41_004)
         let directory = requester.directory
         let secretHolder = directory.app(id: appid).flatMap { Directory.KeyHolder(appSecret: secret, of: $0) }
         guard let holder = requester.holder(ofKey: secret) ?? secretHolder else {
-            throw Failure(.unauthorized, .secretUnknown, errcode: 40_125)
+            throw APIError(.unauthorized, .secretUnknown, errcode: 40_125)
         }
         let client = holder.client
         try requester.accept(as: holder)
@@ -56,7 +57,7 @@ struct Logins: Sendable {
         try limiter.admit(client, .calls)
 
         let app = try directory.app(id: appid, calledBy: client)
-        guard app.tokenType != .wecom else { throw client.refusal(.loginToWeCom(client: client.id)) }
+        guard app.tokenType != .wecom else { throw client.rejection(.loginToWeCom(client: client.id)) }
         return (client, app)
     }
 
@@ -70,11 +71,11 @@ struct Logins: Sendable {
         of client: Client,
         app: App,
         in directory: Directory
-    ) throws(Failure) -> [QueryField] {
-        guard !parameters.areTooMany else { throw client.refusal(.malformedCall(client: client.id)) }
+    ) throws(APIError) -> [QueryField] {
+        guard !parameters.areTooMany else { throw client.rejection(.malformedCall(client: client.id)) }
         let given = parameters.pairs.map { QueryField(name: $0.name, value: $0.value) }
         guard Set(given.map(\.foldedName)).count == given.count else {
-            throw client.refusal(.loginRepeatsParameter(client: client.id))
+            throw client.rejection(.loginRepeatsParameter(client: client.id))
         }
         let account = [
             QueryField(name: "appid", value: app.id.rawValue),
@@ -102,7 +103,7 @@ struct Logins: Sendable {
         let members = answer.status == 200 && answer.isComplete ? JSON.fields(body) : nil
         guard let members, !members.contains(where: { mask.findsEscapedQuotation(in: $0.value) }) else {
             // A thrown failure would become errcode -1, and the SDK would retry with a code that is already used.
-            let failure = Failure(.badGateway, .loginAnswerUnexpected(status: answer.status))
+            let failure = APIError(.badGateway, .loginAnswerUnexpected(status: answer.status))
             requester.attribution.note { facts in
                 facts.errcode = failure.status.code
                 facts.error = failure.message.code

@@ -17,12 +17,12 @@ struct TokenCalls: Sendable {
     let log: RequestLog
     let spool = Spool()
 
-    func passOn(
+    func forward(
         _ request: Request,
         to path: WeChatPath,
         by caller: Caller,
         from requester: Requester
-    ) async throws(Failure) -> Response {
+    ) async throws(APIError) -> Response {
         try limiter.admit(caller.client, .calls)
         let (app, fields) = try check(request, to: path, by: caller, in: requester.directory)
         requester.attribution.note(app: app)
@@ -48,14 +48,14 @@ struct TokenCalls: Sendable {
         for app: App,
         client: Client,
         from requester: Requester
-    ) async throws(Failure) -> Upstream.Answer {
+    ) async throws(APIError) -> Upstream.Answer {
         let credential: Credential
         do {
             credential = try await currentCredential(of: app)
         } catch {
             upstream.counter.count(call, as: .notSent)
             // Drop the errcode of the failed fetch. The caller then gets -1 and may retry, since nothing was sent.
-            throw Failure(.serviceUnavailable, error.message, retryAfter: error.retryAfter)
+            throw APIError(.serviceUnavailable, error.message, retryAfter: error.retryAfter)
         }
 
         let first = try await upstream.send(call, upload, token: credential.token)
@@ -65,7 +65,7 @@ struct TokenCalls: Sendable {
         }
         // The configuration may have been reloaded while we waited, so the replacement could belong to another account.
         guard let current = try? await currentCredential(of: app), current.token == token else { return first }
-        guard upload.isRepeatable, requester.connection.channel.isActive else { return first }
+        guard upload.isReplayable, requester.connection.channel.isActive else { return first }
         upload.rewind()
         return try await upstream.send(call, upload, token: token)
     }
@@ -74,11 +74,11 @@ struct TokenCalls: Sendable {
     ///
     /// `app`, which determines the server, was looked up when the request arrived, but tokens are looked up by appid
     /// alone. Without this check, the new account's token could be sent to the old account's server.
-    private func currentCredential(of app: App) async throws(Failure) -> Credential {
+    private func currentCredential(of app: App) async throws(APIError) -> Credential {
         let credential = try await tokens.token(of: app)
         let account = app.spec.account { tokens.fingerprint(of: $0) }
         guard credential.account == account else {
-            throw Failure(.serviceUnavailable, FetchFailure(.appRemoved).message, retryAfter: .seconds(1))
+            throw APIError(.serviceUnavailable, FetchFailure(.appRemoved).message, retryAfter: .seconds(1))
         }
         return credential
     }
@@ -90,30 +90,30 @@ struct TokenCalls: Sendable {
         to path: WeChatPath,
         by caller: Caller,
         in directory: Directory
-    ) throws(Failure) -> (app: App, fields: [QueryField]) {
+    ) throws(APIError) -> (app: App, fields: [QueryField]) {
         let client = caller.client
-        guard client.can(.call) else { throw client.refusal(.mayNotCall(client: client.id)) }
+        guard client.can(.call) else { throw client.rejection(.mayNotCall(client: client.id)) }
         guard let fields = Call.fields(of: request, to: path, knownTo: directory) else {
-            throw client.refusal(.malformedCall(client: client.id))
+            throw client.rejection(.malformedCall(client: client.id))
         }
         guard client.mayCall(path: path.text) else {
-            throw client.refusal(.pathNotAllowed(client: client.id, path: path.recorded(knownTo: directory)))
+            throw client.rejection(.pathNotAllowed(client: client.id, path: path.recorded(knownTo: directory)))
         }
         if case .tokenIfNamed = path.treatment, !client.calls.contains(path.text) {
-            throw client.refusal(.pathNotNamed(client: client.id, path: path.recorded(knownTo: directory)))
+            throw client.rejection(.pathNotNamed(client: client.id, path: path.recorded(knownTo: directory)))
         }
 
         // Reject duplicates and other spellings of our parameters, because WeChat might read one instead of our token.
         let ownFields = fields.filter(\.isMeantForUs)
         let spelledRight = QueryField.ownNames.filter { name in ownFields.contains { $0.name.hasSameBytes(as: name) } }
         guard spelledRight.count == ownFields.count else {
-            throw client.refusal(.malformedCall(client: client.id))
+            throw client.rejection(.malformedCall(client: client.id))
         }
 
         let namedApp = ownFields.first { $0.name == "from_appid" }?.value
         let app = try directory.app(id: namedApp ?? caller.passApp?.id.rawValue, calledBy: client)
         if let passApp = caller.passApp, passApp.id != app.id {
-            throw client.refusal(.passForOtherApp(client: client.id, app: passApp.label))
+            throw client.rejection(.passForOtherApp(client: client.id, app: passApp.label))
         }
         let otherFields = fields.filter { !$0.isMeantForUs }
         return (app, otherFields.safeForWeChat(client: client.id, directory: directory, log: log))

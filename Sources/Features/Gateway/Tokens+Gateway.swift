@@ -12,10 +12,10 @@ extension Tokens {
     /// The app's token.
     ///
     /// It waits a few seconds for one that is being fetched, and throws if there is none.
-    func token(of app: App) async throws(Failure) -> Credential {
+    func token(of app: App) async throws(APIError) -> Credential {
         let deadline = ContinuousClock.now + Self.maxFetchWait
         // A token that is missing without a reason is being fetched right now.
-        while case .missing(nil, _) = provider.read(CredentialID(app.id)), .now < deadline, !Task.isCancelled {
+        while case .missing(nil, _) = node.read(CredentialID(app.id)), .now < deadline, !Task.isCancelled {
             try? await Task.sleep(for: Self.fetchPollInterval)
         }
         return try reading(of: app).credential
@@ -30,8 +30,8 @@ extension Tokens {
     }
 
     /// Raises the alarm that WeChat rejects this node's address for the app, or clears it with nil.
-    func noteAddressRefusal(_ failure: FetchFailure?, of app: AppID) {
-        provider.noteAddressRefusal(failure, app: app)
+    func noteAddressRejection(_ failure: FetchFailure?, of app: AppID) {
+        node.noteAddressRejection(failure, app: app)
     }
 
     private func token(of app: App, otherThan refused: Token) -> Token? {

@@ -71,8 +71,8 @@ extension World {
             weChat.refusesProbes = true
             after(between(1, 12)) { self.weChat.refusesProbes = false }
         case .weChatBusy:
-            weChat.refusal = Refusal(errcode: -1, .backOff)
-            after(between(1, 8)) { self.weChat.refusal = nil }
+            weChat.rejection = Rejection(errcode: -1, .backOff)
+            after(between(1, 8)) { self.weChat.rejection = nil }
         case .weChatUnreachable:
             node.obstacle = .timeout
             after(between(1, 12)) { node.obstacle = nil }

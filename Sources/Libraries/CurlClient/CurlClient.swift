@@ -20,7 +20,7 @@ package actor CurlClient {
     private let thread: CurlThread
     private let hostNames: HostNames
     private let maxInFlight: Int
-    private let keepsConnections: Bool
+    private let usesKeepAlive: Bool
     /// The transfers that libcurl is working on.
     ///
     /// Its callbacks do not retain them, so this table does.
@@ -33,11 +33,11 @@ package actor CurlClient {
     /// while libcurl tries IPv6 and IPv4 at once.
     ///
     /// A keep-alive connection can die unnoticed, which leaves the outcome of the next request unknown. Do not set
-    /// `keepsConnections` for requests whose response must not be lost.
-    package init(limit: Int = 1024, keepsConnections: Bool = false, hostNames: HostNames = .shared) {
+    /// `usesKeepAlive` for requests whose response must not be lost.
+    package init(limit: Int = 1024, usesKeepAlive: Bool = false, hostNames: HostNames = .shared) {
         self.hostNames = hostNames
         self.maxInFlight = limit
-        self.keepsConnections = keepsConnections
+        self.usesKeepAlive = usesKeepAlive
         self.thread = CurlThread(maxConnections: limit)
         thread.start { [weak self] in
             self?.assumeIsolated { $0.performRound() }
@@ -87,7 +87,7 @@ package actor CurlClient {
         }
 
         let transfer = try Transfer(request, deadline: deadline, on: thread)
-        try transfer.start(addresses: addresses, keepsConnection: keepsConnections)
+        try transfer.start(addresses: addresses, keepsConnection: usesKeepAlive)
         inFlight[transfer.id] = transfer
         await wait(for: .sendingBegun, on: transfer)
 
@@ -129,7 +129,7 @@ package actor CurlClient {
 
         // libcurl does not accept an IPv6 address with a zone.
         let addresses = answer.filter { IPAddress($0) != nil }
-        if keepsConnections {
+        if usesKeepAlive {
             knownHosts[host] = KnownHost(addresses: addresses, expiry: .now + Self.addressLifetime)
         }
         return addresses

@@ -59,7 +59,7 @@ package struct MetricsText {
         _ help: String,
         by rowLabel: String,
         and columnLabel: String,
-        _ tallies: [String: Tally<Label>]
+        _ tallies: [String: LabeledCounter<Label>]
     ) {
         var samples: [Sample] = []
         for (row, tally) in tallies.sorted(by: { $0.key < $1.key }) {

@@ -40,7 +40,7 @@ package struct ServerResources: Sendable {
 
 extension ServerResources: MetricsSource {
     package func addMetrics(to metrics: inout MetricsText) {
-        metrics.add("refused_total", "Requests refused, by HTTP status.", by: "status", log.refusalCounts)
+        metrics.add("refused_total", "Requests refused, by HTTP status.", by: "status", log.rejectionCounts)
         metrics.add("connections", "Open connections.", connections.count)
 
         let certificateSecondsLeft = tls.map { $0.identity.expiry - Date.now.unixSeconds }

@@ -17,8 +17,8 @@ package enum ValueRules {
     }
 
     /// Wraps the text as if it were in a file, so that each `${NAME}` in it is substituted.
-    private static func value(_ text: String, environment: [String: String]) -> Value {
+    private static func value(_ text: String, environment: [String: String]) -> ConfigNode {
         let reader = Reader([], file: nil, folder: ".", environment: environment)
-        return Value(reader: reader, source: "", yaml: YAML(content: .text(text)))
+        return ConfigNode(reader: reader, source: "", yaml: YAML(content: .text(text)))
     }
 }

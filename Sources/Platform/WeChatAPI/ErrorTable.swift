@@ -6,16 +6,16 @@ import KeeperCore
 enum ErrorTable {
     struct Entry {
         let kind: WeChatError.Kind
-        let reaction: Refusal.Reaction
+        let reaction: Rejection.Reaction
 
-        init(_ kind: WeChatError.Kind, _ reaction: Refusal.Reaction) {
+        init(_ kind: WeChatError.Kind, _ reaction: Rejection.Reaction) {
             self.kind = kind
             self.reaction = reaction
         }
     }
 
     static func entry(for errcode: Int, isWeCom: Bool) -> Entry {
-        let hour = Refusal.Reaction.pause(for: .seconds(3600))
+        let hour = Rejection.Reaction.pause(for: .seconds(3600))
         return switch errcode {
         case -1: Entry(.busy, .backOff)
         case 45011, 45033: Entry(.rateLimited, .nextMinute)

@@ -43,7 +43,7 @@ package struct WeChatAPI: Sendable {
     /// Tests the app's secret by fetching a token in a way that replaces none.
     ///
     /// Even a classic app is tested with a stable token, because `/cgi-bin/token` would retire the one in use.
-    package func tryOutSecret(of app: App, before deadline: ContinuousClock.Instant) async -> CallOutcome {
+    package func verifySecret(of app: App, before deadline: ContinuousClock.Instant) async -> CallOutcome {
         await fetch(app, app.tokenType == .wecom ? .wecom : .stable, before: deadline)
     }
 
@@ -62,12 +62,12 @@ package struct WeChatAPI: Sendable {
         if reply.errcode == 0 { return .alive }
         if reply.refusesToken { return .dead(errcode: reply.errcode) }
 
-        let refusal = reply.refusal(for: app, token: token)
+        let rejection = reply.rejection(for: app, token: token)
         if reply.isBusy || reply.refusesAddress {
             // These errors are not about the probe itself, so it may succeed later or from another node.
-            return .inconclusive(refusal.failure)
+            return .inconclusive(rejection.failure)
         }
-        return .refused(refusal)
+        return .refused(rejection)
     }
 
     // MARK: Requests
@@ -132,7 +132,7 @@ package struct WeChatAPI: Sendable {
         if reply.errcode != 0 {
             // `refused` guarantees that nothing was replaced, which is not certain if the reply has a credential.
             guard credential.isEmpty else { return .unknown(unexpected(response)) }
-            return .refused(reply.refusal(for: app, token: kind.sentToken))
+            return .refused(reply.rejection(for: app, token: kind.sentToken))
         }
 
         guard isUsable(credential) else { return .unknown(unexpected(response)) }

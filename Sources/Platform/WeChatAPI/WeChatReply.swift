@@ -50,7 +50,7 @@ package struct WeChatReply {
     /// Interprets the errcode of a call that was made with `token`, or with the app's secret if `token` is nil.
     ///
     /// The result contains neither the token nor the secret, so it is safe to log and to send in an alarm.
-    package func refusal(for app: App, token: Token?) -> Refusal {
+    package func rejection(for app: App, token: Token?) -> Rejection {
         let entry: ErrorTable.Entry
         if token != nil, refusesToken {
             // The table would treat 40001 as a wrong secret, but this call did not send one.
@@ -70,7 +70,7 @@ package struct WeChatReply {
             // We have no message of our own for this errcode.
             error.detail = text.plainWords
         }
-        return Refusal(failure: FetchFailure(refusedWith: error), reaction: entry.reaction)
+        return Rejection(failure: FetchFailure(refusedWith: error), reaction: entry.reaction)
     }
 }
 

@@ -20,11 +20,11 @@ extension AppCommand {
         var mode: String?
 
         /// The settings for which an option was given.
-        func read() throws -> [String: Setting] {
+        func read() throws -> [String: JSONValue] {
             let token = try tokenFile.map { try Secret(file: $0, source: "--token-file") }
             let aesKey = try aesKeyFile.map { try Secret(file: $0, source: "--aes-key-file") }
             let words = ["token": token?.reveal(), "aes-key": aesKey?.reveal(), "mode": mode]
-            return words.compactMapValues { $0.map(Setting.text) }
+            return words.compactMapValues { $0.map(JSONValue.text) }
         }
     }
 
@@ -82,8 +82,8 @@ extension AppCommand {
 
         func run() async throws {
             let words = ["id": id, "url": to, "client": client, "replies": replies]
-            var subscriber = words.compactMapValues { $0.map(Setting.text) }.merging(try keys.read()) { $1 }
-            subscriber["types"] = Setting(optionValues: types)
+            var subscriber = words.compactMapValues { $0.map(JSONValue.text) }.merging(try keys.read()) { $1 }
+            subscriber["types"] = JSONValue(optionValues: types)
             try await replaceSubscriber(id, of: appid, with: .mapping(subscriber), at: node)
         }
     }
@@ -108,7 +108,7 @@ extension AppCommand {
     private static func replaceSubscriber(
         _ id: String,
         of appid: String,
-        with replacement: Setting?,
+        with replacement: JSONValue?,
         at node: RemoteOptions
     ) async throws {
         let app: AppDocument = try node.body(of: await node.get(path(of: appid)))
@@ -117,8 +117,8 @@ extension AppCommand {
             throw CommandError(.failed, AdminPhrase.noSubscriber(id, of: appid))
         }
 
-        let subscribers = ids.filter { $0 != id }.map(Setting.text) + [replacement].compactMap(\.self)
-        let patch = ["callback": Setting.mapping(["subscribers": .list(subscribers)])]
+        let subscribers = ids.filter { $0 != id }.map(JSONValue.text) + [replacement].compactMap(\.self)
+        let patch = ["callback": JSONValue.mapping(["subscribers": .list(subscribers)])]
         let response = try await node.put(
             path(of: appid),
             patch,

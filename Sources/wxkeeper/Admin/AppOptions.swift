@@ -42,12 +42,12 @@ struct AppOptions: ParsableArguments {
     var dropIn: String?
 
     /// The settings for which an option was given.
-    var settings: [String: Setting] {
+    var settings: [String: JSONValue] {
         let words = ["name": name, "kind": kind, "corpid": corpid, "api": api, "drop-in": dropIn]
-        var settings = words.compactMapValues { $0.map(Setting.text) }
-        settings["tickets"] = Setting(optionValues: tickets)
-        settings["js-domains"] = Setting(optionValues: jsDomains)
-        settings["publish"] = Setting(optionValues: publish)
+        var settings = words.compactMapValues { $0.map(JSONValue.text) }
+        settings["tickets"] = JSONValue(optionValues: tickets)
+        settings["js-domains"] = JSONValue(optionValues: jsDomains)
+        settings["publish"] = JSONValue(optionValues: publish)
         return settings
     }
 }

@@ -42,20 +42,20 @@ struct ClientOptions: ParsableArguments {
     var limits: [String] = []
 
     /// The settings for which an option was given.
-    func settings() throws(CommandError) -> [String: Setting] {
-        var settings: [String: Setting] = [:]
-        settings["apps"] = apps == ["all"] ? .text("all") : Setting(optionValues: apps)
-        settings["can"] = Setting(optionValues: can)
-        settings["calls"] = Setting(optionValues: calls)
-        settings["from"] = Setting(optionValues: from)
+    func settings() throws(CommandError) -> [String: JSONValue] {
+        var settings: [String: JSONValue] = [:]
+        settings["apps"] = apps == ["all"] ? .text("all") : JSONValue(optionValues: apps)
+        settings["can"] = JSONValue(optionValues: can)
+        settings["calls"] = JSONValue(optionValues: calls)
+        settings["from"] = JSONValue(optionValues: from)
         if !limits.isEmpty {
             settings["limits"] = .mapping(try rates())
         }
         return settings
     }
 
-    private func rates() throws(CommandError) -> [String: Setting] {
-        var rates: [String: Setting] = [:]
+    private func rates() throws(CommandError) -> [String: JSONValue] {
+        var rates: [String: JSONValue] = [:]
         for limit in limits.splitAtCommas {
             let parts = limit.split(separator: "=").map(String.init)
             guard parts.count == 2 else {

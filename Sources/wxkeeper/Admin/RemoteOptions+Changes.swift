@@ -24,7 +24,7 @@ extension RemoteOptions {
 
     func put(
         _ path: String,
-        _ settings: [String: Setting],
+        _ settings: [String: JSONValue],
         onlyIf precondition: Precondition,
         isForced: Bool = false
     ) async throws -> CurlResponse {

@@ -18,7 +18,7 @@ struct SecretOptions: ParsableArguments {
     var force = false
 
     /// Reads the file if there is one, or else asks a person, or else reads standard input.
-    func read() throws -> Setting {
+    func read() throws -> JSONValue {
         let isTerminal = isatty(STDIN_FILENO) == 1
         let file = secretFile ?? (isTerminal ? nil : "-")
         return .text(try Question.appSecret(from: file))

@@ -11,7 +11,7 @@ struct UnsetOption: ParsableArguments {
     var unset: [String] = []
 
     /// Adds a null for each setting to unset; throws if there is nothing to change.
-    func patch(with settings: [String: Setting]) throws(CommandError) -> [String: Setting] {
+    func patch(with settings: [String: JSONValue]) throws(CommandError) -> [String: JSONValue] {
         var patch = settings
         for key in unset.splitAtCommas where patch[key] == nil {
             patch[key] = .null

@@ -33,7 +33,7 @@ struct ListenCommand: AsyncParsableCommand {
     func run() async throws {
         let target = try targetURL()
         // A development server with one thread would wait on our idle connection, and accept no other.
-        let program = CurlClient(keepsConnections: false)
+        let program = CurlClient(usesKeepAlive: false)
         // The first answer comes at once, so a wrong key is reported before we claim to be listening.
         var events = try await fetch(waiting: .zero)
         Terminal.error(ListenPhrase.started(appid: appid, url: "\(target)").translated)

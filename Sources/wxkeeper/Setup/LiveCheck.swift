@@ -158,9 +158,9 @@ struct LiveCheck {
 
     /// Success cannot name the address that WeChat sees, because WeChat tells it only when it refuses it.
     private func checkSecret(of app: App, at weChat: WeChatAPI) async throws -> Localized {
-        switch await weChat.tryOutSecret(of: app, before: .now + Self.weChatTimeout) {
-        case .refused(let refusal):
-            throw refusal.failure
+        switch await weChat.verifySecret(of: app, before: .now + Self.weChatTimeout) {
+        case .refused(let rejection):
+            throw rejection.failure
         case .notSent(let failure), .unknown(let failure, _):
             throw failure
         case .issued(let token, _):

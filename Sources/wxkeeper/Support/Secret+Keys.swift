@@ -37,12 +37,12 @@ extension Secret {
     var sha256: String { Crypto.sha256(reveal().utf8).hex }
 
     /// An item of `clients:` for this key.
-    func clientEntry(id: String, rights: String = "read, refresh, login") -> String {
+    func clientEntry(id: String, permissions: String = "read, refresh, login") -> String {
         """
           - id: \(id)
             key: { sha256: \(sha256) }
             apps: all
-            can: [\(rights)]
+            can: [\(permissions)]
         """
     }
 }

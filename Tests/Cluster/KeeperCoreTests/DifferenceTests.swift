@@ -41,7 +41,7 @@ struct DifferenceTests {
     @Test func theLeaseDoesNotCircleWhenEverySecretIsWrong() {
         let cluster = SimulatedCluster([.stable])
         cluster.resetSecret(updating: cluster.follower)
-        cluster.world.weChat.refusal = Refusal(errcode: 40125, .stop)
+        cluster.world.weChat.rejection = Rejection(errcode: 40125, .stop)
 
         cluster.run(for: 20_000)
         #expect(cluster.takeovers == 3)
@@ -64,9 +64,9 @@ struct DifferenceTests {
     @Test func aSecretThatIsCorrectedGetsAnotherTurn() {
         let cluster = SimulatedCluster([.stable])
         cluster.resetSecret(updating: cluster.follower, to: "typo")
-        cluster.world.weChat.refusal = Refusal(errcode: 40125, .stop)
+        cluster.world.weChat.rejection = Rejection(errcode: 40125, .stop)
         cluster.run(for: 600)
-        cluster.world.weChat.refusal = nil
+        cluster.world.weChat.rejection = nil
 
         let corrected = cluster.follower
         var apps = corrected.credentials.apps
@@ -76,7 +76,7 @@ struct DifferenceTests {
         #expect(cluster.time { cluster.serves(.stable) } < 3)
     }
 
-    @Test func aRefusalDuringAnOutageLeadsToAHandoverAfterIt() {
+    @Test func aRejectionDuringAnOutageLeadsToAHandoverAfterIt() {
         let cluster = SimulatedCluster([.stable])
         let updated = cluster.follower
         cluster.resetSecret(updating: updated)
@@ -93,7 +93,7 @@ struct DifferenceTests {
     func nothingOfThePreviousAccountIsServed(change: @Sendable (inout App) -> Void) {
         let ticket = CredentialSpec.wecom.withTicket(.jsapi)
         let cluster = SimulatedCluster([.wecom, ticket])
-        cluster.world.weChat.refusal = Refusal(errcode: 40013, .stop)
+        cluster.world.weChat.rejection = Rejection(errcode: 40013, .stop)
         var app = App(id: CredentialID.wecom.app, secret: Secret(""), tokenType: .wecom, tickets: [.jsapi])
         change(&app)
         for node in cluster.running {

@@ -64,7 +64,7 @@ struct LeaseTests {
     @Test func aForcedRefreshIsNotRepeatedWhenTheLeaseMovesDuringItsCall() {
         let cluster = SimulatedCluster()
         let old = cluster.leader
-        cluster.world.weChat.refusal = Refusal(errcode: 40125, .stop)
+        cluster.world.weChat.rejection = Rejection(errcode: 40125, .stop)
         cluster.world.onRotatingCall = { old.deliver(.stepDown) }
 
         old.forceRefresh()

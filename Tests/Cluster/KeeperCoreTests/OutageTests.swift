@@ -100,11 +100,11 @@ struct OutageTests {
         #expect(cluster.time { other.serves(.stable) } < 65)
     }
 
-    @Test func aRefusalCountsAsAnAnswer() {
+    @Test func aRejectionCountsAsAnAnswer() {
         let cluster = SimulatedCluster([.stable])
         let leader = cluster.startOutage()
         let other = cluster.node(otherThan: leader)
-        cluster.world.weChat.refusal = Refusal(errcode: 45009, .slowly)
+        cluster.world.weChat.rejection = Rejection(errcode: 45009, .slowly)
         cluster.world.weChat.revoke(.stable)
         #expect(cluster.reportOwnToken(.stable, at: other) == .refused(errcode: 45009))
 
@@ -114,7 +114,7 @@ struct OutageTests {
         #expect(cluster.running.map { $0.expiresIn(.stable) } == [1, 1, 1])
         #expect(cluster.alarms.count { $0 == .noToken } == 3)
 
-        cluster.world.weChat.refusal = nil
+        cluster.world.weChat.rejection = nil
         #expect(cluster.time { cluster.serves(.stable) } < 135)
     }
 
@@ -186,7 +186,7 @@ struct OutageTests {
         cluster.world.weChat.revoke(.stable)
         #expect(cluster.reportOwnToken(.stable, at: leader) == .refreshed)
 
-        cluster.world.weChat.refusal = Refusal(errcode: -1, .backOff)
+        cluster.world.weChat.rejection = Rejection(errcode: -1, .backOff)
         cluster.world.redis.isAway = false
         #expect(cluster.time { cluster.serves(.stable) } < 61)
 

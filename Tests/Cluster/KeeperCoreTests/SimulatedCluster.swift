@@ -123,7 +123,7 @@ final class SimulatedCluster {
     }
 }
 
-/// A `RefreshAnswer` without its credential and its times.
+/// A `RefreshResponse` without its credential and its times.
 enum Gist: Equatable {
     case refreshed
     case stillValid
@@ -132,7 +132,7 @@ enum Gist: Equatable {
     case refused(errcode: Int?)
     case tooSoon, unreachable, noLeader, timedOut, tooManyWaiting, unknownApp, lacksParentToken, nothingToOffer
 
-    init(_ answer: RefreshAnswer) {
+    init(_ answer: RefreshResponse) {
         self =
             switch answer {
             case .token(let grant) where grant.isRefreshed: .refreshed

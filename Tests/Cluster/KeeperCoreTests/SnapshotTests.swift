@@ -9,7 +9,7 @@ import Testing
 struct SnapshotTests {
     @Test func aFollowerKnowsWhenTheLeaderTriesAgain() throws {
         let cluster = SimulatedCluster([.stable], settles: false)
-        cluster.world.weChat.refusal = Refusal(errcode: 45009, .pause(for: .seconds(3600)))
+        cluster.world.weChat.rejection = Rejection(errcode: 45009, .pause(for: .seconds(3600)))
         cluster.run(for: 100)
 
         let nextAttempt = try #require(cluster.follower.unhealthy.first?.nextAttempt)
@@ -29,7 +29,7 @@ struct SnapshotTests {
 
     @Test func aMissingTicketIsExplainedByTheFailureOfItsToken() {
         let cluster = SimulatedCluster([.stable, .stableTicket], settles: false)
-        cluster.world.weChat.refusal = Refusal(errcode: 40125, .stop)
+        cluster.world.weChat.rejection = Rejection(errcode: 40125, .stop)
         cluster.run(for: 5)
 
         let node = cluster.follower

@@ -72,7 +72,7 @@ struct StoreTests {
 
     @Test func aTokenInDoubtIsPromisedOnlyForTheOverlap() {
         let cluster = SimulatedCluster()
-        cluster.world.weChat.refusal = Refusal(errcode: 45009, .stop)
+        cluster.world.weChat.rejection = Rejection(errcode: 45009, .stop)
         cluster.record?.isInDoubt = true
 
         cluster.run(for: 2)

@@ -157,10 +157,10 @@ struct TokenTests {
 
     @Test func aForcedRefreshAsksWeChatAtOnceButNotTwice() {
         let cluster = SimulatedCluster()
-        cluster.world.weChat.refusal = Refusal(errcode: 89503, .slowly)
+        cluster.world.weChat.rejection = Rejection(errcode: 89503, .slowly)
         #expect(cluster.ask(.forced) == .refused(errcode: 89503))
 
-        cluster.world.weChat.refusal = nil
+        cluster.world.weChat.rejection = nil
         #expect(cluster.ask(.forced) == .refreshed)
         #expect(cluster.ask(.forced) == .tooSoon)
         #expect(cluster.calls.count == 2)
@@ -169,13 +169,13 @@ struct TokenTests {
     @Test func aRefusedForcedRefreshDoesNotHoldUpTheRenewal() throws {
         let cluster = SimulatedCluster([.stable])
         cluster.run(for: 6000)
-        cluster.world.weChat.refusal = Refusal(errcode: 45009, .pause(for: .seconds(3600)))
+        cluster.world.weChat.rejection = Rejection(errcode: 45009, .pause(for: .seconds(3600)))
         #expect(cluster.ask(.forced, .stable) == .refused(errcode: 45009))
 
         let nextAttempt = try #require(cluster.leader.unhealthy.first?.nextAttempt)
         #expect(nextAttempt <= .seconds(60))
 
-        cluster.world.weChat.refusal = nil
+        cluster.world.weChat.rejection = nil
         cluster.run(for: 1300)
         #expect(cluster.serves(.stable))
     }
@@ -210,7 +210,7 @@ struct TokenTests {
     func whileARepairFailsNoNodeVouchesForTheToken(spec: CredentialSpec) {
         let cluster = SimulatedCluster([spec])
         cluster.world.weChat.revoke(spec.id)
-        cluster.world.weChat.refusal = Refusal(errcode: -1, .backOff)
+        cluster.world.weChat.rejection = Rejection(errcode: -1, .backOff)
         #expect(cluster.reportCurrentToken(spec.id) == .refused(errcode: -1))
 
         cluster.run(for: 1)
@@ -224,7 +224,7 @@ struct TokenTests {
         cluster.run(for: 1)
         #expect(cluster.running.map { $0.expiresIn(spec.id) } == [1, 1, 1])
 
-        cluster.world.weChat.refusal = nil
+        cluster.world.weChat.rejection = nil
         #expect(cluster.time { cluster.follower.expiresIn(spec.id) > 7000 } < 5)
     }
 
@@ -260,24 +260,24 @@ struct TokenTests {
 
     @Test func aWrongSecretIsTriedAgainOnlyAfterAReload() {
         let cluster = SimulatedCluster([.stable], settles: false)
-        cluster.world.weChat.refusal = Refusal(errcode: 40125, .stop)
+        cluster.world.weChat.rejection = Rejection(errcode: 40125, .stop)
         cluster.run(for: 600)
         #expect(cluster.calls.count == 1)
         #expect(cluster.alarms.contains(.stopped))
 
-        cluster.world.weChat.refusal = nil
+        cluster.world.weChat.rejection = nil
         cluster.leader.deliver(.configured([CredentialSpec.stable].apps))
         #expect(cluster.time { cluster.serves(.stable) } < 1)
     }
 
     @Test func aReloadDuringARefusedCallEarnsAnotherAttempt() {
         let cluster = SimulatedCluster([.stable], settles: false)
-        cluster.world.weChat.refusal = Refusal(errcode: 40125, .stop)
+        cluster.world.weChat.rejection = Rejection(errcode: 40125, .stop)
         cluster.runUntil { !cluster.calls.isEmpty }
         cluster.leader.handle(.configured([CredentialSpec.stable].apps))
         cluster.runUntil { cluster.alarms.contains(.failing) }
 
-        cluster.world.weChat.refusal = nil
+        cluster.world.weChat.rejection = nil
         #expect(cluster.time { cluster.serves(.stable) } < 2)
     }
 

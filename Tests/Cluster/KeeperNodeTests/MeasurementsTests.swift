@@ -6,12 +6,12 @@ import Testing
 @testable import NodeFixtures
 
 @Suite struct MeasurementsTests {
-    @Test(arguments: [nil, RefreshAnswer.noLeader, .timedOut, .tooManyWaiting])
-    func forwardThatTheLeaderDidNotDecideHasFailed(answer: RefreshAnswer?) {
+    @Test(arguments: [nil, RefreshResponse.noLeader, .timedOut, .tooManyWaiting])
+    func forwardThatTheLeaderDidNotDecideHasFailed(answer: RefreshResponse?) {
         let leader = Member(name: NodeName("a"), incarnation: 1, address: "http://a")
         let request = RefreshRequest(app: shop, reason: .report(Fingerprint("old")))
         let forward = Forward(request: request, node: leader, sentAt: .origin)
-        var measurements = Measurements()
+        var measurements = NodeMetrics()
 
         measurements.count(.forward(forward), answeredBy: .forwarded(forward, answer), after: .seconds(1))
 

@@ -38,10 +38,10 @@ import WeChatAPI
     }
 
     @Test func `advice about Redis says that renewal has stopped only where it has`() {
-        let refusal = StoreRefusal.redis(.noPermission).message
+        let rejection = StoreRejection.redis(.noPermission).message
 
-        #expect(refusal.sentence().contains("not renewed"))
-        #expect(!Message.mirrorUnwritten(cause: refusal).sentence().contains("not renewed"))
+        #expect(rejection.sentence().contains("not renewed"))
+        #expect(!Message.mirrorUnwritten(cause: rejection).sentence().contains("not renewed"))
     }
 
     @Test func `a state file that cannot be saved is critical, whatever the reason`() {

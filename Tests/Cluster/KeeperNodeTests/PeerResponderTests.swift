@@ -15,7 +15,7 @@ import Testing
         var request: PeerRequest
 
         init(to node: TestNode) {
-            responder = PeerResponder(provider: node.service, logger: node.log.logger)
+            responder = PeerResponder(node: node.service, logger: node.log.logger)
             keyring = node.service.keyring.derived(for: "peers default")
             request = PeerRequest(
                 question: .refresh(RefreshRequest(app: blog, reason: .forced)),

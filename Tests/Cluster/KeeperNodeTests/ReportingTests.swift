@@ -44,7 +44,7 @@ import WeChatSimulator
             var error = WeChatError(.addressRejected, errcode: 40164, app: shop)
             error.address = Excerpt("203.0.113.9")
 
-            node.service.noteAddressRefusal(FetchFailure(refusedWith: error), app: shop)
+            node.service.noteAddressRejection(FetchFailure(refusedWith: error), app: shop)
 
             try await eventually("the message") { !cluster.weChat.messages.isEmpty }
             // The title names the node too, so only what follows it counts.
@@ -53,7 +53,7 @@ import WeChatSimulator
                 #expect(text.contains(part))
             }
 
-            node.service.noteAddressRefusal(nil, app: shop)
+            node.service.noteAddressRejection(nil, app: shop)
             #expect(!node.alarmKinds.contains(.addressRefused))
         }
     }

@@ -23,8 +23,8 @@ func makeConfiguration(moreApps: String = "", moreClients: String = "") throws -
     )
 }
 
-func settings(_ json: String) throws -> Setting {
-    try JSON.decode(Setting.self, from: Array(json.utf8))
+func settings(_ json: String) throws -> JSONValue {
+    try JSON.decode(JSONValue.self, from: Array(json.utf8))
 }
 
 extension ChangeRequest {
@@ -72,7 +72,7 @@ struct Bench {
     var directory: Directory { registry.makeDirectory() }
 
     @discardableResult
-    mutating func make(_ request: ChangeRequest) throws(ChangeRefusal) -> Change {
+    mutating func make(_ request: ChangeRequest) throws(ChangeRejection) -> Change {
         let planner = ChangePlanner(
             request: request,
             registry: registry,

@@ -66,7 +66,7 @@ extension Registrar.State {
             try await site.run("a") { try await $0.commit(.putApp("wxnew")) }
 
             #expect(try await site.run("b").directory.app(id: "wxnew")?.secret == Secret(appSecret))
-            let grep = try await Finished(
+            let grep = try await ProcessResult(
                 running: "sh",
                 ["-c", "redis-cli -p \(site.redis.port) save; grep -rl wxnew ."],
                 in: site.sandbox.path
@@ -191,7 +191,7 @@ extension Registrar.State {
 
             try await site.run("a") { registrar in
                 #expect(registrar.state.has(client: "shop") && !registrar.state.acceptsChanges)
-                await #expect(throws: ChangeRefusal.self) { try await registrar.commit(.revoke("shop")) }
+                await #expect(throws: ChangeRejection.self) { try await registrar.commit(.revoke("shop")) }
                 #expect(registrar.state.has(client: "shop"))
             }
         }
@@ -202,9 +202,11 @@ extension Registrar.State {
             try await site.run("a") { registrar in
                 try await site.redis.run("CONFIG", "SET", "maxmemory", "1")
 
-                let refusal = await #expect(throws: ChangeRefusal.self) { try await registrar.commit(.revoke("filed")) }
+                let rejection = await #expect(throws: ChangeRejection.self) {
+                    try await registrar.commit(.revoke("filed"))
+                }
 
-                #expect("\(try #require(refusal))".hasPrefix("storeUnavailable"))
+                #expect("\(try #require(rejection))".hasPrefix("storeUnavailable"))
             }
         }
     }
@@ -216,7 +218,7 @@ extension Registrar.State {
 
             try await site.run("b", folder: file + "/state") { registrar in
                 #expect(registrar.state.has(client: "shop") && registrar.state.diskError != nil)
-                await #expect(throws: ChangeRefusal.self) { try await registrar.commit(.revoke("shop")) }
+                await #expect(throws: ChangeRejection.self) { try await registrar.commit(.revoke("shop")) }
             }
             #expect(try await site.run("a").has(client: "shop"))
         }
@@ -273,7 +275,7 @@ extension Registrar.State {
 
             await store.close()
             // The guide has the node's own secret moved away, to become the cluster's.
-            try await Finished(running: "rm", [site.sandbox.path + "/secret"]).checked()
+            try await ProcessResult(running: "rm", [site.sandbox.path + "/secret"]).checked()
             try await site.run("a", folder: site.sandbox.path)
 
             #expect(try await site.run("b").has(client: "shop"))

@@ -138,9 +138,9 @@ import Testing
 
                 // The wrong secrets are as long as the right ones, so that Content-Length stays true.
                 let withWrongSecret = request.replacing("-key", with: "-kez").replacing("token-", with: "other-")
-                let refusal = try await node.send(withWrongSecret)
-                #expect(refusal.status == 200, label)
-                #expect(refusal.errcode == (question.answer == Self.token ? 40_125 : 40_001), label)
+                let rejection = try await node.send(withWrongSecret)
+                #expect(rejection.status == 200, label)
+                #expect(rejection.errcode == (question.answer == Self.token ? 40_125 : 40_001), label)
             }
             #expect(node.provider.refreshRequests.isEmpty)
         }

@@ -102,7 +102,7 @@ import TokenAPI
             _ = try await node.get(path, key: "shop-key")
             _ = try await node.get(path, key: "guess")
             #expect(node.server.tokens.readCount == 1)
-            #expect(node.server.resources.log.refusalCounts[401] == 1)
+            #expect(node.server.resources.log.rejectionCounts[401] == 1)
         }
     }
 

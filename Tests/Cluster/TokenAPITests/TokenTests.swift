@@ -10,7 +10,7 @@ import WeChatAPI
 /// Reads and reports on our own paths.
 @Suite struct TokenTests {
     struct FailedRefresh: Sendable {
-        let answer: RefreshAnswer
+        let answer: RefreshResponse
         var status = 503
         var errcode = 503
         var retryAfter = "1"
@@ -115,7 +115,7 @@ import WeChatAPI
     }
 
     @Test func `a failed refresh says why, and when to try again`() async throws {
-        let refusal = FetchFailure(refusedWith: WeChatError(.other, errcode: 40_164))
+        let rejection = FetchFailure(refusedWith: WeChatError(.other, errcode: 40_164))
         let cases = [
             FailedRefresh(
                 answer: .tooSoon(retryAfter: .milliseconds(41_200)),
@@ -124,7 +124,7 @@ import WeChatAPI
                 retryAfter: "42"
             ),
             FailedRefresh(
-                answer: .refused(refusal, retryAfter: .seconds(60)),
+                answer: .refused(rejection, retryAfter: .seconds(60)),
                 status: 502,
                 errcode: 40_164,
                 retryAfter: "60"

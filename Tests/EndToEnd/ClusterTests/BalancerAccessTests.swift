@@ -94,7 +94,7 @@ import Testing
     }
 
     /// Runs `body` for each balancer, once that has found the nodes.
-    private func withScriptedNodes(_ body: (LabClient, Child) async throws -> Void) async throws {
+    private func withScriptedNodes(_ body: (LabClient, ChildProcess) async throws -> Void) async throws {
         try await withCluster {
             $0.balancers = Balancer.installed
             $0.startsNodes = false
@@ -111,6 +111,6 @@ import Testing
 
     /// Each body, followed by a space and its status.
     private func curl(_ arguments: [String]) async throws -> String {
-        try await Finished(running: "curl", ["--silent", "--write-out", " %{http_code}"] + arguments).output
+        try await ProcessResult(running: "curl", ["--silent", "--write-out", " %{http_code}"] + arguments).output
     }
 }

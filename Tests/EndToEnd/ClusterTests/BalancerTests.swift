@@ -148,12 +148,13 @@ import WeChatSimulator
         } do: { cluster in
             for front in cluster.fronts {
                 let honestLogin = loginURL(at: front, key: key, code: cluster.wechat.issueCode(for: stable))
-                let honest = try await Finished(running: "curl", ["--interface", "127.0.0.7", honestLogin]).checked()
+                let honest = try await ProcessResult(running: "curl", ["--interface", "127.0.0.7", honestLogin])
+                    .checked()
                 #expect(honest.contains("session_key"))
 
                 let forgedLogin = loginURL(at: front, key: key, code: cluster.wechat.issueCode(for: stable))
                 let forgery = ["--interface", "127.0.0.8", "--header", "X-Forwarded-For: 127.0.0.7", forgedLogin]
-                let forged = try await Finished(running: "curl", forgery).checked()
+                let forged = try await ProcessResult(running: "curl", forgery).checked()
                 #expect(forged.contains("127.0.0.8"))
                 #expect(!forged.contains("session_key"))
             }
@@ -170,7 +171,7 @@ import WeChatSimulator
 
             for front in cluster.fronts {
                 let downloadURL = front.url + cluster.gatewayTarget("media/get") + "&media_id=\(size)"
-                try await Finished(running: "curl", ["--output", file, downloadURL]).checked()
+                try await ProcessResult(running: "curl", ["--output", file, downloadURL]).checked()
 
                 let uploadURL = front.url + cluster.gatewayTarget("media/upload")
                 let upload = try await curl(["--data-binary", "@\(file)", uploadURL])
@@ -178,15 +179,15 @@ import WeChatSimulator
 
                 // A balancer that buffers would wait for the rest, and the node could not refuse the key.
                 let unfinishedBody = ["--max-time", "30", "--data", "start", "--header", "Content-Length: \(size)"]
-                let refusal = try await curl(unfinishedBody + [front.url + "/cgi-bin/media/upload?access_token=x"])
-                #expect(refusal.contains("40001"))
+                let rejection = try await curl(unfinishedBody + [front.url + "/cgi-bin/media/upload?access_token=x"])
+                #expect(rejection.contains("40001"))
             }
         }
     }
 
     /// What curl prints, whatever its exit status.
     private func curl(_ arguments: [String]) async throws -> String {
-        try await Finished(running: "curl", ["--silent"] + arguments).output
+        try await ProcessResult(running: "curl", ["--silent"] + arguments).output
     }
 
     private func loginURL(at front: LabClient, key: String, code: String) -> String {

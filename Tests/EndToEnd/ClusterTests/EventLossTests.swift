@@ -29,7 +29,8 @@ import WeChatSimulator
             case .emptyRestart, .oldBackup:
                 await redis.stop()
                 if loss == .emptyRestart {
-                    try await Finished(running: "rm", ["\(stage.cluster.sandbox.path)/\(redis.port).rdb"]).checked()
+                    try await ProcessResult(running: "rm", ["\(stage.cluster.sandbox.path)/\(redis.port).rdb"])
+                        .checked()
                 }
                 try await redis.start()
             case .flush:
@@ -111,7 +112,7 @@ import WeChatSimulator
             try await eventually(stage.cluster.nodes[1].http, shows: #""backlog":40,"client":"worker""#, at: "/inbox")
             try await eventually(stage.cluster.nodes[1].http, shows: #""spooled":0"#, at: "/inbox")
             await stage.cluster.nodes[1].kill()
-            try await Finished(running: "rm", ["-r", "\(stage.cluster.sandbox.path)/state-b"]).checked()
+            try await ProcessResult(running: "rm", ["-r", "\(stage.cluster.sandbox.path)/state-b"]).checked()
 
             try await stage.expectToArrive(messages)
         }
@@ -193,7 +194,7 @@ import WeChatSimulator
             try await stage.cluster.redis.run("FLUSHDB")
             try await eventually(front, shows: #""spooled":7"#, at: "/inbox")
 
-            try await Finished(running: "rm", ["-r", "\(stage.cluster.sandbox.path)/state-b"]).checked()
+            try await ProcessResult(running: "rm", ["-r", "\(stage.cluster.sandbox.path)/state-b"]).checked()
             try await node.start()
             try await eventually(front, shows: "events were left in the old one (7)")
         }
@@ -261,7 +262,7 @@ import WeChatSimulator
             let pusher = SimulatedPusher(url: "\(node.http.url)/callback/hr", keys: first)
             #expect(try await pusher.push(SimulatedPusher.text("salary"), .init { $0.isWeCom = true }) == .success)
             try node.configure(replacing: first.receiver, with: "wwsecond")
-            try await Finished(running: "wxkeeper", ["reload", "--config", node.file]).checked()
+            try await ProcessResult(running: "wxkeeper", ["reload", "--config", node.file]).checked()
 
             #expect(try await node.http.using(key: Stage.workerKey).get("/events").text == #"{"events":[]}"#)
             try await eventually(node.http, shows: #""removed":true"#, at: "/inbox")
@@ -281,7 +282,7 @@ extension Cluster {
             exec unshare -Urm sh -c '\(mount) && exec "$@"' sh '\(try Program.find("wxkeeper"))' "$@"
             """
         let launcher = try sandbox.write(script, to: "wxkeeper-on-a-small-disk")
-        try await Finished(running: "chmod", ["+x", launcher]).checked()
+        try await ProcessResult(running: "chmod", ["+x", launcher]).checked()
         return launcher
     }
 }

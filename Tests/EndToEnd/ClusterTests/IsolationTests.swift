@@ -208,7 +208,7 @@ extension Cluster {
     fileprivate func startNodes(withFileLimit limit: Int) async throws {
         let script = "#!/bin/sh\nulimit -n \(limit) && exec '\(try Program.find("wxkeeper"))' \"$@\"\n"
         let launcher = try sandbox.write(script, to: "limited-wxkeeper")
-        try await Finished(running: "chmod", ["+x", launcher]).checked()
+        try await ProcessResult(running: "chmod", ["+x", launcher]).checked()
         for node in nodes {
             try await node.start(launcher)
         }

@@ -58,7 +58,8 @@ import WeChatSimulator
             try await demo.waitFor("Ctrl-C")
 
             let commands = demo.output.split(separator: "\n").filter { $0.hasPrefix("    ") }
-            let output = try await Finished(running: "sh", ["-e"], input: commands.joined(separator: "\n")).checked()
+            let output = try await ProcessResult(running: "sh", ["-e"], input: commands.joined(separator: "\n"))
+                .checked()
             let tokens = output.matches(of: /"access_token":"(?<token>[^"]+)"/).map(\.token)
             try #require(tokens.count == 3)
             #expect(tokens[0] != tokens[1])
@@ -79,7 +80,7 @@ import WeChatSimulator
         try await Sandbox.with { sandbox in
             let report = sandbox.path + "/report.html"
             let arguments = ["drill", "rolling-restart", "--rate", "20", "--patient", "--json", "--report", report]
-            let output = try await Finished(running: "wxkeeper-lab", arguments).checked()
+            let output = try await ProcessResult(running: "wxkeeper-lab", arguments).checked()
 
             #expect(output.contains(#""failed_reads":0"#))
             #expect(output.contains(/"calls_done":[1-9]/))
@@ -101,16 +102,19 @@ import WeChatSimulator
                 let simulator = try await sandbox.start("wxkeeper-lab", ["simulate", "--listen", "127.0.0.1:\(port)"])
                 try await simulator.waitFor("\(port)")
 
-                try await Finished(running: "bash", ["-c", connectAndKill, "\(port)", "\(simulator.processID)"])
+                try await ProcessResult(running: "bash", ["-c", connectAndKill, "\(port)", "\(simulator.processID)"])
                 #expect(try await simulator.ended() == .exited(0))
             }
         }
     }
 
     @Test func worldsCommandNamesTheSeedOfAViolation() async throws {
-        try await Finished(running: "wxkeeper-lab", ["worlds", "3"]).checked()
+        try await ProcessResult(running: "wxkeeper-lab", ["worlds", "3"]).checked()
 
-        let broken = try await Finished(running: "wxkeeper-lab", ["worlds", "100", "--without", "wait-for-open-call"])
+        let broken = try await ProcessResult(
+            running: "wxkeeper-lab",
+            ["worlds", "100", "--without", "wait-for-open-call"]
+        )
         #expect(broken.ending == .exited(1))
         #expect(broken.output.contains("seed "))
     }
@@ -125,7 +129,7 @@ import WeChatSimulator
 
     /// grep gets the text as its input, since it would find itself if the text were an argument.
     private func isAnyProcessMentioning(_ text: String) async throws -> Bool {
-        let search = try await Finished(running: "sh", ["-c", "grep -lsFf - /proc/[0-9]*/cmdline"], input: text)
+        let search = try await ProcessResult(running: "sh", ["-c", "grep -lsFf - /proc/[0-9]*/cmdline"], input: text)
         return !search.output.isEmpty
     }
 }

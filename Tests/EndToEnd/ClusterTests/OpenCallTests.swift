@@ -34,7 +34,7 @@ import WeChatSimulator
             let library = cluster.sandbox.path + "/freeze.so"
             let trigger = cluster.sandbox.path + "/trigger"
             let compilation = ["-shared", "-fPIC", "-o", library, "-xc", "-"]
-            try await Finished(running: "clang", compilation, input: Self.freezer).checked()
+            try await ProcessResult(running: "clang", compilation, input: Self.freezer).checked()
             try await cluster.startNodes(environment: ["LD_PRELOAD": library, "TRIGGER": trigger])
             try await cluster.recover()
 

@@ -96,12 +96,12 @@ import WeChatSimulator
             let environment = ["WXKEEPER_URL": sender.http.url, "WXKEEPER_KEY": cluster.plan.key]
             cluster.wechat.arm(SimulatedFault(.error(93000), app: "robot", times: 1))
 
-            let failed = try await Finished(running: "wxkeeper", ["alarm", "test"], environment: environment)
+            let failed = try await ProcessResult(running: "wxkeeper", ["alarm", "test"], environment: environment)
             #expect(failed.ending == .exited(1))
             #expect(failed.errors.contains("errcode 93000"))
             try await cluster.waitUntilAllNodesShow(#""code":"webhook-failing""#)
 
-            try await Finished(running: "wxkeeper", ["alarm", "test"], environment: environment).checked()
+            try await ProcessResult(running: "wxkeeper", ["alarm", "test"], environment: environment).checked()
             #expect(cluster.alarms.contains("[TEST]"))
             try await cluster.waitUntilAllNodesShow("everything is working")
         }
@@ -116,13 +116,13 @@ import WeChatSimulator
                 "WXKEEPER_LANG": "zh",
             ]
             try await eventually("the leader hands over", every: .milliseconds(250)) {
-                let stepDown = try await Finished(running: "wxkeeper", ["step-down"], environment: environment)
+                let stepDown = try await ProcessResult(running: "wxkeeper", ["step-down"], environment: environment)
                 return stepDown.ending == .exited(0)
             }
 
             var history = ""
             try await eventually("the history has it", every: .milliseconds(250)) {
-                history = try await Finished(running: "wxkeeper", ["history"], environment: environment).output
+                history = try await ProcessResult(running: "wxkeeper", ["history"], environment: environment).output
                 return history.contains("主动让出 leader")
             }
             #expect(history.contains("主动让出 leader（手动切换 leader）"))

@@ -133,7 +133,7 @@ import WeChatSimulator
     /// Runs wrk on one thread, and expects that no read is refused.
     private func wrk(_ arguments: [String], key: String) async throws {
         let options = ["-t1", "-H", "Authorization: Bearer \(key)"]
-        let summary = try await Finished(running: "wrk", options + arguments).checked()
+        let summary = try await ProcessResult(running: "wrk", options + arguments).checked()
         #expect(!summary.contains("Non-2xx"))
     }
 }

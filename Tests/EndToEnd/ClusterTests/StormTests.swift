@@ -5,7 +5,12 @@ import Testing
 @Suite struct StormTests {
     @Test func everyPromiseHoldsInAOneMinuteStorm() async throws {
         let arguments = ["drill", "storm", "--seed", "1", "--duration", "1m", "--patient"]
-        let storm = try await Finished(running: "wxkeeper-lab", arguments, environment: program, within: .seconds(600))
+        let storm = try await ProcessResult(
+            running: "wxkeeper-lab",
+            arguments,
+            environment: program,
+            within: .seconds(600)
+        )
 
         print(storm.output)
         #expect(storm.ending == .exited(0), "\(storm.errors)")

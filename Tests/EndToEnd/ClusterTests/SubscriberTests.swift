@@ -96,7 +96,7 @@ private let hello = SimulatedPusher.text("confidential")
 
             try await stage.cluster.redis.run("SAVE")
             let dump = "\(stage.cluster.sandbox.path)/\(stage.cluster.redis.port).rdb"
-            #expect(try await Finished(running: "grep", ["-c", "MsgType", dump]).output == "0\n")
+            #expect(try await ProcessResult(running: "grep", ["-c", "MsgType", dump]).output == "0\n")
         }
     }
 
@@ -210,7 +210,7 @@ private let hello = SimulatedPusher.text("confidential")
             let node = stage.cluster.nodes[0]
             try await stage.push(hello)
             try node.configure(replacing: "id: worker, client: worker", with: "id: other, client: nobody")
-            try await Finished(running: "wxkeeper", ["reload", "--config", node.file]).checked()
+            try await ProcessResult(running: "wxkeeper", ["reload", "--config", node.file]).checked()
 
             try await eventually(node.http, shows: #""removed":true"#, at: "/inbox")
             try await eventually(node.http, shows: "there is no client nobody", at: "/inbox")
@@ -355,7 +355,7 @@ private let hello = SimulatedPusher.text("confidential")
 
     @Test func inPlainModeACapturedSignatureCarriesNoOtherMessage() async throws {
         try await Stage.with(nodes: 2, isPlain: true) { stage in
-            let time = try await Finished(running: "date", ["+%s"]).checked().trimmed
+            let time = try await ProcessResult(running: "date", ["+%s"]).checked().trimmed
             let signature = Crypto.sha1([stage.keys.token, time, "1"].sorted().joined().utf8).hex
             let target = "/callback/\(stable)?timestamp=\(time)&nonce=1&signature=\(signature)"
 

@@ -84,7 +84,8 @@ extension Cluster {
         secrets += wechat.calls.compactMap(\.credential)
 
         let file = try sandbox.write(secrets.joined(separator: "\n"), to: "secrets")
-        return try await Finished(running: "grep", ["--text", "--fixed-strings", "--file", file], input: text).output
+        return try await ProcessResult(running: "grep", ["--text", "--fixed-strings", "--file", file], input: text)
+            .output
     }
 
     func follower() async throws -> LabNode {

@@ -158,7 +158,11 @@ import WeChatSimulator
             let request = "GET /status HTTP/1.1\r\nHost: n\r\nAuthorization: Bearer \(cluster.plan.key)\r\n\r\n"
             let requests = String(repeating: request, count: totalBytes / connections / request.utf8.count)
 
-            let script = try await Finished(running: "bash", ["-c", flood, "\(leader.http.port)"], input: requests)
+            let script = try await ProcessResult(
+                running: "bash",
+                ["-c", flood, "\(leader.http.port)"],
+                input: requests
+            )
             #expect(script.output.contains("200"))
 
             try await Task.sleep(for: .seconds(3))

@@ -14,8 +14,8 @@ import WeChatSimulator
             let follower = try await cluster.follower()
             try await send(5, to: leader, key: Self.greedyKey)
             useUpQuota(in: cluster)
-            let refusal = try await send(7, to: follower, key: cluster.plan.callerKey)
-            let rid = String(try #require(refusal.firstMatch(of: /rid: ([\w-]+)/)).1)
+            let rejection = try await send(7, to: follower, key: cluster.plan.callerKey)
+            let rid = String(try #require(rejection.firstMatch(of: /rid: ([\w-]+)/)).1)
 
             try await cluster.waitUntilAllNodesShow("most calls came from greedy (5), caller (7, of which 7 failed)")
             try await cluster.waitUntilAllNodesShow(#""node":"\#(follower.name)""#, at: "/calls?search=\(rid)")

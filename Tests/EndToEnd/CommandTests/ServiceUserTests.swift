@@ -18,7 +18,7 @@ import Testing
     }
 
     @discardableResult
-    private func serve(_ machine: Machine) async throws -> Child {
+    private func serve(_ machine: Machine) async throws -> ChildProcess {
         try await prepare(machine)
         return try await machine.serve("\(asService) ./wxkeeper serve --config a.yaml")
     }

@@ -58,7 +58,7 @@ import Testing
         }
     }
 
-    private func waitUntilReadingConfiguration(_ node: Child, on machine: Machine) async throws {
+    private func waitUntilReadingConfiguration(_ node: ChildProcess, on machine: Machine) async throws {
         try await machine.waitUntil("ls -l /proc/\(node.processID)/fd", prints: "a.yaml")
     }
 

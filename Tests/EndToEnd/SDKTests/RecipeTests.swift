@@ -20,7 +20,7 @@ struct RecipeTests {
                 "PYTHONDONTWRITEBYTECODE": "1",
             ]
             let arguments = [SDKPaths.programs + "/media.py", library]
-            try await Finished(running: SDKPaths.python, arguments, environment: environment).checked()
+            try await ProcessResult(running: SDKPaths.python, arguments, environment: environment).checked()
         }
     }
 
@@ -51,7 +51,7 @@ struct RecipeTests {
                 "WXKEEPER_WECHAT_BASE_URL": "http://127.0.0.1:2140",
             ]
             let arguments = namespaces + ["sh", SDKPaths.programs + "/hosts.sh"]
-            try await Finished(running: "unshare", arguments, environment: environment, in: sandbox.path).checked()
+            try await ProcessResult(running: "unshare", arguments, environment: environment, in: sandbox.path).checked()
         }
     }
 
@@ -76,6 +76,9 @@ struct RecipeTests {
 private let namespaces = ["--map-root-user", "--net", "--mount"]
 
 private func hasNamespaces() async -> Bool {
-    let attempt = try? await Finished(running: "unshare", namespaces + ["mount", "--bind", "/dev/null", "/etc/hosts"])
+    let attempt = try? await ProcessResult(
+        running: "unshare",
+        namespaces + ["mount", "--bind", "/dev/null", "/etc/hosts"]
+    )
     return attempt?.ending == .exited(0)
 }

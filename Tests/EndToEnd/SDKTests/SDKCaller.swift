@@ -44,7 +44,7 @@ struct SDKCaller {
     /// Names the language, the library and the balancer.
     let name: String
     let balancer: Balancer
-    let process: Child
+    let process: ChildProcess
 
     /// One line per finished round.
     var rounds: [String] {
@@ -95,7 +95,7 @@ struct SDKCaller {
             HOME="$PWD" GOPROXY=off go build -buildvcs=false
             """
         let arguments = ["-ec", script, SDKPaths.programs, SDKPaths.examples]
-        try await Finished(running: "sh", arguments, in: SDKPaths.installation, within: .seconds(300)).checked()
+        try await ProcessResult(running: "sh", arguments, in: SDKPaths.installation, within: .seconds(300)).checked()
         return SDKPaths.installation + "/build"
     }
 }

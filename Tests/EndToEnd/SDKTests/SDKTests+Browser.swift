@@ -12,7 +12,7 @@ extension SDKTests {
         plan.apps += (10..<36).map { LabApp("wx\($0)") }
 
         try await Cluster.with(plan) { cluster in
-            let checks = try await Finished(
+            let checks = try await ProcessResult(
                 running: SDKPaths.python,
                 [SDKPaths.programs + "/browser.py", cluster.wechat.url] + cluster.nodes.map(\.http.url),
                 environment: [

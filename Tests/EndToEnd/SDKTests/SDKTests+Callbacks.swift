@@ -16,7 +16,7 @@ extension SDKTests {
         ]
 
         try await Cluster.with(plan) { cluster in
-            let checks = try await Finished(
+            let checks = try await ProcessResult(
                 running: SDKPaths.python,
                 [SDKPaths.programs + "/callbacks.py", cluster.nodes[0].http.url],
                 environment: ["CALLBACK_TOKEN": token, "CALLBACK_AES_KEY": aesKey, "CORPID": "ww1"]

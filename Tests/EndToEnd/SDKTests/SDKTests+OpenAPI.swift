@@ -11,7 +11,7 @@ extension SDKTests {
 
         try await Cluster.with(plan) { cluster in
             let leader = try await cluster.leader()
-            let run = try await Finished(
+            let run = try await ProcessResult(
                 running: SDKPaths.installation + "/bin/schemathesis",
                 ["--config-file", SDKPaths.programs + "/schemathesis.toml", "run", leader.http.url + "/openapi.yaml"],
                 environment: ["KEEPER_KEY": plan.key, "HOME": cluster.sandbox.path],

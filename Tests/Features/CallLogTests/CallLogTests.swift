@@ -34,8 +34,8 @@ import Testing
     }
 
     @Test func `a call that is repeated with a new token is one call`() async throws {
-        let refusal = Self.refusing(40001, "invalid credential rid: \(Self.rid)")
-        let script: ScriptedWeChat.Script = { $0.hasSuffix("=dead") ? refusal($0) : ScriptedWeChat.success($0) }
+        let rejection = Self.refusing(40001, "invalid credential rid: \(Self.rid)")
+        let script: ScriptedWeChat.Script = { $0.hasSuffix("=dead") ? rejection($0) : ScriptedWeChat.success($0) }
         try await TestServer.withRecording(answering: script) { node in
             node.provider.setToken("dead", of: "wx1")
             #expect(try await node.sendMessage().body == "{}")
@@ -126,8 +126,8 @@ import Testing
     }
 
     @Test func `every filter narrows the log`() async throws {
-        let refusal = Self.refusing(43004, "require subscribe")
-        let script: ScriptedWeChat.Script = { $0.contains("message") ? refusal($0) : ScriptedWeChat.success($0) }
+        let rejection = Self.refusing(43004, "require subscribe")
+        let script: ScriptedWeChat.Script = { $0.contains("message") ? rejection($0) : ScriptedWeChat.success($0) }
         try await TestServer.withRecording(answering: script) { node in
             _ = try await node.sendMessage()
             _ = try await node.get("/cgi-bin/user/get?access_token=wide-key&from_appid=wxK")
@@ -183,8 +183,8 @@ import Testing
 
             let digest = Crypto.sha256("shop-key".utf8)
             try await eventually("all three addresses are known", every: .milliseconds(200)) {
-                let sightings = try await node.server.callLog.traffic.sightings(ofKeys: [digest])[digest] ?? []
-                return sightings.map(\.address.description).sorted() == ["10.0.0.1", "10.0.0.2", "127.0.0.1"]
+                let keyUses = try await node.server.callLog.traffic.keyUses(ofKeys: [digest])[digest] ?? []
+                return keyUses.map(\.address.description).sorted() == ["10.0.0.1", "10.0.0.2", "127.0.0.1"]
             }
         }
     }
@@ -196,7 +196,7 @@ import Testing
 
             let digest = Crypto.sha256("a-key-that-has-ended".utf8)
             try await eventually("its address is known", every: .milliseconds(200)) {
-                try await node.server.callLog.traffic.sightings(ofKeys: [digest])[digest] != nil
+                try await node.server.callLog.traffic.keyUses(ofKeys: [digest])[digest] != nil
             }
         }
     }

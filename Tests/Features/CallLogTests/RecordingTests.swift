@@ -140,21 +140,21 @@ import Testing
             #expect(node.recorder.losses.usage == 4)
             #expect(node.log.lines.count == 1)
 
-            try await Finished(running: "mkdir", [folder]).checked()
+            try await ProcessResult(running: "mkdir", [folder]).checked()
             node.call()
             await node.writer.flush()
             #expect(try await store.usage().clients["shop"]?.calls == 1)
-            #expect(try await SightingBook(store: store, keyring: keyring).read([[1]]).count == 1)
+            #expect(try await KeyUseStore(store: store, keyring: keyring).read([[1]]).count == 1)
         }
     }
 
     @Test func `a key keeps its last ten addresses, whichever nodes saw them`() async throws {
         try await withStore { store in
-            let book = SightingBook(store: store, keyring: keyring)
+            let book = KeyUseStore(store: store, keyring: keyring)
             for number in 1...12 {
                 let address = try #require(IPAddress("10.0.0.\(number)"))
-                var news: [[UInt8]: [Sighting]] = [
-                    [1]: [Sighting(address: address, at: Date(unixMilliseconds: number))]
+                var news: [[UInt8]: [KeyUse]] = [
+                    [1]: [KeyUse(address: address, at: Date(unixMilliseconds: number))]
                 ]
                 try await book.merge(&news)
             }

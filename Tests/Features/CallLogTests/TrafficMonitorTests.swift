@@ -21,14 +21,14 @@ import Testing
 
     @Test func `a node whose records are refused for long says so, and sends its alarms itself`() async throws {
         try await withStore { store in
-            var refusal = CallRecord(at: .now, client: "shop", app: "wx1", path: "/a/send")
-            refusal.errcode = 45009
+            var rejection = CallRecord(at: .now, client: "shop", app: "wx1", path: "/a/send")
+            rejection.errcode = 45009
             let full = StoreError.rejected(.redis(.outOfMemory))
 
-            let early = await alarms(in: store, adding: [refusal], outage: .init(start: .now, error: full))
+            let early = await alarms(in: store, adding: [rejection], outage: .init(start: .now, error: full))
             let late = await alarms(
                 in: store,
-                adding: [refusal],
+                adding: [rejection],
                 outage: .init(start: .now - .seconds(30), error: full)
             )
             #expect(early.own.isEmpty)

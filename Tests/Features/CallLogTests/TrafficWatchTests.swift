@@ -91,10 +91,10 @@ import Testing
     }
 
     @Test mutating func `summaries that come again do not bring an alarm back`() {
-        let refusal = scene.call(45009)
-        scene.observe(refusal)
+        let rejection = scene.call(45009)
+        scene.observe(rejection)
         scene.run(for: 10) { [$0.call(0)] }
-        scene.observe(refusal)
+        scene.observe(rejection)
         #expect(scene.alarms.isEmpty)
     }
 

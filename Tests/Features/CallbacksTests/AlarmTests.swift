@@ -105,14 +105,14 @@ import Testing
     }
 
     @Test func `refusals are an alarm unless genuine pushes come between them, and for an hour at most`() {
-        var watch = RefusalWatch()
+        var watch = RejectionWatch()
         for _ in 1...4 {
-            watch.noteRefusal(.wrongSignature, of: crm.app, at: now)
+            watch.noteRejection(.wrongSignature, of: crm.app, at: now)
         }
         var interrupted = watch
         interrupted.noteGenuinePush(for: crm.app)
-        interrupted.noteRefusal(.wrongKey, of: crm.app, at: now)
-        watch.noteRefusal(.wrongKey, of: crm.app, at: now)
+        interrupted.noteRejection(.wrongKey, of: crm.app, at: now)
+        watch.noteRejection(.wrongKey, of: crm.app, at: now)
 
         #expect(interrupted.alarms(on: node, at: now) == [])
         #expect(watch.alarms(on: node, at: now) == [.pushesRefused(crm.app, at: node, .wrongKey)])

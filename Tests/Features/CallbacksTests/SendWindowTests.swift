@@ -11,7 +11,7 @@ import Testing
     private struct Ending {
         static let quick = Ending(seconds: 1, isDelivered: true)
         static let slow = Ending(seconds: 30, isDelivered: true)
-        static let refusal = Ending(seconds: 1, isDelivered: false)
+        static let rejection = Ending(seconds: 1, isDelivered: false)
         static let timeout = Ending(seconds: 60, isDelivered: false)
 
         let seconds: TimeInterval
@@ -71,7 +71,9 @@ import Testing
     }
 
     @Test func `a window full of timeouts narrows to four, and only quick answers widen it again`() {
-        let rounds: [Ending] = [.quick, .refusal, .timeout, .timeout, .slow, .refusal, .quick, .quick, .quick, .quick]
+        let rounds: [Ending] = [
+            .quick, .rejection, .timeout, .timeout, .slow, .rejection, .quick, .quick, .quick, .quick,
+        ]
 
         #expect(widths(ofRounds: rounds) == [16, 16, 16, 4, 4, 4, 4, 8, 16, 16])
     }

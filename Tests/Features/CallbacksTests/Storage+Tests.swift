@@ -47,7 +47,7 @@ func withRedisStore(acl: [String] = [], _ body: (RedisStore, RedisServer) async 
     try await withRedisServer { server in
         var endpoint = RedisEndpoint(host: "127.0.0.1", port: server.port)
         if !acl.isEmpty {
-            try await Finished(running: "redis-cli", ["-p", "\(server.port)"] + acl).checked()
+            try await ProcessResult(running: "redis-cli", ["-p", "\(server.port)"] + acl).checked()
             endpoint = RedisEndpoint(host: "127.0.0.1", port: server.port, user: "keeper", password: Secret("PASSWORD"))
         }
         let store = RedisStore(

@@ -77,7 +77,7 @@ private struct Push {
         let check = Push(aesKey: aesKey, query: query)
 
         #expect(try check.answer(toCheckWith: "4375120948345356249") == "4375120948345356249")
-        #expect(throws: CallbackRefusal.wrongSignature) { try check.with { $0.token = "B" }.answer(toCheckWith: "1") }
+        #expect(throws: CallbackRejection.wrongSignature) { try check.with { $0.token = "B" }.answer(toCheckWith: "1") }
     }
 
     @Test func `WeCom's check is opened`() throws {
@@ -93,7 +93,7 @@ private struct Push {
         let signature = CallbackKeys(token: Push.weCom.token).signature(of: ["1", "2", echo])
         let check = Push.weCom.with { $0.query = "timestamp=1&nonce=2&msg_signature=\(signature)" }
 
-        #expect(throws: CallbackRefusal.noReceiver) { try check.answer(toCheckWith: echo) }
+        #expect(throws: CallbackRejection.noReceiver) { try check.answer(toCheckWith: echo) }
     }
 
     @Test func `a captured push is not opened for whoever sends it as a check`() throws {
@@ -103,7 +103,7 @@ private struct Push {
         let signature = CallbackKeys(token: Push.weCom.token).signature(of: ["1", "2", ciphertext])
         let replay = Push.weCom.with { $0.query = "timestamp=1&nonce=2&msg_signature=\(signature)" }
 
-        #expect(throws: CallbackRefusal.malformed) { try replay.answer(toCheckWith: ciphertext) }
+        #expect(throws: CallbackRejection.malformed) { try replay.answer(toCheckWith: ciphertext) }
     }
 
     // MARK: Pushes
@@ -116,26 +116,26 @@ private struct Push {
     }
 
     @Test func `each wrong setting has its own refusal`() {
-        #expect(throws: CallbackRefusal.wrongSignature) { try Push(token: "BBBBB").message() }
-        #expect(throws: CallbackRefusal.wrongSignature) { try Push.plain.with { $0.token = "BBBBB" }.message() }
-        #expect(throws: CallbackRefusal.wrongKey) { try Push(aesKey: Vector.weComKey).message() }
-        #expect(throws: CallbackRefusal.wrongReceiver) { try Push(receiver: "wxba5fad812f8e6fb").message() }
+        #expect(throws: CallbackRejection.wrongSignature) { try Push(token: "BBBBB").message() }
+        #expect(throws: CallbackRejection.wrongSignature) { try Push.plain.with { $0.token = "BBBBB" }.message() }
+        #expect(throws: CallbackRejection.wrongKey) { try Push(aesKey: Vector.weComKey).message() }
+        #expect(throws: CallbackRejection.wrongReceiver) { try Push(receiver: "wxba5fad812f8e6fb").message() }
     }
 
     @Test func `the signature covers the ciphertext`() {
         let swapped = Push(body: #"{"Encrypt":"\#(Vector.reply.ciphertext)"}"#)
 
-        #expect(throws: CallbackRefusal.wrongSignature) { try swapped.message() }
+        #expect(throws: CallbackRejection.wrongSignature) { try swapped.message() }
     }
 
     @Test func `a plain signature does not pass for that of an empty envelope`() {
         let query = Push.plain.query.replacing("signature", with: "msg_signature")
 
-        #expect(throws: CallbackRefusal.malformed) { try Push(query: query, body: "<xml><Encrypt/></xml>").message() }
+        #expect(throws: CallbackRejection.malformed) { try Push(query: query, body: "<xml><Encrypt/></xml>").message() }
     }
 
     @Test func `an app with a key takes no plain push`() {
-        #expect(throws: CallbackRefusal.notSealed) { try Push.plain.with { $0.aesKey = Vector.weChatKey }.message() }
+        #expect(throws: CallbackRejection.notSealed) { try Push.plain.with { $0.aesKey = Vector.weChatKey }.message() }
     }
 
     @Test(arguments: [(isPlain: false, age: 4 * 3600), (false, -300), (true, 300), (true, -300)])
@@ -145,6 +145,6 @@ private struct Push {
         _ = try push.message()
 
         push.now += age.signum()
-        #expect(throws: CallbackRefusal.wrongTime) { try push.message() }
+        #expect(throws: CallbackRejection.wrongTime) { try push.message() }
     }
 }

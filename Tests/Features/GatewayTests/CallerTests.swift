@@ -73,7 +73,7 @@ import Testing
         try await TestServer.withScriptedWeChat(clients: bot, answering: { _ in response }) { node, _ in
             let reply = try await node.get(path, key: "bot-key")
             #expect(reply.errcode == 40164)
-            #expect(node.provider.addressRefusals.isEmpty)
+            #expect(node.provider.addressRejections.isEmpty)
         }
     }
 

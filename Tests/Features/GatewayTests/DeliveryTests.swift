@@ -117,8 +117,8 @@ import WeChatSimulator
     }
 
     @Test func `WeChat's early refusal in chunks ends an upload`() async throws {
-        let refusal = "HTTP/1.1 200 OK\r\n\(Requests.chunked)\r\n\r\n" + chunk("{}") + chunk("")
-        try await TestServer.withDeafWeChat(sending: refusal) { node in
+        let rejection = "HTTP/1.1 200 OK\r\n\(Requests.chunked)\r\n\r\n" + chunk("{}") + chunk("")
+        try await TestServer.withDeafWeChat(sending: rejection) { node in
             let response = try await node.upload(Array(repeating: 0, count: 20 << 20), isChunked: false)
             #expect(response == "{}")
         }
@@ -171,7 +171,7 @@ import WeChatSimulator
             // The kernel lists the remote port in hexadecimal, and then the state; 08 is CLOSE_WAIT.
             let port = [UInt8(nginxPort / 256), UInt8(nginxPort % 256)].hex.uppercased()
             try await eventually("nginx closes") {
-                try await Finished(running: "cat", ["/proc/net/tcp"]).output.contains(":\(port) 08 ")
+                try await ProcessResult(running: "cat", ["/proc/net/tcp"]).output.contains(":\(port) 08 ")
             }
             #expect(try await node.sendMessage().body.hasPrefix("reached"))
         }

@@ -161,14 +161,14 @@ import WeChatSimulator
     }
 
     @Test func `a refused address raises the alarm until a call succeeds`() async throws {
-        let refusal = #"{"errcode":60020,"errmsg":"from ip: 203.0.113.7, more"}"#
+        let rejection = #"{"errcode":60020,"errmsg":"from ip: 203.0.113.7, more"}"#
         try await TestServer.withSimulatorAndToken { node, wechat in
-            wechat.arm(SimulatedFault(.body(refusal), endpoint: .message, times: 1))
+            wechat.arm(SimulatedFault(.body(rejection), endpoint: .message, times: 1))
             #expect(try await node.sendMessage().errcode == 60020)
-            #expect(node.provider.addressRefusals[AppID("wx1")]?.weChatError?.address?.text == "203.0.113.7")
+            #expect(node.provider.addressRejections[AppID("wx1")]?.weChatError?.address?.text == "203.0.113.7")
 
             _ = try await node.sendMessage()
-            #expect(node.provider.addressRefusals.isEmpty)
+            #expect(node.provider.addressRejections.isEmpty)
         }
     }
 

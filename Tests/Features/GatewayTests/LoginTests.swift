@@ -8,7 +8,7 @@ import WeChatSimulator
 
 /// Calls in which we put the AppSecret in the place of a client's key.
 @Suite struct LoginTests {
-    private struct Refusal {
+    private struct Rejection {
         let target: String
         let errcode: Int
         let advice: String
@@ -72,29 +72,29 @@ import WeChatSimulator
     }
 
     @Test func `a login that is not allowed says why, and never reaches WeChat`() async throws {
-        let refusals = [
-            Refusal(login(secret: "guess"), 40125, "client key"),
-            Refusal(login(appid: "none", secret: "guess"), 40125, "client key"),
-            Refusal(login(secret: "shop-key"), 48001, "lacks the login permission"),
-            Refusal(login(appid: "wxK"), 48001, #""apps" list"#),
-            Refusal(login(appid: "none", secret: "wide-key"), 48001, "add the app"),
-            Refusal(login(appid: "hr", secret: "wide-key"), 48001, "WeCom"),
-            Refusal(login(secret: "far-key"), 48001, #""from" list"#),
-            Refusal(login(secret: ""), 41004, "secret"),
-            Refusal(login(appid: ""), 41002, "appid"),
-            Refusal(login() + "&appid=wxK", 48001, "repeats"),
-            Refusal(login() + "&App%5FID=wxK", 48001, "repeats"),
-            Refusal(login() + "&js_code=d", 48001, "repeats"),
-            Refusal(login().replacing("/sns/", with: "/SNS/"), 48001, "never passed on"),
-            Refusal(login().replacing("session?", with: "session/../x?"), 48001, "never passed on"),
-            Refusal(login().replacing("/sns/", with: "/sns/component/"), 48001, "never passed on"),
+        let rejections = [
+            Rejection(login(secret: "guess"), 40125, "client key"),
+            Rejection(login(appid: "none", secret: "guess"), 40125, "client key"),
+            Rejection(login(secret: "shop-key"), 48001, "lacks the login permission"),
+            Rejection(login(appid: "wxK"), 48001, #""apps" list"#),
+            Rejection(login(appid: "none", secret: "wide-key"), 48001, "add the app"),
+            Rejection(login(appid: "hr", secret: "wide-key"), 48001, "WeCom"),
+            Rejection(login(secret: "far-key"), 48001, #""from" list"#),
+            Rejection(login(secret: ""), 41004, "secret"),
+            Rejection(login(appid: ""), 41002, "appid"),
+            Rejection(login() + "&appid=wxK", 48001, "repeats"),
+            Rejection(login() + "&App%5FID=wxK", 48001, "repeats"),
+            Rejection(login() + "&js_code=d", 48001, "repeats"),
+            Rejection(login().replacing("/sns/", with: "/SNS/"), 48001, "never passed on"),
+            Rejection(login().replacing("session?", with: "session/../x?"), 48001, "never passed on"),
+            Rejection(login().replacing("/sns/", with: "/sns/component/"), 48001, "never passed on"),
         ]
         try await TestServer.withSimulator(clients: clients) { node, wechat in
-            for refusal in refusals {
-                let reply = try await node.get(refusal.target)
-                #expect(reply.status == 200, "\(refusal.target)")
-                #expect(reply.errcode == refusal.errcode, "\(refusal.target)")
-                #expect(reply.errmsg.contains(refusal.advice), "\(refusal.target)")
+            for rejection in rejections {
+                let reply = try await node.get(rejection.target)
+                #expect(reply.status == 200, "\(rejection.target)")
+                #expect(reply.errcode == rejection.errcode, "\(rejection.target)")
+                #expect(reply.errmsg.contains(rejection.advice), "\(rejection.target)")
             }
             // A HEAD would use the code up; its refusal has no body to check.
             _ = try await node.send(http("HEAD \(login())"))
@@ -205,10 +205,10 @@ import WeChatSimulator
         try await TestServer.withSimulator(clients: clients) { node, wechat in
             wechat.arm(SimulatedFault(.error(40164), times: 1))
             _ = try await node.get(login())
-            #expect(!node.provider.addressRefusals.isEmpty)
+            #expect(!node.provider.addressRejections.isEmpty)
 
             _ = try await node.get(login(code: wechat.issueCode(for: "wx1")))
-            #expect(node.provider.addressRefusals.isEmpty)
+            #expect(node.provider.addressRejections.isEmpty)
         }
     }
 
@@ -219,7 +219,7 @@ import WeChatSimulator
             _ = try await node.post("/cgi-bin/message/send?access_token=bot-key", "{}")
 
             _ = try await node.get(login(code: wechat.issueCode(for: "wx1")))
-            #expect(!node.provider.addressRefusals.isEmpty)
+            #expect(!node.provider.addressRejections.isEmpty)
         }
     }
 }

@@ -52,9 +52,9 @@ final class SimulatorCoreTests {
         let token = fetchClassicToken()
 
         #expect(errcode(using: token) == "0")
-        let refusal = send("/cgi-bin/get_api_domain_ip?access_token=\(token)")
-        #expect(refusal["errcode"] == "45009")
-        #expect(try #require(refusal["errmsg"]).contains(/rid: [0-9a-f]+-[0-9a-f]{8}-[0-9a-f]{8}$/))
+        let rejection = send("/cgi-bin/get_api_domain_ip?access_token=\(token)")
+        #expect(rejection["errcode"] == "45009")
+        #expect(try #require(rejection["errmsg"]).contains(/rid: [0-9a-f]+-[0-9a-f]{8}-[0-9a-f]{8}$/))
         #expect(send("/cgi-bin/getcallbackip?access_token=\(token)")["errcode"] == nil)
 
         now = .seconds(86_400)

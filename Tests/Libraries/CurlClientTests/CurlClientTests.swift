@@ -32,7 +32,7 @@ struct CurlClientTests {
 
     @Test func `a request is not sent again when its kept connection dies`() async throws {
         try await SimulatorServer.run(apps: apps) { server in
-            let client = CurlClient(keepsConnections: true)
+            let client = CurlClient(usesKeepAlive: true)
             let request = try makeRequest(to: server.url)
             _ = try await client.send(request, before: farDeadline)
 
@@ -95,11 +95,11 @@ struct CurlClientTests {
         func isConnected(to server: SimulatorServer) async throws -> Bool {
             // Each line has the local address, the remote one and the state, where 01 means established.
             let port = String(server.port, radix: 16, uppercase: true)
-            return try await Finished(running: "grep", ["\(port) 01 ", "/proc/net/tcp"]).output.contains(port)
+            return try await ProcessResult(running: "grep", ["\(port) 01 ", "/proc/net/tcp"]).output.contains(port)
         }
         try await SimulatorServer.run(apps: apps) { first in
             try await SimulatorServer.run(apps: apps) { second in
-                let client = CurlClient(limit: 1, keepsConnections: true)
+                let client = CurlClient(limit: 1, usesKeepAlive: true)
                 _ = try await client.send(makeRequest(to: first.url), before: farDeadline)
                 try await eventually("it is kept") { try await isConnected(to: first) }
 

@@ -73,7 +73,7 @@ import Testing
         #expect(sent == ["60 raised node-missing", "160 raised node-missing"])
     }
 
-    @Test func aRefusalFromRedisIsNewsForAnotherReasonButNotForAnotherCommand() {
+    @Test func aRejectionFromRedisIsNewsForAnotherReasonButNotForAnotherCommand() {
         let first = ClusterAlarm.storeRefuses(.redis(.noPermission, command: "HSET"))
         let otherCommand = ClusterAlarm.storeRefuses(.redis(.noPermission, command: "ZADD"))
         let otherReason = ClusterAlarm.storeRefuses(.redis(.outOfMemory))

@@ -89,7 +89,7 @@ import Testing
         try await withFiles { files in
             let lockedKey = "\(files.folder)/locked.pem.key"
             let arguments = ["pkey", "-in", files.leaf.keyPath, "-aes128", "-passout", "pass:1234", "-out", lockedKey]
-            try await Finished(running: "openssl", arguments).checked()
+            try await ProcessResult(running: "openssl", arguments).checked()
 
             expectOne(mistakes(node(serving: "leaf", key: "locked"), in: files.folder), saying: "without a password")
         }

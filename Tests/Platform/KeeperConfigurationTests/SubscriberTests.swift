@@ -16,7 +16,7 @@ import Testing
         """
     }
 
-    private func setting(subscribers: String) throws -> Setting {
+    private func setting(subscribers: String) throws -> JSONValue {
         let callback = #"{"token":"AAAAA","aes-key":"\#(Self.aesKey)","subscribers":[\#(subscribers)]}"#
         return try JSON.decode(from: #"{"secret":"the-secret-of-the-app","callback":\#(callback)}"#.utf8)
     }

@@ -54,7 +54,7 @@ import Testing
 
         #expect(configuration.node.id == NodeName("b"))
         #expect(configuration.apps.map(\.tokenType) == [.stable, .classic])
-        #expect(configuration.clients.map(\.rights) == [[.observe]])
+        #expect(configuration.clients.map(\.permissions) == [[.observe]])
     }
 
     @Test func aClientKeyAddsTheDefaultClient() throws {

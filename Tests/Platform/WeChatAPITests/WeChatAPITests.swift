@@ -144,27 +144,27 @@ private var later: ContinuousClock.Instant { .now + .seconds(60) }
 
     // MARK: Refusals
 
-    @Test(arguments: [(40164, Refusal.Reaction.slowly), (40013, .stop), (-1, .backOff)])
-    func `a refusal says when to retry`(errcode: Int, reaction: Refusal.Reaction) async throws {
-        #expect(try await refusal(errcode: errcode, errmsg: "").reaction == reaction)
+    @Test(arguments: [(40164, Rejection.Reaction.slowly), (40013, .stop), (-1, .backOff)])
+    func `a refusal says when to retry`(errcode: Int, reaction: Rejection.Reaction) async throws {
+        #expect(try await rejection(errcode: errcode, errmsg: "").reaction == reaction)
     }
 
     @Test func `a refusal names the address that WeChat saw`() async throws {
         let errmsg = "invalid ip 203.0.113.7 ipv6 ::ffff:203.0.113.7, not in whitelist"
-        let text = try await refusal(errcode: 40164, errmsg: errmsg).failure.message.text()
+        let text = try await rejection(errcode: 40164, errmsg: errmsg).failure.message.text()
 
         #expect(text.hasPrefix("the IP address 203.0.113.7 "))
     }
 
     @Test func `a refusal quotes the errcode and the request id`() async throws {
         let errmsg = "invalid appsecret, rid: 6500aaaa-1111bbbb-2222cccc"
-        let text = try await refusal(errcode: 40125, errmsg: errmsg).failure.message.text()
+        let text = try await rejection(errcode: 40125, errmsg: errmsg).failure.message.text()
 
         #expect(text.contains("40125, rid 6500aaaa-1111bbbb-2222cccc"))
     }
 
     @Test func `an unknown errcode comes with WeChat's words, but not with the secret`() async throws {
-        let text = try await refusal(errcode: 12345, errmsg: "bad \(secret)").failure.message.text()
+        let text = try await rejection(errcode: 12345, errmsg: "bad \(secret)").failure.message.text()
 
         #expect(text.contains("bad <redacted>"))
     }
@@ -208,12 +208,12 @@ private var later: ContinuousClock.Instant { .now + .seconds(60) }
     }
 
     /// What becomes of a request for a token that WeChat answers with this error.
-    private func refusal(errcode: Int, errmsg: String) async throws -> Refusal {
+    private func rejection(errcode: Int, errmsg: String) async throws -> Rejection {
         try await SimulatorServer.run(apps: apps) { wechat in
             wechat.arm(SimulatedFault(.body(#"{"errcode":\#(errcode),"errmsg":"\#(errmsg)"}"#), endpoint: .token))
             let outcome = try await makeAPI(wechat.url).fetch(shop, .classic, before: later)
-            guard case .refused(let refusal) = outcome else { throw LabError("not refused: \(outcome)") }
-            return refusal
+            guard case .refused(let rejection) = outcome else { throw LabError("not refused: \(outcome)") }
+            return rejection
         }
     }
 

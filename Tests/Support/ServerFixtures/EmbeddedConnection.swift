@@ -24,7 +24,7 @@ final class EmbeddedConnection {
     /// Runs `body` with a server that has this configuration and does not listen.
     static func withServer(_ yaml: String = TestConfiguration.standard, _ body: (KeeperServer) throws -> Void) throws {
         let configuration = try Configuration(yaml: yaml)
-        let provider = FakeProvider(configuration)
+        let provider = FakeNode(configuration)
         let server = try KeeperServer(
             node: provider,
             traffic: Traffic(configuration),

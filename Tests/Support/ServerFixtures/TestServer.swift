@@ -10,7 +10,7 @@ import Testing
 @testable import HTTPServer
 @testable import KeeperServer
 
-/// A real server on a free port, in front of a `FakeProvider`.
+/// A real server on a free port, in front of a `FakeNode`.
 struct TestServer: Sendable {
     enum Transport: CaseIterable {
         case plain
@@ -18,7 +18,7 @@ struct TestServer: Sendable {
     }
 
     let server: KeeperServer
-    let provider: FakeProvider
+    let provider: FakeNode
     let log: LogBook
     let port: Int
     let services: ServiceGroup
@@ -36,7 +36,7 @@ struct TestServer: Sendable {
     ) async throws {
         var configuration = try Configuration(yaml: yaml)
         configuration.node.listen.port = 0
-        let provider = FakeProvider(configuration)
+        let provider = FakeNode(configuration)
         let log = LogBook()
         let server = try KeeperServer(
             node: provider,

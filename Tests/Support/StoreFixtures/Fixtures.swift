@@ -37,7 +37,7 @@ func credential(version: UInt64, token: String = "plain-token") -> Credential {
     )
 }
 
-func refused(_ reason: StoreRefusal.RedisReason, command: String? = nil) -> StoreError {
+func refused(_ reason: StoreRejection.RedisReason, command: String? = nil) -> StoreError {
     .rejected(.redis(reason, command: command))
 }
 

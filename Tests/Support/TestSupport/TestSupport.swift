@@ -28,7 +28,7 @@ package let repositoryPath: String = {
 
 /// Whether this user may create namespaces, in which a process can be PID 1 or mount a file system.
 package func canUnshare() async -> Bool {
-    let result = try? await Finished(running: "unshare", ["-Urpf", "true"])
+    let result = try? await ProcessResult(running: "unshare", ["-Urpf", "true"])
     return result?.ending == .exited(0)
 }
 

@@ -5,7 +5,7 @@ package enum CallOutcome: Hashable, Sendable {
     /// WeChat responded with an errcode.
     ///
     /// Nothing was rotated.
-    case refused(Refusal)
+    case refused(Rejection)
     /// The request was never sent, so nothing was rotated.
     case notSent(FetchFailure)
     /// WeChat may have processed the request.
@@ -16,7 +16,7 @@ package enum CallOutcome: Hashable, Sendable {
     var contact: Contact {
         switch self {
         case .issued: .met
-        case .refused(let refusal): refusal.failure.contact
+        case .refused(let rejection): rejection.failure.contact
         case .notSent(let failure), .unknown(let failure, _): failure.contact
         }
     }

@@ -149,7 +149,7 @@ struct CredentialPool {
     /// Handles another node's response to a forwarded request.
     ///
     /// `answer` is nil if there was no response.
-    mutating func forwarded(_ forward: Forward, _ answer: RefreshAnswer?, _ context: inout NodeContext) {
+    mutating func forwarded(_ forward: Forward, _ answer: RefreshResponse?, _ context: inout NodeContext) {
         let id = forward.request.credentialID
         update(id, &context) { keeper, context in keeper.forwarded(forward, answer, context) }
 
@@ -196,7 +196,7 @@ struct CredentialPool {
         let entry = entries.values[index]
         setTimers(for: entry, context)
         if !id.isTicket {
-            passOn(entry.keeper.tokenForTickets, toTicketsOf: id.app, &context)
+            forward(entry.keeper.tokenForTickets, toTicketsOf: id.app, &context)
         }
     }
 
@@ -217,7 +217,7 @@ struct CredentialPool {
         }
     }
 
-    private mutating func passOn(_ token: Token?, toTicketsOf app: AppID, _ context: inout NodeContext) {
+    private mutating func forward(_ token: Token?, toTicketsOf app: AppID, _ context: inout NodeContext) {
         for type in TicketType.allCases {
             let id = CredentialID(app, ticket: type)
             guard isConfigured(id), entries[id]?.keeper.parentToken != token else { continue }

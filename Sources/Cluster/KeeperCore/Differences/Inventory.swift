@@ -24,7 +24,7 @@ package struct Inventory: Equatable, Codable, Sendable {
         /// A client's keys and their expiry times.
         case keys
         /// A client's permissions: `can`, `apps`, `calls` and `from`.
-        case rights
+        case permissions
         /// All other settings that affect behaviour.
         case settings
     }

@@ -13,7 +13,7 @@ package indirect enum Event: Sendable {
     case called(CredentialID, CallOutcome)
     case probed(CredentialID, ProbeOutcome)
     /// The other node's response, or nil if there was none or it failed authentication.
-    case forwarded(Forward, RefreshAnswer?)
+    case forwarded(Forward, RefreshResponse?)
     /// A caller requests a refresh.
     ///
     /// It gets exactly one `answer` within `Schedule.maxRefreshWait`.

@@ -18,7 +18,7 @@ extension CredentialKeeper {
     }
 
     /// The response for the waiting callers, or nil if they must keep waiting for our next step or for the leader.
-    func answer(to request: RefreshRequest, since: Instant, _ context: NodeContext) -> RefreshAnswer? {
+    func answer(to request: RefreshRequest, since: Instant, _ context: NodeContext) -> RefreshResponse? {
         guard !activity.isStoringResult else { return nil }
 
         let callsWeChat = duty(context).callsWeChat
@@ -36,7 +36,7 @@ extension CredentialKeeper {
         }
     }
 
-    private func answerReport(of reported: Fingerprint, since: Instant, _ context: NodeContext) -> RefreshAnswer? {
+    private func answerReport(of reported: Fingerprint, since: Instant, _ context: NodeContext) -> RefreshResponse? {
         let now = context.now
         let usable = usableCredential(at: now)
 
@@ -57,7 +57,7 @@ extension CredentialKeeper {
     }
 
     /// The response when there is no usable token, or nil if the next fetch is soon enough for callers to wait for it.
-    private func answerWithoutToken(_ context: NodeContext) -> RefreshAnswer? {
+    private func answerWithoutToken(_ context: NodeContext) -> RefreshResponse? {
         if let failure = retry.answerDuringBackoff(at: context.now) { return failure }
         guard !activity.isBusy, let nextFetch = nextFetchTime(context) else { return nil }
 
@@ -65,7 +65,7 @@ extension CredentialKeeper {
         return wait > Schedule.maxRefreshWait ? .tooSoon(retryAfter: wait) : nil
     }
 
-    private func answerForcedRefresh(since: Instant, _ context: NodeContext) -> RefreshAnswer? {
+    private func answerForcedRefresh(since: Instant, _ context: NodeContext) -> RefreshResponse? {
         let now = context.now
         let isDoneHere = forcedRefreshEndedAt > since
         let isDoneElsewhere = adoptedAt > since && usableCredential(at: now)?.cause == .forced
@@ -80,7 +80,7 @@ extension CredentialKeeper {
         return wait > .zero ? .tooSoon(retryAfter: wait) : nil
     }
 
-    private func answerRenewal(held: Fingerprint?, since: Instant, _ context: NodeContext) -> RefreshAnswer? {
+    private func answerRenewal(held: Fingerprint?, since: Instant, _ context: NodeContext) -> RefreshResponse? {
         guard duty(context).callsWeChat else { return nil }
         if let usable = usableCredential(at: context.now), usable.fingerprint != held {
             return grant(since: since, context)
@@ -93,15 +93,15 @@ extension CredentialKeeper {
     }
 
     /// Responds to a lookup, which never waits.
-    private func answerLookup(since: Instant, _ context: NodeContext) -> RefreshAnswer {
+    private func answerLookup(since: Instant, _ context: NodeContext) -> RefreshResponse {
         guard !liveness.isInDoubt else { return .nothingToOffer }
         return grant(since: since, context) ?? .nothingToOffer
     }
 
     /// A response with the usable credential, or nil if there is none.
-    private func grant(since: Instant, isStillValid: Bool = false, _ context: NodeContext) -> RefreshAnswer? {
+    private func grant(since: Instant, isStillValid: Bool = false, _ context: NodeContext) -> RefreshResponse? {
         guard let usable = usableCredential(at: context.now) else { return nil }
-        let grant = RefreshAnswer.Grant(
+        let grant = RefreshResponse.Grant(
             credential: usable,
             time: context.now,
             isRefreshed: adoptedAt > since,

@@ -113,10 +113,10 @@ extension CredentialKeeper {
         switch outcome {
         case .issued(let token, let life):
             received(makeCredential(token, life: life, from: fetch, context), from: fetch, &context)
-        case .refused(let refusal):
+        case .refused(let rejection):
             // `force_refresh` has its own quota. Running out of it must not delay ordinary renewals.
-            let reaction = fetch.kind == .stableForced ? .backOff : refusal.reaction
-            failedHarmlessly(fetch, refusal.failure, reaction: reaction, &context)
+            let reaction = fetch.kind == .stableForced ? .backOff : rejection.reaction
+            failedHarmlessly(fetch, rejection.failure, reaction: reaction, &context)
         case .unknown(let failure, let isLate) where fetch.kind.rotates:
             mayHaveRotated(fetch, failure, isLate: isLate, &context)
         case .notSent(let failure), .unknown(let failure, _):
@@ -135,7 +135,7 @@ extension CredentialKeeper {
     private mutating func failedHarmlessly(
         _ fetch: Fetch,
         _ failure: FetchFailure,
-        reaction: Refusal.Reaction?,
+        reaction: Rejection.Reaction?,
         _ context: inout NodeContext
     ) {
         let backoff = retry.backOff(after: failure, reaction: reaction, jitter: jitter, context)

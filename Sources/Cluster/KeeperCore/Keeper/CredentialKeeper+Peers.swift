@@ -40,7 +40,7 @@ extension CredentialKeeper {
     /// Handles another node's response to our own request or to one that we forwarded for a caller.
     ///
     /// `answer` is nil if there was no response.
-    mutating func forwarded(_ forward: Forward, _ answer: RefreshAnswer?, _ context: NodeContext) {
+    mutating func forwarded(_ forward: Forward, _ answer: RefreshResponse?, _ context: NodeContext) {
         if case .asking(let awaited) = activity, awaited == forward {
             activity = .idle
             inquiry.requestEnded(at: context.now)
@@ -81,7 +81,8 @@ extension CredentialKeeper {
     }
 
     /// Applies the last leader's response the way a follower normally applies the record.
-    private mutating func heardFromLeader(_ answer: RefreshAnswer, to request: RefreshRequest, _ context: NodeContext) {
+    private mutating func heardFromLeader(_ answer: RefreshResponse, to request: RefreshRequest, _ context: NodeContext)
+    {
         switch answer {
         case .token(let grant) where grant.credential.matches(spec):
             if current?.token == grant.credential.token {

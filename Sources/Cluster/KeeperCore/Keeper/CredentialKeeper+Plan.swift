@@ -14,7 +14,7 @@ extension CredentialKeeper {
 
         // The store may be back, but its record is out of date until the leader has fetched again.
         let awaitsLeadersResult = !situation.isLeader && (isProvisional || situation.leaderHasProvisional)
-        guard situation.isWithoutStore || awaitsLeadersResult else { return ordinary }
+        guard situation.isStoreUnavailable || awaitsLeadersResult else { return ordinary }
 
         let canRelyOnLeader = situation.canAskLeader && context.now >= inquiry.leaderUnableUntil
         return canRelyOnLeader ? .ask : .standIn
@@ -120,7 +120,7 @@ extension CredentialKeeper {
             planFetch(.reconcile, &plan, context)
         }
         // The marks stay until the store is back, but a plain call shows which token a forced refresh left behind.
-        if let doubtSince = liveness.doubtSince, context.situation.isWithoutStore {
+        if let doubtSince = liveness.doubtSince, context.situation.isStoreUnavailable {
             planFetch(.reconcile, notBefore: doubtSince + context.situation.maxCallWindow, &plan, context)
         }
     }
@@ -195,7 +195,7 @@ extension CredentialKeeper {
 
     /// During a store outage, asks the peers in turn for a credential that this node cannot fetch itself.
     private func planLookup(_ plan: inout Plan, _ context: NodeContext) {
-        guard context.situation.isWithoutStore else { return }
+        guard context.situation.isStoreUnavailable else { return }
         // This may be the only node that has lost the store, and the others may have replaced the classic token.
         let mayMissRotation = policy.fetchRotates && context.situation.isIsolated
         let cannotReachWeChat = duty(context) == .standIn && retry.showsWeChatOutOfReach
@@ -224,7 +224,7 @@ extension CredentialKeeper {
             if context.situation.isIsolated {
                 plan.consider(.probe, at: watch.nextExtraCheck)
             }
-            if context.situation.isWithoutStore, demand.hasReport {
+            if context.situation.isStoreUnavailable, demand.hasReport {
                 let endOfLastVerdict = watch.lastProbeEnd.map { $0 + Schedule.verdictLife }
                 plan.consider(.probe, at: endOfLastVerdict ?? context.now)
             }

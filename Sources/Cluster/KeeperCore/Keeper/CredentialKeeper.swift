@@ -60,7 +60,7 @@ struct CredentialKeeper {
     var watch = Watch()
     var retry = Retry()
     var limiter = RotationLimiter()
-    var inquiry = Inquiry()
+    var inquiry = PeerPolling()
 
     init(_ spec: CredentialSpec, isAwaited: Bool, jitter: Double) {
         self.spec = spec
@@ -176,9 +176,9 @@ struct CredentialKeeper {
             lastEarlyDeath: liveness.lastEarlyDeath,
             isStopped: retry.isStopped,
             isAwaited: isAwaited,
-            isWithoutStore: context.situation.isWithoutStore,
+            isStoreUnavailable: context.situation.isStoreUnavailable,
             isWithheld: context.situation.isIsolated && needsRotation,
-            isOutOfStep: isOutOfStep(context)
+            isOutOfSync: isOutOfSync(context)
         )
     }
 
@@ -195,7 +195,7 @@ struct CredentialKeeper {
     }
 
     /// Whether this classic token is a reason to send callers to other nodes.
-    private func isOutOfStep(_ context: NodeContext) -> Bool {
+    private func isOutOfSync(_ context: NodeContext) -> Bool {
         guard context.situation.isIsolated else { return false }
         if cannotBeWatched, watch.lastProbeFailure != .refused { return true }
 

@@ -99,7 +99,7 @@ struct Waiters {
     }
 
     /// Handles the leader's response, which is nil if there was none.
-    mutating func forwarded(_ forward: Forward, _ answer: RefreshAnswer?, _ context: inout NodeContext) {
+    mutating func forwarded(_ forward: Forward, _ answer: RefreshResponse?, _ context: inout NodeContext) {
         guard let index = questions.firstIndex(where: { $0.forward == forward }) else { return }
         if let answer, answer.isFinal {
             close(index, with: answer, &context)
@@ -109,7 +109,7 @@ struct Waiters {
         }
     }
 
-    mutating func answerAll(_ answer: RefreshAnswer, _ context: inout NodeContext) {
+    mutating func answerAll(_ answer: RefreshResponse, _ context: inout NodeContext) {
         while !questions.isEmpty {
             close(0, with: answer, &context)
         }
@@ -129,7 +129,7 @@ struct Waiters {
         questions[index].forward = keeper.forward(questions[index].request, to: leader, &context)
     }
 
-    private mutating func close(_ index: Int, with answer: RefreshAnswer, _ context: inout NodeContext) {
+    private mutating func close(_ index: Int, with answer: RefreshResponse, _ context: inout NodeContext) {
         let question = questions.remove(at: index)
         for caller in question.callers {
             context.answer(caller.id, answer)

@@ -5,9 +5,9 @@ package enum ClusterAlarm: Hashable, Sendable {
     case notReady(NodeHealth.ReasonNotReady)
     /// The cause is nil until the first command has failed.
     case storeUnreachable(cause: StoreError?)
-    case storeRefuses(StoreRefusal)
+    case storeRefuses(StoreRejection)
     /// A single node cannot use its disk. Nil means that the disk is too slow.
-    case stateFile(StoreRefusal?)
+    case stateFile(StoreRejection?)
     /// The store holds something that was written without this cluster's secret.
     case foreignWriting
     case noLeader

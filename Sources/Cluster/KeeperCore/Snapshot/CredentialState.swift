@@ -43,13 +43,13 @@ package struct CredentialState: Equatable, Sendable {
     /// Whether the node has seen neither a token nor a failure for this app since it started.
     var isAwaited = false
     /// Whether the store has been unavailable for `Schedule.outageAfter`.
-    var isWithoutStore = false
+    var isStoreUnavailable = false
     /// Whether the token is not served because it is dead and the node is isolated.
     ///
     /// Other nodes may have a new token, and a load balancer tries them only if this node responds with an error.
     var isWithheld = false
     /// Whether the node is isolated, and either cannot check the token or has found it dead and reaches no peer.
-    var isOutOfStep = false
+    var isOutOfSync = false
 
     package var id: CredentialID { spec.id }
     var policy: TokenPolicy { spec.tokenType.policy }
@@ -94,7 +94,7 @@ package struct CredentialState: Equatable, Sendable {
     private var gracePeriod: Duration {
         guard policy.hasGapAtExpiry else { return .zero }
         // If the last leader dies just as the token expires, our request to it must time out before we may fetch.
-        return isWithoutStore ? Schedule.weComGrace + Schedule.answerWait : Schedule.weComGrace
+        return isStoreUnavailable ? Schedule.weComGrace + Schedule.answerWait : Schedule.weComGrace
     }
 
     private func promisedTimeLeft(of credential: Credential, at now: Instant) -> Duration {
@@ -137,7 +137,7 @@ package struct CredentialState: Equatable, Sendable {
 
     func alarms(isSingleNode: Bool, at now: Instant) -> [ClusterAlarm] {
         var alarms: [ClusterAlarm] = []
-        let waitsForRedis = policy.fetchRotates && isWithoutStore && !isSingleNode
+        let waitsForRedis = policy.fetchRotates && isStoreUnavailable && !isSingleNode
         if !works(at: now) {
             alarms.append(.noToken(id, waitsForRedis ? FetchFailure(.needsStore) : reasonForNoToken))
         } else if let credential, waitsForRedis {

@@ -29,7 +29,7 @@ package struct NodeHealth: Equatable, Sendable {
     /// Whether the last tick succeeded.
     package var isStoreReachable: Bool
     /// The error that the store replies with.
-    package var storeRefusal: StoreRefusal?
+    package var storeRejection: StoreRejection?
     /// The time since the store last confirmed the node's state, or nil if it never has.
     package var syncAge: Duration?
     /// Empty if the node is ready.

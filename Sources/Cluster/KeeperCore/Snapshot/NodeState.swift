@@ -33,15 +33,15 @@ package struct NodeState: Sendable {
     /// When the store last confirmed that this node is up to date.
     package var confirmedAt: Instant?
     /// Whether the store has been unavailable for `Schedule.outageAfter`.
-    package var isWithoutStore = false
+    package var isStoreUnavailable = false
     var isStoreReachable = false
-    var storeRefusal: StoreRefusal?
+    var storeRejection: StoreRejection?
     var tickError: StoreError?
     /// When the alarm ends about data that was written without this cluster's secret.
     var foreignDataUntil = Instant.origin
 
     /// Whether the store is reachable and accepts all commands that the tokens need.
-    package var isStoreWorking: Bool { isStoreReachable && storeRefusal == nil }
+    package var isStoreWorking: Bool { isStoreReachable && storeRejection == nil }
 
     /// Whether the store has confirmed this node's state with a tick that was sent at `moment` or later.
     package func isConfirmed(since moment: Instant) -> Bool {
@@ -66,12 +66,12 @@ package struct NodeState: Sendable {
     /// Whether this node is responsible for raising the alarms about apps.
     ///
     /// During a store outage every node is, because none can be sure that another is alive or serves the same tokens.
-    package func reportsOnApps(at now: Instant) -> Bool { isLeader(at: now) || isWithoutStore }
+    package func reportsOnApps(at now: Instant) -> Bool { isLeader(at: now) || isStoreUnavailable }
 
     // MARK: Stepping down
 
     /// Why this node cannot step down, or nil if it can.
-    package func refusalToStepDown(at now: Instant) -> StepDownOutcome? {
+    package func rejectionToStepDown(at now: Instant) -> StepDownOutcome? {
         guard isLeader(at: now) else { return .notLeader(leader(at: now)) }
         return peers.isEmpty ? .noPeer : nil
     }
@@ -92,9 +92,9 @@ package struct NodeState: Sendable {
         leaseEnd = lease.leadsUntil
         epoch = lease.epoch
 
-        isWithoutStore = health.isWithoutStore
+        isStoreUnavailable = health.isStoreUnavailable
         isStoreReachable = health.isStoreReachable
-        storeRefusal = health.refusal
+        storeRejection = health.rejection
         tickError = health.tickError
     }
 

@@ -118,7 +118,7 @@ package struct Snapshot: Sendable {
             epoch: node.epoch,
             leaseLeft: leader == nil ? nil : node.leaseEnd - now,
             isStoreReachable: node.isStoreReachable,
-            storeRefusal: node.storeRefusal,
+            storeRejection: node.storeRejection,
             syncAge: node.confirmedAt.map { (now - $0).atLeastZero },
             reasonsNotReady: reasonsNotReady(at: now),
             isStale: now >= node.staleAt,
@@ -147,7 +147,7 @@ package struct Snapshot: Sendable {
             case .starting: node.confirmedAt == nil && (credentials.isEmpty || awaitsAnyToken(at: now))
             case .appsNotAskedYet: node.awaitsLeader && awaitsAnyToken(at: now)
             case .noValidToken: lacksEveryToken(at: now)
-            case .outOfStep: credentials.values.contains(where: \.isOutOfStep)
+            case .outOfStep: credentials.values.contains(where: \.isOutOfSync)
             }
         }
     }
@@ -165,7 +165,7 @@ package struct Snapshot: Sendable {
     /// A node that starts during a store outage cannot get classic tokens. It stays not ready, so that callers use the
     /// other nodes, until their tokens must have expired too.
     private func awaitsAnyToken(at now: Instant) -> Bool {
-        let hasGivenUpOnStore = node.isWithoutStore && now.sinceOrigin >= Schedule.classicLife
+        let hasGivenUpOnStore = node.isStoreUnavailable && now.sinceOrigin >= Schedule.classicLife
         return credentials.values.contains { state in
             let isHopeless = hasGivenUpOnStore && state.policy.fetchRotates
             return state.isAwaited && !isHopeless
@@ -219,8 +219,8 @@ package struct Snapshot: Sendable {
     }
 
     private func storeOrLeaseAlarm(at now: Instant) -> ClusterAlarm? {
-        if let refusal = node.storeRefusal {
-            return isSingleNode ? .stateFile(refusal) : .storeRefuses(refusal)
+        if let rejection = node.storeRejection {
+            return isSingleNode ? .stateFile(rejection) : .storeRefuses(rejection)
         }
         if !node.isStoreReachable {
             return isSingleNode ? .stateFile(nil) : .storeUnreachable(cause: node.tickError)

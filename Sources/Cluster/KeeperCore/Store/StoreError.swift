@@ -7,12 +7,12 @@ package enum StoreError: Error, Hashable, Codable, Sendable {
     /// The command may have run, or may still run.
     case timedOut
     /// The store replied with an error.
-    case rejected(StoreRefusal)
+    case rejected(StoreRejection)
 
     /// The store's error, or nil if it did not reject the command.
-    package var refusal: StoreRefusal? {
-        guard case .rejected(let refusal) = self else { return nil }
-        return refusal
+    package var rejection: StoreRejection? {
+        guard case .rejected(let rejection) = self else { return nil }
+        return rejection
     }
 }
 

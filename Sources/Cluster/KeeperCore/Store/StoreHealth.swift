@@ -5,52 +5,54 @@ struct StoreHealth {
     /// Whether the last tick succeeded.
     private(set) var isStoreReachable = false
     /// Whether ticks have been failing for `Schedule.outageAfter`.
-    private(set) var isWithoutStore = false
+    private(set) var isStoreUnavailable = false
     private(set) var tickError: StoreError?
     /// The error with which the store rejected the last tick or a recent write.
-    private(set) var refusal: StoreRefusal?
+    private(set) var rejection: StoreRejection?
 
     private var failingSince: Instant?
     /// The error of the last rejected write.
     ///
     /// It is kept for a while, because a store that is out of memory still accepts ticks, and those must not clear
     /// it immediately.
-    private var writeRefusal: StoreRefusal?
-    private var writeRefusalEnd = Instant.origin
+    private var writeRejection: StoreRejection?
+    private var writeRejectionEnd = Instant.origin
 
     mutating func tickSucceeded(_ context: inout NodeContext) {
         if tickError != nil {
             context.note(.storeRecovered)
         }
         isStoreReachable = true
-        isWithoutStore = false
+        isStoreUnavailable = false
         tickError = nil
-        refusal = recentWriteRefusal(at: context.now)
+        rejection = recentWriteRejection(at: context.now)
         failingSince = nil
     }
 
     mutating func tickFailed(_ error: StoreError, _ context: inout NodeContext) {
-        let isNewRefusal = error.refusal != nil && error.refusal != tickError?.refusal
-        if tickError == nil || isNewRefusal {
+        let isNewRejection = error.rejection != nil && error.rejection != tickError?.rejection
+        if tickError == nil || isNewRejection {
             context.note(.storeFailed(error))
         }
 
         let since = failingSince ?? context.now
         isStoreReachable = false
-        isWithoutStore = context.now - since >= Schedule.outageAfter
+        isStoreUnavailable = context.now - since >= Schedule.outageAfter
         tickError = error
-        refusal = error.refusal ?? recentWriteRefusal(at: context.now)
+        rejection = error.rejection ?? recentWriteRejection(at: context.now)
         failingSince = since
     }
 
-    mutating func writeWasRefused(_ newRefusal: StoreRefusal, _ context: inout NodeContext) {
-        if newRefusal != refusal {
-            context.note(.storeFailed(.rejected(newRefusal)))
+    mutating func writeWasRefused(_ newRejection: StoreRejection, _ context: inout NodeContext) {
+        if newRejection != rejection {
+            context.note(.storeFailed(.rejected(newRejection)))
         }
-        refusal = newRefusal
-        writeRefusal = newRefusal
-        writeRefusalEnd = context.now + Schedule.writeRefusalMemory
+        rejection = newRejection
+        writeRejection = newRejection
+        writeRejectionEnd = context.now + Schedule.writeRejectionMemory
     }
 
-    private func recentWriteRefusal(at now: Instant) -> StoreRefusal? { now < writeRefusalEnd ? writeRefusal : nil }
+    private func recentWriteRejection(at now: Instant) -> StoreRejection? {
+        now < writeRejectionEnd ? writeRejection : nil
+    }
 }

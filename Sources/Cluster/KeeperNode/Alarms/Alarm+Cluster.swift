@@ -16,9 +16,9 @@ extension Alarm {
             break
         case .storeUnreachable:
             hiddenSubjects = [Subject(.noLeader)]
-        case .storeRefuses(let refusal):
+        case .storeRefuses(let rejection):
             hiddenSubjects = [Subject(.noLeader)]
-            remedy = String(describing: refusal.redisReason)
+            remedy = String(describing: rejection.redisReason)
         case .foreignWriting:
             isUrgent = true
             isLogged = true

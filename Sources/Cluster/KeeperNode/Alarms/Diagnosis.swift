@@ -21,19 +21,19 @@ package struct Diagnosis: Sendable {
 
     package let snapshot: Snapshot
     package let now: Instant
-    private let addressRefusals: [ClusterAlarm]
+    private let addressRejections: [ClusterAlarm]
     private let posted: AlarmBoard.Alarms
 
     /// Combines the core's alarms in `snapshot` with those from the rest of the node.
     package init(
         _ snapshot: Snapshot,
         at now: Instant,
-        addressRefusals: [ClusterAlarm] = [],
+        addressRejections: [ClusterAlarm] = [],
         posted: AlarmBoard.Alarms = AlarmBoard.Alarms()
     ) {
         self.snapshot = snapshot
         self.now = now
-        self.addressRefusals = addressRefusals
+        self.addressRejections = addressRejections
         self.posted = posted
     }
 
@@ -43,7 +43,7 @@ package struct Diagnosis: Sendable {
     package var alarms: [Alarm] {
         guard !snapshot.node.isDraining else { return [] }
         let shared = reportsOnApps ? posted.shared : []
-        return ((snapshot.alarms(at: now) + addressRefusals).described + posted.own + shared).mostSeriousFirst
+        return ((snapshot.alarms(at: now) + addressRejections).described + posted.own + shared).mostSeriousFirst
     }
 
     /// The alarms that the leader has to send, if this node is a follower.
@@ -80,7 +80,7 @@ package struct Diagnosis: Sendable {
     }
 
     private func coreAlarmsOfAllNodes(_ status: NodeStatus) -> [ClusterAlarm] {
-        var alarms = addressRefusals + status.alarms
+        var alarms = addressRejections + status.alarms
         if !reportsOnApps {
             alarms += snapshot.clusterAlarms(at: now)
         }

@@ -7,7 +7,7 @@ import Synchronization
 /// The alarms about what the core does not see.
 final class NodeAlarms: Sendable {
     /// WeChat rejected this node's address the last time that it used an app's token.
-    private struct AddressRefusal {
+    private struct AddressRejection {
         let app: AppID
         let failure: FetchFailure
         /// The alarm ends then, because there may never be another call that clears it.
@@ -21,7 +21,7 @@ final class NodeAlarms: Sendable {
 
     let board = AlarmBoard()
 
-    private let addressRefusals = Mutex<[AppID: AddressRefusal]>([:])
+    private let addressRejections = Mutex<[AppID: AddressRejection]>([:])
     private let directory: CurrentDirectory
     private let clock: NodeClock
 
@@ -31,15 +31,15 @@ final class NodeAlarms: Sendable {
     }
 
     func diagnosis(of snapshot: Snapshot) -> Diagnosis {
-        let refusals = currentRefusals.sorted { $0.app < $1.app }
-        return Diagnosis(snapshot, at: clock.now, addressRefusals: refusals.map(\.alarm), posted: posted)
+        let rejections = currentRejections.sorted { $0.app < $1.app }
+        return Diagnosis(snapshot, at: clock.now, addressRejections: rejections.map(\.alarm), posted: posted)
     }
 
     /// The value of `Member.concerns`: the first of this node's own alarms on each topic, as far as they fit.
     var forHeartbeat: [String] {
         var concerns = posted.own.mostSeriousFirst.grouped(by: \.subject.topic).map { Concern($0[0]) }
-        if let refusal = currentRefusals.min(by: { $0.app < $1.app }) {
-            concerns.insert(Concern(AlarmGroup(alarms: [refusal.alarm])), at: 0)
+        if let rejection = currentRejections.min(by: { $0.app < $1.app }) {
+            concerns.insert(Concern(AlarmGroup(alarms: [rejection.alarm])), at: 0)
         }
 
         var encoded = concerns.map { String(utf8: JSON.encode($0)) }
@@ -50,9 +50,9 @@ final class NodeAlarms: Sendable {
     }
 
     /// Raises an alarm for a day at most, or clears it with nil.
-    func setAddressRefusal(_ failure: FetchFailure?, of app: AppID) {
-        let refusal = failure.map { AddressRefusal(app: app, failure: $0, until: clock.now + Schedule.day) }
-        addressRefusals.withLock { $0[app] = refusal }
+    func setAddressRejection(_ failure: FetchFailure?, of app: AppID) {
+        let rejection = failure.map { AddressRejection(app: app, failure: $0, until: clock.now + Schedule.day) }
+        addressRejections.withLock { $0[app] = rejection }
     }
 
     private var posted: AlarmBoard.Alarms {
@@ -67,9 +67,9 @@ final class NodeAlarms: Sendable {
         }
     }
 
-    private var currentRefusals: [AddressRefusal] {
-        let refusals = addressRefusals.withLock { $0 }
+    private var currentRejections: [AddressRejection] {
+        let rejections = addressRejections.withLock { $0 }
         let now = clock.now
-        return refusals.values.filter { now < $0.until && directory[$0.app] != nil }
+        return rejections.values.filter { now < $0.until && directory[$0.app] != nil }
     }
 }

@@ -35,7 +35,7 @@ struct HistoryReader: Sendable {
         self.store = store
     }
 
-    /// See `Provider.history(of:limit:)`.
+    /// See `NodeAPI.history(of:limit:)`.
     func read(of app: AppID?, limit: Int) async throws(StoreError) -> History {
         // The entries of one app may be anywhere in the list.
         let needsAllEntries = app != nil || limit > Self.shortLength

@@ -79,7 +79,7 @@ struct ActionPerformer: Sendable {
         return account == plannedAccount ? app : nil
     }
 
-    private func send(_ forward: Forward) async -> RefreshAnswer? {
+    private func send(_ forward: Forward) async -> RefreshResponse? {
         do {
             return try await peers.send(forward)
         } catch {

@@ -14,7 +14,7 @@ struct LoopInbox: Sendable {
     }
 
     typealias Observer = AsyncStream<Progress>.Continuation
-    typealias Caller = AsyncStream<RefreshAnswer>.Continuation
+    typealias Caller = AsyncStream<RefreshResponse>.Continuation
 
     enum Input: Sendable {
         case timerFired
@@ -62,8 +62,8 @@ struct LoopInbox: Sendable {
     /// Queues a request and waits for the core's response.
     ///
     /// Returns nil if the task is cancelled or the loop ends first.
-    func refresh(_ request: RefreshRequest, isForwarded: Bool) async -> RefreshAnswer? {
-        let (answers, caller) = AsyncStream<RefreshAnswer>.makeStream()
+    func refresh(_ request: RefreshRequest, isForwarded: Bool) async -> RefreshResponse? {
+        let (answers, caller) = AsyncStream<RefreshResponse>.makeStream()
         guard post(.refresh(request, isForwarded: isForwarded, caller: caller)) else { return nil }
         return await answers.first { _ in true }
     }

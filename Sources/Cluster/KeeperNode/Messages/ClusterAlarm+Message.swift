@@ -10,10 +10,10 @@ extension ClusterAlarm {
             reason.message
         case .storeUnreachable(let cause):
             .redisUnreachable(cause: cause?.message)
-        case .storeRefuses(let refusal):
-            refusal.message
-        case .stateFile(let refusal):
-            refusal?.message ?? .diskSlow
+        case .storeRefuses(let rejection):
+            rejection.message
+        case .stateFile(let rejection):
+            rejection?.message ?? .diskSlow
         case .foreignWriting:
             Message(
                 code: "redis-foreign",

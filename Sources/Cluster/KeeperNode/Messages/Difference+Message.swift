@@ -56,7 +56,7 @@ extension Difference.Kind {
                         """
                 )
             )
-        case .unequal(.client(let client), .rights):
+        case .unequal(.client(let client), .permissions):
             Message(
                 code: "clients-differ.rights",
                 severity: .warning,

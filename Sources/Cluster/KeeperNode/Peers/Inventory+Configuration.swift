@@ -18,7 +18,7 @@ extension Inventory {
         for client in clients {
             items[.client(client.id)] = [
                 .keys: keyring.inventoryHash(of: client.keyFacts),
-                .rights: keyring.inventoryHash(of: client.rightFacts),
+                .permissions: keyring.inventoryHash(of: client.permissionFacts),
                 .settings: keyring.inventoryHash(of: client.limitFacts),
             ]
         }

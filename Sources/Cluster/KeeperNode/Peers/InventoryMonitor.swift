@@ -86,7 +86,11 @@ final class InventoryMonitor: Sendable {
         await withTaskGroup(of: Finding?.self) { group in
             for peer in node.peers {
                 group.addTask {
-                    await self.compare(with: peer, hasHeartbeats: !node.isWithoutStore, previous: previous[peer.name])
+                    await self.compare(
+                        with: peer,
+                        hasHeartbeats: !node.isStoreUnavailable,
+                        previous: previous[peer.name]
+                    )
                 }
             }
 

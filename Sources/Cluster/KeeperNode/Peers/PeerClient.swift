@@ -25,7 +25,7 @@ struct PeerClient: Sendable {
     }
 
     /// Forwards a refresh, with a timeout of `Forward.timeout` per attempt.
-    func send(_ forward: Forward) async throws(Message) -> RefreshAnswer {
+    func send(_ forward: Forward) async throws(Message) -> RefreshResponse {
         let reply = try await ask(.refresh(forward.request), of: forward.node, timeout: forward.timeout)
         guard case .answer(let answer) = reply else { throw .forwardFailed(to: forward.node, error: "wrong reply") }
         return answer

@@ -32,7 +32,7 @@ struct PeerRequest: Codable {
     }
 
     enum Reply: Codable, Equatable {
-        case answer(RefreshAnswer)
+        case answer(RefreshResponse)
         case inventory(Inventory)
         case inventoryDigest(Fingerprint)
         case stepDown(StepDownOutcome)

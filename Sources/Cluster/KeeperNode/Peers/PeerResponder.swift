@@ -16,23 +16,23 @@ package final class PeerResponder: Sendable {
     /// A request is valid this long before and after its time.
     private static let tolerance = Duration.seconds(60)
 
-    private let provider: any Provider
+    private let node: any NodeAPI
     private let keyring: Keyring
     private let logger: Logger
     private let clock = PeerClock()
     private let nonces = Mutex(RecentNonces(retention: tolerance * 2))
 
-    package init(provider: any Provider, logger: Logger) {
-        self.provider = provider
+    package init(node: any NodeAPI, logger: Logger) {
+        self.node = node
         self.logger = logger
-        let cluster = provider.directory.value.configuration.clusterName
-        keyring = provider.keyring.derived(for: PeerRequest.purpose(in: cluster))
+        let cluster = node.directory.value.configuration.clusterName
+        keyring = node.keyring.derived(for: PeerRequest.purpose(in: cluster))
     }
 
     /// Returns the encrypted reply, or nil unless the body is a new request from a node of this cluster.
     package func answer(_ body: [UInt8]) async -> [UInt8]? {
         guard let request = decrypt(body) else { return nil }
-        guard request.recipient == provider.state.me.incarnation else { return encrypt(.wrongRecipient, for: request) }
+        guard request.recipient == node.state.me.incarnation else { return encrypt(.wrongRecipient, for: request) }
 
         let now = clock.now
         let validTimes = (now - Self.tolerance)...(now + Self.tolerance)
@@ -58,15 +58,15 @@ package final class PeerResponder: Sendable {
                 "forwarded refresh",
                 metadata: ["app.id": "\(request.credentialID)", "request": "\(request.trace ?? "")"]
             )
-            return .answer(await provider.refresh(request, isForwarded: true))
+            return .answer(await node.refresh(request, isForwarded: true))
         case .inventory:
-            return .inventory(provider.inventory)
+            return .inventory(node.inventory)
         case .inventoryDigest:
-            return .inventoryDigest(provider.inventoryDigest)
+            return .inventoryDigest(node.inventoryDigest)
         case .catchUp(let header):
-            return .caughtUp(await provider.catchUp(with: header))
+            return .caughtUp(await node.catchUp(with: header))
         case .stepDown(let client):
-            return .stepDown(await provider.stepDown(for: client))
+            return .stepDown(await node.stepDown(for: client))
         }
     }
 

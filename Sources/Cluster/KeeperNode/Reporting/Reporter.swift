@@ -10,7 +10,7 @@ import Synchronization
 ///
 /// Every notice that belongs in the history is also logged as an audit line, with `"audit": true`.
 final class Reporter: Sendable {
-    let measurements = Mutex(Measurements())
+    let measurements = Mutex(NodeMetrics())
 
     private let node: NodeName
     private let isSingleNode: Bool
@@ -119,8 +119,8 @@ final class Reporter: Sendable {
     }
 
     private func message(about error: StoreError) -> Message {
-        if case .rejected(let refusal) = error {
-            return refusal.message
+        if case .rejected(let rejection) = error {
+            return rejection.message
         }
         return isSingleNode ? .diskSlow : .redisUnreachable(cause: error.message)
     }

@@ -86,8 +86,8 @@ final class ScriptRunner: Sendable {
             }
             return isReplicated
         } catch {
-            if let refusal = StoreError(error).refusal {
-                logger.log(refusal.message, on: .replication)
+            if let rejection = StoreError(error).rejection {
+                logger.log(rejection.message, on: .replication)
             }
             return false
         }
@@ -166,7 +166,7 @@ final class ScriptRunner: Sendable {
                 let reply = try await connection.run(scripts.compare(batch), before: deadline)
                 damaged += scripts.damagedEntries(among: batch, in: reply)
             } catch {
-                guard error.refusalReason != nil else { throw error }
+                guard error.rejectionReason != nil else { throw error }
                 damaged += batch
             }
         }

@@ -10,12 +10,12 @@ actor HealthCache {
     private static let minLife = Duration.milliseconds(2)
     private static let lifePerCredential = Duration.microseconds(25)
 
-    private let provider: any Provider
+    private let node: any NodeAPI
     private var latest: Response?
     private var validUntil = Instant.origin
 
-    init(provider: any Provider) {
-        self.provider = provider
+    init(node: any NodeAPI) {
+        self.node = node
     }
 
     /// It is the time of the question that counts, so those who have waited for a response to be made all share it.
@@ -24,8 +24,8 @@ actor HealthCache {
             return latest
         }
 
-        let snapshot = provider.snapshot
-        let now = provider.now
+        let snapshot = node.snapshot
+        let now = node.now
         let document = HealthDocument(snapshot.health(at: now), isSingleNode: snapshot.isSingleNode)
         let response = Response(json: document, status: document.ready ? .ok : .serviceUnavailable)
 

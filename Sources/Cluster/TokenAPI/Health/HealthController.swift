@@ -6,28 +6,28 @@ import KeeperNode
 
 /// What load balancers and supervisors ask without a key; no answer names an app or an address.
 struct HealthController: Sendable {
-    private let provider: any Provider
+    private let node: any NodeAPI
     private let cache: HealthCache
 
-    init(provider: any Provider) {
-        self.provider = provider
-        cache = HealthCache(provider: provider)
+    init(node: any NodeAPI) {
+        self.node = node
+        cache = HealthCache(node: node)
     }
 
     /// `GET /livez`: ignores Redis and WeChat, so that their outages never get a node restarted.
     func liveness(_ request: Request, context: RouteContext) -> Response {
-        let isAlive = provider.now - provider.state.lastEventAt < Schedule.stuckAfter
+        let isAlive = node.now - node.state.lastEventAt < Schedule.stuckAfter
         return Response(json: ["alive": isAlive], status: isAlive ? .ok : .serviceUnavailable)
     }
 
     /// `GET /leader`.
     func leadership(_ request: Request, context: RouteContext) -> Response {
-        let isLeader = provider.state.isLeader(at: provider.now)
+        let isLeader = node.state.isLeader(at: node.now)
         return Response(json: ["leader": isLeader], status: isLeader ? .ok : .serviceUnavailable)
     }
 
     /// `GET /readyz` and `GET /health`.
     func readiness(_ request: Request, context: RouteContext) async -> Response {
-        await cache.response(askedAt: provider.now)
+        await cache.response(askedAt: node.now)
     }
 }

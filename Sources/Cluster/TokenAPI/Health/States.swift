@@ -30,7 +30,7 @@ extension RedisState {
     package init(_ health: NodeHealth, isSingleNode: Bool) {
         if isSingleNode {
             self = .notConfigured
-        } else if health.storeRefusal != nil {
+        } else if health.storeRejection != nil {
             self = .refusing
         } else {
             self = health.isStoreReachable ? .reachable : .unreachable

@@ -20,13 +20,13 @@ package struct MetricsController: Sendable {
 
     package static let path = "/metrics"
 
-    private let provider: any Provider
+    private let node: any NodeAPI
     private let sources: [any MetricsSource]
     private let renderQueue: RenderQueue
 
     /// Serves the node's own metrics, followed by those of `sources`.
-    package init(provider: any Provider, sources: [any MetricsSource], renderQueue: RenderQueue) {
-        self.provider = provider
+    package init(node: any NodeAPI, sources: [any MetricsSource], renderQueue: RenderQueue) {
+        self.node = node
         self.sources = sources
         self.renderQueue = renderQueue
     }
@@ -34,7 +34,7 @@ package struct MetricsController: Sendable {
     package var route: Route { Route(.get, Self.path, for: .client(.observe), parameters: ["apps"], use: metrics) }
 
     /// `GET /metrics`.
-    func metrics(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+    func metrics(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         let scope = try context.query.choice("apps", of: Scope.self) ?? .unhealthy
         let slot = try renderQueue.admit(context)
         let directory = context.requester.directory
@@ -45,9 +45,9 @@ package struct MetricsController: Sendable {
     }
 
     private func text(scope: Scope, directory: Directory) -> String {
-        let diagnosis = provider.diagnosis
+        let diagnosis = node.diagnosis
         let status = diagnosis.snapshot.status(at: diagnosis.now)
-        let measurements = provider.measurements
+        let measurements = node.measurements
         let detailed = scope == .all ? status.credentials : unhealthy(among: status.credentials)
 
         var metrics = MetricsText(listsAllApps: scope == .all)

@@ -23,7 +23,7 @@ extension MetricsText {
     }
 
     mutating func add(_ alarms: [Alarm]) {
-        var counts = Tally<ClusterAlarm.Kind>().counts
+        var counts = LabeledCounter<ClusterAlarm.Kind>().counts
         for alarm in alarms {
             counts[alarm.kind, default: 0] += 1
         }
@@ -32,11 +32,11 @@ extension MetricsText {
 
     /// Sums up the credentials by their token type, whose label is `line`.
     mutating func addSummary(of credentials: [CredentialStatus]) {
-        var states: [String: Tally<CredentialCondition>] = [:]
+        var states: [String: LabeledCounter<CredentialCondition>] = [:]
         var minSecondsLeft: [String: Int] = [:]
         for credential in credentials {
             let type = credential.tokenType.name
-            states[type, default: Tally()].increment(credential.state)
+            states[type, default: LabeledCounter()].increment(credential.state)
             if credential.secondsLeft > 0 {
                 minSecondsLeft[type] = min(minSecondsLeft[type, default: .max], Int(credential.secondsLeft))
             }
@@ -66,10 +66,10 @@ extension MetricsText {
         }
     }
 
-    /// Alerts and dashboards depend on the metrics' names, so these differ from those of `Measurements`.
+    /// Alerts and dashboards depend on the metrics' names, so these differ from those of `NodeMetrics`.
     ///
     /// In them a "renewal" is a tick, and a "refresh" is a caller's request if it is "asked", but otherwise a fetch.
-    mutating func addCounters(of counts: Measurements) {
+    mutating func addCounters(of counts: NodeMetrics) {
         add("ticks_total", "Ticks sent to the store; each renews or looks at the lease.", counts.ticks.count)
         add("renewals_failed_total", "Ticks that failed; this does not count renewals of tokens.", counts.failedTicks)
         add("terms_total", "Terms won, by how the previous one ended.", by: "before", counts.terms.counts)
@@ -112,7 +112,7 @@ extension MetricsText {
         )
     }
 
-    mutating func addDurations(of counts: Measurements) {
+    mutating func addDurations(of counts: NodeMetrics) {
         add("lease_renewal_seconds", "Duration of ticks, on leaders and followers alike.", histogram: counts.ticks)
         add("wechat_call_seconds", "Duration of calls to fetch or check a credential.", histogram: counts.calls)
         add("forward_seconds", "Duration of requests for a credential to other nodes.", histogram: counts.forwards)

@@ -19,7 +19,7 @@ package protocol PassProvider: Sendable {
     /// Returns the app whose tickets a pass or a key may read, or nil if `accessToken` is neither.
     ///
     /// - Throws: If it is one, but has expired or lacks the permission.
-    func app(openedBy accessToken: String, for request: ReadRequest) throws(Failure) -> App?
+    func app(openedBy accessToken: String, for request: ReadRequest) throws(APIError) -> App?
 }
 
 /// WeChat's own paths, for SDKs that only get another base URL: the same parameters, leniency and errcodes.
@@ -46,12 +46,12 @@ struct DropInController: Sendable {
     // MARK: Tokens
 
     /// `GET` or `POST /cgi-bin/token`.
-    func token(_ request: ReadRequest) throws(Failure) -> JSONResponse {
+    func token(_ request: ReadRequest) throws(APIError) -> JSONResponse {
         try grant(logIn(with: request.parameters, from: request.requester))
     }
 
     /// WeCom's `GET /cgi-bin/gettoken`, where the secret alone says which application is meant.
-    func weComToken(_ request: ReadRequest) throws(Failure) -> JSONResponse {
+    func weComToken(_ request: ReadRequest) throws(APIError) -> JSONResponse {
         let parameters = try request.parameters
         let apps = request.requester.directory.apps(ofCorporation: try parameters.require("corpid", errcode: 41_002))
         let secret = try parameters.require("corpsecret", errcode: 41_004)
@@ -60,14 +60,14 @@ struct DropInController: Sendable {
     }
 
     /// `POST /cgi-bin/stable_token`; nil with `force_refresh`, which has to wait for the leader.
-    func stableTokenFromMemory(_ request: ReadRequest) throws(Failure) -> JSONResponse? {
+    func stableTokenFromMemory(_ request: ReadRequest) throws(APIError) -> JSONResponse? {
         let (parameters, isForced) = try stableTokenParameters(of: request)
         if isForced { return nil }
         return try grant(logIn(with: parameters, from: request.requester))
     }
 
     /// `POST /cgi-bin/stable_token`; `force_refresh` reports the current token, and never reaches WeChat.
-    func stableToken(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+    func stableToken(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         let read = try await ReadRequest(request, to: "/cgi-bin/stable_token", context: context)
         let (parameters, isForced) = try stableTokenParameters(of: read)
         let login = try logIn(with: parameters, from: context.requester)
@@ -86,7 +86,8 @@ struct DropInController: Sendable {
         return Response(try grant(login))
     }
 
-    private func stableTokenParameters(of request: ReadRequest) throws(Failure) -> (RequestParameters, isForced: Bool) {
+    private func stableTokenParameters(of request: ReadRequest) throws(APIError) -> (RequestParameters, isForced: Bool)
+    {
         guard request.method == .post else { throw .weChat(43_002, .wrongMethod(allowed: "POST")) }
         let parameters = RequestParameters(json: request.body)
         let forceRefresh = parameters?["force_refresh"]?.printable().lowercased() ?? "false"
@@ -97,7 +98,7 @@ struct DropInController: Sendable {
         return (parameters, isForced: forceRefresh == "true" || forceRefresh == "1")
     }
 
-    private func logIn(with parameters: RequestParameters, from requester: Requester) throws(Failure) -> Login {
+    private func logIn(with parameters: RequestParameters, from requester: Requester) throws(APIError) -> Login {
         let app = requester.directory.app(id: try parameters.require("appid", errcode: 41_002))
         guard parameters["grant_type"]?.hasSameBytes(as: "client_credential") == true else {
             throw .weChat(40_002, .wrongGrantType)
@@ -112,7 +113,7 @@ struct DropInController: Sendable {
         secret: String,
         wrongSecretErrcode errcode: Int,
         from requester: Requester
-    ) throws(Failure) -> Login {
+    ) throws(APIError) -> Login {
         guard let keyHolder = requester.holder(ofKey: secret) else {
             for app in apps {
                 guard let holder = Directory.KeyHolder(appSecret: secret, of: app) else { continue }
@@ -120,7 +121,7 @@ struct DropInController: Sendable {
                 requester.attribution.note(app: app)
                 return Login(app: app, keyHolder: holder)
             }
-            throw Failure(.unauthorized, .secretUnknown, errcode: errcode)
+            throw APIError(.unauthorized, .secretUnknown, errcode: errcode)
         }
 
         let client = keyHolder.client
@@ -130,7 +131,7 @@ struct DropInController: Sendable {
                 try client.require(.read)
             }
         } catch {
-            throw client.refusal(error.message, errcode: errcode)
+            throw client.rejection(error.message, errcode: errcode)
         }
         try limiter.admit(client, .reads)
 
@@ -140,15 +141,17 @@ struct DropInController: Sendable {
             return Login(app: app, keyHolder: keyHolder)
         } catch {
             switch error {
-            case .notKept: throw .weChat(40_013, .appNotKept)
-            case .notAllowed: throw client.refusal(.appNotAllowed(client: client.id), errcode: errcode)
-            case .ambiguous: throw client.refusal(.keyAmbiguous(client: client.id), errcode: errcode)
+            case .notFound: throw .weChat(40_013, .appNotFound)
+            case .notAllowed: throw client.rejection(.appNotAllowed(client: client.id), errcode: errcode)
+            case .ambiguous: throw client.rejection(.keyAmbiguous(client: client.id), errcode: errcode)
             }
         }
     }
 
-    private func grant(_ login: Login, after start: consuming JSONWriter = JSONWriter()) throws(Failure) -> JSONResponse
-    {
+    private func grant(
+        _ login: Login,
+        after start: consuming JSONWriter = JSONWriter()
+    ) throws(APIError) -> JSONResponse {
         var json = start
         if login.client.can(.call) {
             json.add("access_token", passes.issue(for: login.app, to: login.keyHolder))
@@ -164,13 +167,13 @@ struct DropInController: Sendable {
     // MARK: Tickets
 
     /// `GET /cgi-bin/ticket/getticket`, and WeCom's `GET /cgi-bin/ticket/get`.
-    func ticket(_ request: ReadRequest) throws(Failure) -> JSONResponse {
+    func ticket(_ request: ReadRequest) throws(APIError) -> JSONResponse {
         let parameters = try request.parameters
         return try ticket(named: parameters["type"], for: request, parameters: parameters)
     }
 
     /// WeCom's `GET /cgi-bin/get_jsapi_ticket`.
-    func weComTicket(_ request: ReadRequest) throws(Failure) -> JSONResponse {
+    func weComTicket(_ request: ReadRequest) throws(APIError) -> JSONResponse {
         try ticket(named: TicketType.jsapi.rawValue, for: request, parameters: request.parameters)
     }
 
@@ -178,7 +181,7 @@ struct DropInController: Sendable {
         named name: String?,
         for request: ReadRequest,
         parameters: RequestParameters
-    ) throws(Failure) -> JSONResponse {
+    ) throws(APIError) -> JSONResponse {
         let app = try app(openedBy: parameters.require("access_token", errcode: 41_001), for: request)
         request.requester.attribution.note(app: app)
         let reading: Reading
@@ -195,7 +198,7 @@ struct DropInController: Sendable {
     }
 
     /// Tickets are for whoever holds one of our tokens, a pass, or a key that can `call`.
-    private func app(openedBy accessToken: String, for request: ReadRequest) throws(Failure) -> App {
+    private func app(openedBy accessToken: String, for request: ReadRequest) throws(APIError) -> App {
         let directory = request.requester.directory
         if let id = tokens.owner(of: Token(accessToken)), let app = directory.app(id: id.rawValue) { return app }
 

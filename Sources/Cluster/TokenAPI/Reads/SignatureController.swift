@@ -13,9 +13,9 @@ struct SignatureController: Sendable {
     let tokens: Tokens
 
     /// `GET /jssdk/config`: the arguments of `wx.config`, signed as in appendix 1 of WeChat's JS-SDK guide.
-    func signPage(_ request: Request, context: RouteContext) throws(Failure) -> Response {
+    func signPage(_ request: Request, context: RouteContext) throws(APIError) -> Response {
         if PageParameter(inQuery: request.uri.query ?? "").isAmbiguous {
-            throw Failure(.badRequest, .urlNotEncoded)
+            throw APIError(.badRequest, .urlNotEncoded)
         }
         let app = try context.app(named: context.query["appid"])
         let page = try page(at: context.query.require("url", maxBytes: Self.maxURLBytes), of: app)
@@ -35,7 +35,7 @@ struct SignatureController: Sendable {
     }
 
     /// `GET /card/signature`: for `wx.addCard`, over the sorted values as in appendix 4 of the same guide.
-    func signCard(_ request: Request, context: RouteContext) throws(Failure) -> Response {
+    func signCard(_ request: Request, context: RouteContext) throws(APIError) -> Response {
         let app = try context.app(named: context.query["appid"])
         let type = try app.ticketType(named: TicketType.card.rawValue)
         let ticket = try tokens.serve(app, ticket: type).credential
@@ -54,16 +54,16 @@ struct SignatureController: Sendable {
     }
 
     /// The URL without its fragment, if it is a page that the app's `js-domains` allow.
-    private func page(at url: String, of app: App) throws(Failure) -> String {
+    private func page(at url: String, of app: App) throws(APIError) -> String {
         let page = String(utf8: url.utf8.prefix { $0 != UInt8(ascii: "#") })
         let ascii = page.percentEncoded(keeping: ":/?&=@[]%").lowercased()
-        guard let parts = URLParts(ascii), isWebAddress(parts) else { throw Failure(.badRequest, .urlInvalid) }
+        guard let parts = URLParts(ascii), isWebAddress(parts) else { throw APIError(.badRequest, .urlInvalid) }
         if app.jsDomains.isEmpty { return page }
 
         guard app.jsDomains.contains(parts.hosts) else {
-            throw Failure(.forbidden, .domainNotAllowed(host: parts.hosts, app: app.label))
+            throw APIError(.forbidden, .domainNotAllowed(host: parts.hosts, app: app.label))
         }
-        guard !smugglesAnotherPage(ascii) else { throw Failure(.forbidden, .urlSmuggled) }
+        guard !smugglesAnotherPage(ascii) else { throw APIError(.forbidden, .urlSmuggled) }
         return page
     }
 

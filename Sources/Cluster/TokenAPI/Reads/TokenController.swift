@@ -12,20 +12,20 @@ struct TokenController: Sendable {
     let limiter: RateLimiter
 
     /// `GET /token`.
-    func token(_ request: ReadRequest) throws(Failure) -> JSONResponse {
+    func token(_ request: ReadRequest) throws(APIError) -> JSONResponse {
         let app = try request.requester.app(named: request.query["appid"], by: request.client)
         return response(with: try tokens.serve(app), as: "access_token", of: app)
     }
 
     /// `GET /ticket`.
-    func ticket(_ request: ReadRequest) throws(Failure) -> JSONResponse {
+    func ticket(_ request: ReadRequest) throws(APIError) -> JSONResponse {
         let app = try request.requester.app(named: request.query["appid"], by: request.client)
         let type = try app.ticketType(named: request.query["type"])
         return response(with: try tokens.serve(app, ticket: type), as: "ticket", of: app)
     }
 
     /// `POST /token/refresh`: the caller says that WeChat refused this token.
-    func report(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+    func report(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         let client = try context.requireClient()
         let body = try await request.collectJSON(members: ["appid", "access_token"])
         let app = try context.app(named: body["appid"])

@@ -9,7 +9,7 @@ package import Logging
 import Synchronization
 import WeChatAPI
 
-/// The node's tokens and tickets as handlers need them: whatever goes wrong is a `Failure` for the caller.
+/// The node's tokens and tickets as handlers need them: whatever goes wrong is a `APIError` for the caller.
 package final class Tokens: Sendable {
     /// What came of a refresh that found a token.
     package struct RefreshResult {
@@ -19,12 +19,12 @@ package final class Tokens: Sendable {
         let isStillValid: Bool
     }
 
-    package let provider: any Provider
+    package let node: any NodeAPI
     private let logger: Logger
     private let served = Atomic(0)
 
-    package init(provider: any Provider, logger: Logger) {
-        self.provider = provider
+    package init(node: any NodeAPI, logger: Logger) {
+        self.node = node
         self.logger = logger
     }
 
@@ -32,20 +32,20 @@ package final class Tokens: Sendable {
     package var readCount: Int { served.load(ordering: .relaxed) }
 
     /// The app's token or ticket; throws 503 with the reason and the time of the next try if there is none.
-    package func reading(of app: App, ticket: TicketType? = nil) throws(Failure) -> Reading {
+    package func reading(of app: App, ticket: TicketType? = nil) throws(APIError) -> Reading {
         let id = CredentialID(app.id, ticket: ticket)
-        switch provider.read(id) {
+        switch node.read(id) {
         case .token(let reading):
             return reading
         case .missing(let obstacle, let wait):
             throw Self.unavailable(id, of: app, cause: obstacle?.message, wait: wait, status: .serviceUnavailable)
         case .unknownApp:
-            throw Failure(.notFound, .appNotKept)
+            throw APIError(.notFound, .appNotFound)
         }
     }
 
     /// Like `reading`, and counts it as a read.
-    func serve(_ app: App, ticket: TicketType? = nil) throws(Failure) -> Reading {
+    func serve(_ app: App, ticket: TicketType? = nil) throws(APIError) -> Reading {
         let reading = try reading(of: app, ticket: ticket)
         served.add(1, ordering: .relaxed)
         return reading
@@ -53,11 +53,11 @@ package final class Tokens: Sendable {
 
     /// The app that has this token, or had it so recently that it still works.
     func owner(of token: Token) -> AppID? {
-        provider.owner(of: token)
+        node.owner(of: token)
     }
 
     package func fingerprint(of token: Token) -> Fingerprint {
-        provider.fingerprint(of: token)
+        node.fingerprint(of: token)
     }
 
     /// Asks the leader for another token, and waits for it for at most `Schedule.maxRefreshWait`.
@@ -66,9 +66,9 @@ package final class Tokens: Sendable {
         because reason: RefreshRequest.Reason,
         for client: Client,
         from requester: Requester
-    ) async throws(Failure) -> RefreshResult {
+    ) async throws(APIError) -> RefreshResult {
         let trace = Crypto.randomBytes(8).hex
-        switch await provider.refresh(RefreshRequest(app: app.id, reason: reason, trace: trace), isForwarded: false) {
+        switch await node.refresh(RefreshRequest(app: app.id, reason: reason, trace: trace), isForwarded: false) {
         case .token(let grant):
             if grant.isRefreshed {
                 let metadata: Logger.Metadata = [
@@ -88,7 +88,7 @@ package final class Tokens: Sendable {
                 isStillValid: grant.isStillValid
             )
         case .tooSoon(let wait):
-            throw Failure(.tooManyRequests, .refreshTooSoon(wait: wait), retryAfter: wait)
+            throw APIError(.tooManyRequests, .refreshTooSoon(wait: wait), retryAfter: wait)
         case .refused(let cause, let wait):
             throw Self.unavailable(CredentialID(app.id), of: app, cause: cause.message, wait: wait, status: .badGateway)
         case .unreachable(let cause, let wait):
@@ -106,8 +106,8 @@ package final class Tokens: Sendable {
         }
     }
 
-    private static func busy(_ message: Message) -> Failure {
-        Failure(.serviceUnavailable, message, retryAfter: .seconds(1))
+    private static func busy(_ message: Message) -> APIError {
+        APIError(.serviceUnavailable, message, retryAfter: .seconds(1))
     }
 
     private static func unavailable(
@@ -116,9 +116,9 @@ package final class Tokens: Sendable {
         cause: Message?,
         wait: Duration,
         status: HTTPResponse.Status
-    ) -> Failure {
+    ) -> APIError {
         let message = Message.tokenUnavailable(id, app: app.label, wait: wait, cause: cause)
-        return Failure(status, message, errcode: cause?.errcode, retryAfter: wait)
+        return APIError(status, message, errcode: cause?.errcode, retryAfter: wait)
     }
 }
 
@@ -130,12 +130,12 @@ extension Tokens: MetricsSource {
 
 extension App {
     /// The type with this name; throws 400 if it is not one of `known`, and 404 if the app's `tickets` do not list it.
-    func ticketType(named name: String?, among known: [TicketType] = TicketType.allCases) throws(Failure) -> TicketType
+    func ticketType(named name: String?, among known: [TicketType] = TicketType.allCases) throws(APIError) -> TicketType
     {
         guard let type = known.first(where: { $0.rawValue.hasSameBytes(as: name ?? "") }) else {
-            throw Failure(.badRequest, .unknownTicketType(known: known))
+            throw APIError(.badRequest, .unknownTicketType(known: known))
         }
-        guard tickets.contains(type) else { throw Failure(.notFound, .ticketNotKept(type, app: label)) }
+        guard tickets.contains(type) else { throw APIError(.notFound, .ticketNotKept(type, app: label)) }
         return type
     }
 }

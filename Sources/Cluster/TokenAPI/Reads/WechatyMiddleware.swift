@@ -16,7 +16,7 @@ struct WechatyMiddleware: RouterMiddleware {
         guard !request.headers.contains(.authorization), context.query["secret"] != nil else {
             return try await next(request, context)
         }
-        do throws(Failure) {
+        do throws(APIError) {
             return try await Response(dropIn.token(ReadRequest(request, to: "/cgi-bin/token", context: context)))
         } catch {
             throw error.inWeChatStyle

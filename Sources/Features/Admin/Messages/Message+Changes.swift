@@ -30,7 +30,7 @@ extension Message {
 
     /// The name is not quoted, because it may be a key in the wrong place.
     package static func noSuchItem(like item: Inventory.Item) -> Message {
-        guard case .client = item else { return .appNotKept }
+        guard case .client = item else { return .appNotFound }
         return Message(
             code: "no-such-client",
             severity: .info,

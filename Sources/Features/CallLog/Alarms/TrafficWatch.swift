@@ -13,7 +13,7 @@ struct TrafficWatch {
         let path: String
     }
 
-    private struct Refusal {
+    private struct Rejection {
         let start: Date
         let last: CallRecord
         let isDaily: Bool
@@ -29,13 +29,13 @@ struct TrafficWatch {
     /// Of each kind, the oldest are raised.
     private static let maxAlarms = 100
 
-    private var refusals: [Quota: Refusal] = [:]
+    private var rejections: [Quota: Rejection] = [:]
     private var streaks: [AppID: FailureStreak] = [:]
     /// The time of each node's latest summary, by which those are known that come a second time.
     private var seenUntil: [String: Date] = [:]
 
     /// The quotas that have an alarm.
-    var quotas: Set<Quota> { Set(refusals.keys) }
+    var quotas: Set<Quota> { Set(rejections.keys) }
 
     /// Takes summaries in the order in which they were written, and skips those that it has had before.
     mutating func observe(_ summaries: [CallRecord], at now: Date, isWeCom: (AppID) -> Bool) {
@@ -61,15 +61,15 @@ struct TrafficWatch {
         forgetWhatIsOver(at: now)
         seenUntil = seenUntil.filter { now - $0.value < Schedule.day }
 
-        let oldestRefusals = refusals.sorted { ($0.value.start, $0.key.path) < ($1.value.start, $1.key.path) }
-        let quotaAlarms = oldestRefusals.prefix(Self.maxAlarms).map { quota, refusal in
+        let oldestRejections = rejections.sorted { ($0.value.start, $0.key.path) < ($1.value.start, $1.key.path) }
+        let quotaAlarms = oldestRejections.prefix(Self.maxAlarms).map { quota, rejection in
             let calls = FailedCalls(
                 app: quota.app,
                 path: quota.path,
-                cause: refusal.last.cause,
+                cause: rejection.last.cause,
                 clients: clients(quota)
             )
-            return Alarm.quotaUsedUp(calls, isDaily: refusal.isDaily)
+            return Alarm.quotaUsedUp(calls, isDaily: rejection.isDaily)
         }
         let oldestStreaks = streaks.sorted { ($0.value.start, $0.key) < ($1.value.start, $1.key) }
         let failureAlarms = oldestStreaks.compactMap { app, streak in streak.alarm(about: app, at: now) }
@@ -83,38 +83,38 @@ struct TrafficWatch {
         case .success:
             streaks[app]?.addSuccess(call)
             // A call that was already on its way may have got the last of the quota.
-            if let refusal = refusals[quota], refusal.isDaily, call.startedAt >= refusal.last.at {
-                refusals[quota] = nil
+            if let rejection = rejections[quota], rejection.isDaily, call.startedAt >= rejection.last.at {
+                rejections[quota] = nil
             }
         case .aboutOneUser:
             streaks[app]?.addSuccess(call)
         case .quotaUsedUp:
-            noteRefusal(call, of: quota, isDaily: true)
+            noteRejection(call, of: quota, isDaily: true)
         case .tooFrequent:
-            noteRefusal(call, of: quota, isDaily: false)
+            noteRejection(call, of: quota, isDaily: false)
         case .failure:
             guard streaks[app] != nil || streaks.count < Self.maxWatched else { return }
             streaks[app, default: FailureStreak(start: call.at)].addFailure(call)
         }
     }
 
-    private mutating func noteRefusal(_ call: CallRecord, of quota: Quota, isDaily: Bool) {
-        guard let known = refusals[quota] else {
-            if refusals.count < Self.maxWatched {
-                refusals[quota] = Refusal(start: call.at, last: call, isDaily: isDaily)
+    private mutating func noteRejection(_ call: CallRecord, of quota: Quota, isDaily: Bool) {
+        guard let known = rejections[quota] else {
+            if rejections.count < Self.maxWatched {
+                rejections[quota] = Rejection(start: call.at, last: call, isDaily: isDaily)
             }
             return
         }
         // Callers that repeat a refused call may also run into the limit per minute, which is the lesser news.
         guard isDaily || !known.isDaily, call.at >= known.last.at else { return }
-        refusals[quota] = Refusal(start: known.start, last: call, isDaily: isDaily)
+        rejections[quota] = Rejection(start: known.start, last: call, isDaily: isDaily)
     }
 
     private mutating func forgetWhatIsOver(at now: Date) {
         streaks = streaks.filter { !$0.value.isOver(at: now) }
-        refusals = refusals.filter { _, refusal in
-            guard refusal.isDaily else { return now - refusal.last.at < Self.frequencyAlarmTime }
-            return BeijingDay(of: now).number <= BeijingDay(of: refusal.last.startedAt).number
+        rejections = rejections.filter { _, rejection in
+            guard rejection.isDaily else { return now - rejection.last.at < Self.frequencyAlarmTime }
+            return BeijingDay(of: now).number <= BeijingDay(of: rejection.last.startedAt).number
         }
     }
 }

@@ -16,7 +16,7 @@ package final class TrafficRecorder: Sendable {
         /// Failures that count toward alarms but stay out of the call log.
         var unlogged: [CallRecord] = []
         var usage: [BeijingDay.Hour: [UsageKey: UsageCounts]] = [:]
-        var sightings: [[UInt8]: [Sighting]] = [:]
+        var keyUses: [[UInt8]: [KeyUse]] = [:]
     }
 
     /// How much data the store has not acknowledged, because it was unavailable or full.
@@ -37,7 +37,7 @@ package final class TrafficRecorder: Sendable {
     private let node: String
     private let callLogger: Logger?
     private let notes = Mutex(Notes())
-    private let visits = Mutex(RecentVisits())
+    private let visits = Mutex(RecentKeyUses())
 
     /// Creates a recorder that also logs a line for each call to `callLogger`, if there is one.
     init(node: NodeName, callLogger: Logger?) {
@@ -77,9 +77,9 @@ package final class TrafficRecorder: Sendable {
     package func noteUse(ofKey digest: [UInt8], peer: IPAddress, forwardedFor: String?, address: () -> IPAddress) {
         let isNew = visits.withLock { $0.note(key: digest, peer: peer, forwardedFor: forwardedFor) }
         guard isNew else { return }
-        let sighting = Sighting(address: address(), at: .now)
+        let keyUse = KeyUse(address: address(), at: .now)
         notes.withLock { notes in
-            notes.sightings[digest] = Sighting.latest(of: [sighting] + notes.sightings[digest, default: []])
+            notes.keyUses[digest] = KeyUse.latest(of: [keyUse] + notes.keyUses[digest, default: []])
         }
     }
 

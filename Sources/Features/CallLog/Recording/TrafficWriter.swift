@@ -26,7 +26,7 @@ struct TrafficWriter {
     private let keyring: Keyring
     private let recorder: TrafficRecorder
     private let logger: Logger
-    private var unwrittenSightings: [[UInt8]: [Sighting]] = [:]
+    private var unwrittenKeyUses: [[UInt8]: [KeyUse]] = [:]
     /// Whether any write has been attempted in this round.
     private var hasTried = false
     /// The error that ended this round.
@@ -56,7 +56,7 @@ struct TrafficWriter {
         _ = await append(summaries, to: .summaries)
         losses.calls += await append(notes.failed, to: .failed)
         losses.calls += await append(notes.succeeded, to: .succeeded)
-        await write(notes.sightings)
+        await write(notes.keyUses)
 
         recorder.currentLosses.withLock { total in
             total.calls += losses.calls
@@ -89,11 +89,11 @@ struct TrafficWriter {
         return droppedCount
     }
 
-    private mutating func write(_ sightings: [[UInt8]: [Sighting]]) async {
-        unwrittenSightings.merge(sightings) { Sighting.latest(of: $1 + $0) }
-        guard !unwrittenSightings.isEmpty else { return }
+    private mutating func write(_ keyUses: [[UInt8]: [KeyUse]]) async {
+        unwrittenKeyUses.merge(keyUses) { KeyUse.latest(of: $1 + $0) }
+        guard !unwrittenKeyUses.isEmpty else { return }
         _ = await attempt { writer throws(StoreError) in
-            try await SightingBook(store: writer.store, keyring: writer.keyring).merge(&writer.unwrittenSightings)
+            try await KeyUseStore(store: writer.store, keyring: writer.keyring).merge(&writer.unwrittenKeyUses)
         }
     }
 

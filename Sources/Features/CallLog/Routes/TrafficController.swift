@@ -14,7 +14,7 @@ struct TrafficController: Sendable {
     let renderQueue: RenderQueue
 
     /// `GET /calls`.
-    func calls(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+    func calls(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         let filter = try filter(from: context.query)
         let limit = try context.query.number("limit", max: Self.maxLimit) ?? Self.defaultCallLimit
         let slot = try renderQueue.admit(context)
@@ -31,7 +31,7 @@ struct TrafficController: Sendable {
     }
 
     /// `GET /usage`.
-    func usage(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+    func usage(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         let query = context.query
         let day = try day(from: query)
         let limit = try query.number("limit", max: Self.maxLimit) ?? Self.maxLimit
@@ -48,30 +48,30 @@ struct TrafficController: Sendable {
         }
     }
 
-    private func filter(from query: RequestParameters) throws(Failure) -> CallFilter {
+    private func filter(from query: RequestParameters) throws(APIError) -> CallFilter {
         var filter = CallFilter(search: query["search"] ?? "")
         filter.client = query["client"]
         filter.app = query["appid"]
         filter.onlyFailed = try query.flag("failed")
         if let text = query["errcode"] {
             guard let errcode = Int(text) else {
-                throw Failure(.badRequest, .badValue(name: "errcode", example: "45009"))
+                throw APIError(.badRequest, .badValue(name: "errcode", example: "45009"))
             }
             filter.errcode = errcode
         }
         return filter
     }
 
-    private func day(from query: RequestParameters) throws(Failure) -> BeijingDay {
+    private func day(from query: RequestParameters) throws(APIError) -> BeijingDay {
         let today = BeijingDay(of: .now)
         guard let text = query["day"] else { return today }
         guard let day = BeijingDay(text) else {
-            throw Failure(.badRequest, .badValue(name: "day", example: today.description))
+            throw APIError(.badRequest, .badValue(name: "day", example: today.description))
         }
         return day
     }
 
-    private func unavailable(_ error: StoreError) -> Failure {
-        Failure(.serviceUnavailable, .trafficUnreadable(because: error), retryAfter: .seconds(1))
+    private func unavailable(_ error: StoreError) -> APIError {
+        APIError(.serviceUnavailable, .trafficUnreadable(because: error), retryAfter: .seconds(1))
     }
 }

@@ -42,12 +42,12 @@ package struct RedisTrafficStore: TrafficStore {
             _ = try await store.batches(of: .failed, from: 0)
             _ = try await store.add([UsageRow.Increment(row, owner: "check", limit: 1)], day: 0)
             _ = try await store.usage(day: 0, cursor: nil)
-            _ = try await store.replace([SightingsReplacement(id: "check", old: "", new: "check")])
+            _ = try await store.replace([KeyUsesReplacement(id: "check", old: "", new: "check")])
         } catch {
             failure = error
         }
-        let sightingsKeys = [store.sightingsKey(id: "check"), store.sightingsIndexKey]
-        await store.connection.remove(keys: store.usageKeys(day: 0) + [store.key(of: .failed)] + sightingsKeys)
+        let keyUsesKeys = [store.keyUsesKey(id: "check"), store.keyUsesIndexKey]
+        await store.connection.remove(keys: store.usageKeys(day: 0) + [store.key(of: .failed)] + keyUsesKeys)
         await store.close()
         if let failure { throw failure }
     }
@@ -123,13 +123,13 @@ package struct RedisTrafficStore: TrafficStore {
 
     // MARK: Sightings
 
-    package func sightings(of ids: [String]) async throws(StoreError) -> [String] {
-        let reply = try await run("sightings", keys: ids.map(sightingsKey), arguments: [])
+    package func keyUses(of ids: [String]) async throws(StoreError) -> [String] {
+        let reply = try await run("sightings", keys: ids.map(keyUsesKey), arguments: [])
         return ids.indices.map { reply[$0].text }
     }
 
-    package func replace(_ replacements: [SightingsReplacement]) async throws(StoreError) -> Set<String> {
-        let keys = replacements.map { sightingsKey(id: $0.id) }
+    package func replace(_ replacements: [KeyUsesReplacement]) async throws(StoreError) -> Set<String> {
+        let keys = replacements.map { keyUsesKey(id: $0.id) }
         let refused = try await write(
             "replace",
             keys: keys,
@@ -144,9 +144,9 @@ package struct RedisTrafficStore: TrafficStore {
 
     func usageKeys(day: Int) -> [String] { ["\(prefix)usage:\(day)", "\(prefix)usage:\(day):owners"] }
 
-    func sightingsKey(id: String) -> String { "\(prefix)seen:\(id)" }
+    func keyUsesKey(id: String) -> String { "\(prefix)seen:\(id)" }
 
-    var sightingsIndexKey: String { "\(prefix)seen" }
+    var keyUsesIndexKey: String { "\(prefix)seen" }
 
     private static func number(_ reply: RedisReply) -> Int { Int(reply.integer ?? 0) }
 

@@ -141,30 +141,30 @@ package struct SQLiteTrafficStore: TrafficStore {
 
     // MARK: Sightings
 
-    package func sightings(of ids: [String]) async throws(StoreError) -> [String] {
+    package func keyUses(of ids: [String]) async throws(StoreError) -> [String] {
         try await database.read { db in
-            try ids.map { try Self.sightings(id: $0, in: db) }
+            try ids.map { try Self.keyUses(id: $0, in: db) }
         }
     }
 
-    package func replace(_ replacements: [SightingsReplacement]) async throws(StoreError) -> Set<String> {
+    package func replace(_ replacements: [KeyUsesReplacement]) async throws(StoreError) -> Set<String> {
         try await database.write { db in
             let now = Date.now.timeIntervalSince1970
             var refused: Set<String> = []
             for replacement in replacements {
-                guard try Self.sightings(id: replacement.id, in: db) == replacement.old else {
+                guard try Self.keyUses(id: replacement.id, in: db) == replacement.old else {
                     refused.insert(replacement.id)
                     continue
                 }
                 try db.run("INSERT OR REPLACE INTO sightings VALUES (?, ?, ?)", [replacement.id, replacement.new, now])
             }
-            let oldest = now - Double(TrafficLimits.sightingDays * 86_400)
+            let oldest = now - Double(TrafficLimits.keyUseDays * 86_400)
             try db.run("DELETE FROM sightings WHERE written_at < ?", [oldest])
             return refused
         }
     }
 
-    private static func sightings(id: String, in db: Database) throws -> String {
+    private static func keyUses(id: String, in db: Database) throws -> String {
         try String.fetchOne(db.cachedStatement(sql: "SELECT text FROM sightings WHERE id = ?"), arguments: [id]) ?? ""
     }
 }

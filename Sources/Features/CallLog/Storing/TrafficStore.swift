@@ -25,10 +25,10 @@ package protocol TrafficStore: Sendable {
     func usage(day: Int, cursor: String?) async throws(StoreError) -> UsageRow.Page
 
     /// The text stored under each of these ids, or an empty string where there is none.
-    func sightings(of ids: [String]) async throws(StoreError) -> [String]
+    func keyUses(of ids: [String]) async throws(StoreError) -> [String]
 
     /// Applies each replacement whose `old` text is still stored, and returns the ids of the others.
-    func replace(_ replacements: [SightingsReplacement]) async throws(StoreError) -> Set<String>
+    func replace(_ replacements: [KeyUsesReplacement]) async throws(StoreError) -> Set<String>
 
     /// Does the store's background work, if it has any, until the task is cancelled.
     func run() async
@@ -38,7 +38,7 @@ package protocol TrafficStore: Sendable {
 }
 
 /// A compare-and-swap of one key's sightings, since several nodes may see the same key at once.
-package struct SightingsReplacement: Sendable {
+package struct KeyUsesReplacement: Sendable {
     package let id: String
     package let old: String
     package let new: String
@@ -60,7 +60,7 @@ package enum TrafficLimits {
     package static let usageDays = 30
 
     static let timeout = Duration.seconds(3)
-    static let sightingDays = 90
+    static let keyUseDays = 90
     /// A page ends after this many batches or rows, or with the batch that takes it beyond `pageBytes`.
     static let pageItems = 200
     static let pageBytes = 256 << 10

@@ -51,12 +51,12 @@ struct CallbackKeys {
     }
 
     /// Verifies a signature in constant time.
-    func check(_ signature: String, of parts: [String]) throws(CallbackRefusal) {
+    func check(_ signature: String, of parts: [String]) throws(CallbackRejection) {
         guard Crypto.isEqual(signature.utf8, self.signature(of: parts).utf8) else { throw .wrongSignature }
     }
 
     /// Decrypts a ciphertext whose signature has already been verified, and checks its receiver.
-    func open(_ ciphertext: String) throws(CallbackRefusal) -> [UInt8] {
+    func open(_ ciphertext: String) throws(CallbackRejection) -> [UInt8] {
         guard let opened = cipher?.open(ciphertext) else { throw .wrongKey }
         guard !opened.receiver.isEmpty else { throw .noReceiver }
         guard Crypto.isEqual(opened.receiver, receiver.utf8) else { throw .wrongReceiver }

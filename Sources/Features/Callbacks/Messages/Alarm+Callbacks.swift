@@ -79,15 +79,15 @@ extension Alarm {
     }
 
     /// A node has rejected several pushes for this app in a row.
-    package static func pushesRefused(_ app: AppID, at node: NodeName, _ refusal: CallbackRefusal) -> Alarm {
+    package static func pushesRefused(_ app: AppID, at node: NodeName, _ rejection: CallbackRejection) -> Alarm {
         let message = Message(
             code: "pushes-refused",
             severity: .warning,
             summary: Localized(
-                en: "node \(node) keeps refusing pushes for \(app); most recently it \(refusal.message)",
-                zh: "\(app) 的推送在节点 \(node) 上连续校验失败；最近的日志：\(refusal.message)"
+                en: "node \(node) keeps refusing pushes for \(app); most recently it \(rejection.message)",
+                zh: "\(app) 的推送在节点 \(node) 上连续校验失败；最近的日志：\(rejection.message)"
             ),
-            cause: refusal.message
+            cause: rejection.message
         )
         var alarm = Alarm(message, name: app.rawValue)
         alarm.isLogged = false

@@ -299,7 +299,7 @@ extension Message {
     )
 }
 
-extension CallbackRefusal {
+extension CallbackRejection {
     package var message: Message {
         switch self {
         case .unknownApp: .callbackForUnknownApp

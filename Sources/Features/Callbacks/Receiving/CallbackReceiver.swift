@@ -27,7 +27,7 @@ package final class CallbackReceiver: Sendable {
     /// How long a push waits between attempts to get a slot, with jitter to spread out pushes that arrived together.
     private static let retryMilliseconds = 50...250
 
-    /// The metric's label values, in addition to those of `CallbackRefusal`.
+    /// The metric's label values, in addition to those of `CallbackRejection`.
     private enum Outcome: String, CaseIterable {
         case checked, accepted, duplicate, unanswered, busy
     }
@@ -56,7 +56,7 @@ package final class CallbackReceiver: Sendable {
         waitingSlots = Slots(budget.waitingPushes)
         unverifiedWaitingSlots = Slots(budget.waitingPushes)
         // The counts start at zero, or Prometheus's `increase` would miss the first of each outcome.
-        let outcomes = Outcome.allCases.map(\.rawValue) + CallbackRefusal.allCases.map(\.rawValue)
+        let outcomes = Outcome.allCases.map(\.rawValue) + CallbackRejection.allCases.map(\.rawValue)
         currentCounts = Mutex(Dictionary(uniqueKeysWithValues: outcomes.map { ($0, 0) }))
     }
 
@@ -64,14 +64,14 @@ package final class CallbackReceiver: Sendable {
     package var counts: [String: Int] { currentCounts.withLock { $0 } }
 
     /// Handles the verification request that WeChat and WeCom send when an operator saves the URL in their console.
-    package func answerCheck(
+    package func handleVerification(
         _ request: Request,
         for appid: String,
         query: RequestParameters,
         from requester: Requester
     ) -> Response {
         let app = requester.directory.app(id: appid)
-        do throws(CallbackRefusal) {
+        do throws(CallbackRejection) {
             let answer = try Self.verifier(for: app).answer(toCheck: query)
             count(Outcome.checked)
             note(.callbackURLChecked, about: app, from: requester)
@@ -85,12 +85,12 @@ package final class CallbackReceiver: Sendable {
     ///
     /// - Throws: 413 or 415 if the body cannot be read, or 503 if the push cannot be stored or the node is overloaded.
     ///   The 503 is delayed until WeChat has timed out, so that it retries. During a flood it may be sent immediately.
-    package func answerPush(
+    package func handlePush(
         _ request: Request,
         for appid: String,
         query: RequestParameters,
         from requester: Requester
-    ) async throws(Failure) -> Response {
+    ) async throws(APIError) -> Response {
         let start = ContinuousClock.now
         try request.checkBody(maxBytes: Self.maxBodyBytes)
         let app = requester.directory.app(id: appid)
@@ -111,7 +111,7 @@ package final class CallbackReceiver: Sendable {
             bodySlot = try await takeSlot(of: largeBodySlots, as: address, waitingIn: unverifiedWaitingSlots, requester)
         }
         defer { extendLifetime(bodySlot) }
-        requester.connection.inviteBody()
+        requester.connection.sendContinue()
         let body = try await request.collectBody(maxBytes: Self.maxBodyBytes)
 
         let message: [UInt8]
@@ -138,7 +138,7 @@ package final class CallbackReceiver: Sendable {
         in request: Request,
         from requester: Requester,
         arrivedAt start: ContinuousClock.Instant
-    ) async throws(Failure) -> Response {
+    ) async throws(APIError) -> Response {
         switch await broker.accept(push, arrivedAt: start) {
         case .accepted(let reply):
             count(Outcome.accepted)
@@ -152,7 +152,7 @@ package final class CallbackReceiver: Sendable {
         case .unanswered:
             count(Outcome.unanswered)
             try? await Task.sleep(until: start + Self.silence)
-            throw Failure(.serviceUnavailable, .callbackUnanswered)
+            throw APIError(.serviceUnavailable, .callbackUnanswered)
         }
     }
 
@@ -163,7 +163,7 @@ package final class CallbackReceiver: Sendable {
         return Response(body, type: "\(format.contentType); charset=utf-8")
     }
 
-    private static func verifier(for app: App?) throws(CallbackRefusal) -> CallbackVerifier {
+    private static func verifier(for app: App?) throws(CallbackRejection) -> CallbackVerifier {
         guard let verifier = app.flatMap(CallbackVerifier.init(for:)) else { throw .unknownApp }
         return verifier
     }
@@ -180,7 +180,7 @@ package final class CallbackReceiver: Sendable {
         as holder: String,
         waitingIn waitingSlots: Slots,
         _ requester: Requester
-    ) async throws(Failure) -> Slots.Slot {
+    ) async throws(APIError) -> Slots.Slot {
         if let slot = slots.take(for: holder) { return slot }
 
         let deadline = ContinuousClock.now + Self.silence
@@ -193,7 +193,7 @@ package final class CallbackReceiver: Sendable {
         }
         count(Outcome.busy)
         note(.callbacksBusy, about: nil, from: requester)
-        throw Failure(.serviceUnavailable, .callbackUnanswered)
+        throw APIError(.serviceUnavailable, .callbackUnanswered)
     }
 
     private static func text(_ bytes: [UInt8]) -> Response {
@@ -204,25 +204,25 @@ package final class CallbackReceiver: Sendable {
 
     private func refusePush(
         _ request: Request,
-        because refusal: CallbackRefusal,
+        because rejection: CallbackRejection,
         app: App?,
         from requester: Requester
     ) -> Response {
         if let app {
-            broker.noteRefusal(refusal, of: app.id)
+            broker.noteRejection(rejection, of: app.id)
         }
-        return refuse(request, because: refusal, app: app, from: requester)
+        return refuse(request, because: rejection, app: app, from: requester)
     }
 
     private func refuse(
         _ request: Request,
-        because refusal: CallbackRefusal,
+        because rejection: CallbackRejection,
         app: App?,
         from requester: Requester
     ) -> Response {
-        count(refusal)
-        note(refusal.message, about: app, from: requester)
-        return Response(Failure(.forbidden, .callbackRefused), to: request)
+        count(rejection)
+        note(rejection.message, about: app, from: requester)
+        return Response(APIError(.forbidden, .callbackRefused), to: request)
     }
 
     private func count(_ outcome: some RawRepresentable<String>) {

@@ -23,7 +23,7 @@ struct CallbackVerifier {
     /// Returns the echo for a URL verification, which WeCom encrypts and WeChat sends in the clear in every mode.
     ///
     /// Verification has no side effects, so its timestamp is not checked.
-    func answer(toCheck query: RequestParameters) throws(CallbackRefusal) -> [UInt8] {
+    func answer(toCheck query: RequestParameters) throws(CallbackRejection) -> [UInt8] {
         guard let echo = query["echostr"] else { throw .malformed }
 
         var answer = Array(echo.utf8)
@@ -43,7 +43,7 @@ struct CallbackVerifier {
     /// Runs the checks that do not need the body, and returns the signature that identifies the push.
     ///
     /// In safe mode that signature covers the body, so it stays unverified until `message(inPush:)` returns.
-    func checkQuery(ofPush query: RequestParameters, unixSeconds: Int) throws(CallbackRefusal) -> String {
+    func checkQuery(ofPush query: RequestParameters, unixSeconds: Int) throws(CallbackRejection) -> String {
         guard keys.cipher != nil else {
             let signature = try checkSignature(named: "signature", in: query, covering: [])
             try Self.checkTimestamp(in: query, maxAge: Self.maxPlainAge, at: unixSeconds)
@@ -59,7 +59,8 @@ struct CallbackVerifier {
     }
 
     /// Returns the message in a push exactly as WeChat wrote it, verifying the signature before anything is parsed.
-    func message(inPush body: [UInt8], query: RequestParameters, unixSeconds: Int) throws(CallbackRefusal) -> [UInt8] {
+    func message(inPush body: [UInt8], query: RequestParameters, unixSeconds: Int) throws(CallbackRejection) -> [UInt8]
+    {
         _ = try checkQuery(ofPush: query, unixSeconds: unixSeconds)
         guard keys.cipher != nil else {
             // In compatible mode the message is also present in plaintext.
@@ -79,7 +80,7 @@ struct CallbackVerifier {
         named name: String,
         in query: RequestParameters,
         covering content: [String]
-    ) throws(CallbackRefusal) -> String {
+    ) throws(CallbackRejection) -> String {
         guard let given = query[name], let timestamp = query["timestamp"], let nonce = query["nonce"] else {
             throw .malformed
         }
@@ -91,7 +92,7 @@ struct CallbackVerifier {
         in query: RequestParameters,
         maxAge: Duration,
         at unixSeconds: Int
-    ) throws(CallbackRefusal) {
+    ) throws(CallbackRejection) {
         guard let timestamp = query["timestamp"].flatMap({ UInt32($0) }) else { throw .malformed }
         let age = Duration.seconds(unixSeconds - Int(timestamp))
         guard age <= maxAge, age >= .zero - maxLead else { throw .wrongTime }

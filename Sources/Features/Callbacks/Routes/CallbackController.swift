@@ -7,11 +7,11 @@ struct CallbackController: Sendable {
 
     /// `GET /callback/APPID`.
     func check(_ request: Request, context: RouteContext) -> Response {
-        receiver.answerCheck(request, for: context.name, query: context.query, from: context.requester)
+        receiver.handleVerification(request, for: context.name, query: context.query, from: context.requester)
     }
 
     /// `POST /callback/APPID`.
-    func push(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
-        try await receiver.answerPush(request, for: context.name, query: context.query, from: context.requester)
+    func push(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
+        try await receiver.handlePush(request, for: context.name, query: context.query, from: context.requester)
     }
 }

@@ -16,33 +16,33 @@ struct EventsController: Sendable {
     private static let maxIDBytes = 64
 
     let broker: EventBroker
-    let provider: any Provider
+    let node: any NodeAPI
     /// An answer may have a few megabytes, and holds its slot until the caller has read it.
     private let fetchSlots: Slots
     private let acknowledgementSlots: Slots
 
-    init(broker: EventBroker, provider: any Provider, budget: ResourceBudget) {
+    init(broker: EventBroker, node: any NodeAPI, budget: ResourceBudget) {
         self.broker = broker
-        self.provider = provider
+        self.node = node
         fetchSlots = Slots(budget.longPolls)
         acknowledgementSlots = Slots(budget.acknowledgements)
     }
 
     /// `GET /events`.
-    func fetch(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+    func fetch(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         let app = try context.app(named: context.query["appid"])
         let subscriber = try subscriber(of: app, context: context)
         let withPushes = try context.query.flag("push")
         // A signature under an account's keys would let the client forge that account's pushes.
         if withPushes, context.requester.directory.configuration.apps.contains(where: subscriber.sharesKey) {
-            throw try context.requireClient().refusal(.subscriberNeedsOwnKeys(subscriber.id))
+            throw try context.requireClient().rejection(.subscriberNeedsOwnKeys(subscriber.id))
         }
         let wait = try Self.wait(in: context.query)
         // The answer to HEAD has no body, so the events would only be kept from their subscriber.
         guard request.method == .get else { return Response(json: EventsDocument([], of: app.id)) }
 
         guard let slot = fetchSlots.take(for: try context.requireClient().id) else {
-            throw Failure(.tooManyRequests, .tooManyFetches, retryAfter: .seconds(1))
+            throw APIError(.tooManyRequests, .tooManyFetches, retryAfter: .seconds(1))
         }
         let connection = context.requester.connection
         try connection.keepOpen(holding: slot)
@@ -50,9 +50,9 @@ struct EventsController: Sendable {
         let start = ContinuousClock.now
         do {
             let events = try await broker.fetch(for: subscriber, of: app, withPushes: withPushes) {
-                let limit = provider.isDraining ? min(wait, Self.maxWaitWhileDraining) : wait
+                let limit = node.isDraining ? min(wait, Self.maxWaitWhileDraining) : wait
                 // A change may have revoked the key or ended the subscription, which the next request will find out.
-                let isDirectoryCurrent = provider.directory.value === context.requester.directory
+                let isDirectoryCurrent = node.directory.value === context.requester.directory
                 return .now < start + limit && isDirectoryCurrent && !connection.hasHungUp
             }
             return Response(json: EventsDocument(events, of: app.id))
@@ -62,7 +62,7 @@ struct EventsController: Sendable {
     }
 
     /// `POST /events/ack`.
-    func acknowledge(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+    func acknowledge(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         let body = try await request.collectBody(maxBytes: RequestParameters.maxBodyBytes)
         // The slot comes after the body, so that a slow client cannot hold it, and before the ids are decoded.
         let slot = try context.takeSlot(in: acknowledgementSlots)
@@ -71,7 +71,7 @@ struct EventsController: Sendable {
         guard let acknowledgement = try? JSON.decode(EventsDocument.Acknowledgement.self, from: body),
             acknowledgement.ids.count <= Self.maxAcknowledgedCount,
             acknowledgement.ids.allSatisfy({ $0.isName(limit: Self.maxIDBytes) })
-        else { throw Failure(.badRequest, .acknowledgementMalformed(maxCount: Self.maxAcknowledgedCount)) }
+        else { throw APIError(.badRequest, .acknowledgementMalformed(maxCount: Self.maxAcknowledgedCount)) }
         let subscriber = try subscriber(of: context.app(named: acknowledgement.appid), context: context)
 
         do {
@@ -82,15 +82,15 @@ struct EventsController: Sendable {
         return Response(json: ["errcode": 0])
     }
 
-    private func subscriber(of app: App, context: RouteContext) throws(Failure) -> Subscriber {
+    private func subscriber(of app: App, context: RouteContext) throws(APIError) -> Subscriber {
         let client = try context.requireClient()
         guard let subscriber = app.callback?.subscribers.first(where: { $0.client == client.id }) else {
-            throw client.refusal(.notSubscribed(client: client.id, to: app.id))
+            throw client.rejection(.notSubscribed(client: client.id, to: app.id))
         }
         return subscriber
     }
 
-    private static func wait(in query: RequestParameters) throws(Failure) -> Duration {
+    private static func wait(in query: RequestParameters) throws(APIError) -> Duration {
         guard query["wait"] != "0" else { return .zero }
         return .seconds(try query.number("wait", max: maxWaitSeconds) ?? 0)
     }
@@ -107,8 +107,8 @@ extension Subscriber {
     }
 }
 
-extension Failure {
-    static func inboxUnavailable(_ error: StoreError) -> Failure {
-        Failure(.serviceUnavailable, .inboxUnavailable(because: error), retryAfter: .seconds(1))
+extension APIError {
+    static func inboxUnavailable(_ error: StoreError) -> APIError {
+        APIError(.serviceUnavailable, .inboxUnavailable(because: error), retryAfter: .seconds(1))
     }
 }

@@ -15,7 +15,7 @@ struct InboxController: Sendable {
     let logger: Logger
 
     /// `GET /inbox`.
-    func show(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+    func show(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         let slot = try renderQueue.admit(context)
         let recent = await broker.recentEvents()
         let directory = context.requester.directory
@@ -25,7 +25,7 @@ struct InboxController: Sendable {
     }
 
     /// `POST /operate/events/retry`.
-    func retry(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+    func retry(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         let subscriber = try await subscriber(namedIn: request, context: context)
         do {
             try await broker.retryNow(subscriber)
@@ -36,7 +36,7 @@ struct InboxController: Sendable {
     }
 
     /// `POST /operate/events/discard`.
-    func discard(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+    func discard(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         let client = try context.requireClient()
         let subscriber = try await subscriber(namedIn: request, context: context)
         let slot = try context.keepConnectionOpen(in: operationSlots)
@@ -56,7 +56,7 @@ struct InboxController: Sendable {
     /// One that has been removed, even with its app, may be named as long as events wait for it.
     ///
     /// `corpid` tells it from a subscriber of the same name, if the app's name has passed to another corporation.
-    private func subscriber(namedIn request: Request, context: RouteContext) async throws(Failure) -> Subscriber.ID {
+    private func subscriber(namedIn request: Request, context: RouteContext) async throws(APIError) -> Subscriber.ID {
         let body = try await request.collectJSON(members: ["appid", "subscriber", "corpid"])
         let client = try context.requireClient()
         let name = try body.require("subscriber", maxBytes: 64)
@@ -65,13 +65,13 @@ struct InboxController: Sendable {
             return id.name.hasSameBytes(as: name) && isSameCorporation
         }
 
-        let app = Result { () throws(Failure) in try context.app(named: body["appid"]) }
+        let app = Result { () throws(APIError) in try context.app(named: body["appid"]) }
         if let current = try? app.get().callback?.subscribers.map(\.id).first(where: matches) { return current }
 
         let removed = broker.overview.subscribersWithBacklog.first { id in
             matches(id) && id.app.rawValue.hasSameBytes(as: body["appid"] ?? "")
         }
         if let removed, client.mayUse(removed.app) { return removed }
-        throw Failure(.notFound, .subscriberUnknown(of: try app.get().id))
+        throw APIError(.notFound, .subscriberUnknown(of: try app.get().id))
     }
 }

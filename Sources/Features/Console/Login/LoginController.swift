@@ -10,11 +10,11 @@ struct LoginController: Sendable {
     let sessions: Sessions
 
     /// `POST /login`.
-    func logIn(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+    func logIn(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         try refuseOtherSites(request)
         let body = try await request.collectJSON(members: ["key"])
         guard let key = body["key"], let holder = context.requester.holder(ofKey: key) else {
-            throw Failure(.unauthorized, .loginKeyUnknown)
+            throw APIError(.unauthorized, .loginKeyUnknown)
         }
         try context.requester.accept(as: holder)
         try holder.client.require(.observe)
@@ -28,15 +28,15 @@ struct LoginController: Sendable {
     /// `POST /logout`: has the browser forget the cookie.
     ///
     /// A copy of it works until it expires or its key ends.
-    func logOut(_ request: Request, context: RouteContext) throws(Failure) -> Response {
+    func logOut(_ request: Request, context: RouteContext) throws(APIError) -> Response {
         try refuseOtherSites(request)
         var response = Response(json: [String: String]())
         response.headers[.setCookie] = header("", maxAge: 0, for: request, context)
         return response
     }
 
-    private func refuseOtherSites(_ request: Request) throws(Failure) {
-        if request.initiator == .otherSite { throw Failure(.forbidden, .crossSite) }
+    private func refuseOtherSites(_ request: Request) throws(APIError) {
+        if request.initiator == .otherSite { throw APIError(.forbidden, .crossSite) }
     }
 
     /// It names no `Path`, so that the browser takes the page's folder, which a proxy may have put below a prefix.

@@ -14,11 +14,11 @@ struct LoginPageMiddleware: RouterMiddleware {
     ) async throws -> Response {
         do {
             return try await next(request, context)
-        } catch let failure as Failure where failure.status == .unauthorized {
+        } catch let failure as APIError where failure.status == .unauthorized {
             let wantsPage = request.headers[.accept]?.contains("text/html") == true
             guard wantsPage, !request.headers.contains(.authorization) else { throw failure }
 
-            var response = EmbeddedFiles.statusPage
+            var response = EmbeddedFiles.consolePage
             response.status = .unauthorized
             response.headers[.wwwAuthenticate] = JSONResponse.bearerChallenge
             return response

@@ -29,7 +29,7 @@ struct CredentialSelection {
     private let pageSize: Int
 
     /// Reads the query; throws 400 for a value that is not allowed.
-    init(_ query: RequestParameters) throws(Failure) {
+    init(_ query: RequestParameters) throws(APIError) {
         let searchText = String(utf8: (query["search"] ?? "").utf8.prefix(Self.maxSearchBytes))
         search = Array(searchText.lowercased().utf8)
         sortKey = try query.choice("sort", of: SortKey.self) ?? .state

@@ -35,7 +35,7 @@ struct StatusBuilder {
     func document(
         listing selection: CredentialSelection,
         readCount: Int,
-        measurements: Measurements,
+        measurements: NodeMetrics,
         for client: Client
     ) -> StatusDocument {
         let health = status.health
@@ -118,7 +118,7 @@ struct StatusBuilder {
         Date(timeIntervalSince1970: time.sinceOrigin / .seconds(1)).rfc3339()
     }
 
-    private func counters(readCount: Int, measurements: Measurements) -> StatusDocument.Counters {
+    private func counters(readCount: Int, measurements: NodeMetrics) -> StatusDocument.Counters {
         let tokens = status.credentials.lazy.filter { !$0.tokenType.isTicket }
         return StatusDocument.Counters(
             apps: status.health.appCount,

@@ -14,27 +14,27 @@ struct StatusController: Sendable {
     private static let maxHistoryLimit = 2000
     private static let maxAppIDLength = 200
 
-    let provider: any Provider
+    let node: any NodeAPI
     let tokens: Tokens
     let renderQueue: RenderQueue
 
     /// `GET /status`.
-    func status(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+    func status(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         let selection = try CredentialSelection(context.query)
         let slot = try renderQueue.admit(context)
         let client = try context.requireClient()
 
         return await renderQueue.render(in: slot) {
             let builder = StatusBuilder(
-                diagnosis: provider.diagnosis,
-                me: provider.me,
+                diagnosis: node.diagnosis,
+                me: node.me,
                 language: request.language,
-                registryState: provider.registryState
+                registryState: node.registryState
             )
             let document = builder.document(
                 listing: selection,
                 readCount: tokens.readCount,
-                measurements: provider.measurements,
+                measurements: node.measurements,
                 for: client
             )
             return Response(json: document)
@@ -42,7 +42,7 @@ struct StatusController: Sendable {
     }
 
     /// `GET /history`.
-    func history(_ request: Request, context: RouteContext) async throws(Failure) -> Response {
+    func history(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         let limit = try context.query.number("limit", max: Self.maxHistoryLimit) ?? Self.defaultHistoryLimit
         let app = context.query["appid"].map { AppID($0.printable(limit: Self.maxAppIDLength)) }
         let slot = try renderQueue.admit(context)
@@ -50,9 +50,9 @@ struct StatusController: Sendable {
 
         let history: History
         do {
-            history = try await provider.history(of: app, limit: limit)
+            history = try await node.history(of: app, limit: limit)
         } catch {
-            throw Failure(.serviceUnavailable, .historyUnreadable(cause: error.message))
+            throw APIError(.serviceUnavailable, .historyUnreadable(cause: error.message))
         }
         return await renderQueue.render(in: slot) {
             Response(json: HistoryDocument(history, in: request.language, appName: directory.appName))

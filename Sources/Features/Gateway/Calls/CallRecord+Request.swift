@@ -18,7 +18,7 @@ extension CallRecord {
         query: RequestParameters,
         from requester: Requester,
         response: Response,
-        failure: Failure?,
+        failure: APIError?,
         took duration: Duration
     ) {
         let facts = requester.attribution.facts

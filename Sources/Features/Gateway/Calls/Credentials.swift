@@ -31,7 +31,7 @@ extension [UInt8] {
     /// Some SDKs repeat `access_token` or `secret` in a form or JSON body. Only small bodies that mention one of these
     /// names are parsed, so ordinary calls and uploads pass through unchanged and at no extra cost.
     /// - Throws: 403 if a key or pass is escaped in a way that we do not recognize.
-    func withoutCredentials(knownTo directory: Directory) throws(Failure) -> [UInt8] {
+    func withoutCredentials(knownTo directory: Directory) throws(APIError) -> [UInt8] {
         guard count <= RequestParameters.maxBodyBytes else { return self }
         guard mentions("access_token") || mentions("secret") else { return self }
 
@@ -42,7 +42,7 @@ extension [UInt8] {
                 body.replace(spelling.utf8, with: [])
             }
         }
-        guard body.credentials(knownTo: directory).isEmpty else { throw Failure(.forbidden, .keyInBody) }
+        guard body.credentials(knownTo: directory).isEmpty else { throw APIError(.forbidden, .keyInBody) }
         return body
     }
 

@@ -19,8 +19,8 @@ struct WeChatPath {
         /// Adds nothing.
         ///
         /// The request carries no key, so it must come from the address of a client that has this permission.
-        case keyless(Client.Right, to: Server)
-        case refused(Refusal)
+        case keyless(Client.Permission, to: Server)
+        case refused(Rejection)
     }
 
     enum Server {
@@ -29,7 +29,7 @@ struct WeChatPath {
     }
 
     /// Why a path is never forwarded.
-    enum Refusal {
+    enum Rejection {
         case takesSecret
         case resetsQuota
         case revealsToken

@@ -53,7 +53,7 @@ extension Message {
         )
     }
 
-    package static func keylessRedirected(address: IPAddress, right: String) -> Message {
+    package static func keylessRedirected(address: IPAddress, permission: String) -> Message {
         Message(
             code: "keyless.redirected",
             severity: .info,
@@ -63,12 +63,12 @@ extension Message {
             ),
             advice: Localized(
                 en: """
-                    follow the redirect; or have it passed on: give a client the \(right) permission and this address \
+                    follow the redirect; or have it passed on: give a client the \(permission) permission and this address \
                     in its "from" list, and list any load balancer in node.trusted-proxies; \
                     a request that has passed two proxies may be redirected all the same, see docs/gateway.md#login
                     """,
                 zh: """
-                    请跟随重定向；如需由 wxkeeper 转发，请给某个客户端加上 \(right) 权限并把该地址加入它的 from，\
+                    请跟随重定向；如需由 wxkeeper 转发，请给某个客户端加上 \(permission) 权限并把该地址加入它的 from，\
                     负载均衡要加入 node.trusted-proxies。经过两层代理的请求仍可能被重定向，详见 docs/zh/gateway.md
                     """
             )

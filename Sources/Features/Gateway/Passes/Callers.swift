@@ -25,7 +25,7 @@ package struct Callers: Sendable {
     }
 
     /// Identifies the client by the key or pass that it sent in place of a token.
-    package func caller(showing credential: String, from requester: Requester) throws(Failure) -> Caller {
+    package func caller(showing credential: String, from requester: Requester) throws(APIError) -> Caller {
         let directory = requester.directory
         if let holder = requester.holder(ofKey: credential) {
             try requester.accept(as: holder)
@@ -43,8 +43,8 @@ package struct Callers: Sendable {
         // from WeChat would keep fetching new ones and exhaust the account's quota, so limit how often we send that
         // code.
         let address = requester.address
-        guard realTokens.admits(address) else { throw Failure(.forbidden, .realTokenAgain(address: address)) }
-        throw Failure(.unauthorized, .realToken, errcode: 40_001)
+        guard realTokens.admits(address) else { throw APIError(.forbidden, .realTokenAgain(address: address)) }
+        throw APIError(.unauthorized, .realToken, errcode: 40_001)
     }
 
     /// Identifies the sender of a request that matches no route.
@@ -54,7 +54,7 @@ package struct Callers: Sendable {
         to path: WeChatPath,
         query: RequestParameters,
         from requester: Requester
-    ) throws(Failure) -> Caller? {
+    ) throws(APIError) -> Caller? {
         if let credential = query["access_token"] {
             return try caller(showing: credential, from: requester)
         }
@@ -62,7 +62,7 @@ package struct Callers: Sendable {
             return Caller(client: client)
         }
         // SDKs append `access_token` last, so it may be among the parameters beyond the parsing limit.
-        guard !query.areTooMany else { throw Failure(.forbidden, .malformedCall(client: nil)) }
+        guard !query.areTooMany else { throw APIError(.forbidden, .malformedCall(client: nil)) }
         return nil
     }
 
@@ -71,7 +71,7 @@ package struct Callers: Sendable {
         inHeaderOf request: Request,
         to path: WeChatPath,
         from requester: Requester
-    ) throws(Failure) -> Client? {
+    ) throws(APIError) -> Client? {
         guard let authorization = request.headers[.authorization].flatMap(Authorization.init) else { return nil }
         guard let holder = requester.holder(of: authorization) else { return nil }
         let client = holder.client
@@ -79,7 +79,7 @@ package struct Callers: Sendable {
 
         try requester.accept(as: holder)
         if authorization.isBasic, mayBeBrowser(request, of: client) {
-            throw client.refusal(.basicAuthenticationRefused(client: client.id))
+            throw client.rejection(.basicAuthenticationRefused(client: client.id))
         }
         return client
     }
@@ -96,9 +96,9 @@ package struct Callers: Sendable {
     /// Once an operator has logged in to the console, the browser adds them to requests from any site, and over plain
     /// HTTP no header reliably identifies that site. Browsers also keep a password that the console has rejected.
     private func mayBeBrowser(_ request: Request, of client: Client) -> Bool {
-        let mayUseStatusPage = client.can(.observe) || client.can(.operate)
+        let mayUseConsole = client.can(.observe) || client.can(.operate)
         let hasBrowserName = request.headers[.userAgent]?.hasPrefix("Mozilla/") == true
-        return mayUseStatusPage || request.hasBrowserHeader || hasBrowserName
+        return mayUseConsole || request.hasBrowserHeader || hasBrowserName
     }
 }
 
@@ -109,7 +109,7 @@ extension Callers: PassProvider {
         passes.issue(for: app, to: holder)
     }
 
-    package func app(openedBy accessToken: String, for request: ReadRequest) throws(Failure) -> App? {
+    package func app(openedBy accessToken: String, for request: ReadRequest) throws(APIError) -> App? {
         let directory = request.requester.directory
         let isPass = accessToken.utf8.starts(with: Pass.prefix.utf8)
         guard isPass || directory.holder(ofKey: accessToken)?.client.can(.call) == true else { return nil }
@@ -118,7 +118,7 @@ extension Callers: PassProvider {
         let client = caller.client
         try limiter.admit(client, .reads)
         guard client.can(.read) || client.mayCall(path: request.path) else {
-            throw client.refusal(.pathNotAllowed(client: client.id, path: request.path))
+            throw client.rejection(.pathNotAllowed(client: client.id, path: request.path))
         }
         if let app = caller.passApp { return app }
         return try directory.app(id: request.query["from_appid"], calledBy: client)
@@ -128,14 +128,14 @@ extension Callers: PassProvider {
 extension Directory {
     /// Returns the app with this id, or the client's only app if `id` is nil.
     /// - Throws: 403 if the app is ambiguous, unknown or not allowed for the client.
-    package func app(id: String?, calledBy client: Client) throws(Failure) -> App {
+    package func app(id: String?, calledBy client: Client) throws(APIError) -> App {
         do {
             return try app(id: id, for: client)
         } catch {
             switch error {
-            case .ambiguous: throw client.refusal(.appAmbiguous(client: client.id))
-            case .notKept: throw client.refusal(.appNotKept)
-            case .notAllowed: throw client.refusal(.appNotAllowed(client: client.id))
+            case .ambiguous: throw client.rejection(.appAmbiguous(client: client.id))
+            case .notFound: throw client.rejection(.appNotFound)
+            case .notAllowed: throw client.rejection(.appNotAllowed(client: client.id))
             }
         }
     }

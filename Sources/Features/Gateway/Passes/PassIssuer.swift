@@ -41,20 +41,20 @@ package struct PassIssuer: Sendable {
     /// Verifies a pass against the current configuration, and returns its claims and the key that fetched it.
     /// - Throws: Errcode 42001 (expired) even for an invalid pass, because some programs fetch a new token only when
     ///   they see that code.
-    func verify(_ text: String, from requester: Requester) throws(Failure) -> (Pass, Directory.KeyHolder) {
+    func verify(_ text: String, from requester: Requester) throws(APIError) -> (Pass, Directory.KeyHolder) {
         let directory = requester.directory
         guard let pass = Pass(unverified: text), let client = directory.client(id: pass.client), client.can(.call)
         else {
-            throw Failure(.unauthorized, .badPass, errcode: 42_001)
+            throw APIError(.unauthorized, .badPass, errcode: 42_001)
         }
         let app = directory.app(id: pass.app)
         guard let key = client.keys.first(where: { isGenuine(text, claiming: pass, clientKey: $0, app: app) }) else {
-            throw Failure(.unauthorized, .badPass, errcode: 42_001)
+            throw APIError(.unauthorized, .badPass, errcode: 42_001)
         }
         // Treat a pass from an expired key as unauthenticated, so that it cannot raise alarms in the client's name.
-        guard !requester.refusesAsEnded(key) else { throw Failure(.unauthorized, .expiredPass, errcode: 42_001) }
+        guard !requester.rejectIfExpired(key) else { throw APIError(.unauthorized, .expiredPass, errcode: 42_001) }
         guard Self.now < pass.expiry else {
-            throw Failure(.unauthorized, .expiredPass, client: client.id, errcode: 42_001)
+            throw APIError(.unauthorized, .expiredPass, client: client.id, errcode: 42_001)
         }
         return (pass, Directory.KeyHolder(client: client, key: key))
     }

@@ -57,12 +57,12 @@ final class Upload {
         self.contentLength = request.headers[.contentLength].flatMap { Int($0) }
         self.source = request.body.makeAsyncIterator()
         if request.headers.contains(.expect) {
-            connection.inviteBody()
+            connection.sendContinue()
         }
     }
 
     /// Whether everything received so far can be sent again.
-    var isRepeatable: Bool { copy != nil }
+    var isReplayable: Bool { copy != nil }
 
     /// How much of the body `next` has not returned yet.
     var remainder: CurlRequest.Remainder {
@@ -75,7 +75,7 @@ final class Upload {
 
     /// Makes `next` replay the copy, and then continue with the part of the body that has not arrived yet.
     func rewind() {
-        precondition(isRepeatable, "an upload without a copy cannot be repeated")
+        precondition(isReplayable, "an upload without a copy cannot be repeated")
         position = 0
     }
 

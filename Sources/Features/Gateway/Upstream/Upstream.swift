@@ -38,13 +38,13 @@ final class Upstream: Sendable {
         self.timeout = timeout
         self.tokens = tokens
         self.log = log
-        curl = CurlClient(limit: maxCalls, keepsConnections: true)
+        curl = CurlClient(limit: maxCalls, usesKeepAlive: true)
     }
 
     /// Sends a call, and returns once the start of WeChat's response has arrived.
     /// - Throws: 503 if nothing was sent, or 504 if WeChat may have executed the call. If the client has lost access
     ///   since its request arrived, nothing is sent and the revocation is thrown.
-    func send(_ call: Call, _ upload: Upload, token: Token?) async throws(Failure) -> Answer {
+    func send(_ call: Call, _ upload: Upload, token: Token?) async throws(APIError) -> Answer {
         try call.requester.confirmAccess()
         guard var body = await upload.next() else {
             throw failure(of: call, after: Self.incompleteBody(wasSent: false))
@@ -102,7 +102,7 @@ final class Upstream: Sendable {
         CurlError(.cancelled, "the request's body is incomplete", wasSent: wasSent)
     }
 
-    private func failure(of call: Call, after error: CurlError) -> Failure {
+    private func failure(of call: Call, after error: CurlError) -> APIError {
         counter.count(call, as: error.wasSent ? .noAnswer : .notSent)
         if !error.wasSent {
             call.requester.attribution.note { $0.error = "not-sent" }
@@ -111,7 +111,7 @@ final class Upstream: Sendable {
         if error.cause != .cancelled {
             log.warn(message, metadata: call.metadata)
         }
-        return Failure(error.wasSent ? .gatewayTimeout : .serviceUnavailable, message)
+        return APIError(error.wasSent ? .gatewayTimeout : .serviceUnavailable, message)
     }
 
     /// Raises the alarm if WeChat rejected this node's IP address, and clears it after a successful call.
@@ -128,12 +128,12 @@ final class Upstream: Sendable {
                     apps.remove(app.id)
                 }
             }
-            tokens.noteAddressRefusal(reply.refusal(for: app, token: token).failure, of: app.id)
+            tokens.noteAddressRejection(reply.rejection(for: app, token: token).failure, of: app.id)
         } else if reply.errcode == 0 {
             // Logins may be exempt from the allow-list, so a successful login proves nothing about other calls.
             let endsAlarm = !call.isLogin || alarmsRaisedByLogin.withLock { $0.contains(app.id) }
             if endsAlarm {
-                tokens.noteAddressRefusal(nil, of: app.id)
+                tokens.noteAddressRejection(nil, of: app.id)
             }
         }
     }

@@ -5,7 +5,7 @@ package import CurlClient
 ///
 /// Requests throw if no response arrives in time, but never because of the status code.
 package struct LabClient: Sendable {
-    private static let curl = CurlClient(keepsConnections: true)
+    private static let curl = CurlClient(usesKeepAlive: true)
 
     package var port: Int
     /// The client key that every request carries.

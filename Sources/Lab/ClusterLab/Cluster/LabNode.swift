@@ -16,7 +16,7 @@ package final class LabNode: Sendable {
     package let relays: [Link: TCPRelay]
     private let arguments: [String]
     private let sandbox: Sandbox
-    private let processes = Mutex<[Child]>([])
+    private let processes = Mutex<[ChildProcess]>([])
 
     init(name: String, http: LabClient, relays: [Link: TCPRelay], arguments: [String], sandbox: Sandbox) {
         self.name = name
@@ -32,7 +32,7 @@ package final class LabNode: Sendable {
     private var fileName: String { "\(name).yaml" }
 
     /// The latest process, which may have exited.
-    package var process: Child? { processes.withLock { $0.last } }
+    package var process: ChildProcess? { processes.withLock { $0.last } }
 
     /// The combined log of all of this node's processes.
     package var log: String { processes.withLock { $0 }.map(\.output).joined() }
@@ -55,7 +55,7 @@ package final class LabNode: Sendable {
     }
 
     /// Sends a signal if the node is running.
-    package func send(_ signal: Child.Signal) {
+    package func send(_ signal: ChildProcess.Signal) {
         process?.send(signal)
     }
 
@@ -79,7 +79,7 @@ package final class LabNode: Sendable {
 
     /// Runs `wxkeeper release`, as systemd does after the process exits.
     package func release() async throws {
-        try await Finished(running: "wxkeeper", ["release", "--config", file]).checked()
+        try await ProcessResult(running: "wxkeeper", ["release", "--config", file]).checked()
     }
 
     /// Edits the configuration file, which takes effect at the next start or SIGHUP.
@@ -95,7 +95,7 @@ package final class LabNode: Sendable {
 
     /// Throws if any of the node's processes ended other than with status 0 or by SIGKILL.
     func checkForCrashes() throws {
-        let intendedEndings: [Child.Ending] = [.exited(0), .signaled(Child.Signal.kill.rawValue)]
+        let intendedEndings: [ChildProcess.Ending] = [.exited(0), .signaled(ChildProcess.Signal.kill.rawValue)]
         for process in processes.withLock({ $0 }) {
             guard let ending = process.ending, !intendedEndings.contains(ending) else { continue }
             throw LabError("node \(name) crashed, \(ending):\n\(process.lastOutput)")

@@ -27,7 +27,7 @@ package final class CallbackLoad: Sendable {
         var replyCount = 0
         var fetched: [String] = []
         var isWorkerAway = false
-        var listener: Child?
+        var listener: ChildProcess?
         var laptopKey = ""
     }
 

@@ -27,11 +27,11 @@ package struct Certificate: Sendable {
         if let authority {
             request += ["-CA", authority.path, "-CAkey", authority.keyPath]
         }
-        try await Finished(running: "openssl", request).checked()
+        try await ProcessResult(running: "openssl", request).checked()
 
         if isExpired {
             let backdate = ["x509", "-in", path, "-signkey", keyPath, "-days", "-1", "-out", path]
-            try await Finished(running: "openssl", backdate).checked()
+            try await ProcessResult(running: "openssl", backdate).checked()
         }
         return Certificate(path: path, keyPath: keyPath)
     }

@@ -8,7 +8,7 @@ package final class RedisServer: Sendable {
     private let program: String
     private let arguments: [String]
     private let sandbox: Sandbox
-    private let latestProcess = Mutex<Child?>(nil)
+    private let latestProcess = Mutex<ChildProcess?>(nil)
 
     /// Starts a server with extra command-line `arguments`, and with `settings` as lines of its configuration file.
     package init(
@@ -43,7 +43,7 @@ package final class RedisServer: Sendable {
     /// The file that `SAVE` writes and ``start()`` loads.
     var dumpFile: String { "\(sandbox.path)/\(port).rdb" }
 
-    private var process: Child? { latestProcess.withLock { $0 } }
+    private var process: ChildProcess? { latestProcess.withLock { $0 } }
 
     /// Restarts the server after ``stop()``, with the data from the last `SAVE`.
     package func start() async throws {
@@ -79,7 +79,7 @@ package final class RedisServer: Sendable {
     }
 
     func run(_ command: [String]) async throws -> String {
-        let output = try await Finished(running: "redis-cli", ["-p", "\(port)"] + command).checked()
+        let output = try await ProcessResult(running: "redis-cli", ["-p", "\(port)"] + command).checked()
         return String(output.dropLast())
     }
 }

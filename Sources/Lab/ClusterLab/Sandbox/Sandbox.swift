@@ -7,7 +7,7 @@ import SystemPackage
 package final class Sandbox: Sendable {
     /// The folder, which only this user can read.
     package let path: String
-    private let children = Mutex<[Child]>([])
+    private let children = Mutex<[ChildProcess]>([])
     private let cleanups = Mutex<[@Sendable () -> Void]>([])
     private let logCount = Atomic(0)
 
@@ -89,12 +89,12 @@ package final class Sandbox: Sendable {
         _ program: String,
         _ arguments: [String] = [],
         environment: [String: String] = [:]
-    ) async throws -> Child {
+    ) async throws -> ChildProcess {
         let command = [try Program.find(program)] + arguments
         let name = URL(filePath: program).lastPathComponent
         let number = logCount.add(1, ordering: .relaxed).newValue
 
-        let child = try await Child(command, environment: environment, log: "\(path)/\(name)-\(number).log")
+        let child = try await ChildProcess(command, environment: environment, log: "\(path)/\(name)-\(number).log")
         children.withLock { $0.append(child) }
         return child
     }

@@ -3,7 +3,7 @@ import KeeperCore
 // Checks the guarantees that every node gives its callers against WeChat's actual state.
 extension SimulatedNode {
     /// Checks a response, which was due at `deadline` in true time unless the process was frozen then.
-    func check(_ answer: RefreshAnswer, to request: RefreshRequest, deadline: Double) {
+    func check(_ answer: RefreshResponse, to request: RefreshRequest, deadline: Double) {
         world.expect(world.now < max(deadline, frozenUntil) + 0.1, "\(name) kept a caller waiting too long")
 
         if case .token(let grant) = answer, request.reason == .report(grant.credential.fingerprint) {

@@ -33,7 +33,7 @@ final class SimulatedNode {
     private var core: Node
     private var startedAt = 0.0
     private var wakeUp = Instant.never
-    private var callers: [WaiterID: (RefreshAnswer) -> Void] = [:]
+    private var callers: [WaiterID: (RefreshResponse) -> Void] = [:]
     private var lastCaller: WaiterID = 0
     /// The credential whose announcement Redis confirmed in the current event.
     private var announced: CredentialID?
@@ -143,7 +143,7 @@ final class SimulatedNode {
     func ask(
         _ request: RefreshRequest,
         isForwarded: Bool = false,
-        then receive: @escaping (RefreshAnswer) -> Void = { _ in }
+        then receive: @escaping (RefreshResponse) -> Void = { _ in }
     ) {
         after(0) { [self] in
             let deadline = world.now + Schedule.maxRefreshWait.inSeconds / clockRate
@@ -241,9 +241,9 @@ final class SimulatedNode {
     private func make(_ call: Action.Call) {
         let id = call.credentialID
         if let obstacle, obstacle.contact == .addressRejected {
-            handle(.called(id, .refused(Refusal(failure: obstacle, reaction: .slowly))))
+            handle(.called(id, .refused(Rejection(failure: obstacle, reaction: .slowly))))
         } else if hasWrongSecret {
-            handle(.called(id, .refused(Refusal(errcode: 40125, .stop))))
+            handle(.called(id, .refused(Rejection(errcode: 40125, .stop))))
         } else if obstacle != nil || now >= call.deadline {
             handle(.called(id, .notSent(.timeout)))
         } else {
@@ -265,7 +265,7 @@ final class SimulatedNode {
             return
         }
 
-        let request = PendingRequest<RefreshAnswer>(from: self, within: forward.timeout.inSeconds) { answer in
+        let request = PendingRequest<RefreshResponse>(from: self, within: forward.timeout.inSeconds) { answer in
             .forwarded(forward, answer)
         }
         guard reachesPeers, peer.reachesPeers else { return }

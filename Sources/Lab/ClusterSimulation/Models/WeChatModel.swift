@@ -19,7 +19,7 @@ struct WeChatModel {
     let overlap: Double
 
     /// The error to return instead of issuing a credential.
-    var refusal: Refusal?
+    var rejection: Rejection?
     var refusesProbes = false
     /// Whether WeChat executes credential requests without responding.
     var isMute = false
@@ -64,14 +64,14 @@ struct WeChatModel {
     // MARK: API
 
     func probe(_ token: Token, at now: Double) -> ProbeOutcome {
-        if refusesProbes { return .refused(Refusal(errcode: 45009, .slowly)) }
+        if refusesProbes { return .refused(Rejection(errcode: 45009, .slowly)) }
         return accepts(token, at: now) ? .alive : .dead(errcode: 40001)
     }
 
     mutating func fetch(_ id: CredentialID, _ kind: CallKind, at now: Double) -> CallOutcome {
-        if let refusal { return .refused(refusal) }
+        if let rejection { return .refused(rejection) }
         if case .ticket(_, let token) = kind, !accepts(token, at: now) {
-            return .refused(Refusal(errcode: 40001, .backOff))
+            return .refused(Rejection(errcode: 40001, .backOff))
         }
 
         if kind.rotates {
@@ -131,7 +131,7 @@ extension World {
     }
 }
 
-extension Refusal {
+extension Rejection {
     init(errcode: Int, _ reaction: Reaction) {
         self.init(failure: FetchFailure(refusedWith: WeChatError(.other, errcode: errcode)), reaction: reaction)
     }

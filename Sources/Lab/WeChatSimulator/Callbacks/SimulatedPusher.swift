@@ -62,7 +62,7 @@ package final class SimulatedPusher: Sendable {
         var pausedUntil = ContinuousClock.now
     }
 
-    private static let curl = CurlClient(keepsConnections: true)
+    private static let curl = CurlClient(usesKeepAlive: true)
 
     private let url: String
     private let keys: SimulatedKeys

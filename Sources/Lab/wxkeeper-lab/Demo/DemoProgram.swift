@@ -16,7 +16,7 @@ struct DemoProgram: Sendable {
         }
 
         /// The permission that the program's client needs.
-        var right: String {
+        var permission: String {
             switch self {
             case .token, .ticket: "read"
             case .login: "login"

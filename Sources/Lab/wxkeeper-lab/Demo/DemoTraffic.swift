@@ -21,8 +21,8 @@ struct DemoTraffic: Sendable {
     var clientsYAML: [String] {
         playersFromFile.map { player in
             let program = player.program
-            let rights = "apps: [\(program.app)], can: [\(program.request.right)]"
-            return "{ id: \(program.client), key: { value: \"\(player.key)\" }, \(rights) }"
+            let permissions = "apps: [\(program.app)], can: [\(program.request.permission)]"
+            return "{ id: \(program.client), key: { value: \"\(player.key)\" }, \(permissions) }"
         }
     }
 
@@ -30,7 +30,7 @@ struct DemoTraffic: Sendable {
     func setStage(in cluster: Cluster) async throws -> [Player] {
         let crm = DemoProgram.crm
         let path = "/admin/clients/\(crm.client)"
-        let settings = #"{"apps":["\#(crm.app)"],"can":["\#(crm.request.right)"]}"#
+        let settings = #"{"apps":["\#(crm.app)"],"can":["\#(crm.request.permission)"]}"#
         let oldKey = try await newKey("PUT", path, json: settings, in: cluster)
         let currentKey = try await newKey("POST", path + "/rotate", json: #"{"grace":"24h"}"#, in: cluster)
         let players =

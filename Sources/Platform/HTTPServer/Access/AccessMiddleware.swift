@@ -39,7 +39,7 @@ struct AccessMiddleware: RouterMiddleware {
                 try context.requester.confirmAccess()
             }
             return response
-        } catch let failure as Failure {
+        } catch let failure as APIError {
             // To the handler, a body that was cut short by a revocation looks like any other incomplete one.
             throw route.inStyleOfAudience(context.requester.revocation ?? failure)
         }
@@ -51,7 +51,7 @@ struct AccessMiddleware: RouterMiddleware {
 
     private func wrongMethod(_ request: Request) -> Response {
         let allowed = allowedMethods.map(\.rawValue).joined(separator: ", ")
-        var response = Response(Failure(.methodNotAllowed, .wrongMethod(allowed: allowed)), to: request)
+        var response = Response(APIError(.methodNotAllowed, .wrongMethod(allowed: allowed)), to: request)
         response.headers[.allow] = allowed
         return response
     }

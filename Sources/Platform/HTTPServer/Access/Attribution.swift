@@ -16,7 +16,7 @@ package final class Attribution: Sendable {
         /// The errcode of WeChat's last response.
         package var errcode = 0
         package var rid: String?
-        /// The code of one of our own errors, for cases where the thrown `Failure` does not carry it.
+        /// The code of one of our own errors, for cases where the thrown `APIError` does not carry it.
         package var error: String?
     }
 

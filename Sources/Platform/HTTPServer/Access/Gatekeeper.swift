@@ -24,20 +24,20 @@ struct Gatekeeper: Sendable {
         session: String? = nil,
         initiator: Initiator,
         query: RequestParameters
-    ) throws(Failure) -> Client? {
-        guard case .client(let right) = route.audience else { return nil }
+    ) throws(APIError) -> Client? {
+        guard case .client(let permission) = route.audience else { return nil }
 
-        let isCrossSite = Self.couldDoHarm(initiator, with: right)
+        let isCrossSite = Self.couldDoHarm(initiator, with: permission)
         let client: Client
-        if authorization == nil, let session, Sessions.rights.contains(right) {
+        if authorization == nil, let session, Sessions.permissions.contains(permission) {
             client = try authenticate(session: session, from: requester, isCrossSite: isCrossSite)
         } else {
             client = try authenticate(authorization, from: requester, isCrossSite: isCrossSite)
         }
-        try client.require(right)
+        try client.require(permission)
         try query.check(against: route.parameters)
         // A refresh returns the token too, so it counts as a read.
-        if right == .read || right == .refresh {
+        if permission == .read || permission == .refresh {
             try client.require(.read)
             try limiter.admit(client, .reads)
         }
@@ -46,45 +46,46 @@ struct Gatekeeper: Sendable {
 
     /// The client behind the header; throws 401 without one, and 403 if it may not connect from where it is.
     /// - Parameter isCrossSite: whether another site's page may have sent the request, and so could do harm with it.
-    func authenticate(_ header: String?, from requester: Requester, isCrossSite: Bool) throws(Failure) -> Client {
+    func authenticate(_ header: String?, from requester: Requester, isCrossSite: Bool) throws(APIError) -> Client {
         guard let header else { throw .keyMissing }
         guard let authorization = Authorization(header), let holder = requester.holder(of: authorization) else {
-            throw Failure(.unauthorized, .keyUnknown)
+            throw APIError(.unauthorized, .keyUnknown)
         }
         try requester.accept(as: holder)
         // A browser adds the status page's password to requests from any site.
         if authorization.isBasic, isCrossSite {
-            throw Failure(.forbidden, .crossSite)
+            throw APIError(.forbidden, .crossSite)
         }
         return holder.client
     }
 
-    private func authenticate(session: String, from requester: Requester, isCrossSite: Bool) throws(Failure) -> Client {
+    private func authenticate(session: String, from requester: Requester, isCrossSite: Bool) throws(APIError) -> Client
+    {
         let now = Date.now.unixSeconds
         guard let holder = sessions.holder(of: session, in: requester.directory, at: now) else { throw .keyMissing }
         // `SameSite` does not keep out a page on another port or a sibling host.
-        guard !isCrossSite else { throw Failure(.forbidden, .crossSite) }
+        guard !isCrossSite else { throw APIError(.forbidden, .crossSite) }
         try requester.accept(as: holder)
         return holder.client
     }
 
-    private static func couldDoHarm(_ initiator: Initiator, with right: Client.Right) -> Bool {
+    private static func couldDoHarm(_ initiator: Initiator, with permission: Client.Permission) -> Bool {
         switch initiator {
         case .caller:
             return false
         case .otherSite:
             // Looking changes and uses up nothing, so other sites may link to the page.
-            return right != .observe
+            return permission != .observe
         case .possibleForm:
             // curl labels JSON as a form too, so only the operators' paths are this strict.
-            return right == .operate || right == .admin
+            return permission == .operate || permission == .admin
         }
     }
 }
 
 extension Requester {
     /// The app that a client means on one of our own paths: the one with this name, or else its only one.
-    package func app(named name: String?, by client: Client?) throws(Failure) -> App {
+    package func app(named name: String?, by client: Client?) throws(APIError) -> App {
         guard let client else { throw .keyMissing }
         do {
             let app = try directory.app(id: name, for: client)
@@ -93,9 +94,9 @@ extension Requester {
         } catch {
             // The name is not quoted: it may be a secret in the wrong place.
             switch error {
-            case .ambiguous: throw Failure(.badRequest, .appidRequired)
-            case .notKept: throw Failure(.notFound, .appNotKept)
-            case .notAllowed: throw client.refusal(.appNotAllowed(client: client.id))
+            case .ambiguous: throw APIError(.badRequest, .appidRequired)
+            case .notFound: throw APIError(.notFound, .appNotFound)
+            case .notAllowed: throw client.rejection(.appNotAllowed(client: client.id))
             }
         }
     }

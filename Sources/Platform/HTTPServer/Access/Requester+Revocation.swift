@@ -11,22 +11,22 @@ extension Requester {
     /// The error to send if the authenticated client has lost access, or nil if it has not or there is no such client.
     ///
     /// It is a 401 if the key has been revoked or has expired, and a 403 if the client has lost any permission.
-    package var revocation: Failure? {
+    package var revocation: APIError? {
         let facts = attribution.facts
         guard let id = facts.client, let digest = facts.keyDigest else { return nil }
         let latest = currentDirectory.value
 
         guard let client = latest.clientOrAppSecretHolder(id: id),
             client.keys.contains(where: { $0.digest == digest && !$0.hasExpired })
-        else { return Failure(.unauthorized, .keyUnknown) }
+        else { return APIError(.unauthorized, .keyUnknown) }
 
         guard latest !== directory, let accepted = directory.clientOrAppSecretHolder(id: id) else { return nil }
         let isStillAllowed = client.hasAllPermissions(of: accepted) && client.mayConnect(from: address)
-        return isStillAllowed ? nil : client.refusal(.permissionsChanged(client: id))
+        return isStillAllowed ? nil : client.rejection(.permissionsChanged(client: id))
     }
 
     /// Throws the `revocation`, if there is one.
-    package func confirmAccess() throws(Failure) {
+    package func confirmAccess() throws(APIError) {
         if let revocation { throw revocation }
     }
 
@@ -59,7 +59,7 @@ private struct ConfirmedBody: AsyncSequence, Sendable {
 
 extension Client {
     fileprivate func hasAllPermissions(of other: Client) -> Bool {
-        let hasAllRights = other.rights.allSatisfy(can)
+        let hasAllRights = other.permissions.allSatisfy(can)
         let hasAllApps = other.apps?.allSatisfy(mayUse) ?? (apps == nil)
         // An empty list allows all paths.
         let hasAllPaths = other.calls.isEmpty ? calls.isEmpty : other.calls.allSatisfy(calls.contains)

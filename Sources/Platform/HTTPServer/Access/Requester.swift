@@ -52,12 +52,12 @@ package struct Requester: Sendable {
 
     /// Looks up the client that owns a key, or returns nil if the key is unknown or has expired.
     package func holder(ofKey key: String) -> Directory.KeyHolder? {
-        guard let holder = directory.holderEvenIfExpired(ofKey: key), !refusesAsEnded(holder.key) else { return nil }
+        guard let holder = directory.holderEvenIfExpired(ofKey: key), !rejectIfExpired(holder.key) else { return nil }
         return holder
     }
 
     /// Returns whether the key has expired, and if so records the attempt so that the console shows who still uses it.
-    package func refusesAsEnded(_ key: Client.Key) -> Bool {
+    package func rejectIfExpired(_ key: Client.Key) -> Bool {
         guard key.hasExpired else { return false }
         attribution.note { $0.keyDigest = key.digest }
         return true
@@ -75,12 +75,12 @@ package struct Requester: Sendable {
     /// Keyless calls, and ticket reads that use the app's real token, have no client and never get here.
     /// - Throws: 403 unless the client's `from` setting allows the caller's address, or the `revocation` if there is
     ///   one.
-    package func accept(as holder: Directory.KeyHolder) throws(Failure) {
+    package func accept(as holder: Directory.KeyHolder) throws(APIError) {
         let client = holder.client
         // Most clients have no `from` setting, so skip the cost of resolving the address.
         guard client.networks.isEmpty || client.mayConnect(from: address) else {
             attribution.note { $0.client = client.id }
-            throw client.refusal(.addressNotAllowed(client: client.id, address: address))
+            throw client.rejection(.addressNotAllowed(client: client.id, address: address))
         }
         connection.noteUse(by: client)
         attribution.note { facts in

@@ -9,7 +9,7 @@ package struct Sessions: Sendable {
     package static let cookieName = "wxkeeper_session"
     package static let lifetimeSeconds = 12 * 3600
     /// The paths that a session opens; never the gateway, and nothing that returns a token.
-    static let rights: Set<Client.Right> = [.observe, .operate, .admin]
+    static let permissions: Set<Client.Permission> = [.observe, .operate, .admin]
     private static let cookiePrefix = Array("\(cookieName)=".utf8)
     /// Several times the longest that we issue.
     private static let maxCookieBytes = 512

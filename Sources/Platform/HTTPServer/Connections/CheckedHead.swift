@@ -34,13 +34,13 @@ struct CheckedHead {
     private(set) var hasBrowserHeader = false
 
     /// Validates a head, and throws if it is too large, uses an unsupported feature or is ambiguous (RFC 9112).
-    init(_ head: HTTPRequestHead) throws(Failure) {
+    init(_ head: HTTPRequestHead) throws(APIError) {
         self.head = head
         isKeepAlive = head.isKeepAlive
         try checkHeaders()
-        guard head.uri.utf8.count <= Self.maxTargetBytes else { throw Failure(.uriTooLong, .headTooLarge) }
+        guard head.uri.utf8.count <= Self.maxTargetBytes else { throw APIError(.uriTooLong, .headTooLarge) }
         guard let method = try? HTTPRequest.Method(head.method), Self.methods.contains(method) else {
-            throw Failure(.notImplemented, .unsupportedHTTP(name: head.method.rawValue))
+            throw APIError(.notImplemented, .unsupportedHTTP(name: head.method.rawValue))
         }
         if head.uri.utf8.first != UInt8(ascii: "/") {
             self.head.uri = try Self.pathAndQuery(ofAbsoluteTarget: head.uri)
@@ -48,7 +48,7 @@ struct CheckedHead {
     }
 
     /// Checks the headers in a single pass, because this runs for every token read.
-    private mutating func checkHeaders() throws(Failure) {
+    private mutating func checkHeaders() throws(APIError) {
         var byteCount = 0
         var hostCount = 0
         var authorizationCount = 0
@@ -87,10 +87,10 @@ struct CheckedHead {
             }
         }
 
-        guard byteCount <= Self.maxHeaderBytes else { throw Failure(.requestHeaderFieldsTooLarge, .headTooLarge) }
-        guard authorizationCount <= 1 else { throw Failure(.badRequest, .notOnce(name: "Authorization")) }
+        guard byteCount <= Self.maxHeaderBytes else { throw APIError(.requestHeaderFieldsTooLarge, .headTooLarge) }
+        guard authorizationCount <= 1 else { throw APIError(.badRequest, .notOnce(name: "Authorization")) }
         let mayLackHost = head.version == .http1_0 && hostCount == 0
-        guard hostCount == 1 || mayLackHost else { throw Failure(.badRequest, .notOnce(name: "Host")) }
+        guard hostCount == 1 || mayLackHost else { throw APIError(.badRequest, .notOnce(name: "Host")) }
         if needsCleaning {
             head.headers = HTTPHeaders(head.headers.compactMap(Self.cleaned))
         }
@@ -110,28 +110,28 @@ struct CheckedHead {
     ///
     /// llhttp skips spaces after `chunked`, but treats a tab as part of the word. If such a request also offers an
     /// upgrade, llhttp ends it after the head without an error, and the call would reach WeChat with an empty body.
-    private mutating func noteTransferEncoding(_ value: String) throws(Failure) {
+    private mutating func noteTransferEncoding(_ value: String) throws(APIError) {
         let hasTab = value.utf8.contains(UInt8(ascii: "\t"))
         let saysChunked = value.trimmed.equalsIgnoringCase("chunked") && !hasTab
         guard saysChunked, head.version == .http1_1, !isChunked else {
-            throw Failure(.notImplemented, .unsupportedHTTP(name: "Transfer-Encoding"))
+            throw APIError(.notImplemented, .unsupportedHTTP(name: "Transfer-Encoding"))
         }
         isChunked = true
     }
 
-    private mutating func noteExpectation(_ value: String) throws(Failure) {
+    private mutating func noteExpectation(_ value: String) throws(APIError) {
         guard value.trimmed.equalsIgnoringCase("100-continue") else {
-            throw Failure(.expectationFailed, .unsupportedHTTP(name: "Expect"))
+            throw APIError(.expectationFailed, .unsupportedHTTP(name: "Expect"))
         }
         expectsContinue = head.version == .http1_1
     }
 
     /// Extracts the path and query from the full URL that a client sends when it uses us as a proxy (RFC 9112, 3.2.2).
-    private static func pathAndQuery(ofAbsoluteTarget target: String) throws(Failure) -> String {
+    private static func pathAndQuery(ofAbsoluteTarget target: String) throws(APIError) -> String {
         for scheme in ["http://", "https://"] where target.utf8.starts(with: scheme.utf8) {
             let rest = target.utf8.dropFirst(scheme.utf8.count).drop { !"/?".utf8.contains($0) }
             if rest.first == UInt8(ascii: "/") { return String(utf8: rest) }
         }
-        throw Failure(.badRequest, .malformedRequest)
+        throw APIError(.badRequest, .malformedRequest)
     }
 }

@@ -57,10 +57,10 @@ package final class Connection: Sendable {
     /// keep-alive connection closes without a response. The slot is held for the same period, so unread responses count
     /// against the limit.
     /// - Throws: 429 with errcode -1 if the connection is already being evicted.
-    package func keepOpen(holding slot: Slots.Slot?) throws(Failure) {
-        try standing.withLock { standing throws(Failure) in
+    package func keepOpen(holding slot: Slots.Slot?) throws(APIError) {
+        try standing.withLock { standing throws(APIError) in
             if case .evicted = standing {
-                throw Failure(.tooManyRequests, .connectionClosing, errcode: -1)
+                throw APIError(.tooManyRequests, .connectionClosing, errcode: -1)
             }
             standing = .keptOpen(holding: slot)
         }
@@ -85,7 +85,7 @@ package final class Connection: Sendable {
     }
 
     /// Sends `100 Continue` if the caller is waiting for it, which happens automatically only for small bodies.
-    package func inviteBody() {
+    package func sendContinue() {
         channel.triggerUserOutboundEvent(ContinueEvent(), promise: nil)
     }
 

@@ -122,7 +122,7 @@ struct ConnectionState {
     }
 
     /// Records bytes before they are decoded, and throws if the head grows too large.
-    mutating func receive(_ bytes: ByteBuffer, at now: NIODeadline) throws(Failure) -> Input {
+    mutating func receive(_ bytes: ByteBuffer, at now: NIODeadline) throws(APIError) -> Input {
         switch phase {
         case .handshaking, .new, .idle:
             // Some programs send a line break after a body. It does not start a new request.
@@ -157,18 +157,18 @@ struct ConnectionState {
         _ head: HTTPRequestHead,
         isOwnPath: (String) -> Bool,
         at now: NIODeadline
-    ) throws(Failure) -> CheckedHead {
+    ) throws(APIError) -> CheckedHead {
         enter(.readingBody, at: now)
         return try exchange.begin(with: head, isOwnPath: isOwnPath)
     }
 
     /// Returns true, at most once, if the caller is waiting for `100 Continue` before it sends the body.
-    mutating func inviteBody() -> Bool {
-        exchange.inviteBody()
+    mutating func sendContinue() -> Bool {
+        exchange.sendContinue()
     }
 
     /// Records a decoded chunk of the body, and throws if a small body has too many chunks.
-    mutating func bodyArrived(byteCount: Int) throws(Failure) {
+    mutating func bodyArrived(byteCount: Int) throws(APIError) {
         try exchange.countChunk(byteCount)
     }
 

@@ -48,7 +48,7 @@ struct Exchange {
     // MARK: The request
 
     /// Validates the request head, and records what it implies for the body and the response.
-    mutating func begin(with head: HTTPRequestHead, isOwnPath: (String) -> Bool) throws(Failure) -> CheckedHead {
+    mutating func begin(with head: HTTPRequestHead, isOwnPath: (String) -> Bool) throws(APIError) -> CheckedHead {
         sendsBody = head.method != .HEAD
         let request = try CheckedHead(head)
 
@@ -71,7 +71,7 @@ struct Exchange {
     }
 
     /// Returns true, at most once, if the caller is waiting for `100 Continue` before it sends the body.
-    mutating func inviteBody() -> Bool {
+    mutating func sendContinue() -> Bool {
         guard requestBody == .awaitingContinue, !hasResponded else { return false }
         requestBody = .arriving
         return true
@@ -80,21 +80,21 @@ struct Exchange {
     /// Charges undecoded bytes to the framing budget, until `countChunk` identifies them as body.
     ///
     /// The newest bytes may be almost all body, so the budget is checked before they are added.
-    mutating func countInput(_ byteCount: Int) throws(Failure) {
+    mutating func countInput(_ byteCount: Int) throws(APIError) {
         guard framingBytes <= Self.maxFramingBytes else {
-            throw Failure(.requestHeaderFieldsTooLarge, .headTooLarge)
+            throw APIError(.requestHeaderFieldsTooLarge, .headTooLarge)
         }
         framingBytes += byteCount
     }
 
     /// Records that `byteCount` of the bytes passed to `countInput` were body.
-    mutating func countChunk(_ byteCount: Int) throws(Failure) {
+    mutating func countChunk(_ byteCount: Int) throws(APIError) {
         guard let left = chunksLeft else {
             // For an upload, reset the framing budget after each chunk.
             framingBytes = 0
             return
         }
-        guard left > 0 else { throw Failure(.badRequest, .unsupportedHTTP(name: "chunk count")) }
+        guard left > 0 else { throw APIError(.badRequest, .unsupportedHTTP(name: "chunk count")) }
         chunksLeft = left - 1
         // For a small body, the head and all chunks share a single framing budget.
         framingBytes -= byteCount

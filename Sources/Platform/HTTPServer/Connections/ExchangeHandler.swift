@@ -86,7 +86,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        do throws(Failure) {
+        do throws(APIError) {
             switch (state.phase, unwrapInboundIn(data)) {
             case (.idle, .head(let head)), (.readingHead, .head(let head)):
                 try beginRequest(head, context)
@@ -120,17 +120,17 @@ final class ExchangeHandler: ChannelDuplexHandler {
         resumeReading(context)
     }
 
-    private func beginRequest(_ head: HTTPRequestHead, _ context: ChannelHandlerContext) throws(Failure) {
+    private func beginRequest(_ head: HTTPRequestHead, _ context: ChannelHandlerContext) throws(APIError) {
         let request = try state.headArrived(head, isOwnPath: settings.isOwnPath, at: loop.now)
         // For a large body, `100 Continue` is sent only when the route's handler is ready for it.
         if request.contentLength <= RequestParameters.maxBodyBytes {
-            inviteBody(context)
+            sendContinue(context)
         }
         context.fireChannelRead(wrapInboundOut(.head(request)))
     }
 
-    private func inviteBody(_ context: ChannelHandlerContext) {
-        guard state.inviteBody() else { return }
+    private func sendContinue(_ context: ChannelHandlerContext) {
+        guard state.sendContinue() else { return }
         let head = HTTPResponseHead(version: .http1_1, status: .continue)
         context.writeAndFlush(wrapOutboundOut(.head(head)), promise: nil)
     }
@@ -183,7 +183,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
             context.triggerUserOutboundEvent(event, promise: promise)
             return
         }
-        inviteBody(context)
+        sendContinue(context)
         promise?.succeed()
     }
 
@@ -199,7 +199,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
     }
 
     /// Sends an error response to a request that violates HTTP, and ignores all input after it.
-    private func refuse(_ failure: Failure) {
+    private func refuse(_ failure: APIError) {
         guard let context else { return }
         guard !state.hasResponded else { return close() }
         state.refuseRequest()
@@ -285,7 +285,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
         switch error {
         case let error as HTTPParserError where state.isReading:
-            refuse(Failure(error))
+            refuse(APIError(error))
         case is HTTPParserError:
             state.ignoreRemainingInput()
         case NIOSSLError.uncleanShutdown:
@@ -325,7 +325,7 @@ final class ExchangeHandler: ChannelDuplexHandler {
     }
 }
 
-extension Failure {
+extension APIError {
     fileprivate init(_ error: HTTPParserError) {
         switch error {
         case .headerOverflow: self.init(.requestHeaderFieldsTooLarge, .headTooLarge)

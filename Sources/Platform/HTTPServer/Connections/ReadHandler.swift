@@ -27,13 +27,13 @@ final class ReadHandler: ChannelInboundHandler {
         case .head(let request):
             pending = reads?.begin(request)
             if pending == nil {
-                passOn(.head(request.head), context)
+                forward(.head(request.head), context)
             }
         case .body(let bytes):
-            guard let read = pending else { return passOn(.body(bytes), context) }
+            guard let read = pending else { return forward(.body(bytes), context) }
             read.body += bytes.readableBytesView
         case .end:
-            guard let read = pending else { return passOn(.end(nil), context) }
+            guard let read = pending else { return forward(.end(nil), context) }
             pending = nil
             answer(read, context)
         }
@@ -44,13 +44,13 @@ final class ReadHandler: ChannelInboundHandler {
             response.write { context.write(wrapOutboundOut($0), promise: nil) }
             context.flush()
         } else {
-            passOn(.head(read.request.head), context)
-            passOn(.body(ByteBuffer(bytes: read.body)), context)
-            passOn(.end(nil), context)
+            forward(.head(read.request.head), context)
+            forward(.body(ByteBuffer(bytes: read.body)), context)
+            forward(.end(nil), context)
         }
     }
 
-    private func passOn(_ part: HTTPServerRequestPart, _ context: ChannelHandlerContext) {
+    private func forward(_ part: HTTPServerRequestPart, _ context: ChannelHandlerContext) {
         context.fireChannelRead(wrapInboundOut(part))
     }
 }

@@ -13,9 +13,9 @@ package final class RateLimiter: Sendable {
         case reports
         case calls
         /// Log lines about a client's rejected calls.
-        case loggedRefusals
+        case loggedRejections
         /// Call log entries about a client's rejected calls.
-        case recordedRefusals
+        case recordedRejections
 
         /// How much unused rate a client can save up for a burst.
         fileprivate var burst: Duration {
@@ -23,8 +23,8 @@ package final class RateLimiter: Sendable {
             case .reads, .calls: .seconds(1)
             // All servers of a farm notice an invalid token at the same moment.
             case .reports: .seconds(20)
-            case .loggedRefusals: .seconds(60)
-            case .recordedRefusals: .seconds(1000)
+            case .loggedRejections: .seconds(60)
+            case .recordedRejections: .seconds(1000)
             }
         }
 
@@ -34,7 +34,7 @@ package final class RateLimiter: Sendable {
             case .reads: limits.reads
             case .reports: limits.reports
             case .calls: limits.calls
-            case .loggedRefusals, .recordedRefusals: 1
+            case .loggedRejections, .recordedRejections: 1
             }
         }
     }
@@ -54,11 +54,11 @@ package final class RateLimiter: Sendable {
     package init() {}
 
     /// Counts a request, or throws 429 with the time to wait if the client is over its limit.
-    package func admit(_ client: Client, _ kind: Kind) throws(Failure) {
+    package func admit(_ client: Client, _ kind: Kind) throws(APIError) {
         guard let rate = kind.rate(in: client.limits) else { return }
         guard case .refused(let wait) = tryToAdmit(client, kind) else { return }
         let message = Message.rateLimited(client: client.id, limit: "limits.\(kind.rawValue): \(rate)/s")
-        throw Failure(.tooManyRequests, message, client: client.id, retryAfter: wait)
+        throw APIError(.tooManyRequests, message, client: client.id, retryAfter: wait)
     }
 
     /// Decides whether a request is within the limit, and counts it only if it is.

@@ -17,9 +17,9 @@ package final class RenderQueue: Sendable {
     }
 
     /// Reserves room for the answer to this request; throws 429 if its client has too many coming.
-    package func admit(_ context: RouteContext) throws(Failure) -> Slots.Slot {
+    package func admit(_ context: RouteContext) throws(APIError) -> Slots.Slot {
         guard let slot = slots.take(for: try context.requireClient().id) else {
-            throw Failure(.tooManyRequests, .tooManyQueries, retryAfter: .seconds(1))
+            throw APIError(.tooManyRequests, .tooManyQueries, retryAfter: .seconds(1))
         }
         try context.requester.connection.keepOpen(holding: slot)
         return slot

@@ -52,13 +52,13 @@ extension Message {
 
     // MARK: Rights and limits
 
-    package static func rightMissing(client: String, right: String) -> Message {
+    package static func permissionMissing(client: String, permission: String) -> Message {
         Message(
             code: "right-missing",
             severity: .warning,
             summary: Localized(
-                en: "client \(client) lacks the \(right) permission",
-                zh: "客户端 \(client) 没有 \(right) 权限"
+                en: "client \(client) lacks the \(permission) permission",
+                zh: "客户端 \(client) 没有 \(permission) 权限"
             ),
             advice: Localized(en: "add it to the client's \"can\" list", zh: "请把它加入该客户端的 can")
         )
@@ -108,7 +108,7 @@ extension Message {
         )
     }
 
-    package static let appNotKept = Message(
+    package static let appNotFound = Message(
         code: "app-not-kept",
         severity: .info,
         summary: Localized(en: "no such app is configured", zh: "没有配置该应用"),

@@ -25,7 +25,7 @@ package struct JSONResponse: Sendable {
         }
     }
 
-    package init(_ failure: Failure, in language: Language) {
+    package init(_ failure: APIError, in language: Language) {
         var json = JSONWriter()
         json.add("errcode", failure.errcode ?? failure.status.code)
         json.add("errmsg", failure.message.sentence(in: language))
@@ -55,7 +55,7 @@ extension Response {
     }
 
     /// Creates the error response for a request, in the language that the request asks for.
-    package init(_ failure: Failure, to request: Request) {
+    package init(_ failure: APIError, to request: Request) {
         self.init(JSONResponse(failure, in: request.language))
         // The console has its own login form, so suppress the browser's password prompt.
         if status == .unauthorized, request.hasBrowserHeader {

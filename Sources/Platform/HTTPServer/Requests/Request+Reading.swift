@@ -29,36 +29,36 @@ extension Request {
     }
 
     /// Throws 413 if `Content-Length` exceeds `maxBytes`, or 415 if the body is compressed.
-    package func checkBody(maxBytes: Int) throws(Failure) {
+    package func checkBody(maxBytes: Int) throws(APIError) {
         if let encoding = headers[.contentEncoding], !encoding.equalsIgnoringCase("identity") {
-            throw Failure(.unsupportedMediaType, .unsupportedHTTP(name: "Content-Encoding"))
+            throw APIError(.unsupportedMediaType, .unsupportedHTTP(name: "Content-Encoding"))
         }
         let announcedBytes = headers[.contentLength].map { Int($0) ?? .max } ?? 0
-        guard announcedBytes <= maxBytes else { throw Failure(.contentTooLarge, .bodyTooLarge(maxBytes: maxBytes)) }
+        guard announcedBytes <= maxBytes else { throw APIError(.contentTooLarge, .bodyTooLarge(maxBytes: maxBytes)) }
     }
 
     /// Reads the whole body, and throws 413 if it exceeds `maxBytes` or 415 if it is compressed.
-    package func collectBody(maxBytes: Int) async throws(Failure) -> [UInt8] {
+    package func collectBody(maxBytes: Int) async throws(APIError) -> [UInt8] {
         try checkBody(maxBytes: maxBytes)
         guard let bytes = try? await body.collect(upTo: maxBytes) else {
-            throw Failure(.contentTooLarge, .bodyTooLarge(maxBytes: maxBytes))
+            throw APIError(.contentTooLarge, .bodyTooLarge(maxBytes: maxBytes))
         }
         return Array(buffer: bytes)
     }
 
     /// Reads the small body of a POST that may contain the key, and returns no bytes for any other method.
-    package func collectUnauthenticatedBody() async throws(Failure) -> [UInt8] {
+    package func collectUnauthenticatedBody() async throws(APIError) -> [UInt8] {
         guard method == .post else { return [] }
         return try await collectBody(maxBytes: RequestParameters.maxUnauthenticatedBodyBytes)
     }
 
     /// Reads the members of an optional JSON body.
     /// - Throws: 400 if the body is not a JSON object, or has a member that is repeated or not in `known`.
-    package func collectJSON(members known: [String]) async throws(Failure) -> RequestParameters {
+    package func collectJSON(members known: [String]) async throws(APIError) -> RequestParameters {
         let body = try await collectBody(maxBytes: RequestParameters.maxBodyBytes)
         if body.isEmpty { return RequestParameters() }
         guard let members = RequestParameters(json: body) else {
-            throw Failure(.badRequest, .jsonRequired(members: known))
+            throw APIError(.badRequest, .jsonRequired(members: known))
         }
         try members.check(against: known)
         return members

@@ -19,12 +19,12 @@ package final class RequestLog: Sendable {
     }
 
     /// The number of requests rejected for their key, permissions or rate, by HTTP status.
-    package var refusalCounts: [Int: Int] { counts.withLock { $0 } }
+    package var rejectionCounts: [Int: Int] { counts.withLock { $0 } }
 
     /// Counts and logs a failure if its status is 401, 403 or 429.
     ///
     /// If `isThrottled` is false, the calling code must limit the rate itself.
-    package func note(_ failure: Failure, from address: IPAddress, isThrottled: Bool = true) {
+    package func note(_ failure: APIError, from address: IPAddress, isThrottled: Bool = true) {
         guard Self.refusingStatuses.contains(failure.status) else { return }
         counts.withLock { $0[failure.status.code, default: 0] += 1 }
         guard !failure.isRoutine else { return }

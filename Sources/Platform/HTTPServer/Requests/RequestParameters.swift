@@ -34,7 +34,7 @@ package struct RequestParameters: Sendable {
     ///
     /// The query takes precedence over the body.
     /// - Throws: WeChat's errcode 43001 for any method other than GET, HEAD or POST.
-    package init(query: RequestParameters, method: HTTPRequest.Method, body: [UInt8]) throws(Failure) {
+    package init(query: RequestParameters, method: HTTPRequest.Method, body: [UInt8]) throws(APIError) {
         switch method {
         case .get, .head: pairs = query.pairs
         case .post: pairs = query.pairs + Self.pairs(inBodyOfAnyType: body)
@@ -51,40 +51,40 @@ package struct RequestParameters: Sendable {
     }
 
     /// Like the subscript, but throws 400 if the value is missing or longer than `maxBytes`.
-    package func require(_ name: String, maxBytes: Int) throws(Failure) -> String {
+    package func require(_ name: String, maxBytes: Int) throws(APIError) -> String {
         guard let value = self[name], value.utf8.count <= maxBytes else {
-            throw Failure(.badRequest, .parameterRequired(name: name, maxBytes: maxBytes))
+            throw APIError(.badRequest, .parameterRequired(name: name, maxBytes: maxBytes))
         }
         return value
     }
 
     /// Like the subscript, but throws WeChat's errcode if the value is missing.
-    package func require(_ name: String, errcode: Int) throws(Failure) -> String {
+    package func require(_ name: String, errcode: Int) throws(APIError) -> String {
         guard let value = self[name] else { throw .weChat(errcode, .parameterRequired(name: name)) }
         return value
     }
 
     /// Returns an integer from 1 to `max`, or nil if the parameter is missing, and throws 400 for any other value.
-    package func number(_ name: String, max: Int) throws(Failure) -> Int? {
+    package func number(_ name: String, max: Int) throws(APIError) -> Int? {
         guard let found = self[name] else { return nil }
         guard let number = Int(found), (1...max).contains(number) else {
-            throw Failure(.badRequest, .badNumber(name: name, found: found, max: max))
+            throw APIError(.badRequest, .badNumber(name: name, found: found, max: max))
         }
         return number
     }
 
     /// Returns the matching case, or nil if the parameter is missing, and throws 400 for any other value.
-    package func choice<Choice>(_ name: String, of type: Choice.Type) throws(Failure) -> Choice?
+    package func choice<Choice>(_ name: String, of type: Choice.Type) throws(APIError) -> Choice?
     where Choice: RawRepresentable<String> & CaseIterable {
         guard let found = self[name]?.printable() else { return nil }
         guard let choice = Choice(rawValue: found) else {
-            throw Failure(.badRequest, .badChoice(name: name, found: found, allowed: type.allCases.map(\.rawValue)))
+            throw APIError(.badRequest, .badChoice(name: name, found: found, allowed: type.allCases.map(\.rawValue)))
         }
         return choice
     }
 
     /// Returns whether the value is `true`, and throws 400 unless it is `true`, `false` or missing.
-    package func flag(_ name: String) throws(Failure) -> Bool {
+    package func flag(_ name: String) throws(APIError) -> Bool {
         enum Flag: String, CaseIterable {
             case `true`, `false`
         }
@@ -92,15 +92,15 @@ package struct RequestParameters: Sendable {
     }
 
     /// Throws 400 for an unknown or repeated name, because ignoring it would silently change the request's meaning.
-    package func check(against known: [String]) throws(Failure) {
+    package func check(against known: [String]) throws(APIError) {
         for (index, pair) in pairs.enumerated() {
             guard known.contains(where: pair.name.hasSameBytes) else {
                 let name = pair.name.printable(limit: 20)
                 let suggestion = Suggestion.closest(to: name, among: known)
-                throw Failure(.badRequest, .unknownParameter(name: name, suggestion: suggestion, known: known))
+                throw APIError(.badRequest, .unknownParameter(name: name, suggestion: suggestion, known: known))
             }
             if pairs[..<index].contains(where: { $0.name == pair.name }) {
-                throw Failure(.badRequest, .notOnce(name: pair.name))
+                throw APIError(.badRequest, .notOnce(name: pair.name))
             }
         }
     }

@@ -22,7 +22,7 @@ struct FallbackMiddleware: RouterMiddleware {
         }
     }
 
-    private func respondWithoutRoute(to request: Request, context: RouteContext) async throws(Failure) -> Response {
+    private func respondWithoutRoute(to request: Request, context: RouteContext) async throws(APIError) -> Response {
         if let response = await fallback(request, context) {
             return response
         }
@@ -30,6 +30,6 @@ struct FallbackMiddleware: RouterMiddleware {
         let header = request.headers[.authorization]
         _ = try gatekeeper.authenticate(header, from: context.requester, isCrossSite: request.initiator == .otherSite)
         let suggestion = Suggestion.closest(to: request.uri.path, among: knownPaths)
-        throw Failure(.notFound, .unknownPath(suggestion: suggestion))
+        throw APIError(.notFound, .unknownPath(suggestion: suggestion))
     }
 }

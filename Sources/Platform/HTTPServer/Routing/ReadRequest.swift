@@ -15,13 +15,13 @@ package struct ReadRequest {
 
     /// The parameters of a drop-in path, from the query and the body.
     package var parameters: RequestParameters {
-        get throws(Failure) { try RequestParameters(query: query, method: method, body: body) }
+        get throws(APIError) { try RequestParameters(query: query, method: method, body: body) }
     }
 }
 
 extension ReadRequest {
     /// Waits for the body of a request that the router has received.
-    package init(_ request: Request, to path: String, context: RouteContext) async throws(Failure) {
+    package init(_ request: Request, to path: String, context: RouteContext) async throws(APIError) {
         self.init(
             method: request.method,
             path: path,

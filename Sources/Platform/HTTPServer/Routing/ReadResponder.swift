@@ -60,7 +60,7 @@ struct ReadResponder: Sendable {
             body: read.body,
             requester: requester
         )
-        do throws(Failure) {
+        do throws(APIError) {
             // A client's usual read has neither a browser's headers nor a body, so nothing points to a page.
             request.client = try gatekeeper.admit(
                 requester,

@@ -49,18 +49,18 @@ struct RootResponder: HTTPResponder {
 
         do {
             return try await router.respond(to: request, context: RouteContext(source: source))
-        } catch let failure as Failure {
+        } catch let failure as APIError {
             log.note(failure, from: requester.address)
             return Response(failure, to: request)
         } catch let error as HTTPError where error.status == .notFound {
             // This happens only at `node.public`, whose router has no gateway behind it.
-            return Response(Failure(.notFound, .unknownPath(suggestion: nil)), to: request)
+            return Response(APIError(.notFound, .unknownPath(suggestion: nil)), to: request)
         } catch {
             // A caller that has gone away makes handlers fail too. That is not our fault, and nobody needs an answer.
             guard channel.isActive else { throw error }
             let message = Message.internalError(error)
             log.warn(message)
-            return Response(Failure(.internalServerError, message), to: request)
+            return Response(APIError(.internalServerError, message), to: request)
         }
     }
 

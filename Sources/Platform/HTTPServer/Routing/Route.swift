@@ -6,13 +6,13 @@ package import KeeperConfiguration
 package struct Route: Sendable {
     package typealias Handler = @Sendable (Request, RouteContext) async throws -> Response
     /// Answers from memory, and so may run on the event loop; nil leaves the request to the `Handler`.
-    package typealias Read = @Sendable (ReadRequest) throws(Failure) -> JSONResponse?
+    package typealias Read = @Sendable (ReadRequest) throws(APIError) -> JSONResponse?
 
     package enum Audience: Equatable {
         /// Needs no key, and ignores parameters: health checkers add their own.
         case anyone
         /// Needs a key with this right, and refuses unknown parameters.
-        case client(Client.Right)
+        case client(Client.Permission)
         /// One of WeChat's paths: the handler checks the method and `secret`, and failures come with HTTP 200.
         case sdk
         /// Another node, which the handler recognizes by the seal on the body.
@@ -54,7 +54,7 @@ package struct Route: Sendable {
         _ path: String,
         for audience: Audience,
         parameters: [String] = [],
-        read: @escaping @Sendable (ReadRequest) throws(Failure) -> JSONResponse
+        read: @escaping @Sendable (ReadRequest) throws(APIError) -> JSONResponse
     ) {
         self.init(method, path, for: audience, parameters: parameters, read: read) { request, context in
             try await Response(read(ReadRequest(request, to: path, context: context)))
@@ -89,7 +89,7 @@ package struct Route: Sendable {
         audience == .sdk || allowedMethods.contains(method)
     }
 
-    func inStyleOfAudience(_ failure: Failure) -> Failure {
+    func inStyleOfAudience(_ failure: APIError) -> APIError {
         audience == .sdk ? failure.inWeChatStyle : failure
     }
 

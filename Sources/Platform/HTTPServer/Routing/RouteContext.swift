@@ -26,28 +26,28 @@ package struct RouteContext: RequestContext {
     /// The app or client that stands for `{name}` in the route's path.
     package var name: String { (parameters.get("name") ?? "").printable(limit: 200) }
 
-    package func requireClient() throws(Failure) -> Client {
+    package func requireClient() throws(APIError) -> Client {
         guard let client else { throw .keyMissing }
         return client
     }
 
     /// The app with this name, or the client's only one; only a client of all apps learns that one does not exist.
-    package func app(named name: String?) throws(Failure) -> App {
+    package func app(named name: String?) throws(APIError) -> App {
         try requester.app(named: name, by: client)
     }
 }
 
 extension RouteContext {
     /// Takes a slot for the request's client, or throws 429.
-    package func takeSlot(in slots: Slots) throws(Failure) -> Slots.Slot {
+    package func takeSlot(in slots: Slots) throws(APIError) -> Slots.Slot {
         guard let slot = slots.take(for: try requireClient().id) else {
-            throw Failure(.tooManyRequests, .tooManyInProgress, retryAfter: .seconds(1))
+            throw APIError(.tooManyRequests, .tooManyInProgress, retryAfter: .seconds(1))
         }
         return slot
     }
 
     /// Takes a slot, and protects the connection from eviction until the response has been sent.
-    package func keepConnectionOpen(in slots: Slots) throws(Failure) -> Slots.Slot {
+    package func keepConnectionOpen(in slots: Slots) throws(APIError) -> Slots.Slot {
         let slot = try takeSlot(in: slots)
         try requester.connection.keepOpen(holding: slot)
         return slot

@@ -19,11 +19,11 @@ package final class Directory: Sendable {
     }
 
     /// Why a client cannot use the app that it asked for.
-    package enum AppRefusal: Error {
+    package enum AppRejection: Error {
         /// The request matches more than one app that the client may use.
         case ambiguous
         /// The app does not exist, which is revealed only to a client that may use all apps.
-        case notKept
+        case notFound
         /// The client may not use the app, whether or not it exists.
         case notAllowed
     }
@@ -37,12 +37,12 @@ package final class Directory: Sendable {
     private let clientsByID: [String: Client]
     private let appIndicesByID: [String: Int]
     private let appIndicesByCorporation: [String: [Int]]
-    private let networksByRight: [Client.Right: Set<Network>]
+    private let networksByRight: [Client.Permission: Set<Network>]
 
     package init(_ configuration: Configuration) {
         var holdersByDigest: [[UInt8]: KeyHolder] = [:]
         var clientsByID: [String: Client] = [:]
-        var networksByRight: [Client.Right: Set<Network>] = [:]
+        var networksByRight: [Client.Permission: Set<Network>] = [:]
         for client in configuration.clients {
             clientsByID[client.id] = client
             for key in client.keys {
@@ -51,8 +51,8 @@ package final class Directory: Sendable {
             // The addresses of a revoked client no longer authorize keyless calls.
             if client.keys.allSatisfy(\.hasExpired) { continue }
             let networks = client.networks.isEmpty ? Network.allPrivate : client.networks
-            for right in client.rights {
-                networksByRight[right, default: []].formUnion(networks)
+            for permission in client.permissions {
+                networksByRight[permission, default: []].formUnion(networks)
             }
         }
 
@@ -88,7 +88,7 @@ package final class Directory: Sendable {
     }
 
     /// Returns the app with this id if the client may use it, or the client's only app if `id` is nil.
-    package func app(id: String?, for client: Client) throws(AppRefusal) -> App {
+    package func app(id: String?, for client: Client) throws(AppRejection) -> App {
         guard let id = id ?? onlyApp(of: client)?.rawValue else { throw .ambiguous }
         let candidates = app(id: id).map { [$0] } ?? []
         return try app(among: candidates, for: client)
@@ -99,9 +99,9 @@ package final class Directory: Sendable {
     /// Every key or pass that reads a credential or sends a call goes through this check. There are two exceptions:
     /// `observe` sees every app regardless of the client's `apps`, and a ticket read that uses the app's real token has
     /// no client.
-    package func app(among candidates: [App], for client: Client) throws(AppRefusal) -> App {
+    package func app(among candidates: [App], for client: Client) throws(AppRejection) -> App {
         let mayUseAllApps = client.apps == nil
-        if candidates.isEmpty, mayUseAllApps { throw .notKept }
+        if candidates.isEmpty, mayUseAllApps { throw .notFound }
         let allowed = candidates.filter { client.mayUse($0.id) }
         guard let app = allowed.first else { throw .notAllowed }
         guard allowed.count == 1 else { throw .ambiguous }
@@ -145,8 +145,8 @@ package final class Directory: Sendable {
 
     /// Whether a client with this permission has the address in its `from`, or has no `from` and the address is
     /// private.
-    package func hasClient(at address: IPAddress, with right: Client.Right) -> Bool {
-        networksByRight[right, default: []].contains { $0.contains(address) }
+    package func hasClient(at address: IPAddress, with permission: Client.Permission) -> Bool {
+        networksByRight[permission, default: []].contains { $0.contains(address) }
     }
 }
 

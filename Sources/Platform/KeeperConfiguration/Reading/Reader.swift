@@ -71,11 +71,11 @@ final class Reader {
     }
 
     /// Returns the root of the document, and stops parsing early once all sections in `only` have been seen.
-    func parse(only sections: Set<String>? = nil) throws(ConfigurationError) -> Value {
-        guard let file else { return Value(reader: self, source: "environment") }
+    func parse(only sections: Set<String>? = nil) throws(ConfigurationError) -> ConfigNode {
+        guard let file else { return ConfigNode(reader: self, source: "environment") }
         do {
             let document = try YAMLParser(bytes).document(until: sections)
-            return Value(reader: self, source: file, yaml: document, line: 1)
+            return ConfigNode(reader: self, source: file, yaml: document, line: 1)
         } catch {
             mistakes.append(
                 Problem(.mismatch(found: error.found, allowed: error.allowed), source: file, line: error.line)

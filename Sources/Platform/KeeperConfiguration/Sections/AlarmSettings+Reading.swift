@@ -6,7 +6,7 @@ extension AlarmSettings {
     private static let maxPageBytes = 300
 
     /// Reads `alarms`, or returns nil if the section is omitted or blank or its webhook is invalid.
-    init?(_ section: Value) {
+    init?(_ section: ConfigNode) {
         guard section.isGiven else { return nil }
 
         let webhook = Self.webhook(section.key("webhook").required)
@@ -25,7 +25,7 @@ extension AlarmSettings {
         self.webhook = webhook
     }
 
-    private static func webhook(_ value: Value) -> HTTPURL? {
+    private static func webhook(_ value: ConfigNode) -> HTTPURL? {
         guard let secret = value.secret(minLength: 1) else { return nil }
         guard let url = try? HTTPURL(secret.reveal()) else {
             value.reject(found: .hiddenValue, allowed: .webhookURL)

@@ -15,7 +15,7 @@ extension App {
     ///
     /// The environment variables apply to one app: the one that `WXKEEPER_APPID` names, or the only app if that is not
     /// set. If the file has no such app, the variables add it.
-    static func all(in list: Value, hasRedis: Bool) -> [App] {
+    static func all(in list: ConfigNode, hasRedis: Bool) -> [App] {
         var sections = list.list(maxCount: maxCount)
         var overriddenIndex = index(overriddenBy: list.variable("WXKEEPER_APPID"), in: sections)
 
@@ -33,14 +33,14 @@ extension App {
         }
     }
 
-    private static func index(overriddenBy appid: Value, in sections: [Value]) -> Int? {
+    private static func index(overriddenBy appid: ConfigNode, in sections: [ConfigNode]) -> Int? {
         guard appid.isGiven else {
             return sections.count == 1 ? 0 : nil
         }
         return sections.firstIndex { $0.key("appid").name(punctuation: appidPunctuation) == appid.written }
     }
 
-    init(_ section: Value, takesVariables: Bool, hasRedis: Bool) {
+    init(_ section: ConfigNode, takesVariables: Bool, hasRedis: Bool) {
         let appid = section.key("appid", or: takesVariables ? "WXKEEPER_APPID" : nil).required
         let secret = section.key("secret", or: takesVariables ? "WXKEEPER_APPSECRET" : nil).required
         let api = section.key("api", or: takesVariables ? "WXKEEPER_API" : nil)
@@ -76,7 +76,7 @@ extension App {
         callback = CallbackSettings(section.key("callback"), of: self)
     }
 
-    static func displayName(_ value: Value) -> String? {
+    static func displayName(_ value: ConfigNode) -> String? {
         value.text(.displayName(maxLength: maxNameLength), where: isDisplayName)
     }
 
@@ -89,13 +89,13 @@ extension App {
     }
 
     /// Returns the tickets without duplicates and in a fixed order, regardless of how the list is written.
-    private static func tickets(in list: Value, isWeCom: Bool) -> [TicketType] {
+    private static func tickets(in list: ConfigNode, isWeCom: Bool) -> [TicketType] {
         let offered: [TicketType] = isWeCom ? [.jsapi, .agent] : [.jsapi, .card]
         let chosen = list.list().compactMap { $0.choice(of: offered) }
         return offered.filter(chosen.contains)
     }
 
-    private static func jsDomain(_ value: Value) -> String? {
+    private static func jsDomain(_ value: ConfigNode) -> String? {
         let domain = value.text(.jsDomain) { HostPort($0, defaultPort: 443) != nil }
         return domain?.lowercased()
     }

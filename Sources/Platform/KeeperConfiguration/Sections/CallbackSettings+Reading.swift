@@ -11,7 +11,7 @@ extension CallbackSettings {
     }
 
     /// Reads an app's `callback`, or returns nil if it is omitted or invalid.
-    init?(_ section: Value, of app: App) {
+    init?(_ section: ConfigNode, of app: App) {
         // A blank `callback:` is an error. It does not turn callbacks off.
         let isOn = section.isPresent
         let token = section.key("token").required(if: isOn).secret(minLength: Self.minTokenLength)
@@ -31,7 +31,7 @@ extension CallbackSettings {
         guard token != nil, isPlain || aesKey != nil else { return nil }
     }
 
-    static func aesKey(_ value: Value) -> Secret? {
+    static func aesKey(_ value: ConfigNode) -> Secret? {
         guard let key = value.secret(minLength: 1) else { return nil }
         let bytes = key.reveal().utf8
         let isBase64 = bytes.allSatisfy { $0.isAlphanumeric || "+/".utf8.contains($0) }

@@ -3,13 +3,13 @@ import KeeperCore
 
 extension Client {
     package static let maxCount = 10_000
-    private static let defaultRights: Set<Right> = [.read, .refresh]
+    private static let defaultRights: Set<Permission> = [.read, .refresh]
 
     /// Reads `clients`.
     ///
     /// `WXKEEPER_CLIENT_KEY` replaces the keys of the client `default`, or adds that client if it does not exist.
     /// `WXKEEPER_ADMIN_KEY` does the same for the client `admin`.
-    static func all(in list: Value, knownApps: Set<AppID>) -> [Client] {
+    static func all(in list: ConfigNode, knownApps: Set<AppID>) -> [Client] {
         let defaultKey = list.variable("WXKEEPER_CLIENT_KEY")
         let adminKey = list.variable("WXKEEPER_ADMIN_KEY")
         let variables = [defaultID: defaultKey, adminID: adminKey].filter(\.value.isGiven)
@@ -17,7 +17,7 @@ extension Client {
             Client($0, keyVariables: variables, isKnown: knownApps.contains)
         }
 
-        func addClient(_ id: String, keyIn variable: Value, make: (Secret) -> Client) {
+        func addClient(_ id: String, keyIn variable: ConfigNode, make: (Secret) -> Client) {
             guard !clients.contains(where: { $0.id == id }), let key = variable.secret() else { return }
             let client = make(key)
             variable.requireUnique(client.keys[0].digest.hex, among: .clientKeys)
@@ -34,19 +34,19 @@ extension Client {
     ///   - section: The client's settings.
     ///   - keyVariables: The variables that override keys, by client id.
     ///   - isKnown: Whether an app may be listed in `apps`.
-    init(_ section: Value, keyVariables: [String: Value] = [:], isKnown: (AppID) -> Bool) {
+    init(_ section: ConfigNode, keyVariables: [String: ConfigNode] = [:], isKnown: (AppID) -> Bool) {
         id = section.key("id").required.name() ?? ""
         section.key("id").requireUnique(id, among: .clients)
         keys = Self.keyValues(in: section, replacedBy: keyVariables[id]).compactMap(Self.key)
 
-        rights = Self.rights(section.key("can"))
-        let isAdmin = rights.contains(.admin)
+        permissions = Self.permissions(section.key("can"))
+        let isAdmin = permissions.contains(.admin)
         if isAdmin, id == Self.defaultID {
             section.key("can").reject(found: .adminForDefault, allowed: .adminOfItsOwn)
         }
         apps = Self.apps(section.key("apps").required(if: !isAdmin), isKnown: isKnown)
         calls = section.key("calls").list(mayBeEmpty: false).compactMap(Self.pathPrefix)
-        if !rights.contains(.call) {
+        if !permissions.contains(.call) {
             section.key("calls").forbid(without: "can: [call]")
         }
 
@@ -58,7 +58,7 @@ extension Client {
     }
 
     /// Returns the values that hold the client's keys, from the variable, `keys` or `key`.
-    private static func keyValues(in section: Value, replacedBy variable: Value?) -> [Value] {
+    private static func keyValues(in section: ConfigNode, replacedBy variable: ConfigNode?) -> [ConfigNode] {
         let single = section.key("key").onlyInFile
         let list = section.key("keys").onlyInFile
         if section.reader.isFromAPI { return [] }
@@ -70,7 +70,7 @@ extension Client {
         return list.isGiven ? list.list(maxCount: 2, mayBeEmpty: false) : [single]
     }
 
-    private static func key(_ value: Value) -> Key? {
+    private static func key(_ value: ConfigNode) -> Key? {
         let expiry = value.isMapping ? value.key("until").notBlank.endOfDay() : nil
         guard let digest = value.required.keyDigest() else { return nil }
 
@@ -79,7 +79,7 @@ extension Client {
     }
 
     /// Reads a list of appids, or the word `all`, for which it returns nil.
-    private static func apps(_ value: Value, isKnown: (AppID) -> Bool) -> Set<AppID>? {
+    private static func apps(_ value: ConfigNode, isKnown: (AppID) -> Bool) -> Set<AppID>? {
         guard value.isList else {
             _ = value.notBlank.text(.appidsOrAll) { $0 == "all" }
             return nil
@@ -92,13 +92,13 @@ extension Client {
         return Set(appids.map { AppID($0) })
     }
 
-    private static func rights(_ value: Value) -> Set<Right> {
+    private static func permissions(_ value: ConfigNode) -> Set<Permission> {
         let items = value.list(mayBeEmpty: false)
         if items.isEmpty { return defaultRights }
-        return Set(items.compactMap { $0.choice(of: Right.allCases) })
+        return Set(items.compactMap { $0.choice(of: Permission.allCases) })
     }
 
-    private static func pathPrefix(_ value: Value) -> String? {
+    private static func pathPrefix(_ value: ConfigNode) -> String? {
         value.text(.pathPrefix) { $0.hasPrefix("/") && $0.isName(punctuation: "/._-", limit: 256) }
     }
 }

@@ -4,7 +4,7 @@ import RedisClient
 
 extension ClusterSettings {
     /// Reads `cluster`, or returns nil for a single node.
-    init?(_ section: Value, needsSecret: Bool = true) {
+    init?(_ section: ConfigNode, needsSecret: Bool = true) {
         let url = section.key("redis", or: "WXKEEPER_REDIS")
         let secret = section.key("secret", or: "WXKEEPER_CLUSTER_SECRET")
 
@@ -26,7 +26,8 @@ extension ClusterSettings {
     }
 
     /// Reads `cluster.redis` along with `redis-tls` and `sentinel`.
-    private static func route(url urlValue: Value, tls tlsSection: Value, sentinel: Value) -> RedisRoute? {
+    private static func route(url urlValue: ConfigNode, tls tlsSection: ConfigNode, sentinel: ConfigNode) -> RedisRoute?
+    {
         // Read everything before checking the URL, so that one pass reports all errors.
         let sentinelUser = sentinel.key("user").name()
         let sentinelPassword = sentinel.key("password").required(if: sentinel.isGiven).secret(minLength: 1)
@@ -57,7 +58,7 @@ extension ClusterSettings {
         return .sentinel(master: master, sentinels: sentinels, server: server)
     }
 
-    static func redisURL(_ value: Value) -> RedisURL? {
+    static func redisURL(_ value: ConfigNode) -> RedisURL? {
         guard let text = value.plainOrSecretText(.redisURL) else { return nil }
         do {
             return try RedisURL(text)

@@ -1,6 +1,6 @@
 import KeeperCore
 
-/// Reads the configuration section by section, where reading a key from a `Value` is what marks it as known.
+/// Reads the configuration section by section, where reading a key from a `ConfigNode` is what marks it as known.
 ///
 /// An invalid value is recorded and read as nil, so that one pass finds every error. The section then continues with a
 /// placeholder, such as an empty secret. That is harmless, because a configuration with errors is never returned.

@@ -41,7 +41,7 @@ extension MirrorKey {
     }
 
     /// Reads an app's `publish`.
-    static func all(in list: Value, of app: AppID, isWeCom: Bool, hasRedis: Bool) -> [MirrorKey] {
+    static func all(in list: ConfigNode, of app: AppID, isWeCom: Bool, hasRedis: Bool) -> [MirrorKey] {
         var allKeys: [MirrorKey] = []
         for mirror in list.list(maxCount: maxMirrorsPerApp) {
             let keys = keys(in: mirror, of: app, isWeCom: isWeCom)
@@ -57,7 +57,7 @@ extension MirrorKey {
     }
 
     /// Reads one mirror: the name of a preset, or `{ key: …, expires-key: … }`.
-    private static func keys(in mirror: Value, of app: AppID, isWeCom: Bool) -> [MirrorKey] {
+    private static func keys(in mirror: ConfigNode, of app: AppID, isWeCom: Bool) -> [MirrorKey] {
         if mirror.isMapping {
             // Custom keys are allowed only in the file, or an admin could overwrite any key in a shared Redis.
             guard mirror.onlyInFile.isGiven else { return [] }
@@ -72,7 +72,7 @@ extension MirrorKey {
         return mirror.choice(of: Preset.allCases)?.keys(of: app) ?? []
     }
 
-    private static func key(_ value: Value, holding content: Content) -> MirrorKey? {
+    private static func key(_ value: ConfigNode, holding content: Content) -> MirrorKey? {
         guard let name = value.text(.mirrorKey(maxLength: maxNameLength), where: isAllowedName) else { return nil }
         return MirrorKey(name, content)
     }

@@ -9,7 +9,7 @@ extension NodeSettings {
     private static let defaultInboxSize = 256 << 20
 
     /// Reads `node`, where `cluster` is nil for a single node.
-    init(_ section: Value, cluster: ClusterSettings?) {
+    init(_ section: ConfigNode, cluster: ClusterSettings?) {
         let listenValue = section.key("listen", or: "WXKEEPER_LISTEN")
         let authorities = section.key("peers-ca").certificateFile()
         let defaultDrain: Duration = cluster == nil ? .zero : .seconds(6)
@@ -43,12 +43,12 @@ extension NodeSettings {
     }
 
     /// Reads `node.id`, which is optional if the host name is a valid name.
-    static func id(in section: Value) -> NodeName {
+    static func id(in section: ConfigNode) -> NodeName {
         let value = section.key("id", or: "WXKEEPER_NODE_ID").required(if: !hostName.isName())
         return NodeName(value.name() ?? hostName)
     }
 
-    private static func advertise(in section: Value, listen: HostPort, cluster: ClusterSettings?) -> HTTPURL {
+    private static func advertise(in section: ConfigNode, listen: HostPort, cluster: ClusterSettings?) -> HTTPURL {
         let isTLS = section.key("tls").isGiven
         let scheme = isTLS ? "https" : "http"
 
@@ -72,7 +72,7 @@ extension NodeSettings {
     }
 
     /// Reads `node.state`, checking the folder only if it `isEssential`, since a cluster node can serve without it.
-    static func state(in section: Value, isEssential: Bool) -> String {
+    static func state(in section: ConfigNode, isEssential: Bool) -> String {
         let value = section.key("state", or: "WXKEEPER_STATE")
         guard let folder = value.read(.writableFolder, value.reader.resolve) else {
             return defaultState(value.reader.environment)

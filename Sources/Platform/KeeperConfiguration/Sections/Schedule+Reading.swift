@@ -5,7 +5,7 @@ extension Schedule {
     ///
     /// `wechat.timeout` applies to our own token fetches. `wechat.call-timeout` applies to the gateway, and is read by
     /// `WeChatSettings`.
-    init(lease: Value, wechat: Value) {
+    init(lease: ConfigNode, wechat: ConfigNode) {
         let defaults = Schedule()
         let secondToHour = Duration.seconds(1) ... .seconds(3600)
         self.init(

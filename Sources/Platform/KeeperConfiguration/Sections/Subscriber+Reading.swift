@@ -5,7 +5,7 @@ extension Subscriber {
     private static let maxCount = 32
 
     /// Reads an app's `callback.subscribers`, which inherit the keys of `callback` unless they have their own.
-    static func all(in list: Value, of app: App, inheriting callback: CallbackSettings) -> [Subscriber] {
+    static func all(in list: ConfigNode, of app: App, inheriting callback: CallbackSettings) -> [Subscriber] {
         var subscribers: [Subscriber] = []
         var replyingKeyPath: String?
         for section in list.list(maxCount: maxCount) {
@@ -21,7 +21,7 @@ extension Subscriber {
         return subscribers
     }
 
-    private init(_ section: Value, of app: App, inheriting callback: CallbackSettings) {
+    private init(_ section: ConfigNode, of app: App, inheriting callback: CallbackSettings) {
         let name = section.key("id").required.name() ?? ""
         section.key("id").requireUnique(name, among: .subscribers(of: app.id.rawValue))
 
@@ -38,7 +38,7 @@ extension Subscriber {
         }
     }
 
-    private static func destination(in section: Value, of app: App) -> Destination {
+    private static func destination(in section: ConfigNode, of app: App) -> Destination {
         let client = section.key("client")
         guard client.isGiven else {
             return url(section.key("url").required).map(Destination.url) ?? .client("")
@@ -56,7 +56,7 @@ extension Subscriber {
     ///
     /// An API caller must not be able to make a node post to any address that the node can reach. The API also requires
     /// an IP address (or `localhost`), because a host name could later resolve to a different one.
-    private static func url(_ value: Value) -> HTTPURL? {
+    private static func url(_ value: ConfigNode) -> HTTPURL? {
         guard let url = value.read(.subscriberURL, { try? HTTPURL($0) }) else { return nil }
         guard let networks = value.reader.subscriberNetworks else { return url }
 
@@ -68,7 +68,7 @@ extension Subscriber {
         return url
     }
 
-    private static func aesKey(in section: Value, of app: App, inheriting callback: CallbackSettings) -> Secret? {
+    private static func aesKey(in section: ConfigNode, of app: App, inheriting callback: CallbackSettings) -> Secret? {
         let modes: [CallbackSettings.Mode] = app.kind == .wecom ? [.safe] : [.safe, .plain]
         let mode = section.key("mode").choice(of: modes)
         if mode == .plain {

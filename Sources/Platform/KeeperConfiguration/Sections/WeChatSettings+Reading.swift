@@ -8,7 +8,7 @@ extension WeChatSettings {
     private static let allowedGatewayTimeout = Duration.milliseconds(100) ... .seconds(600)
 
     /// Reads `wechat`, except for the durations that belong to the `Schedule`.
-    init(_ section: Value) {
+    init(_ section: ConfigNode) {
         baseURL = section.key("base-url", or: "WXKEEPER_WECHAT_BASE_URL").wechatURL() ?? Self.weChatServer
 
         // Assume that a server on this machine is the simulator, which also simulates WeCom.
@@ -24,7 +24,7 @@ extension WeChatSettings {
         gatewayTimeout = timeout ?? Self.defaultGatewayTimeout
     }
 
-    private static func proxy(_ value: Value) -> Secret? {
+    private static func proxy(_ value: ConfigNode) -> Secret? {
         guard let text = value.plainOrSecretText(.proxyURL) else { return nil }
         guard isProxyURL(text) else {
             value.reject(found: .hiddenValue, allowed: .proxyURL)
@@ -40,7 +40,7 @@ extension WeChatSettings {
     }
 }
 
-extension Value {
+extension ConfigNode {
     /// Reads the URL of a server that will receive AppSecrets and tokens.
     func wechatURL() -> HTTPURL? {
         guard let url = baseURL(.wechatURL, where: { $0.isTLS || $0.address.isPrivate }) else { return nil }

@@ -4,7 +4,7 @@ package import KeeperCore
 /// A program or an operator that has a key, along with its permissions.
 package struct Client: Sendable, Equatable {
     /// The permissions in `can`, which `docs/keys.md` explains.
-    package enum Right: String, Sendable, CaseIterable {
+    package enum Permission: String, Sendable, CaseIterable {
         case read, refresh, login, call, listen, observe, operate
         /// Implies all other permissions, since an admin could grant them to itself.
         case admin
@@ -42,7 +42,7 @@ package struct Client: Sendable, Equatable {
     package var keys: [Key]
     /// The apps that the client may use, or nil for all apps.
     package var apps: Set<AppID>?
-    package var rights: Set<Right>
+    package var permissions: Set<Permission>
     /// The path prefixes that the client may call through the gateway, or empty for all paths.
     package var calls: [String] = []
     /// The networks that the client may connect from, or empty for any address.
@@ -51,24 +51,24 @@ package struct Client: Sendable, Equatable {
 
     /// Creates the client for `WXKEEPER_CLIENT_KEY`, which lacks `call` so that the drop-in paths return real tokens.
     package init(defaultKey key: Secret) {
-        self.init(id: Self.defaultID, key: key, apps: nil, rights: [.read, .refresh, .login, .observe, .operate])
+        self.init(id: Self.defaultID, key: key, apps: nil, permissions: [.read, .refresh, .login, .observe, .operate])
     }
 
     /// Creates the client for `WXKEEPER_ADMIN_KEY`.
     package init(adminKey key: Secret) {
-        self.init(id: Self.adminID, key: key, apps: nil, rights: [.admin])
+        self.init(id: Self.adminID, key: key, apps: nil, permissions: [.admin])
     }
 
     /// Creates a client that is not in the file, with one key that never expires, no `from` and the default limits.
-    package init(id: String, key: Secret, apps: Set<AppID>?, rights: Set<Right>) {
+    package init(id: String, key: Secret, apps: Set<AppID>?, permissions: Set<Permission>) {
         self.id = id
         keys = [Key(digest: Crypto.sha256(key.reveal().utf8))]
         self.apps = apps
-        self.rights = rights
+        self.permissions = permissions
     }
 
-    package func can(_ right: Right) -> Bool {
-        rights.contains(right) || rights.contains(.admin)
+    package func can(_ permission: Permission) -> Bool {
+        permissions.contains(permission) || permissions.contains(.admin)
     }
 
     package func mayUse(_ app: AppID) -> Bool {

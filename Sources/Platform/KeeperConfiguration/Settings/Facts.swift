@@ -52,8 +52,8 @@ extension Client {
     }
 
     /// One line for each permission.
-    package var rightFacts: [String] {
-        var facts = rights.map { "can \($0.rawValue)" }
+    package var permissionFacts: [String] {
+        var facts = permissions.map { "can \($0.rawValue)" }
         facts += apps?.map { "app \($0)" } ?? ["all apps"]
         facts += calls.map { "call \($0)" }
         facts += networks.map { "from \($0)" }

@@ -16,7 +16,7 @@ package enum StateFolder {
         do {
             try lock(path).keepOpenUntilExit()
         } catch {
-            if case .file(.locked, _)? = error.refusal { throw error }
+            if case .file(.locked, _)? = error.rejection { throw error }
         }
     }
 

@@ -6,13 +6,13 @@ extension StoreError {
         switch self {
         case .unreachable(let failure): failure.message
         case .timedOut: ConnectionFailure.noAnswer.message
-        case .rejected(let refusal): refusal.message
+        case .rejected(let rejection): rejection.message
         }
     }
 
     /// The words for an error of the node's own disk, where a timeout has nothing to do with Redis.
     package var diskMessage: Message {
-        refusal?.message ?? .diskSlow
+        rejection?.message ?? .diskSlow
     }
 }
 
@@ -51,7 +51,7 @@ extension ConnectionFailure {
                 summary: Localized(en: "no answer in time", zh: "响应超时")
             )
         case .unexpectedReply:
-            StoreRefusal.redis(.unexpectedReply).message
+            StoreRejection.redis(.unexpectedReply).message
         case .tls(let reason):
             reason.message
         case .noSentinel(let cause):
@@ -82,7 +82,7 @@ extension ConnectionFailure {
                 advice: Localized(en: "correct the name in cluster.redis", zh: "请修改 cluster.redis 中的主库名称")
             )
         case .systemError(let error):
-            StoreRefusal.systemError(error).message
+            StoreRejection.systemError(error).message
         }
     }
 }

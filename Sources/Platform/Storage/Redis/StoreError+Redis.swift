@@ -10,7 +10,7 @@ extension StoreError {
     package init(_ error: RedisError, script: LuaScript?) {
         self =
             switch error {
-            case .errorReply(let text): .rejected(StoreRefusal(redisError: text.reveal(), script: script))
+            case .errorReply(let text): .rejected(StoreRejection(redisError: text.reveal(), script: script))
             case .unexpectedReply: .rejected(.redis(.unexpectedReply))
             case .timedOut: .timedOut
             case .cannotConnect(let address, let cause):
@@ -46,13 +46,13 @@ extension ConnectionFailure {
 
 extension RedisError {
     /// Why Redis rejected the command, or nil if it did not reply.
-    package var refusalReason: StoreRefusal.RedisReason? {
-        StoreError(self, script: nil).refusal?.redisReason
+    package var rejectionReason: StoreRejection.RedisReason? {
+        StoreError(self, script: nil).rejection?.redisReason
     }
 
     /// Whether the command is forbidden, renamed or unknown.
     package var isDenial: Bool {
-        let reason = refusalReason
+        let reason = rejectionReason
         return reason == .noPermission || reason == .commandUnavailable
     }
 }

@@ -70,7 +70,7 @@ extension FetchFailure {
                 advice: Localized(en: "run wxkeeper check --live", zh: "请运行 wxkeeper check --live")
             )
         case .notReplicated:
-            StoreRefusal.redis(.notReplicated).message
+            StoreRejection.redis(.notReplicated).message
         case .needsStore:
             Message(
                 code: "classic-needs-redis",

@@ -65,7 +65,7 @@ struct FirstNodeSetup {
         [
             "clients:",
             appKey.clientEntry(id: "app"),
-            adminKey.clientEntry(id: "admin", rights: "admin"),
+            adminKey.clientEntry(id: "admin", permissions: "admin"),
         ]
     }
 }

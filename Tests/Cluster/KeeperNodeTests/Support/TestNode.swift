@@ -56,7 +56,7 @@ struct TestNode {
         return Replacement(old: old, new: new)
     }
 
-    func report(_ token: Fingerprint = Fingerprint("unknown"), of app: AppID = shop) async -> RefreshAnswer {
+    func report(_ token: Fingerprint = Fingerprint("unknown"), of app: AppID = shop) async -> RefreshResponse {
         await service.refresh(RefreshRequest(app: app, reason: .report(token)), isForwarded: false)
     }
 

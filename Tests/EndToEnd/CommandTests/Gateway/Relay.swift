@@ -13,7 +13,7 @@ struct Relay {
 
     let machine: Machine
     let wechat: ScriptedWeChat
-    let node: Child
+    let node: ChildProcess
 
     /// For other commands that should reach the same WeChat.
     var variables: String { "WXKEEPER_WECHAT_BASE_URL=\(wechat.url)" }
@@ -66,7 +66,7 @@ struct Relay {
             for upload in uploads: upload.send(b"x")
             print(sum(upload.getresponse().read() == b"{}" for upload in uploads))
             """
-        let numbers = try await Finished(running: "python3", ["-c", script]).checked().split(separator: "\n")
+        let numbers = try await ProcessResult(running: "python3", ["-c", script]).checked().split(separator: "\n")
         return try ParkedUploads(spooledBytes: #require(Int(numbers[0])), answeredCount: #require(Int(numbers[1])))
     }
 

@@ -5,7 +5,7 @@ import WeChatSimulator
 
 /// What the built program makes of WeChat's answers, however odd, slow or hostile they are.
 @Suite(.serialized) struct RelayTests {
-    private static let refusal = #"{"errcode":40164,"errmsg":"203.0.113.66 rid: http://x.example/012345678"}"#
+    private static let rejection = #"{"errcode":40164,"errmsg":"203.0.113.66 rid: http://x.example/012345678"}"#
     private static let fileHeaders = [
         ["Content-Type: application/json", #"Content-disposition: attachment; filename="a.json""#],
         ["Content-Type: text/plain", "Content-Disposition: attachment"],
@@ -70,7 +70,7 @@ import WeChatSimulator
 
     @Test(arguments: fileHeaders) func aFileThatLooksLikeAnErrorIsOnlyPassedOn(headers: [String]) async throws {
         try await Relay.with { relay in
-            for file in [Self.refusal, #"{"errcode":40001}"#] {
+            for file in [Self.rejection, #"{"errcode":40001}"#] {
                 try relay.wechat.answer("get", headers: headers, file)
                 #expect(try await relay.call("get").hasSuffix(file))
             }
@@ -83,7 +83,7 @@ import WeChatSimulator
 
     @Test func aFileDoesNotClearAnAlarmAndTheAlarmHasNoLink() async throws {
         try await Relay.with { relay in
-            try relay.wechat.answer("list", headers: ["Content-Type: text/plain"], Self.refusal)
+            try relay.wechat.answer("list", headers: ["Content-Type: text/plain"], Self.rejection)
             _ = try await relay.call("list")
             #expect(try await !relay.read("/status").contains("x.example"))
             try relay.wechat.answer("list", headers: Self.fileHeaders[0], #"{"errcode":0}"#)

@@ -28,7 +28,7 @@ struct ScriptedWeChat {
 
     let url: String
     private let filePrefix: String
-    private let process: Child
+    private let process: ChildProcess
 
     /// Starts one that issues a stable token and confirms it.
     init(in sandbox: Sandbox) async throws {

@@ -34,8 +34,8 @@ struct Machine {
 
     /// Runs a shell command in the home folder.
     @discardableResult
-    func run(_ command: String) async throws -> Finished {
-        try await Finished(running: "sh", ["-c", command], environment: environment, in: sandbox.path)
+    func run(_ command: String) async throws -> ProcessResult {
+        try await ProcessResult(running: "sh", ["-c", command], environment: environment, in: sandbox.path)
     }
 
     /// Repeats a shell command until its output contains `text`.
@@ -49,13 +49,13 @@ struct Machine {
 
     /// Starts a shell command in the home folder; it may begin with variables.
     @discardableResult
-    func start(_ command: String = "wxkeeper serve --config a.yaml") async throws -> Child {
+    func start(_ command: String = "wxkeeper serve --config a.yaml") async throws -> ChildProcess {
         try await sandbox.start("sh", ["-c", "cd && exec env \(command)"], environment: environment)
     }
 
     /// Starts a node and waits until it has its tokens.
     @discardableResult
-    func serve(_ command: String = "wxkeeper serve --config a.yaml", on port: Int? = nil) async throws -> Child {
+    func serve(_ command: String = "wxkeeper serve --config a.yaml", on port: Int? = nil) async throws -> ChildProcess {
         let node = try await start(command)
         try await node.waitUntil("the node is ready") {
             let health = try await run("curl -sf http://127.0.0.1:\(port ?? self.port)/health")

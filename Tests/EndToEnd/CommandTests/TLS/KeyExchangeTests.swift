@@ -33,12 +33,12 @@ import Testing
     }
 
     /// Some builds of libssl have no DHE at all.
-    @Test(.enabled { try await Finished(running: "openssl", ["ciphers", "kDHE"]).output.contains("DHE") })
+    @Test(.enabled { try await ProcessResult(running: "openssl", ["ciphers", "kDHE"]).output.contains("DHE") })
     func redisGetsNoDHE() async throws {
         try await expect("FAILURE", from: "rediss", demanding: "-tls1_2 -cipher kDHE")
     }
 
-    private func connect(to machine: Machine, _ options: String) async throws -> Finished {
+    private func connect(to machine: Machine, _ options: String) async throws -> ProcessResult {
         try await machine.run("\(Self.withoutSettings) openssl s_client -connect \(machine.address) \(options)")
     }
 

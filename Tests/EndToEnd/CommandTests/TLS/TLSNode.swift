@@ -17,8 +17,8 @@ struct TLSNode {
         """
 
     let machine: Machine
-    let process: Child
-    let webhook: Child
+    let process: ChildProcess
+    let webhook: ChildProcess
 
     static func with(daysLeft: Int = 30, _ body: (TLSNode) async throws -> Void) async throws {
         try await Machine.with { machine in

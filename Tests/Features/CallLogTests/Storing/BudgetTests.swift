@@ -116,7 +116,7 @@ extension StoreTests {
             let text = String(repeating: "x", count: 700)
             for hundred in 1...3 {
                 let ids = (1...100).map { "\(hundred)-\($0)" }
-                _ = try await traffic.replace(ids.map { SightingsReplacement(id: $0, old: "", new: text) })
+                _ = try await traffic.replace(ids.map { KeyUsesReplacement(id: $0, old: "", new: text) })
             }
         }
 

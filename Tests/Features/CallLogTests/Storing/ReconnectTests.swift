@@ -73,7 +73,7 @@ extension StoreTests {
 
                 let traffic = RedisTrafficStore(in: store.session)
                 proxy.redirect(to: other.port)
-                _ = try? await traffic.sightings(of: ["a"])
+                _ = try? await traffic.keyUses(of: ["a"])
                 proxy.redirect(to: master.port)
 
                 try await body(traffic)

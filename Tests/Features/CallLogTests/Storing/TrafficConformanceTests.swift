@@ -90,13 +90,13 @@ extension StoreTests {
         @Test(arguments: Backend.all)
         func `sightings are replaced only by one who has read the latest`(backend: Backend) async throws {
             try await backend.withTraffic { store in
-                _ = try await store.replace([SightingsReplacement(id: "a", old: "", new: "first")])
+                _ = try await store.replace([KeyUsesReplacement(id: "a", old: "", new: "first")])
                 let late = [
-                    SightingsReplacement(id: "a", old: "", new: "lost"),
-                    SightingsReplacement(id: "b", old: "", new: "other"),
+                    KeyUsesReplacement(id: "a", old: "", new: "lost"),
+                    KeyUsesReplacement(id: "b", old: "", new: "other"),
                 ]
                 #expect(try await store.replace(late) == ["a"])
-                #expect(try await store.sightings(of: ["a", "none", "b"]) == ["first", "", "other"])
+                #expect(try await store.keyUses(of: ["a", "none", "b"]) == ["first", "", "other"])
             }
         }
     }

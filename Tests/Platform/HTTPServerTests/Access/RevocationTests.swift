@@ -50,7 +50,7 @@ import Testing
             ]
             node.changeClients { client in
                 switch setting {
-                case "rights": client.rights = [.observe]
+                case "rights": client.permissions = [.observe]
                 case "apps": client.apps = []
                 default: client.networks = elsewhere.networks
                 }

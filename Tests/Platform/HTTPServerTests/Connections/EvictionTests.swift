@@ -136,7 +136,7 @@ import Testing
     @Test func `no call begins on a connection that is being evicted`() throws {
         try EmbeddedConnection.with { caller in
             #expect(caller.connection.markForEviction())
-            let failure = #expect(throws: Failure.self) { try caller.connection.keepOpen(holding: nil) }
+            let failure = #expect(throws: APIError.self) { try caller.connection.keepOpen(holding: nil) }
             #expect(failure?.errcode == -1)
             #expect(failure?.message.code == "http.connection-closing")
         }

@@ -131,7 +131,7 @@ import TokenAPI
             let connection = try await node.connect(as: .uploading)
             let reply = try await connection.ask(http("POST /token/refresh", [Requests.chunked]) + "no chunk\r\n")
             #expect(reply.status == 400)
-            try await eventually("the router refuses it") { node.server.resources.log.refusalCounts[401] == 1 }
+            try await eventually("the router refuses it") { node.server.resources.log.rejectionCounts[401] == 1 }
             try await connection.writeAll(String(repeating: "x", count: 2 << 20))
         }
     }

@@ -9,7 +9,7 @@ struct Retry {
         var until: Instant
         var failure: FetchFailure
         /// Nil if WeChat did not respond.
-        var reaction: Refusal.Reaction?
+        var reaction: Rejection.Reaction?
     }
 
     /// The unresolved failure, which operators and callers see and the leader writes to the record.
@@ -55,7 +55,7 @@ struct Retry {
     /// `reaction` is nil if WeChat did not respond.
     mutating func backOff(
         after failure: FetchFailure,
-        reaction: Refusal.Reaction?,
+        reaction: Rejection.Reaction?,
         jitter: Double,
         _ context: NodeContext
     ) -> Backoff {
@@ -119,7 +119,7 @@ struct Retry {
     /// A response with the failure of our last call, or nil if that call did not fail.
     ///
     /// `isTokenDead` tells the requesting node to stop trusting its token.
-    func answerWithLastCall(isTokenDead: Bool = false, at now: Instant) -> RefreshAnswer? {
+    func answerWithLastCall(isTokenDead: Bool = false, at now: Instant) -> RefreshResponse? {
         guard let backoff else { return nil }
         var failure = backoff.failure
         failure.isTokenDead = isTokenDead
@@ -129,12 +129,12 @@ struct Retry {
     }
 
     /// Like `answerWithLastCall`, but nil once the back-off has elapsed.
-    func answerDuringBackoff(at now: Instant) -> RefreshAnswer? {
+    func answerDuringBackoff(at now: Instant) -> RefreshResponse? {
         now < notBefore ? answerWithLastCall(at: now) : nil
     }
 
     /// Like `answerWithLastCall`, but nil once the failure is cleared, which a probe can do during the back-off.
-    func answerWhileFailing(isTokenDead: Bool, at now: Instant) -> RefreshAnswer? {
+    func answerWhileFailing(isTokenDead: Bool, at now: Instant) -> RefreshResponse? {
         isFailing ? answerWithLastCall(isTokenDead: isTokenDead, at: now) : nil
     }
 }

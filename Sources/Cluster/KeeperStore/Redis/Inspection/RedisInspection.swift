@@ -39,7 +39,7 @@ package struct RedisInspection: Sendable {
         hasMirrors: Bool,
         patience: Duration
     ) async throws(Failure) {
-        let trial = RedisTrial(cluster: cluster, route: route, keyring: keyring, timeout: patience)
+        let trial = RedisCheck(cluster: cluster, route: route, keyring: keyring, timeout: patience)
 
         var failure: Failure?
         do {
@@ -62,7 +62,7 @@ package struct RedisInspection: Sendable {
         if let failure { throw failure }
     }
 
-    private mutating func inspectTheRest(in trial: RedisTrial, hasMirrors: Bool) async throws(RedisError) {
+    private mutating func inspectTheRest(in trial: RedisCheck, hasMirrors: Bool) async throws(RedisError) {
         try await trial.runHistory()
         try await trial.runRegistry()
         try await trial.runRepairs()

@@ -1,0 +1,86 @@
+/// Decides when to ask another node for one credential, while the store cannot deliver it.
+struct PeerPolling {
+    /// The end of the pause after our last request to another node.
+    ///
+    /// Requests to the last leader and lookups share this pause, so each kind also delays the other.
+    private(set) var notBefore = Instant.origin
+
+    // MARK: Requests to the last leader
+
+    /// Until this time the last leader cannot help, because it cannot reach WeChat or does not manage this account.
+    private(set) var leaderUnableUntil = Instant.origin
+    /// Whether to ask without waiting for the renewal or the routine check.
+    ///
+    /// The first request is always urgent.
+    private var isUrgent = true
+    /// When the last leader most recently sent its credential or WeChat's error.
+    private var leaderAnsweredAt = Instant.origin
+
+    /// When to ask the last leader next.
+    ///
+    /// `credential` is the one that this node serves, if it is trusted.
+    func nextRequest(
+        for credential: Credential?,
+        jitter: Double,
+        nextRoutineCheck: Instant,
+        _ schedule: Schedule
+    ) -> Instant {
+        let earliest = max(notBefore, leaderUnableUntil)
+        guard let credential, !isUrgent else { return earliest }
+
+        // The leader may keep returning the same credential. Ask more often as the expiry approaches, so that there is
+        // still time to fetch it ourselves if a request goes unanswered.
+        let timeLeft = credential.expiresAt - leaderAnsweredAt
+        let pause = min(schedule.pollPause(for: credential), timeLeft / Schedule.requestsInTimeLeft)
+        let nextPoll = leaderAnsweredAt + pause
+
+        let renewal = max(schedule.dueTime(of: credential, jitter: jitter), nextPoll)
+        let wanted = min(renewal, nextRoutineCheck)
+        return max(wanted, earliest)
+    }
+
+    /// Makes the next request due as soon as the pause allows, because the leader may have newer information.
+    mutating func askLeaderSoon() {
+        isUrgent = true
+    }
+
+    mutating func requestEnded(at now: Instant) {
+        notBefore = now + Schedule.retryPause
+    }
+
+    mutating func leaderIsUnable(until time: Instant) {
+        leaderUnableUntil = time
+    }
+
+    mutating func leaderAnswered(hasLeftUsWithoutCredential: Bool, _ context: NodeContext) {
+        leaderAnsweredAt = context.now
+        isUrgent = false
+
+        // With no credential to schedule by, we would otherwise ask four times a second until the failure ends.
+        if hasLeftUsWithoutCredential {
+            notBefore = context.now + max(Schedule.answerWait, context.checkRound)
+        }
+    }
+
+    // MARK: Lookups, which go to the peers in turn
+
+    /// The number of consecutive lookups that got no response.
+    private(set) var unansweredLookups = 0
+    private var lookupCount = 0
+
+    func nextPeer(among peers: [Member]) -> Member? { peers.isEmpty ? nil : peers[lookupCount % peers.count] }
+
+    mutating func lookupWasSent(nextAt time: Instant) {
+        lookupCount += 1
+        notBefore = time
+    }
+
+    mutating func lookupEnded(wasAnswered: Bool) {
+        unansweredLookups = wasAnswered ? 0 : unansweredLookups + 1
+    }
+
+    mutating func restartLookups(at time: Instant) {
+        unansweredLookups = 0
+        notBefore = time
+    }
+}

@@ -1,0 +1,51 @@
+/// The response to a `RefreshRequest`, sent to a caller or to the node that forwarded the request.
+///
+/// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
+package enum RefreshResponse: Hashable, Codable, Sendable {
+    case token(Grant)
+    /// The token was replaced too recently, or too often today.
+    case tooSoon(retryAfter: Duration)
+    /// WeChat rejected the request for a token.
+    case refused(FetchFailure, retryAfter: Duration)
+    /// The call got no usable response from WeChat, or could not be made.
+    case unreachable(FetchFailure, retryAfter: Duration)
+    /// No leader was elected in time or, for a forwarded request, this node is not the leader.
+    case noLeader
+    /// The leader could not be reached, or did not finish in time.
+    case timedOut
+    case tooManyWaiting
+    /// The app is not configured on this node or on the leader.
+    case unknownApp
+
+    // These are sent only to other nodes.
+
+    /// The ticket cannot be fetched here, because this node does not have the app's token.
+    case lacksParentToken
+    /// The response to a lookup if this node has no trusted credential.
+    case nothingToOffer
+
+    /// The credential to use, which the responding node has already published.
+    package struct Grant: Hashable, Codable, Sendable {
+        package var credential: Credential
+        /// The time of the response, on the same clock as the credential's times.
+        package var time: Instant
+        /// Whether the credential arrived while the caller was waiting.
+        package var isRefreshed: Bool
+        /// Whether this is the token that was reported, and WeChat has just accepted it.
+        package var isStillValid: Bool
+    }
+
+    /// Whether retrying, even with another leader, would not help.
+    var isFinal: Bool { self != .noLeader && self != .timedOut && self != .nothingToOffer }
+
+    /// Whether the responding node is unable to fetch, so that another node may do better.
+    ///
+    /// An error from WeChat does not count: other nodes would get the same error and only use up quota.
+    var showsInability: Bool {
+        switch self {
+        case .unreachable(let failure, _): failure.contact == .failed
+        case .unknownApp, .lacksParentToken: true
+        case .token, .tooSoon, .refused, .noLeader, .timedOut, .tooManyWaiting, .nothingToOffer: false
+        }
+    }
+}

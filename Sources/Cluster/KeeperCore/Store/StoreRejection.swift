@@ -1,0 +1,65 @@
+/// An error reply from the store.
+///
+/// It contains none of Redis's own text, which may quote our arguments or untrusted data.
+package enum StoreRejection: Hashable, Codable, Sendable {
+    /// Why Redis rejected a command.
+    ///
+    /// The words in capitals are its error codes.
+    package enum RedisReason: String, Codable, Sendable {
+        /// `OOM`.
+        case outOfMemory
+        /// `MISCONF`.
+        case cannotSave
+        /// `READONLY`: the server is a replica.
+        case readOnly
+        /// `NOREPLICAS`.
+        case tooFewReplicas
+        /// No replica acknowledged a write during `WAIT`.
+        case notReplicated
+        /// `NOAUTH`.
+        case passwordRequired
+        /// `WRONGPASS`.
+        case wrongPassword
+        /// We sent a password to a server that has none.
+        case passwordNotSet
+        /// `NOPERM`.
+        case noPermission
+        /// `LOADING`.
+        case loading
+        /// `BUSY`: a script is blocking the server.
+        case busy
+        case tooManyClients
+        /// `DENIED`.
+        case protectedMode
+        case unknownDatabase
+        case clusterMode
+        case tooOld
+        /// A command is disabled, renamed or unknown, which is common with managed Redis services.
+        case commandUnavailable
+        case unknownError
+        /// The reply is not what the command should have returned.
+        case unexpectedReply
+    }
+
+    /// Why a single node cannot use its state file.
+    package enum FileReason: String, Codable, Sendable {
+        case diskFull
+        case inaccessible
+        /// Another process holds the lock.
+        case locked
+    }
+
+    /// An error from Redis.
+    ///
+    /// `command` is the command that caused it, if that can be determined.
+    case redis(RedisReason, command: String? = nil)
+    case file(FileReason, path: String)
+    /// An error of the system or a library that has no case of its own.
+    case systemError(Excerpt)
+
+    /// Why Redis rejected the command, or nil if the error is not from Redis.
+    package var redisReason: RedisReason? {
+        guard case .redis(let reason, _) = self else { return nil }
+        return reason
+    }
+}

@@ -1,0 +1,113 @@
+import Basics
+import KeeperConfiguration
+package import KeeperCore
+package import KeeperRegistry
+import Threads
+import WeChatAPI
+
+/// The result of a committed change, as reported to the administrator.
+package struct ChangeReceipt: Sendable {
+    package let commit: Registrar.Commit
+    /// The live nodes that have not confirmed the change.
+    ///
+    /// They apply it as soon as they reach the store.
+    package let pending: [NodeName]
+}
+
+/// Applies a change to the cluster: tests a new secret, commits, records the author, and waits for the other nodes.
+struct ChangeCoordinator: Sendable {
+    private static let weChatTimeout = Duration.seconds(5)
+    private static let peerTimeout = Duration.seconds(2)
+    private static let tickTimeout = Duration.seconds(1)
+
+    let registrar: Registrar
+    let weChat: WeChatAPI
+    let peers: PeerClient
+    let table: ReadTable
+    let inbox: LoopInbox
+    let clock: NodeClock
+
+    func make(_ request: ChangeRequest) async throws(ChangeRejection) -> ChangeReceipt {
+        if case .putApp = request.action {
+            try await verifyNewSecret(in: request)
+        }
+
+        do {
+            let commit = try await registrar.commit(request)
+            record(commit.change.summary, by: request.author, isConfirmed: true)
+            return ChangeReceipt(commit: commit, pending: await peersLacking(commit.change))
+        } catch {
+            if case .unconfirmed(let summary) = error {
+                record(summary, by: request.author, isConfirmed: false)
+            }
+            throw error
+        }
+    }
+
+    private func record(_ change: DirectoryChange, by author: String, isConfirmed: Bool) {
+        let event: HistoryEvent = isConfirmed ? .changed(change, by: author) : .mayHaveChanged(change, by: author)
+        inbox.post(.operatorRequest(HistoryEntry(event, client: author, app: change.app.map { CredentialID($0) })))
+    }
+
+    /// Tests a new or changed secret against WeChat.
+    ///
+    /// A mistyped secret would stop the app's renewals, and that might go unnoticed until its token expires.
+    private func verifyNewSecret(in request: ChangeRequest) async throws(ChangeRejection) {
+        guard let app = try await registrar.preview(request).app else { return }
+        let previous = registrar.state.directory.app(id: app.id.rawValue)
+        if app.secret == previous?.secret, app.corporation == previous?.corporation { return }
+
+        switch await weChat.verifySecret(of: app, before: .now + Self.weChatTimeout) {
+        case .issued:
+            return
+        case .refused(let rejection) where rejection.reaction == .stop:
+            throw .secretRefused(rejection.failure)
+        case .refused(let rejection):
+            guard request.isForced else { throw .secretUnchecked(rejection.failure) }
+        case .notSent(let failure), .unknown(let failure, _):
+            guard request.isForced else { throw .secretUnchecked(failure) }
+        }
+    }
+
+    /// The peers that have not confirmed the change.
+    ///
+    /// A change's entries reach a node together, so it is enough to ask about one of them.
+    private func peersLacking(_ change: Change) async -> [NodeName] {
+        guard let header = change.entries.last?.header else { return [] }
+        let node = await stateAfterNextTick()
+        return await withTaskGroup(of: NodeName?.self) { group in
+            for other in node.members where other.member.name != node.me.name {
+                group.addTask {
+                    let isCovered = await withTimeout(Self.peerTimeout) { await covers(other, with: header) }
+                    return isCovered == true ? nil : other.member.name
+                }
+            }
+
+            var pending: [NodeName] = []
+            for await case let name? in group {
+                pending.append(name)
+            }
+            return pending.sorted()
+        }
+    }
+
+    /// Waits for a fresh list of nodes, because the last tick may have missed a node that has just started.
+    ///
+    /// A node that the next tick does not list either will read the change before it starts listening.
+    private func stateAfterNextTick() async -> NodeState {
+        let start = clock.now
+        let state = await withTimeout(Self.tickTimeout) {
+            await inbox.send(.hinted, until: { $0.state.isConfirmed(since: start) })
+        }
+        return state ?? table.node
+    }
+
+    /// Whether the node has applied the change or is known to be down.
+    ///
+    /// A node that is missing in the store may only be cut off from the store, and still accept a revoked key.
+    private func covers(_ other: SeenMember, with header: RegistryEntry.Header) async -> Bool {
+        if await peers.hasApplied(header, at: other.member, timeout: Self.peerTimeout) { return true }
+        guard other.isMissing else { return false }
+        return await peers.isDown(other.member, timeout: Self.peerTimeout)
+    }
+}

@@ -1,0 +1,112 @@
+package import Alarms
+package import KeeperConfiguration
+package import KeeperCore
+package import KeeperRegistry
+package import Localization
+package import Storage
+
+/// What the server needs from the node.
+///
+/// The synchronous members run on the caller's thread and never wait for the node's loop. Requests therefore cannot
+/// delay the lease, and are still served if the loop is stuck.
+package protocol NodeAPI: Sendable {
+    // MARK: Serving callers
+
+    /// The apps and clients.
+    var directory: CurrentDirectory { get }
+
+    /// The token or ticket to serve right now, or the reason why there is none.
+    func read(_ id: CredentialID) -> TokenReading
+
+    /// The app that this token belongs to, if it is the current token or a previous one that still works.
+    func owner(of token: Token) -> AppID?
+
+    /// Requests a new token.
+    ///
+    /// The response arrives within `Schedule.maxRefreshWait`. If the task is cancelled or the node has stopped, this
+    /// returns `noLeader` immediately.
+    func refresh(_ request: RefreshRequest, isForwarded: Bool) async -> RefreshResponse
+
+    /// Raises an alarm because WeChat rejected this node's IP address in a gateway call.
+    ///
+    /// Pass nil to clear the alarm.
+    func noteAddressRejection(_ failure: FetchFailure?, app: AppID)
+
+    /// Whether the process is shutting down.
+    var isDraining: Bool { get }
+
+    /// What may be shown of a token, which is the same on every node of the cluster.
+    func fingerprint(of token: Token) -> Fingerprint
+
+    /// The keyring from which those for passes, sessions and messages between nodes are derived.
+    var keyring: Keyring { get }
+
+    // MARK: Observing
+
+    /// The time on the clock of `state` and `snapshot`.
+    var now: Instant { get }
+
+    /// What the node knows about itself and the cluster, without the apps.
+    var state: NodeState { get }
+
+    /// This node's current version, configuration and times.
+    ///
+    /// The entry in the store may be older.
+    var me: Member { get }
+
+    /// Everything that the node knows.
+    ///
+    /// Do not hold on to it: while a snapshot is alive, the next change copies the state of all apps.
+    var snapshot: Snapshot { get }
+
+    /// The snapshot together with all alarms. Release it soon too.
+    var diagnosis: Diagnosis { get }
+
+    /// The hashes of the node's apps and clients, computed in time proportional to their number.
+    var inventory: Inventory { get }
+
+    /// The same as `inventory.digest`, but in constant time.
+    var inventoryDigest: Fingerprint { get }
+
+    /// What the node has counted since it started.
+    var measurements: NodeMetrics { get }
+
+    /// The newest `limit` entries of each history list, which may be up to a second old.
+    ///
+    /// If `app` is given, the rotations and changes are limited to that app.
+    func history(of app: AppID?, limit: Int) async throws(StoreError) -> History
+
+    /// Where the rest of the program posts its alarms.
+    var alarmBoard: AlarmBoard { get }
+
+    // MARK: Operating
+
+    /// Gives up the lease, and waits up to eight seconds for another node to take it.
+    ///
+    /// The history records `client` as the requester.
+    func stepDown(for client: String) async -> StepDownOutcome
+
+    /// Asks another node to run `stepDown(for:)`.
+    ///
+    /// - Throws: If no authenticated response arrived. The leader may still have stepped down.
+    func askToStepDown(_ leader: Member, for client: String) async throws(Message) -> StepDownOutcome
+
+    /// Posts a test message to the webhook, or returns nil if there is none.
+    ///
+    /// A failure raises an alarm, and a success clears it.
+    func sendTestAlarm() async -> Webhook.Delivery?
+
+    /// Records in the history that a client is about to force a refresh.
+    func noteForcedRefresh(of app: AppID, by client: String)
+
+    // MARK: Changing apps and clients
+
+    /// The changes made at run time, and whether this node can accept another one.
+    var registryState: Registrar.State { get }
+
+    /// Makes a change, records it in the history, and waits up to two seconds for the other nodes to apply it.
+    func make(_ request: ChangeRequest) async throws(ChangeRejection) -> ChangeReceipt
+
+    /// Waits up to two seconds for this node to apply another node's change, and returns whether it did.
+    func catchUp(with header: RegistryEntry.Header) async -> Bool
+}

@@ -1,0 +1,152 @@
+import Basics
+import KeeperCore
+import Logging
+import RedisClient
+import Storage
+
+/// The steps of a `RedisInspection`, which together use every Redis command that a node may need.
+struct RedisCheck {
+    enum Replication {
+        case replicated
+        /// With Sentinel, no replica acknowledged the open call.
+        case notReplicated
+    }
+
+    private static let member = Member(name: NodeName("check"), incarnation: 1, address: "")
+    private static let recordID = CredentialID(AppID("check"))
+
+    /// Works on scratch keys.
+    let runner: ScriptRunner
+
+    /// The scripts on the cluster's real keys, for reading only.
+    private let clusterScripts: Scripts
+    /// The timeout of each command.
+    private let timeout: Duration
+
+    init(cluster: String, route: RedisRoute, keyring: Keyring, timeout: Duration) {
+        let scratch = "check:\(UInt32.random(in: 0 ... .max)):"
+        let silentLogger = Logger(label: "check") { _ in SwiftLogNoOpLogHandler() }
+        runner = ScriptRunner(
+            scripts: Scripts(cluster: cluster, keyring: keyring, scratch: scratch),
+            route: route,
+            logger: TopicLogger(silentLogger)
+        )
+        clusterScripts = Scripts(cluster: cluster, keyring: keyring)
+        self.timeout = timeout
+    }
+
+    func connection() async throws(RedisError) -> RedisConnection {
+        try await runner.master.mainLink.connection(before: deadline)
+    }
+
+    /// Takes the lease, opens and closes a call, writes a record, and releases the lease.
+    ///
+    /// The `store` script is skipped. It needs a real token, and `put` uses all the same Redis commands.
+    func runProtocol() async throws(RedisError) -> Replication {
+        var tick = Tick(member: Self.member)
+        tick.expired = Heartbeat()
+        tick.cursor = 0
+
+        // Send both kinds of tick: a leaving node deletes its entry in the list of nodes, and any other writes it.
+        var leavingTick = tick
+        leavingTick.isLeaving = true
+        let epoch = try await perform(.tick(leavingTick)).heartbeat.epoch
+        try await perform(.tick(tick))
+
+        let id = Self.recordID
+        let call = OpenCall(id: 1, window: .zero)
+        let begin = StoreCommand.Begin(id, call: call, expected: nil, holder: Self.member.incarnation, epoch: epoch)
+        guard try await perform(.begin(begin)).isReplicated else { return .notReplicated }
+
+        try await perform(.finish(.init(id, callID: call.id)))
+        try await perform(.put(.init(id, credential: nil, expectedVersion: 0, placeholder: call)))
+
+        // This tick has changes to read.
+        try await perform(.tick(tick))
+        try await perform(.release(Self.member.name))
+        return .replicated
+    }
+
+    func runHistory() async throws(RedisError) {
+        try await runner.append([0], to: .terms, before: deadline)
+        _ = try await runner.history(.terms, limit: 1, before: deadline)
+    }
+
+    func runRegistry() async throws(RedisError) {
+        let append = runner.scripts.appendToRegistry(["check"], at: .start, isReplacing: true)
+        try await runner.runInBackground(append, before: deadline)
+        try await runner.runInBackground(runner.scripts.readRegistry(after: .start), before: deadline)
+    }
+
+    /// Writes corrupt data for the scripts to repair, because some commands run only during repairs.
+    func runRepairs() async throws(RedisError) {
+        let oversized = String(repeating: "x", count: 8000)
+        let redis = try await connection()
+        try await redis.send(["ZADD", keys.changes, "+inf", "future", "1", oversized], before: deadline)
+        try await redis.send(["LPUSH", keys.history(.terms), oversized], before: deadline)
+
+        var tick = Tick(member: Self.member)
+        tick.cursor = 0
+        try await perform(.tick(tick))
+        _ = try await runner.history(.terms, limit: 1, before: deadline)
+    }
+
+    func runMirror() async throws(RedisError) {
+        let mirror = TokenMirror(token: Token("check"), timeLeft: .seconds(60), keys: [MirrorKey(mirrorKey, .token)])
+        try await runner.mirror([mirror], before: deadline)
+    }
+
+    func isSubscriptionDenied() async -> Bool {
+        do {
+            try await runner.subscribeToHints {}
+            return false
+        } catch {
+            return error.isDenial
+        }
+    }
+
+    /// Looks in the cluster's real keys for a value that our secret cannot decrypt, and returns nil if there is none.
+    func findClusterWithOtherSecret() async throws(RedisError) -> RedisInspection.ClusterState? {
+        let redis = try await connection()
+        let lease = try await redis.send(["HMGET", clusterScripts.keys.lease, "holder", "member"], before: deadline)
+        let holder = lease[0].text
+        let encryptedHolder = lease[1].text
+        if !holder.isEmpty {
+            let isOurs = clusterScripts.decryptHolder(encryptedHolder, incarnation: holder) != nil
+            return isOurs ? nil : .running
+        }
+
+        // There is no leader, but a cluster that has run before has left its last term in the history.
+        let lastTerm = try await redis.run(clusterScripts.history(.terms, limit: 1), before: deadline)
+        let storedCount = lastTerm.result.elements.count
+        let decryptedCount = clusterScripts.entries(in: lastTerm, of: .terms).count
+        return decryptedCount < storedCount ? .stopped : nil
+    }
+
+    /// Removes the scratch keys with `UNLINK`, which nodes need too.
+    ///
+    /// If `UNLINK` is denied, this cleans up with `DEL` and still throws.
+    func removeKeys() async throws(RedisError) {
+        let scratchKeys = keys.shared + [keys.record(Self.recordID), keys.history(.terms), keys.registry, mirrorKey]
+
+        // This also runs after a failure, so use the client's short timeout instead of waiting the full time again.
+        let link = runner.master.mainLink
+        do {
+            try await link.connection().send(["UNLINK"] + scratchKeys)
+        } catch {
+            if error.isDenial {
+                _ = try? await link.connection().send(["DEL"] + scratchKeys)
+            }
+            throw error
+        }
+    }
+
+    private var deadline: ContinuousClock.Instant { .now + timeout }
+    private var keys: RedisKeys { runner.scripts.keys }
+    private var mirrorKey: String { keys.prefix + "tok:mirror" }
+
+    @discardableResult
+    private func perform(_ command: StoreCommand) async throws(RedisError) -> StoreReply {
+        try await runner.perform(command, before: deadline)
+    }
+}

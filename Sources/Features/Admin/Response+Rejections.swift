@@ -1,0 +1,99 @@
+import HTTPServer
+import HTTPTypes
+import Hummingbird
+import KeeperConfiguration
+import KeeperCore
+import KeeperRegistry
+import Localization
+import Storage
+import WeChatAPI
+
+/// The answer to a change that was refused: the usual error, and what a form needs to show it.
+private struct RejectionDocument: Encodable {
+    struct Mistake: Encodable {
+        /// Such as `can[1]`.
+        let key: String
+        let message: String
+    }
+
+    let errcode: Int
+    let errmsg: String
+    var problems: [Mistake]?
+    /// True if `?force=true` would override the refusal.
+    var canForce: Bool?
+}
+
+extension Response {
+    /// A body of 64 KB has room for thousands of mistakes.
+    private static let maxProblems = 100
+
+    init(refusing request: ChangeRequest, because rejection: ChangeRejection, in language: Language) {
+        func error(_ status: HTTPResponse.Status, _ message: Message, canForce: Bool? = nil) -> Response {
+            let errcode = message.errcode ?? status.code
+            let document = RejectionDocument(
+                errcode: errcode,
+                errmsg: message.sentence(in: language),
+                canForce: canForce
+            )
+            return Response(json: document, status: status)
+        }
+
+        let item = request.item
+        switch rejection {
+        case .authorRevoked:
+            self = error(.unauthorized, .keyUnknown)
+        case .mistakes(let problems):
+            self.init(refusing: problems, in: language)
+        case .secretRefused(let failure):
+            let mistake = (key: "secret", text: Message.newSecretRefused(cause: failure.message))
+            self.init(mistakes: [mistake], errcode: failure.errcode, in: language)
+        case .secretUnchecked(let failure):
+            self = error(.badGateway, .secretUnchecked(cause: failure.message), canForce: true)
+        case .notFound:
+            self = error(.notFound, .noSuchItem(like: item))
+        case .definedInFile:
+            self = error(.conflict, .definedInFile(item))
+        case .preconditionFailed:
+            self = error(.preconditionFailed, request.failedPreconditionMessage)
+        case .lastAdmin:
+            self = error(.conflict, .lastAdmin(item), canForce: true)
+        case .tooManyKeys(let count):
+            self = error(.conflict, .tooManyKeys(item, count: count))
+        case .full(let count):
+            self = error(.conflict, .directoryFull(count: count))
+        case .storeUnavailable(let cause):
+            self = error(.serviceUnavailable, .changeImpossible(cause: cause.message))
+        case .diskUnavailable(let cause):
+            self = error(.serviceUnavailable, .changeImpossible(cause: cause.diskMessage))
+        case .unconfirmed:
+            self = error(.serviceUnavailable, .changeUnconfirmed)
+        }
+    }
+
+    init(refusing problems: [Problem], in language: Language) {
+        let mistakes = problems.prefix(Self.maxProblems).map { problem in
+            (key: problem.keyPath, text: Localized(en: "\(problem.explanation)", zh: "\(problem.explanation)"))
+        }
+        self.init(mistakes: mistakes, errcode: nil, in: language)
+    }
+
+    private init(mistakes: [(key: String, text: Localized)], errcode: Int?, in language: Language) {
+        let lines = mistakes.map { Localized(en: "\($0.key): \($0.text)", zh: "\($0.key)：\($0.text)") }
+        let document = RejectionDocument(
+            errcode: errcode ?? HTTPResponse.Status.badRequest.code,
+            errmsg: Message.changeHasMistakes(lines).sentence(in: language),
+            problems: mistakes.map { RejectionDocument.Mistake(key: $0.key, message: $0.text.text(in: language)) }
+        )
+        self.init(json: document, status: .badRequest)
+    }
+}
+
+extension ChangeRequest {
+    fileprivate var failedPreconditionMessage: Message {
+        switch precondition {
+        case .isNew: .alreadyExists(item)
+        case .exists: .noSuchItem(like: item)
+        case .hasVersion, nil: .changedMeanwhile
+        }
+    }
+}

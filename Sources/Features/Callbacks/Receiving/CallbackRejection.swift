@@ -1,0 +1,23 @@
+/// Why a request to a callback URL was rejected.
+///
+/// Operators see the reason, but the caller never does. The raw values are metric labels.
+package enum CallbackRejection: String, Error, CaseIterable, Sendable {
+    /// There is no such app, or it has no `callback`.
+    case unknownApp = "unknown-app"
+    /// The request lacks a parameter or an envelope.
+    case malformed
+    case wrongSignature = "wrong-signature"
+
+    // In the remaining cases, the request was correctly signed with the app's token.
+
+    case notSealed = "not-sealed"
+    /// The request is in safe mode, but the app is in plain mode.
+    case noKey = "no-key"
+    case wrongKey = "wrong-key"
+    case wrongReceiver = "wrong-receiver"
+    /// The request names no account, like those of WeCom's smart robots, which use a different protocol.
+    case noReceiver = "no-receiver"
+    case wrongTime = "wrong-time"
+    /// In plain mode, the same signature has already arrived with a different body.
+    case reusedSignature = "reused-signature"
+}

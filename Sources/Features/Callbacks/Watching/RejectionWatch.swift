@@ -1,0 +1,46 @@
+import Alarms
+import FoundationEssentials
+import KeeperCore
+
+/// Notices that an app's pushes keep being refused, as after somebody has changed the Token in WeChat's console.
+///
+/// Strangers can send forged pushes at any time, so refusals count only while no genuine push comes between them.
+struct RejectionWatch {
+    private struct Streak {
+        let count: Int
+        let last: CallbackRejection
+        let lastAt: Date
+    }
+
+    /// WeChat sends a push three times, so this takes two pushes at least.
+    private static let alarmingCount = 5
+    /// A quiet account may get no push that ends the alarm.
+    private static let memory: TimeInterval = 3600
+
+    private var streaks: [AppID: Streak] = [:]
+
+    mutating func noteRejection(_ rejection: CallbackRejection, of app: AppID, at now: Date) {
+        // Any scanner causes these.
+        guard rejection != .unknownApp, rejection != .malformed else { return }
+        forgetOldStreak(of: app, at: now)
+        streaks[app] = Streak(count: (streaks[app]?.count ?? 0) + 1, last: rejection, lastAt: now)
+    }
+
+    mutating func noteGenuinePush(for app: AppID) {
+        streaks[app] = nil
+    }
+
+    mutating func alarms(on node: NodeName, at now: Date) -> [Alarm] {
+        for app in streaks.keys {
+            forgetOldStreak(of: app, at: now)
+        }
+        let alarming = streaks.filter { $0.value.count >= Self.alarmingCount }
+        return alarming.sorted { $0.key < $1.key }.map { .pushesRefused($0.key, at: node, $0.value.last) }
+    }
+
+    private mutating func forgetOldStreak(of app: AppID, at now: Date) {
+        if let streak = streaks[app], now.timeIntervalSince(streak.lastAt) > Self.memory {
+            streaks[app] = nil
+        }
+    }
+}

@@ -1,0 +1,97 @@
+import Basics
+package import KeeperCore
+
+/// Validates settings from the API with the same code as those in the file (`Reader.isFromAPI` marks the differences).
+extension JSONValue {
+    private static let allowedGrace = Duration.zero ... .seconds(30 * 86_400)
+
+    // MARK: Checking a change
+
+    /// Validates these settings for an app that will be added to the directory or replace one in it.
+    /// - Parameter patch: The patch that produced these settings.
+    /// - Throws: All errors at once.
+    package func check(asApp id: AppID, after patch: JSONValue, in directory: Directory) throws(ConfigurationError) {
+        let section = section(named: id.rawValue, in: "appid")
+        section.reader.subscriberNetworks = directory.configuration.node.subscriberNetworks
+        for other in directory.configuration.apps where other.id != id {
+            for mirror in other.mirrors {
+                section.reader.uniqueValues[.init(text: mirror.name, group: .mirrorKeys)] = "apps[\(other.id)].publish"
+            }
+        }
+
+        _ = App(section, takesVariables: false, hasRedis: directory.configuration.cluster != nil)
+        try Self.finish(section, after: patch)
+    }
+
+    /// Validates these settings for a client that will be added to the directory or replace one in it.
+    /// - Parameter patch: The patch that produced these settings.
+    /// - Throws: All errors at once.
+    package func check(asClient id: String, after patch: JSONValue, in directory: Directory) throws(ConfigurationError)
+    {
+        // A removed app may stay in the lists that already contain it.
+        let listedBefore = directory.client(id: id)?.apps ?? []
+
+        let section = section(named: id, in: "id")
+        _ = Client(section) { directory.app(id: $0.rawValue) != nil || listedBefore.contains($0) }
+
+        // An id is displayed everywhere, so it must not be a key. It is also used as a path segment, and browsers strip
+        // `.` and `..` from paths.
+        let isKey = GeneratedKey.resembles(id) || directory.knows(key: id)
+        if isKey || [".", ".."].contains(id) {
+            section.key("id").reject(allowed: .nameOfClient)
+        }
+        try Self.finish(section, after: patch)
+    }
+
+    /// Also checks the patch for unknown keys, because resetting a misspelled key leaves no trace in the settings.
+    private static func finish(_ section: ConfigNode, after patch: JSONValue) throws(ConfigurationError) {
+        section.rejectUnknownKeys()
+        ConfigNode(reader: section.reader, source: "", yaml: patch.resets.yaml).rejectUnknownKeys()
+        try section.reader.finish()
+    }
+
+    /// Reads the body of a key rotation, and returns how long the previous keys stay valid, if it specifies that.
+    package func grace() throws(ConfigurationError) -> Duration? {
+        let body = ConfigNode(reader: Reader.forAPI(), source: "", yaml: yaml)
+        let grace = body.key("grace").duration(in: Self.allowedGrace)
+        body.rejectUnknownKeys()
+        try body.reader.finish()
+        return grace
+    }
+
+    // MARK: Reading accepted settings
+
+    // These functions do not check the settings against the rest of the directory, which may have changed since. They
+    // ignore keys added by a later version, and return nil for a value that only a later version allows.
+
+    package func app(id: AppID) -> App? {
+        let section = section(named: id.rawValue, in: "appid")
+        let app = App(section, takesVariables: false, hasRedis: true)
+        return section.reader.mistakes.isEmpty ? app : nil
+    }
+
+    /// Builds the client that these settings describe, without any keys.
+    package func client(id: String) -> Client? {
+        let section = section(named: id, in: "id")
+        let client = Client(section) { _ in true }
+        return section.reader.mistakes.isEmpty ? client : nil
+    }
+
+    /// Presents the settings as an item in the configuration file, with `name` stored under `key`.
+    private func section(named name: String, in key: String) -> ConfigNode {
+        let named = patched(with: .mapping([key: .text(name)]))
+        let section = ConfigNode(reader: Reader.forAPI(), source: "", yaml: named.yaml)
+        if let written = members[key], written != .text(name) {
+            section.key(key).reject(found: .otherName, allowed: .nameInPath)
+        }
+        return section
+    }
+}
+
+extension Reader {
+    fileprivate static func forAPI() -> Reader {
+        let reader = Reader([], file: nil, folder: ".", environment: [:])
+        reader.isFromAPI = true
+        return reader
+    }
+}

@@ -1,0 +1,98 @@
+/// The settings of an app or a client as JSON, or any part of them.
+///
+/// As in the file, numbers and Booleans are kept as text until a key interprets them. Printing a value does not show
+/// its contents, because it may hold an AppSecret.
+package enum JSONValue: Equatable, Sendable, CustomReflectable {
+    case null
+    case text(String)
+    case list([JSONValue])
+    case mapping([String: JSONValue])
+
+    package var customMirror: Mirror { Mirror(self, children: []) }
+
+    /// The members of a mapping, or an empty dictionary for any other value.
+    package var members: [String: JSONValue] {
+        guard case .mapping(let members) = self else { return [:] }
+        return members
+    }
+
+    /// Applies a JSON merge patch (RFC 7396): omitted keys keep their values, and null removes a key.
+    ///
+    /// A list replaces the previous list. But a subscriber's secrets cannot be read back and sent again, so a bare name
+    /// in a list refers to the previous item with that `id`.
+    package func patched(with patch: JSONValue) -> JSONValue {
+        if case .list(let items) = patch, case .list(let previousItems) = self {
+            return .list(items.map { item in previousItems.first { $0.members["id"] == item } ?? item })
+        }
+        guard case .mapping(let changes) = patch else { return patch }
+
+        var members = members
+        for (key, change) in changes {
+            if change == .null {
+                members[key] = nil
+            } else {
+                members[key] = members[key, default: .null].patched(with: change)
+            }
+        }
+        return .mapping(members)
+    }
+
+    /// The parts of a patch that remove a key.
+    var resets: JSONValue {
+        let nested = members.mapValues { $0 == .null ? $0 : $0.resets }
+        return .mapping(nested.filter { $0.value != .mapping([:]) })
+    }
+
+    /// The same tree in the form that the file reader expects.
+    var yaml: YAML {
+        switch self {
+        case .null:
+            return YAML(content: .null)
+        case .text(let text):
+            return YAML(content: .text(text))
+        case .list(let items):
+            return YAML(content: .list(items.map(\.yaml)))
+        case .mapping(let members):
+            let entries = members.map { YAML.Entry(key: $0.key, value: $0.value.yaml) }
+            return YAML(content: .mapping(entries.sorted { $0.key < $1.key }))
+        }
+    }
+}
+
+extension JSONValue: Codable {
+    /// Deep enough for every key, even when it is nested in a stored entry.
+    private static let maxDepth = 8
+
+    package init(from decoder: any Decoder) throws {
+        let container = try decoder.singleValueContainer()
+        guard decoder.codingPath.count <= Self.maxDepth else {
+            throw DecodingError.dataCorruptedError(in: container, debugDescription: "nested too deeply")
+        }
+
+        if container.decodeNil() {
+            self = .null
+        } else if let text = try? container.decode(String.self) {
+            self = .text(text)
+        } else if let items = try? container.decode([JSONValue].self) {
+            self = .list(items)
+        } else if let members = try? container.decode([String: JSONValue].self) {
+            self = .mapping(members)
+        } else if let flag = try? container.decode(Bool.self) {
+            self = .text(String(flag))
+        } else if let number = try? container.decode(Int.self) {
+            self = .text(String(number))
+        } else {
+            self = .text(String(try container.decode(Double.self)))
+        }
+    }
+
+    package func encode(to encoder: any Encoder) throws {
+        var container = encoder.singleValueContainer()
+        switch self {
+        case .null: try container.encodeNil()
+        case .text(let text): try container.encode(text)
+        case .list(let items): try container.encode(items)
+        case .mapping(let members): try container.encode(members)
+        }
+    }
+}

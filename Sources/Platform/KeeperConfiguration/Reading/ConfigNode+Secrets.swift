@@ -1,0 +1,98 @@
+import Basics
+
+/// Reads secrets, which are written as `{ file: … }`, `{ env: … }` or `{ value: … }` and never appear in messages.
+extension ConfigNode {
+    /// A shorter secret could be brute-forced offline, for example from one message between two nodes.
+    ///
+    /// The gateway's `QueryField.minKeyBytes` must not exceed this, or short keys could be forwarded to WeChat.
+    static let minSecretLength = 16
+    private static let maxSecretLength = 512
+    private static let maxSecretFileBytes = 4096
+    private static let secretSources = ["file", "env", "value"]
+
+    /// Reads a secret, with a lower `minLength` for passwords that are chosen by another system.
+    func secret(minLength: Int = minSecretLength) -> Secret? {
+        guard isGiven || isRequired else { return nil }
+        guard let text = secretText() else { return nil }
+
+        let allowedLength = minLength...Self.maxSecretLength
+        if let flaw = Self.flaw(inSecret: text, allowedLength: allowedLength) {
+            reject(found: flaw, allowed: .secret(length: allowedLength))
+            return nil
+        }
+        return Secret(text)
+    }
+
+    /// Reads a client key and returns its SHA-256, which the file may also give directly as `{ sha256: … }`.
+    func keyDigest() -> [UInt8]? {
+        if !isFromVariable {
+            guard let source = onlyKey(of: ["sha256"] + Self.secretSources) else { return nil }
+            if source == "sha256" {
+                return key("sha256").read(.keyDigest) { $0.utf8.count == 64 ? [UInt8](hex: $0) : nil }
+            }
+        }
+        guard let clientKey = secret() else { return nil }
+        return Crypto.sha256(clientKey.reveal().utf8)
+    }
+
+    /// Reads a URL that may contain a password, and so can be written either as plain text or as a secret.
+    func plainOrSecretText(_ allowed: Allowed) -> String? {
+        if isMapping { return secretText() }
+
+        if !isFromVariable, let written {
+            warnIfPublic(URLParts(written)?.userInfo)
+        }
+        return text(allowed)
+    }
+
+    /// Warns once per file if the file is world-readable and contains a literal secret rather than a `${NAME}`.
+    private func warnIfPublic(_ writtenSecret: String?) {
+        let isInFile = writtenSecret?.contains("${") == false
+        if isInFile && reader.owesPublicFileWarning {
+            warn(.publicConfiguration)
+            reader.owesPublicFileWarning = false
+        }
+    }
+
+    private static func flaw(inSecret text: String, allowedLength: ClosedRange<Int>) -> Found? {
+        guard text.utf8.allSatisfy(\.isVisible) else { return .unprintableSecret }
+
+        let isQuoted = ["\"", "'"].contains { text.hasPrefix($0) && text.hasSuffix($0) }
+        guard !isQuoted else { return .quotedSecret }
+
+        guard allowedLength.contains(text.utf8.count) else { return .secret(length: text.utf8.count) }
+        return nil
+    }
+
+    private func secretText() -> String? {
+        if isFromVariable { return written }
+        if reader.isFromAPI { return text(.secretAsText) }
+        guard let source = onlyKey(of: Self.secretSources) else { return nil }
+
+        let value = key(source)
+        switch source {
+        case "file":
+            return value.file(maxBytes: Self.maxSecretFileBytes, isSecret: true)?.text
+        case "env":
+            guard let name = value.text(.variableName) else { return nil }
+            return lookUpVariable(name)?.trimmed
+        default:
+            warnIfPublic(value.written)
+            return value.text(.anyText)
+        }
+    }
+
+    /// Returns which of `keys` this mapping has, and records an error unless there is exactly one.
+    private func onlyKey(of keys: [String]) -> String? {
+        let givenKeys = isMapping ? keys.filter { key($0).isGiven } : []
+        if givenKeys.count == 1 { return givenKeys[0] }
+
+        if written != nil {
+            // Plain text here is probably the secret itself, so hide it even if it is short.
+            reject(found: .hiddenValue, allowed: .exactlyOne(of: keys))
+        } else {
+            reject(allowed: .exactlyOne(of: keys))
+        }
+        return nil
+    }
+}

@@ -1,0 +1,295 @@
+package import KeeperCore
+package import Localization
+
+extension StoreRejection {
+    package var message: Message {
+        switch self {
+        case .redis(let reason, let command):
+            reason.message(blaming: command)
+        case .file(.diskFull, let path):
+            Message(
+                code: "disk-full",
+                severity: .critical,
+                summary: Localized(en: "cannot write \(path): the disk is full", zh: "磁盘已满，无法写入 \(path)"),
+                advice: Localized(en: "free some space", zh: "请清理磁盘")
+            )
+        case .file(.inaccessible, let path):
+            Message(
+                code: "state-unusable",
+                severity: .critical,
+                summary: Localized(en: "cannot read or write \(path)", zh: "无法读写 \(path)"),
+                advice: Localized(
+                    en: "check its permissions, or set node.state (WXKEEPER_STATE) to another folder",
+                    zh: "请检查权限，或把 node.state（WXKEEPER_STATE）改为其他目录"
+                )
+            )
+        case .file(.locked, let path):
+            Message(
+                code: "state-locked",
+                severity: .critical,
+                summary: Localized(en: "another process is using \(path)", zh: "\(path) 已被其他进程占用"),
+                advice: Localized(
+                    en: "stop it, or give this node its own node.state (WXKEEPER_STATE)",
+                    zh: "请停止该进程，或为本节点另设 node.state（WXKEEPER_STATE）"
+                )
+            )
+        case .systemError(let error):
+            Message(
+                code: "system-error",
+                severity: .critical,
+                summary: Localized(en: "\(error)", zh: "系统错误：\(error)")
+            )
+        }
+    }
+}
+
+extension StoreRejection.RedisReason {
+    fileprivate func message(blaming command: String?) -> Message {
+        switch self {
+        case .outOfMemory:
+            Message(
+                code: "redis-oom",
+                severity: .critical,
+                summary: Localized(en: "Redis has reached its maxmemory (OOM)", zh: "Redis 内存已满（OOM）"),
+                advice: Localized(
+                    en: "raise maxmemory with CONFIG SET, or delete data that is no longer needed",
+                    zh: "请用 CONFIG SET 调大 maxmemory，或清理 Redis 中不再使用的数据"
+                ),
+                consequence: .renewalHalted
+            )
+        case .cannotSave:
+            Message(
+                code: "redis-misconf",
+                severity: .critical,
+                summary: Localized(
+                    en: "Redis cannot save to disk and refuses writes (MISCONF)",
+                    zh: "Redis 持久化失败，拒绝写入（MISCONF）"
+                ),
+                advice: Localized(en: "check its disk and its log", zh: "请检查 Redis 的磁盘和日志"),
+                consequence: .renewalHalted
+            )
+        case .readOnly:
+            Message(
+                code: "redis-readonly",
+                severity: .critical,
+                summary: Localized(en: "this Redis is a replica (READONLY)", zh: "连接的是 Redis 从库（READONLY）"),
+                advice: Localized(
+                    en: "point cluster.redis at the master, or use Sentinel",
+                    zh: "请把 cluster.redis 改为主库地址，或使用哨兵"
+                ),
+                consequence: .renewalHalted
+            )
+        case .tooFewReplicas:
+            Message(
+                code: "redis-noreplicas",
+                severity: .critical,
+                summary: Localized(
+                    en: "Redis has fewer replicas than min-replicas-to-write (NOREPLICAS)",
+                    zh: "Redis 从库数量少于 min-replicas-to-write（NOREPLICAS）"
+                ),
+                advice: Localized(en: "bring its replicas back", zh: "请恢复从库"),
+                consequence: .renewalHalted
+            )
+        case .notReplicated:
+            Message(
+                code: "redis-noacks",
+                severity: .critical,
+                summary: Localized(
+                    en: "no Redis replica confirms writes, so classic tokens cannot be renewed",
+                    zh: "没有 Redis 从库确认写入，普通版 token 无法刷新"
+                ),
+                advice: Localized(
+                    en: """
+                        bring a replica back, or reconnect this node to the current master; \
+                        callers are not affected while the current tokens last
+                        """,
+                    zh: "请恢复从库，或让本节点连接当前的主库；只要现有 token 未失效，业务就不受影响"
+                )
+            )
+        case .passwordRequired:
+            Message(
+                code: "redis-noauth",
+                severity: .critical,
+                summary: Localized(en: "Redis requires a password (NOAUTH)", zh: "Redis 需要密码（NOAUTH）"),
+                advice: Localized(
+                    en: "add it to cluster.redis and restart the node",
+                    zh: "请在 cluster.redis 中填写密码，然后重启节点"
+                ),
+                consequence: .renewalHalted
+            )
+        case .wrongPassword:
+            Message(
+                code: "redis-wrongpass",
+                severity: .critical,
+                summary: Localized(
+                    en: "Redis rejects the user or password (WRONGPASS)",
+                    zh: "Redis 用户名或密码错误（WRONGPASS）"
+                ),
+                advice: Localized(
+                    en: "correct cluster.redis and restart the node",
+                    zh: "请修改 cluster.redis，然后重启节点"
+                ),
+                consequence: .renewalHalted
+            )
+        case .passwordNotSet:
+            Message(
+                code: "redis-nopass",
+                severity: .critical,
+                summary: Localized(
+                    en: "cluster.redis has a password, but Redis has none",
+                    zh: "cluster.redis 填了密码，但 Redis 没有设置密码"
+                ),
+                advice: Localized(
+                    en: "set it in Redis, or remove it here",
+                    zh: "请给 Redis 设置密码，或从配置中去掉"
+                ),
+                consequence: .renewalHalted
+            )
+        case .noPermission:
+            Message(
+                code: "redis-noperm",
+                severity: .critical,
+                summary: Localized(
+                    en: "the Redis user lacks a permission\(optional: command, prefix: " for ") (NOPERM)",
+                    zh: "Redis 用户权限不足\(optional: command, prefix: "，不能执行 ")（NOPERM）"
+                ),
+                advice: Localized(
+                    en: "run the ACL SETUSER line in docs/redis.md",
+                    zh: "请执行 docs/zh/redis.md 中的 ACL SETUSER 命令"
+                ),
+                consequence: .renewalHalted
+            )
+        case .loading:
+            Message(
+                code: "redis-loading",
+                severity: .warning,
+                summary: Localized(
+                    en: "Redis is still loading its data (LOADING)",
+                    zh: "Redis 正在加载数据（LOADING）"
+                ),
+                advice: Localized(en: "wait until it has finished", zh: "请等待加载完成"),
+                consequence: .renewalHalted
+            )
+        case .busy:
+            Message(
+                code: "redis-busy",
+                severity: .critical,
+                summary: Localized(
+                    en: "another program's script is blocking Redis (BUSY)",
+                    zh: "Redis 被其他程序的脚本阻塞（BUSY）"
+                ),
+                advice: Localized(en: "stop it with SCRIPT KILL", zh: "请用 SCRIPT KILL 终止该脚本"),
+                consequence: .renewalHalted
+            )
+        case .tooManyClients:
+            Message(
+                code: "redis-maxclients",
+                severity: .critical,
+                summary: Localized(en: "Redis has too many clients", zh: "Redis 连接数已满"),
+                advice: Localized(en: "raise maxclients", zh: "请调大 maxclients"),
+                consequence: .renewalHalted
+            )
+        case .protectedMode:
+            Message(
+                code: "redis-denied",
+                severity: .critical,
+                summary: Localized(en: "Redis is in protected mode (DENIED)", zh: "Redis 处于保护模式（DENIED）"),
+                advice: Localized(en: "give it a password", zh: "请给 Redis 设置密码"),
+                consequence: .renewalHalted
+            )
+        case .unknownDatabase:
+            Message(
+                code: "redis-dbindex",
+                severity: .critical,
+                summary: Localized(en: "Redis has no database with this number", zh: "Redis 库编号不存在"),
+                advice: Localized(
+                    en: "correct the number at the end of cluster.redis",
+                    zh: "请修改 cluster.redis 末尾的库编号"
+                ),
+                consequence: .renewalHalted
+            )
+        case .clusterMode:
+            Message(
+                code: "redis-cluster",
+                severity: .critical,
+                summary: Localized(en: "Redis Cluster is not supported", zh: "不支持 Redis Cluster"),
+                advice: Localized(en: "use a single server or Sentinel", zh: "请使用单机、主从或哨兵模式"),
+                consequence: .renewalHalted
+            )
+        case .tooOld:
+            Message(
+                code: "redis-version",
+                severity: .critical,
+                summary: Localized(en: "this Redis is too old", zh: "Redis 版本过低"),
+                advice: Localized(
+                    en: "use Redis 5.0 or later, or Valkey",
+                    zh: "请使用 Redis 5.0 及以上版本，或 Valkey"
+                ),
+                consequence: .renewalHalted
+            )
+        case .commandUnavailable:
+            Message(
+                code: "redis-command",
+                severity: .critical,
+                summary: Localized(
+                    en: """
+                        Redis or its proxy does not allow a command that wxkeeper needs\
+                        \(optional: command, prefix: " (", suffix: ")")
+                        """,
+                    zh: "Redis 或其代理禁用了 wxkeeper 需要的命令\(optional: command, prefix: "（", suffix: "）")"
+                ),
+                advice: Localized(
+                    en: """
+                        enable it under its usual name, in Lua scripts too; \
+                        if a managed Redis has no such setting, ask the provider or use a standard instance without a \
+                        proxy; docs/redis.md lists all commands
+                        """,
+                    zh: """
+                        请开放该命令，不要重命名，并允许在 Lua 脚本中调用。\
+                        如果云 Redis 没有这项设置，请联系云厂商，或改用不带代理的标准版实例。所需命令见 docs/zh/redis.md
+                        """
+                ),
+                consequence: .renewalHalted
+            )
+        case .unknownError:
+            Message(
+                code: "redis-other",
+                severity: .critical,
+                summary: Localized(
+                    en: "Redis answered\(optional: command, prefix: " ") with an error that wxkeeper does not know",
+                    zh: "Redis 返回了未知错误\(optional: command, prefix: "（命令：", suffix: "）")"
+                ),
+                advice: Localized(
+                    en: """
+                        look up Redis's own words, which wxkeeper check --live shows; \
+                        a managed Redis must allow Lua scripts and the commands listed in docs/redis.md
+                        """,
+                    zh: """
+                        请根据 Redis 的原始报错排查（见 wxkeeper check --live 的输出）。\
+                        云 Redis 必须允许执行 Lua 脚本，并开放 docs/zh/redis.md 中列出的命令
+                        """
+                ),
+                consequence: .renewalHalted
+            )
+        case .unexpectedReply:
+            Message(
+                code: "redis-err",
+                severity: .critical,
+                summary: Localized(en: "Redis gave an unexpected answer", zh: "Redis 的响应无法识别"),
+                advice: Localized(
+                    en: "check its log, and that cluster.redis points at Redis",
+                    zh: "请查看 Redis 日志，并核对 cluster.redis 的地址和端口"
+                ),
+                consequence: .renewalHalted
+            )
+        }
+    }
+}
+
+extension Localized {
+    /// The consequence of whatever keeps a cluster from writing to Redis.
+    package static let renewalHalted = Localized(
+        en: "until this is fixed, classic tokens are not renewed; other tokens and tickets still are",
+        zh: "故障期间只有 api: classic 的应用暂停刷新，其他应用的 token 和 ticket 照常刷新"
+    )
+}

@@ -1,0 +1,16 @@
+import KeeperConfiguration
+
+extension JSONValue {
+    /// The list that an option's values stand for; nil if the option was not given.
+    init?(optionValues values: [String]) {
+        guard !values.isEmpty else { return nil }
+        self = .list(values.splitAtCommas.map(JSONValue.text))
+    }
+}
+
+extension [String] {
+    /// Makes `--can read,call` the same as `--can read call`.
+    var splitAtCommas: [String] {
+        flatMap { $0.split(separator: ",") }.map(String.init)
+    }
+}

@@ -1,0 +1,91 @@
+import Basics
+import KeeperCore
+import RedisClient
+import TestSupport
+import Testing
+
+@testable import KeeperStore
+@testable import Storage
+@testable import StoreFixtures
+
+extension StoreTests {
+    /// The errors that Redis answers with.
+    @Suite struct Rejections {
+        /// A command that makes Redis refuse ticks, and the one that undoes it.
+        private struct Fault {
+            let reason: StoreRejection.RedisReason
+            let cause: String
+            let cure: String
+        }
+
+        private static let faults = [
+            Fault(reason: .outOfMemory, cause: "CONFIG SET maxmemory 1", cure: "CONFIG SET maxmemory 0"),
+            Fault(reason: .readOnly, cause: "REPLICAOF 127.0.0.1 1", cure: "REPLICAOF NO ONE"),
+            Fault(
+                reason: .tooFewReplicas,
+                cause: "CONFIG SET min-replicas-to-write 1",
+                cure: "CONFIG SET min-replicas-to-write 0"
+            ),
+            Fault(reason: .noPermission, cause: "ACL SETUSER default -hset", cure: "ACL SETUSER default +hset"),
+            Fault(reason: .noPermission, cause: "ACL SETUSER default resetkeys", cure: "ACL SETUSER default allkeys"),
+        ]
+
+        private static let reasonsByErrorText: [String: StoreRejection.RedisReason] = [
+            "MISCONF Redis is configured to save RDB snapshots. Commands are disabled": .cannotSave,
+            "LOADING Redis is loading the dataset in memory": .loading,
+            "BUSY Redis is busy running a script.": .busy,
+            "MOVED 3999 10.0.0.5:6381": .clusterMode,
+            "ERR Error running script (call to f_1): @user_script:9: -OOM command not allowed": .outOfMemory,
+            "ERR Error running script: Write commands not allowed after non deterministic commands": .tooOld,
+            "URGENT see http://evil.example": .unknownError,
+        ]
+
+        @Test(arguments: Backend.servers)
+        func rejectionsAreNamedAndPass(backend: Backend) async throws {
+            try await withRedis(program: backend.rawValue) { store, server in
+                for fault in Self.faults {
+                    try await server.send(line: fault.cause)
+                    let error = await #expect(throws: StoreError.self) { try await store.tick() }
+                    #expect(error?.rejection?.redisReason == fault.reason)
+
+                    try await server.send(line: fault.cure)
+                    #expect(try await store.tick().holder == alice)
+                }
+            }
+        }
+
+        @Test func missingPasswordIsNamed() async throws {
+            try await withRedisServer(["--requirepass", "x"]) { server in
+                _ = await #expect(throws: refused(.passwordRequired)) { try await inspect(server.endpoint) }
+            }
+        }
+
+        @Test func needlessPasswordIsNamed() async throws {
+            try await withRedisServer { server in
+                var endpoint = server.endpoint
+                endpoint.password = Secret("x")
+                await #expect(throws: refused(.passwordNotSet)) { try await inspect(endpoint) }
+            }
+        }
+
+        @Test func unknownDatabaseIsNamed() async throws {
+            try await withRedisServer { server in
+                var endpoint = server.endpoint
+                endpoint.database = 99
+                await #expect(throws: refused(.unknownDatabase)) { try await inspect(endpoint) }
+            }
+        }
+
+        @Test(arguments: reasonsByErrorText)
+        func errorTextsBecomeOurOwnWords(text: String, reason: StoreRejection.RedisReason) {
+            #expect(StoreRejection(redisError: text, script: nil) == .redis(reason))
+        }
+
+        @Test(arguments: Backend.servers)
+        func nodeNamesTheCommandThatAScriptMayNotCall(backend: Backend) async throws {
+            try await withRedis(["--rename-command", "TIME", "HIDDEN"], program: backend.rawValue) { store, _ in
+                _ = await #expect(throws: refused(.commandUnavailable, command: "TIME")) { try await store.tick() }
+            }
+        }
+    }
+}

@@ -1,0 +1,215 @@
+import Alarms
+import Basics
+import KeeperConfiguration
+import KeeperNode
+import KeeperRegistry
+import Localization
+import NIOCore
+import NIOPosix
+import Storage
+import Synchronization
+import TestSupport
+
+@testable import KeeperCore
+
+/// A leader whose clock stands still; each credential starts as `token-ID`, with an hour left.
+final class FakeNode: NodeAPI {
+    struct State {
+        var snapshot: Snapshot
+        var now = Instant.seconds(100)
+        /// What `refresh` answers; if nil, it appends `-new` to a token that is still current.
+        var refreshAnswer: RefreshResponse?
+        /// While this is true, `refresh` does not return.
+        var isHoldingRefreshes = false
+        var refreshRequests: [RefreshRequest] = []
+        var stepDownOutcome = StepDownOutcome.noPeer
+        /// What another node answers when it is asked to step down; nil if it does not answer.
+        var leadersOutcome: StepDownOutcome?
+        var history = History()
+        /// The clients that have forced a refresh.
+        var operators: [String] = []
+        var addressRejections: [AppID: FetchFailure] = [:]
+        /// The event loop on whose thread `state` was last read; nil for any other thread.
+        var readersEventLoop: (any EventLoop)?
+    }
+
+    let keyring = Keyring(Secret("a cluster secret for tests"))
+    let directory: CurrentDirectory
+    let measurements = NodeMetrics()
+    let inventory = Inventory(items: [:], digest: Fingerprint("none"))
+    private let current: Mutex<State>
+
+    init(_ configuration: Configuration) {
+        directory = CurrentDirectory(Directory(configuration))
+
+        let me = Member(name: NodeName("a"), incarnation: 1, address: "http://10.0.0.11:2130")
+        var node = NodeState(me: me)
+        node.holder = me
+        node.epoch = 7
+        node.leaseEnd = .seconds(103)
+        node.isStoreReachable = true
+        node.confirmedAt = .seconds(100)
+        node.lastEventAt = .seconds(100)
+
+        let specs = configuration.apps.flatMap { [keyring] app in app.spec.credentials { keyring.fingerprint(of: $0) } }
+        let snapshot = Snapshot(node: node, credentials: specs.map { CredentialState(spec: $0) })
+        current = Mutex(State(snapshot: snapshot))
+        for spec in specs {
+            setToken("token-\(spec.id)", of: spec.id.description)
+        }
+    }
+
+    // MARK: For tests
+
+    var refreshRequests: [RefreshRequest] { with { $0.refreshRequests } }
+    var addressRejections: [AppID: FetchFailure] { with { $0.addressRejections } }
+
+    /// Replaces the clients and the apps, but not their tokens.
+    func reload(_ configuration: Configuration) {
+        directory.replace(with: Directory(configuration))
+    }
+
+    /// Reads or changes the state.
+    @discardableResult
+    func with<Value: Sendable>(_ body: (inout State) -> Value) -> Value {
+        current.withLock { body(&$0) }
+    }
+
+    /// - Parameter id: an appid, or for a ticket `APPID#TYPE`.
+    func changeCredential(_ id: String, _ change: (inout CredentialState) -> Void) {
+        with { state in
+            guard var credential = state.snapshot.credentials[CredentialID(parsing: id)] else { return }
+            change(&credential)
+            state.snapshot.upsert(credential)
+        }
+    }
+
+    func setToken(_ token: String, of id: String) {
+        changeCredential(id) { state in
+            state.credential = Credential(
+                version: 1,
+                epoch: 7,
+                token: Token(token),
+                fingerprint: keyring.fingerprint(of: Token(token)),
+                earlier: [],
+                life: .seconds(7200),
+                fetchedAt: .origin,
+                expiresAt: .seconds(3700),
+                tokenType: state.spec.tokenType,
+                account: state.spec.account,
+                cause: .due
+            )
+        }
+    }
+
+    /// Puts so many apps without a token in the place of the configured ones.
+    func replaceApps(count: Int) {
+        let credentials = (0..<count).map { number in
+            let id = CredentialID(AppID("app\(number)"))
+            return CredentialState(spec: CredentialSpec(id: id, tokenType: .stable))
+        }
+        with { $0.snapshot = Snapshot(node: $0.snapshot.node, credentials: credentials) }
+    }
+
+    /// From now on, every report is answered with the app's current token, which WeChat is said to accept.
+    func answerThatTokenIsStillValid(of id: String) {
+        with { state in
+            guard let credential = state.snapshot.credentials[CredentialID(parsing: id)]?.credential else { return }
+            state.refreshAnswer = .token(
+                .init(credential: credential, time: .origin, isRefreshed: false, isStillValid: true)
+            )
+        }
+    }
+
+    func holdRefreshes() {
+        with { $0.isHoldingRefreshes = true }
+    }
+
+    func releaseRefreshes() {
+        with { $0.isHoldingRefreshes = false }
+    }
+
+    func waitForRefreshRequest() async throws {
+        try await eventually("a refresh is requested") { !refreshRequests.isEmpty }
+    }
+
+    // MARK: Provider
+
+    var now: Instant { with { $0.now } }
+    var snapshot: Snapshot { with { $0.snapshot } }
+    var state: NodeState {
+        with { state in
+            state.readersEventLoop = MultiThreadedEventLoopGroup.currentEventLoop
+            return state.snapshot.node
+        }
+    }
+    var me: Member { state.me }
+    var isDraining: Bool { snapshot.node.isDraining }
+    var inventoryDigest: Fingerprint { inventory.digest }
+
+    var registryState: Registrar.State { Registrar.State(registry: Registry(file: directory.value.configuration)) }
+
+    /// Changes are tested with real nodes.
+    func make(_ request: ChangeRequest) throws(ChangeRejection) -> ChangeReceipt {
+        throw .definedInFile
+    }
+
+    func catchUp(with header: RegistryEntry.Header) -> Bool { false }
+
+    func read(_ id: CredentialID) -> TokenReading {
+        guard let credential = snapshot.credentials[id] else { return .unknownApp }
+        if let reading = credential.reading(staleAt: state.staleAt, at: now) { return .token(reading) }
+        let wait = credential.nextAttempt.map { $0 - now } ?? .seconds(1)
+        return .missing(credential.lastFailure.map(Obstacle.fetchFailed), retryAfter: wait)
+    }
+
+    func fingerprint(of token: Token) -> Fingerprint {
+        keyring.fingerprint(of: token)
+    }
+
+    func owner(of token: Token) -> AppID? {
+        let tokens = snapshot.credentials.values.filter { !$0.id.isTicket }
+        return tokens.first { $0.credential?.token == token }?.id.app
+    }
+
+    func refresh(_ request: RefreshRequest, isForwarded: Bool) async -> RefreshResponse {
+        with { $0.refreshRequests.append(request) }
+        try? await eventually("the test releases the refresh") { with { !$0.isHoldingRefreshes } }
+        if let answer = with({ $0.refreshAnswer }) { return answer }
+
+        let id = request.credentialID
+        guard case .token(let old) = read(id) else { return .unknownApp }
+        let isRefreshed = request.reason == .forced || request.reason == .report(old.credential.fingerprint)
+        if isRefreshed {
+            setToken(old.credential.token.secret + "-new", of: id.description)
+        }
+        guard case .token(let new) = read(id) else { return .unknownApp }
+        return .token(.init(credential: new.credential, time: now, isRefreshed: isRefreshed, isStillValid: false))
+    }
+
+    func stepDown(for client: String) async -> StepDownOutcome {
+        with { $0.stepDownOutcome }
+    }
+
+    func askToStepDown(_ leader: Member, for client: String) async throws(Message) -> StepDownOutcome {
+        guard let outcome = with({ $0.leadersOutcome }) else { throw .forwardFailed(to: leader, error: "timed out") }
+        return outcome
+    }
+
+    let alarmBoard = AlarmBoard()
+    var diagnosis: Diagnosis { Diagnosis(snapshot, at: now) }
+
+    func sendTestAlarm() async -> Webhook.Delivery? { nil }
+
+    func history(of app: AppID?, limit: Int) async -> History {
+        with { $0.history }
+    }
+
+    func noteForcedRefresh(of app: AppID, by client: String) {
+        with { $0.operators.append(client) }
+    }
+
+    func noteAddressRejection(_ failure: FetchFailure?, app: AppID) {
+        with { $0.addressRejections[app] = failure }
+    }
+}
