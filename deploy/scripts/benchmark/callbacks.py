@@ -237,6 +237,8 @@ async def main():
         settings = ["--port", str(port), "--bind", "127.0.0.1", "--dir", folder, "--save", ""]
         async with serving(port, "redis-server", *settings):
             await measure("a node with Redis", cluster, own_port, folder)
+            info = subprocess.check_output(["redis-cli", "-p", str(port), "INFO", "memory"], text=True)
+            print("  Redis's peak memory:", re.search(r"used_memory_peak_human:(\S+)", info)[1])
 
 
 if len(sys.argv) != 2:
