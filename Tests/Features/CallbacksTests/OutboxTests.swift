@@ -70,6 +70,52 @@ import Testing
         }
     }
 
+    @Test(arguments: [false, true])
+    func `events outlast their folder being emptied or replaced with a copy`(isCopied: Bool) async throws {
+        try await withOutbox { outbox, folder in
+            try await outbox.add(events: [event(1)])
+            for name in try FileManager.default.contentsOfDirectory(atPath: folder) {
+                let path = "\(folder)/\(name)"
+                try FileManager.default.moveItem(atPath: path, toPath: path + ".old")
+                if isCopied {
+                    try FileManager.default.copyItem(atPath: path + ".old", toPath: path)
+                }
+                try FileManager.default.removeItem(atPath: path + ".old")
+            }
+            try await outbox.add(events: [event(2)])
+            await outbox.close()
+
+            let reopened = Outbox(folder: folder, maxBytes: outbox.maxBytes)
+            #expect(try await reopened.claim(Claim(limit: 9), from: crm).numbers == [1, 2])
+        }
+    }
+
+    @Test func `events are salvaged from a file that is damaged elsewhere`() async throws {
+        try await withOutbox { outbox, folder in
+            try await outbox.add(events: [event(1)])
+            await outbox.close()
+            // The table of notes is created last, so it has the last page.
+            let file = URL(filePath: folder + "/outbox.sqlite")
+            var bytes = try Data(contentsOf: file)
+            bytes[bytes.count - 4096] = 0xff
+            try bytes.write(to: file)
+
+            let reopened = Outbox(folder: folder, maxBytes: outbox.maxBytes)
+            try #require((try? await reopened.recentNotes()) == nil)
+            #expect(try await reopened.claim(Claim(limit: 9), from: crm).numbers == [1])
+        }
+    }
+
+    @Test func `a truncated file counts as damaged, even after a restart`() async throws {
+        try await withOutbox { outbox, folder in
+            try Data().write(to: URL(filePath: folder + "/outbox.sqlite"))
+            try await outbox.add(events: [])
+            await outbox.close()
+
+            #expect(try await Outbox(folder: folder, maxBytes: outbox.maxBytes).summary().damagedAt != nil)
+        }
+    }
+
     @Test func `a damaged file is set aside, and the summary says so`() async throws {
         try await withOutbox { outbox, folder in
             try String(repeating: "nonsense", count: 1000).write(

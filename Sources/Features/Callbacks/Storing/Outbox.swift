@@ -34,7 +34,7 @@ struct Outbox: Sendable {
         /// An estimate of the space that rows and receipts take.
         var bytes = 0
         var queues: [Subscriber.ID: QueueReport] = [:]
-        /// When this process found the file damaged and started an empty one.
+        /// When a damaged or foreign file was last set aside.
         var damagedAt: Date?
     }
 
@@ -86,7 +86,7 @@ struct Outbox: Sendable {
     /// The file is opened or created by the first command.
     init(folder: String, maxBytes: Int) {
         self.maxBytes = maxBytes
-        database = NodeDatabase(name: "outbox.sqlite", in: folder, migrations: [Self.schema])
+        database = NodeDatabase(name: "outbox.sqlite", in: folder, migrations: [Self.schema], salvage: Self.salvage)
     }
 
     var exists: Bool { database.exists }
@@ -133,18 +133,7 @@ struct Outbox: Sendable {
             } else if event.subscriber == arrival.replier {
                 due = time(in: Claim.nodeDuration)
             }
-            try db.run(
-                """
-                INSERT INTO event (queue, id, receivedAt, isOffered, due, text) VALUES (?, ?, ?, ?, ?, ?)
-                ON CONFLICT DO NOTHING
-                """,
-                event.subscriber.queueName,
-                event.id,
-                event.receivedAt.unixMilliseconds,
-                isOffered,
-                due,
-                event.encryptedMessage
-            )
+            try insert(event, isOffered: isOffered, due: due, into: db)
             if db.changesCount > 0 {
                 added.append(event)
             }
@@ -155,6 +144,33 @@ struct Outbox: Sendable {
             try db.run("INSERT INTO note (text) VALUES (?)", arrival.note)
         }
         return .added(added)
+    }
+
+    private static func insert(_ event: StoredEvent, isOffered: Bool, due: Int, into db: Database) throws {
+        try db.run(
+            """
+            INSERT INTO event (queue, id, receivedAt, isOffered, due, text) VALUES (?, ?, ?, ?, ?, ?)
+            ON CONFLICT DO NOTHING
+            """,
+            event.subscriber.queueName,
+            event.id,
+            event.receivedAt.unixMilliseconds,
+            isOffered,
+            due,
+            event.encryptedMessage
+        )
+    }
+
+    /// Copies the events of another file, up to the first that cannot be read.
+    @Sendable private static func salvage(from old: Database, into new: Database) throws {
+        let rows = try Row.fetchCursor(old, sql: "SELECT * FROM event ORDER BY position")
+        while let row = try rows.next() {
+            guard let subscriber = Subscriber.ID(queueName: try row.decode(forColumn: "queue")) else { continue }
+            let event = try StoredEvent(row, of: subscriber)
+            if try !hasReceipt(event.key.receiptName, in: new) {
+                try insert(event, isOffered: false, due: 0, into: new)
+            }
+        }
     }
 
     // MARK: Delivering
@@ -303,6 +319,11 @@ struct Outbox: Sendable {
             }
             try db.run("DELETE FROM queue WHERE held = 0 AND coalesce(lostAt, 0) < ?", cutoff)
         }
+    }
+
+    /// Gives the file a new `Summary.id`.
+    func renewID() async throws(StoreError) {
+        try await database.write(.removal) { try $0.run("UPDATE identity SET id = lower(hex(randomblob(8)))") }
     }
 
     func summary() async throws(StoreError) -> Summary {

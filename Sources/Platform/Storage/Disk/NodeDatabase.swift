@@ -22,6 +22,11 @@ package final class NodeDatabase: Sendable {
         case removal
     }
 
+    /// Copies what it can read from a file that was set aside into the file that replaces it.
+    ///
+    /// It runs in a transaction, which keeps the rows copied so far if it throws.
+    package typealias Salvage = @Sendable (_ old: Database, _ new: Database) throws -> Void
+
     private static let timeout = Duration.seconds(3)
     /// Twice the space needed to rewrite the state file of the largest installation.
     package static let minFreeBytes = 128 << 20
@@ -37,30 +42,51 @@ package final class NodeDatabase: Sendable {
 
     private enum State {
         case unopened
-        case open(DatabaseQueue)
+        /// The file has been renamed, and its rows have not been salvaged yet.
+        case setAside
+        case open(DatabaseQueue, files: [FileID?])
         case closed
+    }
+
+    private struct FileID: Equatable {
+        let device: dev_t
+        let inode: ino_t
     }
 
     private let folder: String
     private let path: String
     private let migrations: [String]
     private let minFreeBytes: Int
+    private let salvage: Salvage?
     /// All file access runs on this queue, because it blocks.
     private let queue = DispatchQueue(label: "sqlite")
     private let state = Mutex(State.unopened)
     private let waitingCount = Atomic(0)
-    private let lastDamage = Mutex<Date?>(nil)
 
-    /// - Parameter migrations: The SQL for each version of the schema, which runs once per file. Only ever append.
-    package init(name: String, in folder: String, migrations: [String], minFreeBytes: Int = minFreeBytes) {
+    /// - Parameters:
+    ///   - migrations: The SQL for each version of the schema, which runs once per file. Only ever append.
+    ///   - salvage: For data that must not be lost. With it, a file that is deleted or replaced while it is open is
+    ///     also restored before the next write.
+    package init(
+        name: String,
+        in folder: String,
+        migrations: [String],
+        minFreeBytes: Int = minFreeBytes,
+        salvage: Salvage? = nil
+    ) {
         self.folder = folder
         self.migrations = migrations
         self.minFreeBytes = minFreeBytes
+        self.salvage = salvage
         path = "\(folder)/\(name)"
     }
 
-    /// When the file was last found to be corrupt and replaced.
-    package var damagedAt: Date? { lastDamage.withLock { $0 } }
+    /// When a corrupt or foreign file was last set aside, by this process or an earlier one.
+    ///
+    /// The check runs on the caller's thread.
+    package var damagedAt: Date? {
+        Self.status(of: damagedPath).map { Date(timeIntervalSince1970: Double($0.st_mtim.tv_sec)) }
+    }
 
     /// Whether the file exists.
     ///
@@ -80,6 +106,11 @@ package final class NodeDatabase: Sendable {
         _ body: @escaping @Sendable (Database) throws -> Value
     ) async throws(StoreError) -> Value {
         try await perform {
+            do {
+                try self.restoreIfUnlinked()
+            } catch  where kind == .removal {
+                // The open file can still be drained.
+            }
             let connection = try self.connection()
             if kind != .removal, (try? self.requireRoom()) == nil {
                 // Recently deleted data frees disk space only after a checkpoint.
@@ -116,28 +147,29 @@ package final class NodeDatabase: Sendable {
     // MARK: On the queue
 
     private func connection() throws -> DatabaseQueue {
-        try state.withLock { state in
-            switch state {
-            case .open(let connection):
-                return connection
-            case .closed:
-                throw StoreError.closed
-            case .unopened:
-                let connection = try openFile()
-                state = .open(connection)
-                return connection
+        switch state.withLock({ $0 }) {
+        case .open(let connection, _):
+            return connection
+        case .closed:
+            throw StoreError.closed
+        case .unopened, .setAside:
+            // SQLite would take a truncated file for a new one.
+            if Self.status(of: path)?.st_size == 0 {
+                setAside()
             }
+            let connection = try openFile()
+            if case .setAside = state.withLock({ $0 }) {
+                try salvageRows(into: connection)
+            }
+            let files = fileIDs
+            state.withLock { $0 = .open(connection, files: files) }
+            return connection
         }
     }
 
     private func openFile() throws -> DatabaseQueue {
         if !exists {
-            try requireRoom()
-            // SQLite would make the file world-readable. Its auxiliary files inherit the mode of this one.
-            // SAFETY: C reads the path only during the call.
-            let descriptor = unsafe open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0o600)
-            guard descriptor >= 0 else { throw StoreError.file(path) }
-            Glibc.close(descriptor)
+            try createEmptyFile(at: path)
         }
         let connection = try DatabaseQueue(path: path)
         try connection.inDatabase { try $0.execute(sql: Self.settings) }
@@ -150,6 +182,17 @@ package final class NodeDatabase: Sendable {
         return connection
     }
 
+    /// SQLite would make the file world-readable.
+    ///
+    /// Its auxiliary files inherit the mode of this one.
+    private func createEmptyFile(at path: String) throws(StoreError) {
+        try requireRoom()
+        // SAFETY: C reads the path only during the call.
+        let descriptor = unsafe open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
+        guard descriptor >= 0 else { throw .file(path) }
+        Glibc.close(descriptor)
+    }
+
     private func requireRoom() throws(StoreError) {
         var disk = statvfs()
         // SAFETY: `statvfs` reads the path and fills the struct, and keeps no pointer to either.
@@ -157,6 +200,59 @@ package final class NodeDatabase: Sendable {
         // Use `Double`, because a file system may report any values and an integer overflow would trap.
         let freeBytes = Double(disk.f_bavail) * Double(disk.f_frsize)
         guard freeBytes >= Double(minFreeBytes) else { throw .file(path, code: ENOSPC) }
+    }
+
+    // MARK: Recovery
+
+    private var damagedPath: String { path + ".damaged" }
+
+    /// Identifies the files that currently have the names of the database and its log.
+    private var fileIDs: [FileID?] {
+        [path, path + "-wal"].map { Self.status(of: $0).map { FileID(device: $0.st_dev, inode: $0.st_ino) } }
+    }
+
+    private static func status(of path: String) -> stat? {
+        var status = stat()
+        // SAFETY: `stat` reads the path and fills the struct, and keeps no pointer to either.
+        return unsafe stat(path, &status) == 0 ? status : nil
+    }
+
+    /// Writes the open database back to its path if its files have been deleted or replaced.
+    ///
+    /// SQLite would keep committing to the unlinked files, which vanish when the process exits. If this throws, the
+    /// connection stays open, because it has the only copy.
+    private func restoreIfUnlinked() throws(StoreError) {
+        guard salvage != nil, case .open(let connection, let files) = state.withLock({ $0 }) else { return }
+        guard files != fileIDs else { return }
+
+        let copyPath = path + ".new"
+        try createEmptyFile(at: copyPath)
+        do {
+            try connection.vacuum(into: copyPath)
+            try connection.close()
+            setAside()
+            try FileManager.default.moveItem(atPath: copyPath, toPath: path)
+        } catch {
+            throw .file(path, code: EIO)
+        }
+    }
+
+    private func setAside() {
+        state.withLock { $0 = .setAside }
+        for suffix in ["", "-wal", "-shm"] {
+            try? FileManager.default.removeItem(atPath: damagedPath + suffix)
+            try? FileManager.default.moveItem(atPath: path + suffix, toPath: damagedPath + suffix)
+        }
+        try? FileManager.default.setAttributes([.modificationDate: Date.now], ofItemAtPath: damagedPath)
+    }
+
+    private func salvageRows(into connection: DatabaseQueue) throws {
+        var readOnly = Configuration()
+        readOnly.readonly = true
+        guard let salvage, let old = try? DatabaseQueue(path: damagedPath, configuration: readOnly) else { return }
+        try connection.write { new in
+            _ = try? old.inDatabase { try salvage($0, new) }
+        }
     }
 
     /// Makes the next command reopen the file, and returns an error without SQLite's text, which may quote data.
@@ -167,11 +263,7 @@ package final class NodeDatabase: Sendable {
         // Any other error means that a value has the wrong type.
         let code = (error as? DatabaseError)?.resultCode ?? .SQLITE_CORRUPT
         if code == .SQLITE_CORRUPT || code == .SQLITE_NOTADB {
-            lastDamage.withLock { $0 = .now }
-            for suffix in ["", "-wal", "-shm"] {
-                try? FileManager.default.removeItem(atPath: path + ".damaged" + suffix)
-                try? FileManager.default.moveItem(atPath: path + suffix, toPath: path + ".damaged" + suffix)
-            }
+            setAside()
             return .rejected(.systemError(Excerpt("\(path) was damaged, and has been begun anew")))
         }
         return .file(path, code: code == .SQLITE_FULL ? ENOSPC : EIO)
