@@ -9,7 +9,7 @@ import Testing
 
 @Suite struct SharedQueueTests {
     private static let keys =
-        ["sizes", "due", "receipts", "reports", "notes"] + ["", ":ids", ":due"].map { "queue:wx1/crm\($0)" }
+        ["sizes", "due", "receipts", "reports", "notes", "losses"] + ["", ":ids", ":due"].map { "queue:wx1/crm\($0)" }
     private let prefix = "wxkeeper:{prod}:events:"
 
     /// Offers events until the queue is full, and returns how many it has taken.

@@ -43,7 +43,11 @@ final class Relay: Sendable {
         guard let rows = try? await store.outbox.dueChecks(limit: Self.checkBatchSize), !rows.isEmpty else {
             return false
         }
-        let reply = try? await store.reachableQueue?.statuses(of: rows.map(\.key))
+        let keys = rows.map(\.key)
+        // A removed subscriber's events would take room from the others. Each node withdraws only its own, so one whose
+        // configuration lags behind cannot empty the queue of a new subscriber.
+        try? await store.reachableQueue?.withdraw(keys.filter { directory.value.subscriber($0.subscriber) == nil })
+        let reply = try? await store.reachableQueue?.statuses(of: keys)
 
         let changes = zip(rows, reply ?? rows.map { _ in .missing }).map { row, status -> Outbox.Change in
             if status == .done { return .settle(.delivered(row.key)) }

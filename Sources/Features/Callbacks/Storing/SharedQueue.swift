@@ -43,7 +43,10 @@ package final class SharedQueue: Sendable {
         var bytes = 0
         /// The largest, up to `maxQueues`.
         var queues: [Subscriber.ID: Queue] = [:]
+        /// As they were before this exchange, so the caller's own is its previous one.
         var reports: [Report] = []
+        /// When each queue was last deleted because its keys were inconsistent, by Redis's clock.
+        var losses: [Subscriber.ID: Date] = [:]
     }
 
     private static let script = LuaScript(PackageResources.queue_lua)
@@ -138,6 +141,12 @@ package final class SharedQueue: Sendable {
         return try Self.statuses(in: reply, count: keys.count)
     }
 
+    /// Takes events out of their queues without leaving receipts.
+    func withdraw(_ keys: [StoredEvent.Key]) async throws(StoreError) {
+        guard !keys.isEmpty else { return }
+        try await run("withdraw", keys.flatMap { [$0.subscriber.queueName, $0.id] })
+    }
+
     /// Remembers a signature, and returns false if it has already come with another body.
     func use(_ signature: Arrival.Signature, before deadline: ContinuousClock.Instant) async throws(StoreError) -> Bool
     {
@@ -212,6 +221,10 @@ package final class SharedQueue: Sendable {
         snapshot.reports = reply[2].elements.map { row in
             Snapshot.Report(outbox: row[0].text, age: .milliseconds(row[1].number), text: row[2].text)
         }
+        for row in reply[3].elements {
+            guard let subscriber = Subscriber.ID(queueName: row[0].text) else { continue }
+            snapshot.losses[subscriber] = Date(unixMilliseconds: row[1].number)
+        }
         return snapshot
     }
 
@@ -244,7 +257,7 @@ package final class SharedQueue: Sendable {
         do {
             return try await connection.run(
                 Self.script,
-                keys: ["sizes", "due", "receipts", "reports", "notes"].map { prefix + $0 },
+                keys: ["sizes", "due", "receipts", "reports", "notes", "losses"].map { prefix + $0 },
                 arguments: [function, prefix, "\(budget.eventBytes)"] + arguments,
                 before: pushDeadline ?? .now + Self.timeout
             )

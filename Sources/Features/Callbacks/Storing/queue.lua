@@ -12,7 +12,7 @@
 
 local prefix, budget = ARGV[2], tonumber(ARGV[3])
 local FIRST_ARGUMENT = 4
-local sizesKey, dueKey, receiptsKey, reportsKey, notesKey = unpack(KEYS)
+local sizesKey, dueKey, receiptsKey, reportsKey, notesKey, lossesKey = unpack(KEYS)
 
 local clock = redis.call('TIME')
 local now = clock[1] * 1000 + math.floor(clock[2] / 1000)
@@ -20,6 +20,7 @@ local now = clock[1] * 1000 + math.floor(clock[2] / 1000)
 local MAX_POSITION = 1e11 -- Higher scores are times.
 local MAX_DELAY = 120000 -- Settlement.maxDelay
 local MAX_AGE = 3 * 86400 * 1000
+local LOSS_LIFE = 3600 * 1000
 local RECEIPT_LIFE, MIN_RECEIPT_LIFE = 5 * 3600 * 1000, 5 * 60 * 1000
 
 -- What Redis allocates, rounded up. An event costs more than its receipt, so acknowledging always frees space.
@@ -69,6 +70,12 @@ local function deleteQueue(queue)
   redis.call('ZREM', sizesKey, queue.name)
 end
 
+-- Records the time, because a stopped node cannot refill the queue, and the others must report its events.
+local function loseQueue(queue)
+  deleteQueue(queue)
+  redis.call('ZADD', lossesKey, digits(now), queue.name)
+end
+
 local function isConsistent(queue)
   local count = redis.call('ZCARD', queue.due)
   local haveSameLength = redis.call('HLEN', queue.texts) == count and redis.call('ZCARD', queue.ids) == count
@@ -84,7 +91,7 @@ local function openQueue(name)
   deleteUnlessType(queue.texts, 'hash')
   deleteUnlessType(queue.ids, 'zset')
   deleteUnlessType(queue.due, 'zset')
-  if not isConsistent(queue) then deleteQueue(queue) end
+  if not isConsistent(queue) then loseQueue(queue) end
   openQueues[name] = queue
   return queue
 end
@@ -249,7 +256,7 @@ function scripts.claim(name, duration, limit, first)
       if bytes >= MAX_CLAIM_BYTES then return events end
       local length = redis.call('HSTRLEN', queue.texts, id)
       if #id ~= 32 or length == 0 or length > MAX_TEXT_BYTES then -- No node has written this.
-        deleteQueue(queue)
+        loseQueue(queue)
         return {}
       end
       redis.call('ZADD', queue.due, digits(now + duration), id)
@@ -284,6 +291,14 @@ function scripts.acknowledge(name)
       remove(queue, id)
       addReceipt(name, id)
     end
+  end
+  return {}
+end
+
+function scripts.withdraw()
+  for name, id in groups(0, 2) do
+    local queue = openQueue(name)
+    if contains(queue, id) then remove(queue, id) end
   end
   return {}
 end
@@ -340,12 +355,27 @@ local function nodeReports()
   return rows
 end
 
+local function recentLosses()
+  -- If `sizesKey` was evicted, only `dueKey` still names the queues, and opening them records their loss.
+  if redis.call('ZCARD', dueKey) >= redis.call('ZCARD', sizesKey) then
+    for _, name in ipairs(redis.call('ZRANGE', dueKey, 0, MAX_REPORTED_QUEUES)) do openQueue(name) end
+  end
+  redis.call('ZREMRANGEBYSCORE', lossesKey, '-inf', digits(now - LOSS_LIFE))
+  local rows = {}
+  for _, name in ipairs(redis.call('ZRANGE', lossesKey, -MAX_REPORTED_QUEUES, -1)) do
+    table.insert(rows, { name, score(lossesKey, name) })
+  end
+  return rows
+end
+
 function scripts.exchangeReports(outbox, text)
   if redis.call('HLEN', reportsKey) > MAX_REPORTS then redis.call('UNLINK', reportsKey) end
+  local reports = nodeReports()
   redis.call('HSET', reportsKey, outbox, digits(now) .. ' ' .. text)
   for _, key in ipairs(KEYS) do redis.call('EXPIRE', key, MAX_AGE / 1000) end
   local queues = largestQueues()
-  return { usedBytes(), queues, nodeReports() }
+  local losses = recentLosses()
+  return { usedBytes(), queues, reports, losses }
 end
 
 -- The node may have returned meanwhile, so a more recent report is left alone.
@@ -360,7 +390,7 @@ function scripts.notes()
   return redis.call('LRANGE', notesKey, 0, MAX_NOTES - 1)
 end
 
-for _, key in ipairs({ sizesKey, dueKey, receiptsKey }) do deleteUnlessType(key, 'zset') end
+for _, key in ipairs({ sizesKey, dueKey, receiptsKey, lossesKey }) do deleteUnlessType(key, 'zset') end
 deleteUnlessType(reportsKey, 'hash')
 deleteUnlessType(notesKey, 'list')
 

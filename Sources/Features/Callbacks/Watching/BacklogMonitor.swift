@@ -17,8 +17,10 @@ package struct DiscardResult: Encodable, Sendable {
 final class BacklogMonitor: Sendable {
     /// What Redis had when it could last be read.
     private struct Reading {
+        /// The report that this node published.
+        let own: PeerReport
         let peers: [PeerReport]
-        let queues: [Subscriber.ID: SharedQueue.Snapshot.Queue]
+        let snapshot: SharedQueue.Snapshot
         let at: ContinuousClock.Instant
     }
 
@@ -28,6 +30,7 @@ final class BacklogMonitor: Sendable {
         var summary: Outbox.Summary
         var overview = InboxOverview()
         var lastReading: Reading?
+        var firstReadingAt: ContinuousClock.Instant?
         var isDiskTested = false
         var hasPurged = false
     }
@@ -35,6 +38,8 @@ final class BacklogMonitor: Sendable {
     /// A node reads a request within a second, and confirms it at once.
     private static let discardTimeout = Duration.seconds(3)
     private static let discardPollPeriod = Duration.milliseconds(200)
+    /// Concurrent exchanges may reach Redis out of order, which must not look like a rollback.
+    private static let rollbackTolerance: TimeInterval = 1
 
     private let store: EventStore
     private let relay: Relay
@@ -101,8 +106,9 @@ final class BacklogMonitor: Sendable {
                     outbox: summary.id,
                     text: keyring.encryptReport(own.abridged)
                 )
-                let peers = await peers(in: snapshot, besides: summary.id)
+                let peers = await peers(in: snapshot, besides: PeerReport(outbox: summary.id, age: .zero, content: own))
                 overview = InboxOverview(own: own, peers: peers, redis: snapshot)
+                overview.knowsAllPeers = timeSinceFirstReading > PeerReport.maxRunningAge
                 overview.redis = InboxOverview.Usage(bytes: snapshot.bytes, maxBytes: shared.budget.eventBytes)
                 try? await store.outbox.retryNow(Self.emptiedQueues(of: own, in: snapshot))
             } catch {
@@ -139,36 +145,74 @@ final class BacklogMonitor: Sendable {
         return error
     }
 
-    /// Decrypts the other nodes' reports, deletes the obsolete ones, and restores those that Redis has lost.
-    private func peers(in snapshot: SharedQueue.Snapshot, besides ownOutbox: String) async -> [PeerReport] {
-        var peers = snapshot.reports.filter { $0.outbox != ownOutbox }.compactMap { report in
+    /// Decrypts the other nodes' reports, corrects them for what Redis has lost, and deletes the obsolete ones.
+    private func peers(in snapshot: SharedQueue.Snapshot, besides own: PeerReport) async -> [PeerReport] {
+        let reports = snapshot.reports.compactMap { report in
             keyring.decryptReport(report.text).map { PeerReport(outbox: report.outbox, age: report.age, content: $0) }
         }
-        for peer in lostReports(besides: snapshot.reports) {
-            await publish(peer)
-            peers.append(peer)
+        var peers = reports.filter { $0.outbox != own.outbox }
+        if let last = state.withLock({ $0.lastReading }) {
+            for peer in Self.correctedReports(since: last, reports: reports, losses: snapshot.losses) {
+                await publish(peer)
+                peers.removeAll { $0.outbox == peer.outbox }
+                peers.append(peer)
+            }
+            // Nodes with copies of one state folder overwrite each other's reports. The one with the later name yields.
+            if reports.contains(where: { $0.outbox == own.outbox && $0.isRunning && $0.content.node < own.content.node }
+            ) {
+                try? await store.outbox.renewID()
+            }
         }
 
-        let runningNodes = peers.filter(\.isRunning).map(\.content.node) + [ownReport.node]
-        for index in peers.indices where !peers[index].isRunning {
-            peers[index].isReplaced = runningNodes.contains(peers[index].content.node)
+        let nodesWithOutbox = (peers + [own]).filter { $0.isRunning && $0.hasOutbox }.map(\.content.node)
+        var current: [PeerReport] = []
+        for var peer in peers {
+            peer.isReplaced = !peer.isRunning && nodesWithOutbox.contains(peer.content.node)
+            if peer.isReplaced, peer.content.unqueuedCount > 0, peer.content.lostAt == nil {
+                peer.content.lostAt = .now
+                await publish(peer)
+            }
+            if peer.isObsolete(given: snapshot.queues, at: .now) {
+                try? await store.shared?.replace(.init(outbox: peer.outbox, age: peer.age, text: ""))
+            } else {
+                current.append(peer)
+            }
         }
-        for peer in peers where peer.isObsolete {
-            try? await store.shared?.replace(.init(outbox: peer.outbox, age: peer.age, text: ""))
+        state.withLock { state in
+            state.lastReading = Reading(own: own, peers: current, snapshot: snapshot, at: .now)
+            state.firstReadingAt = state.firstReadingAt ?? .now
         }
-        peers.removeAll(where: \.isObsolete)
-        state.withLock { $0.lastReading = Reading(peers: peers, queues: snapshot.queues, at: .now) }
-        return peers
+        return current
     }
 
-    /// The reports of the last reading that are gone, which a stopped node cannot publish again.
-    private func lostReports(besides reports: [SharedQueue.Snapshot.Report]) -> [PeerReport] {
-        guard let last = state.withLock({ $0.lastReading }) else { return [] }
-        return last.peers.compactMap { peer in
-            var peer = peer
+    private var timeSinceFirstReading: Duration {
+        state.withLock { $0.firstReadingAt?.duration(to: .now) ?? .zero }
+    }
+
+    /// The reports of stopped nodes as they should be if Redis has lost data since the last reading.
+    ///
+    /// A running node refills the queues and publishes again, but a stopped one can do neither.
+    private static func correctedReports(
+        since last: Reading,
+        reports: [PeerReport],
+        losses: [Subscriber.ID: Date]
+    ) -> [PeerReport] {
+        // After a flush or a restored backup, this node's own report is missing or older than the one it published.
+        let expectedTime = last.own.content.updatedAt - rollbackTolerance
+        let hasLostEverything = !reports.contains {
+            $0.outbox == last.own.outbox && $0.content.updatedAt >= expectedTime
+        }
+        let lostQueues = last.snapshot.queues.filter { subscriber, _ in
+            let isDeleted = losses[subscriber] != nil && losses[subscriber] != last.snapshot.losses[subscriber]
+            return hasLostEverything || isDeleted
+        }
+        guard hasLostEverything || !lostQueues.isEmpty else { return [] }
+
+        let running = reports.filter(\.isRunning).map(\.outbox)
+        return last.peers.filter { !running.contains($0.outbox) }.map { peer in
+            var peer = peer.afterLosing(lostQueues)
             peer.age += .now - last.at + PeerReport.maxRunningAge
-            let isLost = !peer.isObsolete && !reports.contains { $0.outbox == peer.outbox }
-            return isLost ? peer.afterLosing(last.queues) : nil
+            return peer
         }
     }
 

@@ -37,9 +37,11 @@ package struct InboxOverview: Sendable {
     /// How many of the cluster's events wait on a node's disk because Redis does not have them.
     package private(set) var unqueuedCount = 0
 
-    /// When this process found its outbox damaged.
+    /// When this node last found its outbox damaged or replaced.
     var damagedAt: Date?
     var peers: [PeerReport] = []
+    /// Whether this node has read reports for long enough to have one from every node that publishes them.
+    var knowsAllPeers = false
 
     init() {}
 
@@ -58,9 +60,10 @@ package struct InboxOverview: Sendable {
         }
     }
 
-    /// Whether a node has stopped publishing reports, and so cannot be delivering from Redis.
+    /// Whether another node publishes no reports, and so cannot be delivering from Redis.
     func isSilent(_ node: NodeName) -> Bool {
-        peers.contains { $0.content.node == node && !$0.isRunning && !$0.isReplaced }
+        let reports = peers.filter { $0.content.node == node }
+        return reports.isEmpty ? knowsAllPeers : !reports.contains(where: \.isRunning)
     }
 
     package func queue(of subscriber: Subscriber.ID) -> Queue {

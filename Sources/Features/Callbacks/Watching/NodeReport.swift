@@ -54,6 +54,10 @@ struct NodeReport: Codable, Equatable, Sendable {
     var discardRequests: [UInt64: Subscriber.ID] = [:]
     /// The requests that it has carried out, each with the number of unqueued events that it deleted.
     var discarded: [UInt64: Int] = [:]
+    /// By the node's own clock.
+    var updatedAt = Date(unixMilliseconds: 0)
+    /// When another node noticed that the outbox was replaced while it had events that Redis lacks.
+    var lostAt: Date?
 
     var unqueuedCount: Int { queues.values.map(\.unqueuedCount).reduce(0, +) }
 
@@ -61,6 +65,7 @@ struct NodeReport: Codable, Equatable, Sendable {
     mutating func update(from stored: [Subscriber.ID: QueueReport], fullQueues: Set<Subscriber.ID>, at now: Date) {
         let previous = queues
         queues = stored
+        updatedAt = now
         for (subscriber, queue) in previous where queue.deliveries.lastChange > now - StoredEvent.maxAge.inSeconds {
             queues[subscriber, default: QueueReport()].deliveries = queue.deliveries
         }
@@ -96,10 +101,20 @@ struct PeerReport: Sendable {
 
     var isRunning: Bool { age < Self.maxRunningAge }
 
-    /// A stopped node is remembered for as long as its losses are an alarm, or its disk has events that Redis lacks.
-    var isObsolete: Bool {
-        let mayStillDeliver = content.unqueuedCount > 0 && !isReplaced
-        return age > (mayStillDeliver ? StoredEvent.maxAge : InboxOverview.lossMemory)
+    /// Whether the outbox was read, since a node that cannot read it publishes under its own name instead.
+    var hasOutbox: Bool { outbox != content.node.rawValue }
+
+    /// A stopped node is remembered for as long as its losses are an alarm, or its events may still be waiting.
+    func isObsolete(given queues: [Subscriber.ID: SharedQueue.Snapshot.Queue], at now: Date) -> Bool {
+        if let lostAt = content.lostAt {
+            return now > lostAt + InboxOverview.lossMemory.inSeconds
+        }
+        let hasEventsInRedis = content.queues.contains { subscriber, report in
+            guard let queue = queues[subscriber] else { return false }
+            return report.heldCount > 0 && queue.oldest <= content.updatedAt
+        }
+        let hasEvents = content.unqueuedCount > 0 || hasEventsInRedis
+        return age > (hasEvents ? StoredEvent.maxAge : InboxOverview.lossMemory)
     }
 
     /// The report after Redis has lost these queues, so that only the node's disk has its events.

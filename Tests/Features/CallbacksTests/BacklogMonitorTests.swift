@@ -1,0 +1,132 @@
+import Basics
+import FoundationEssentials
+import KeeperConfiguration
+import KeeperCore
+import Storage
+import TestSupport
+import Testing
+
+@testable import Callbacks
+
+@Suite struct BacklogMonitorTests {
+    private static let keyring = Keyring(Secret("secret"))
+    private let prefix = "wxkeeper:{prod}:events:"
+
+    private func makeStore(_ outbox: Outbox, _ queue: SharedQueue) throws -> (EventStore, Relay) {
+        let directory = CurrentDirectory(try Directory(subscribers: "{ id: crm, url: 'http://a' }"))
+        let store = EventStore(outbox: outbox, shared: queue, keyring: Self.keyring, directory: directory)
+        return (store, Relay(store: store, directory: directory))
+    }
+
+    private func makeMonitor(_ name: String, _ outbox: Outbox, _ queue: SharedQueue) throws -> BacklogMonitor {
+        let (store, relay) = try makeStore(outbox, queue)
+        return BacklogMonitor(node: NodeName(name), store: store, relay: relay, keyring: Self.keyring)
+    }
+
+    /// Publishes the report of node b, which stopped two hours ago with two events.
+    private func addStoppedNode(to queue: SharedQueue, isQueued: Bool) async throws {
+        if isQueued {
+            try await queue.add(events: [event(1, at: .now - 7300), event(2, at: .now - 7300)])
+        }
+        let held = QueueReport(heldCount: 2, unqueuedCount: isQueued ? 0 : 2)
+        let report = NodeReport(node: NodeName("b"), queues: [crm: held], updatedAt: .now - 7200)
+        try await queue.replace(.init(outbox: "old", age: .seconds(7200), text: Self.keyring.encryptReport(report)))
+    }
+
+    @Test(arguments: ["queue:wx1/crm:ids", "sizes", "reports"])
+    func `a stopped node's events count as stranded once Redis loses them`(key: String) async throws {
+        try await withSharedQueue { queue, server in
+            try await withOutbox { outbox, _ in
+                let monitor = try makeMonitor("a", outbox, queue)
+                try await addStoppedNode(to: queue, isQueued: true)
+                await monitor.refresh()
+                await monitor.refresh()
+                #expect(monitor.overview.unqueuedCount == 0)
+
+                try await server.run("DEL", prefix + key)
+                await monitor.refresh()
+                await monitor.refresh()
+                #expect(monitor.overview.unqueuedCount == 2)
+            }
+        }
+    }
+
+    @Test func `a stopped node is forgotten by all once its events are delivered`() async throws {
+        try await withSharedQueue { queue, _ in
+            try await withOutbox { first, _ in
+                try await withOutbox { second, _ in
+                    let monitors = [try makeMonitor("a", first, queue), try makeMonitor("c", second, queue)]
+                    try await addStoppedNode(to: queue, isQueued: true)
+                    for monitor in monitors {
+                        await monitor.refresh()
+                    }
+
+                    try await queue.settle([.delivered(event(1).key), .delivered(event(2).key)])
+                    for monitor in monitors {
+                        await monitor.refresh()
+                        #expect(!monitor.overview.peers.contains { $0.outbox == "old" })
+                    }
+                }
+            }
+        }
+    }
+
+    @Test(arguments: [true, false])
+    func `a node that returns hours later has lost its events only if it has another outbox`(
+        isReadable: Bool
+    ) async throws {
+        try await withSharedQueue { queue, _ in
+            try await withOutbox { outbox, _ in
+                let outbox = isReadable ? outbox : Outbox(folder: "/dev/null/state", maxBytes: 1)
+                let monitor = try makeMonitor("b", outbox, queue)
+                try await addStoppedNode(to: queue, isQueued: false)
+                await monitor.refresh()
+                await monitor.refresh()
+
+                let alarms = monitor.overview.eventAlarms(in: try Directory(subscribers: ""), at: .now)
+                #expect(alarms.contains(.outboxReplaced(NodeName("b"), count: 2)) == isReadable)
+            }
+        }
+    }
+
+    @Test func `nodes with copies of one outbox see each other`() async throws {
+        try await withSharedQueue { queue, _ in
+            try await withOutbox { original, folder in
+                try await original.add(events: [])
+                await original.close()
+                try await withOutbox { copy, copyFolder in
+                    try FileManager.default.copyItem(
+                        atPath: folder + "/outbox.sqlite",
+                        toPath: copyFolder + "/outbox.sqlite"
+                    )
+                    let first = try makeMonitor("a", Outbox(folder: folder, maxBytes: copy.maxBytes), queue)
+                    let second = try makeMonitor("b", copy, queue)
+                    for _ in 1...4 {
+                        await first.refresh()
+                        await second.refresh()
+                    }
+
+                    #expect(first.overview.peers.map(\.content.node) == [NodeName("b")])
+                    #expect(second.overview.peers.map(\.content.node) == [NodeName("a")])
+                }
+            }
+        }
+    }
+
+    @Test func `a node takes only its own events for an unknown subscriber out of Redis`() async throws {
+        try await withSharedQueue { queue, _ in
+            try await withOutbox { outbox, _ in
+                let (_, relay) = try makeStore(outbox, queue)
+                let events = [event(1, for: bot), event(2, for: bot)]
+                try await outbox.add(events: [events[0]], isOffered: true)
+                try await queue.add(events: events)
+
+                try await eventually("the row is back on the disk alone") {
+                    await relay.reconcile(unreadable: [])
+                    return try await outbox.summary().queues[bot]?.unqueuedCount == 1
+                }
+                #expect(try await queue.statuses(of: events.map(\.key)) == [.missing, .queued])
+            }
+        }
+    }
+}
