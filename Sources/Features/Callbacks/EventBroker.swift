@@ -63,9 +63,9 @@ package final class EventBroker: Sendable {
     private let monitor: BacklogMonitor
     private let sender: PushSender
     private let dispatcher: Dispatcher
-    /// Requests for a reply, which go on after WeChat has had its response.
+    /// Requests for a reply and their settlements, which go on after WeChat has had its response.
     private let jobs = AsyncStream<Job>.makeStream()
-    /// Bounds the jobs, so a push that gets no slot gets no reply.
+    /// Bounds the requests, so a push that gets no slot gets no reply.
     private let jobSlots: Slots
     private let rejections = Mutex(RejectionWatch())
     private let waitingFetchCount = Atomic(0)
@@ -199,6 +199,9 @@ package final class EventBroker: Sendable {
         case .duplicate:
             return .duplicate
         case .success:
+            if let replier = push.replier, slot == nil {
+                monitor.noteFailure(.busy, of: replier.id, isReplyMissed: true)
+            }
             return .accepted(.nothing)
         case .replyIfInTime(let replier):
             let reply = await ask(replier, request, until: start + PushVerdict.replyIfInTimeLimit)
@@ -215,6 +218,10 @@ package final class EventBroker: Sendable {
 
     func noteRejection(_ rejection: CallbackRejection, of app: AppID) {
         rejections.withLock { $0.noteRejection(rejection, of: app, at: .now) }
+    }
+
+    func noteOverload() {
+        rejections.withLock { $0.noteOverload(at: .now) }
     }
 
     private struct ReplyRequest {
@@ -239,7 +246,7 @@ package final class EventBroker: Sendable {
         }
 
         let (replies, caller) = AsyncStream<PassiveReply>.makeStream()
-        jobs.continuation.yield { [sender, store, monitor] in
+        jobs.continuation.yield { [sender, store, monitor, jobs] in
             defer { extendLifetime(slot) }
             let failure: DeliveryFailure?
             do throws(DeliveryFailure) {
@@ -259,7 +266,9 @@ package final class EventBroker: Sendable {
                 )
             }
             if let event = request.arrival.events.first(where: { $0.subscriber == replier.id }) {
-                await store.settle(event, isDelivered: failure?.concernsReply ?? true)
+                // A separate job frees the slot and the push, which should not wait for the disk or Redis.
+                let isDelivered = failure?.concernsReply ?? true
+                jobs.continuation.yield { await store.settle(event, isDelivered: isDelivered) }
             }
         }
         return await withTimeout(deadline - .now) { await replies.first { _ in true } }

@@ -104,6 +104,22 @@ import Testing
         #expect(alarms == (isAlarm ? [.replyDropped(bot, .replyToRetry)] : []))
     }
 
+    @Test func `a push that got no slot is an alarm for five minutes`() {
+        var watch = RejectionWatch()
+        watch.noteOverload(at: now)
+
+        #expect(watch.alarms(on: node, at: now + 299) == [.pushesOverloading(node)])
+        #expect(watch.alarms(on: node, at: now + 300) == [])
+    }
+
+    @Test func `a leader that has never published a report counts as silent`() {
+        var overview = InboxOverview()
+        #expect(!overview.isSilent(node))
+
+        overview.knowsAllPeers = true
+        #expect(overview.isSilent(node))
+    }
+
     @Test func `refusals are an alarm unless genuine pushes come between them, and for an hour at most`() {
         var watch = RejectionWatch()
         for _ in 1...4 {

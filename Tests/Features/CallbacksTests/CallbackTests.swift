@@ -90,11 +90,17 @@ import Testing
         try await TestServer.with(Self.configuration()) { node in
             let strangers = try await holdBackLargeBodies(from: node)
 
-            let start = ContinuousClock.now
-            #expect(try await node.send(largeHead).status == 503)
-            #expect(.now - start > .seconds(5))
             #expect(try await push(to: node).status == 200)
-            extendLifetime(strangers)
+            #expect(strangers.allSatisfy { $0.unreadText.isEmpty })
+        }
+    }
+
+    @Test func `a large push gets the slot of a body that does not arrive`() async throws {
+        try await TestServer.with(Self.configuration()) { node in
+            let strangers = try await holdBackLargeBodies(from: node)
+
+            #expect(try await push("<xml>\(String(repeating: "x", count: 20_000))</xml>", to: node).status == 200)
+            #expect(try await strangers[0].reply().status == 503)
         }
     }
 
@@ -108,7 +114,7 @@ import Testing
                 strangers.append(connection)
             }
             try await eventually("one is rejected at once", within: .seconds(5)) {
-                strangers.contains { !$0.unreadText.isEmpty }
+                strangers.suffix(257).contains { $0.unreadText.hasPrefix("HTTP/1.1 503") }
             }
             extendLifetime(strangers)
         }

@@ -94,6 +94,23 @@ extension Alarm {
         return alarm
     }
 
+    /// Within the last five minutes, a node had no slot for a push.
+    package static func pushesOverloading(_ node: NodeName) -> Alarm {
+        let message = Message(
+            code: "pushes-refused",
+            severity: .warning,
+            summary: Localized(
+                en: "node \(node) has rejected pushes because too many arrived at once",
+                zh: "同时到达的推送过多，节点 \(node) 拒绝了其中一部分"
+            ),
+            advice: Localized(
+                en: "look for callback.busy in its log, and block the address if it is not WeChat's or your proxy's",
+                zh: "请在该节点的日志里查找 callback.busy；来源地址如果不属于微信或自己的反向代理，请封禁"
+            )
+        )
+        return Alarm(message)
+    }
+
     /// A node has been down for a minute, and Redis does not have these events of its outbox.
     package static func eventsStranded(_ node: NodeName, count: Int) -> Alarm {
         let message = Message(
@@ -225,19 +242,19 @@ extension Alarm {
         return Alarm(message, name: node.rawValue, isUrgent: true)
     }
 
-    /// Within the last hour the node has found its outbox damaged, and so lost the events in it.
+    /// Within the last hour the node has found its outbox damaged or replaced, and salvaged what it could read.
     package static func fileDamaged(_ node: NodeName) -> Alarm {
         let message = Message(
             code: "events-lost",
             severity: .critical,
             summary: Localized(
-                en: "outbox.sqlite on node \(node) was damaged, so its events are lost unless Redis has them",
-                zh: "节点 \(node) 的 outbox.sqlite 已损坏，其中不在 Redis 里的事件已丢失"
+                en: "outbox.sqlite on node \(node) was damaged or replaced, so events may have been lost",
+                zh: "节点 \(node) 的 outbox.sqlite 已损坏或被替换，可能丢失了事件"
             ),
             advice: Localized(
                 en:
-                    "check the disk; the node has begun a new file, and kept the old one in node.state as *.damaged",
-                zh: "请检查磁盘；节点已新建文件，旧文件保留在 node.state 目录，后缀为 .damaged"
+                    "check the disk; the node has salvaged the readable events, and kept the file in node.state as *.damaged",
+                zh: "请检查磁盘；节点已恢复能读出的事件，原文件保留在 node.state 目录，后缀为 .damaged"
             )
         )
         return Alarm(message, isUrgent: true)

@@ -22,6 +22,8 @@ package final class CallbackReceiver: Sendable {
     private static let maxBodyBytes = 256 << 10
     /// How long to delay an error: WeChat retries after its five-second timeout, but may not retry after an error.
     private static let silence = Duration.seconds(6)
+    /// How long a large body may take to arrive, short enough that a push which waits for its slot is still in time.
+    private static let largeBodyTimeout = Duration.seconds(3)
     /// WeChat's three attempts at a push can overlap, so only copies beyond that are treated as replays.
     private static let maxCopiesOfPush = 4
     /// How long a push waits between attempts to get a slot, with jitter to spread out pushes that arrived together.
@@ -112,7 +114,12 @@ package final class CallbackReceiver: Sendable {
         }
         defer { extendLifetime(bodySlot) }
         requester.connection.sendContinue()
-        let body = try await request.collectBody(maxBytes: Self.maxBodyBytes)
+        let body: [UInt8]
+        if bodySlot == nil {
+            body = try await request.collectBody(maxBytes: Self.maxBodyBytes)
+        } else {
+            body = try await collectLargeBody(of: request, from: requester)
+        }
 
         let message: [UInt8]
         do {
@@ -174,6 +181,19 @@ package final class CallbackReceiver: Sendable {
         return announcedBytes > RequestParameters.maxBodyBytes
     }
 
+    /// Throws 503 if the body is slow to arrive, so that idle connections cannot hold on to the slots.
+    private func collectLargeBody(of request: Request, from requester: Requester) async throws(APIError) -> [UInt8] {
+        let result = await withTimeout(Self.largeBodyTimeout) { () -> Result<[UInt8], APIError>? in
+            do throws(APIError) {
+                return .success(try await request.collectBody(maxBytes: Self.maxBodyBytes))
+            } catch {
+                return .failure(error)
+            }
+        }
+        guard let result else { throw busyError(for: requester) }
+        return try result.get()
+    }
+
     /// Waits for a slot, and throws 503 once WeChat has timed out, or immediately if too many pushes are waiting.
     private func takeSlot(
         of slots: Slots,
@@ -191,9 +211,14 @@ package final class CallbackReceiver: Sendable {
                 if let slot = slots.take(for: holder) { return slot }
             }
         }
+        broker.noteOverload()
+        throw busyError(for: requester)
+    }
+
+    private func busyError(for requester: Requester) -> APIError {
         count(Outcome.busy)
         note(.callbacksBusy, about: nil, from: requester)
-        throw APIError(.serviceUnavailable, .callbackUnanswered)
+        return APIError(.serviceUnavailable, .callbackUnanswered)
     }
 
     private static func text(_ bytes: [UInt8]) -> Response {

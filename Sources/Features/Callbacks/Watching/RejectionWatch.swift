@@ -16,8 +16,15 @@ struct RejectionWatch {
     private static let alarmingCount = 5
     /// A quiet account may get no push that ends the alarm.
     private static let memory: TimeInterval = 3600
+    private static let overloadMemory: TimeInterval = 300
 
     private var streaks: [AppID: Streak] = [:]
+    private var lastOverload = Date.distantPast
+
+    /// Notes that a push was rejected for lack of a slot, which is an alarm by itself because it may have been genuine.
+    mutating func noteOverload(at now: Date) {
+        lastOverload = now
+    }
 
     mutating func noteRejection(_ rejection: CallbackRejection, of app: AppID, at now: Date) {
         // Any scanner causes these.
@@ -35,7 +42,11 @@ struct RejectionWatch {
             forgetOldStreak(of: app, at: now)
         }
         let alarming = streaks.filter { $0.value.count >= Self.alarmingCount }
-        return alarming.sorted { $0.key < $1.key }.map { .pushesRefused($0.key, at: node, $0.value.last) }
+        var alarms = alarming.sorted { $0.key < $1.key }.map { Alarm.pushesRefused($0.key, at: node, $0.value.last) }
+        if now < lastOverload + Self.overloadMemory {
+            alarms.append(.pushesOverloading(node))
+        }
+        return alarms
     }
 
     private mutating func forgetOldStreak(of app: AppID, at now: Date) {

@@ -1,0 +1,59 @@
+import Alarms
+import Basics
+import HTTPServer
+import KeeperConfiguration
+import KeeperCore
+import Storage
+import TestSupport
+import Testing
+
+@testable import Callbacks
+
+@Suite struct ReplySlotTests {
+    /// Runs a broker whose replying subscriber rejects connections, and gives it three pushes in turn.
+    private func pushThrice(
+        slots: Int,
+        queue: SharedQueue?,
+        then check: (EventBroker) async throws -> Void
+    ) async throws {
+        try await Sandbox.with { sandbox in
+            let directory = try Directory(subscribers: "{ id: bot, url: 'http://127.0.0.1:1', replies: true }")
+            let app = try #require(directory.app(id: "wx1"))
+            let keys = try #require(CallbackVerifier(for: app)).keys
+            let broker = EventBroker(
+                directory: CurrentDirectory(directory),
+                folder: sandbox.path,
+                queue: queue,
+                keyring: Keyring(Secret("secret")),
+                maxDeliveries: 4 * slots,
+                logger: LogBook().logger
+            )
+            let role = EventBroker.Role(leader: nil, isDraining: true, isStoreWorking: true)
+            async let _: Void = broker.run(role: { role }, alarms: AlarmBoard())
+
+            for number in 1...3 {
+                let message = Array("<xml>\(number)</xml>".utf8)
+                let push = IncomingPush(message, for: app, keys: keys, query: RequestParameters())
+                _ = await broker.accept(push, arrivedAt: .now)
+            }
+            try await check(broker)
+        }
+    }
+
+    @Test func `settlements that wait for Redis do not use up the slots for replies`() async throws {
+        try await withSharedQueue { queue, server in
+            try await server.run("CLIENT", "PAUSE", "3000")
+            try await pushThrice(slots: 2, queue: queue) { broker in
+                #expect(broker.deliveryCounts["failed", default: 0] >= 3)
+            }
+        }
+    }
+
+    @Test func `a push that gets no slot counts as a missed reply`() async throws {
+        try await pushThrice(slots: 0, queue: nil) { broker in
+            try await eventually("the overview has it") {
+                broker.overview.queue(of: bot).deliveries.lastMissedReply?.cause == .busy
+            }
+        }
+    }
+}
