@@ -5,12 +5,12 @@ import Storage
 extension Keyring {
     private static let fingerprintBytes = 8
 
-    /// What may be shown of a token.
+    /// Returns an identifier for the token that is safe to display.
     package func fingerprint(of token: Token) -> Fingerprint {
         fingerprint(ofText: token.secret)
     }
 
-    /// What other nodes may learn about a part of the configuration; the order of the facts does not matter.
+    /// Hashes part of the configuration so that other nodes can compare it, ignoring the order of the facts.
     func inventoryHash(of facts: [String]) -> Fingerprint {
         fingerprint(ofText: facts.sorted().joined(separator: "\n"))
     }

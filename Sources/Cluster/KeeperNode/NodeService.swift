@@ -13,11 +13,11 @@ import WeChatAPI
 
 /// A running node: the loop around `Node`, and the background work for history, mirrors, alarms and inventories.
 ///
-/// Questions are answered from the `ReadTable` on the caller's thread. Only requests that change something reach the
-/// loop, through its `LoopInbox`.
+/// Reads are served from the `ReadTable` on the caller's thread. Only requests that change something reach the loop,
+/// through its `LoopInbox`.
 package final class NodeService: Sendable {
     static let stepDownTimeout = Duration.seconds(8)
-    /// The time to store the results of the last calls and say goodbye, beyond the time for the calls themselves.
+    /// Extra time, after the last calls end, to store their results and leave the cluster.
     private static let leaveMargin = Duration.seconds(2)
     private static let historyFlushTimeout = Duration.seconds(1)
 
@@ -49,7 +49,7 @@ package final class NodeService: Sendable {
     /// A second reference would keep a copy of every app's first state alive.
     private let unstartedLoop: Mutex<NodeLoop?>
 
-    /// Prepares a node with the registrar's configuration; nothing happens until `run`.
+    /// Creates a node with the registrar's configuration, but does not start it.
     package init(registrar: Registrar, store: any Store, keyring: Keyring, version: String, logger: Logger) {
         let initial = registrar.state
         let configuration = initial.directory.configuration
@@ -127,7 +127,9 @@ package final class NodeService: Sendable {
 
     // MARK: Starting and stopping
 
-    /// Runs the node and its store until `stop` or cancellation; call it once, and call `leave` before either.
+    /// Runs the node and its store until `stop` is called or the task is cancelled.
+    ///
+    /// Call this only once, and call `leave` before stopping or cancelling it.
     package func run() async {
         await withDiscardingTaskGroup { group in
             group.addTask { await self.store.run() }
@@ -147,29 +149,29 @@ package final class NodeService: Sendable {
         }
     }
 
-    /// Returns once the node knows what the store holds, or if the store has not answered within `timeout`.
+    /// Waits until the node has read the store, or until `timeout` passes without a reply.
     ///
-    /// After that answer it reads the apps and clients, which has a time limit of its own.
+    /// After the reply it loads the apps and clients, which has a separate time limit.
     package func waitForFirstRead(within timeout: Duration) async {
         let state = await withTimeout(timeout) {
             await self.inbox.send(.woke, until: { $0.state.confirmedAt != nil })
         }
-        // Until that read, the other nodes did not know of this one, and so told it of no change.
+        // Until that read, the other nodes did not know about this one, so they did not notify it of changes.
         if state != nil {
             await registrar.synchronize()
         }
     }
 
-    /// Gives up the lease for good, and waits for open calls, at most `callWindow` plus two seconds.
+    /// Releases the lease permanently, and waits up to `callWindow` plus two seconds for open calls.
     ///
-    /// Reads go on.
+    /// The node keeps serving reads.
     package func leave() async {
         await withTimeout(schedule.callWindow + Self.leaveMargin) {
             await self.inbox.send(.leave, until: \.hasLeft)
         }
     }
 
-    /// Makes `run` return, after it has spent up to a second on the last entries of the history.
+    /// Makes `run` return, after up to a second spent writing the last history entries.
     package func stop() {
         inbox.close()
     }
@@ -278,7 +280,7 @@ extension NodeService: NodeAPI {
         let start = clock.now
         let answer = await inbox.refresh(request, isForwarded: isForwarded)
 
-        // A forwarded request is counted by the node where its caller waits.
+        // A forwarded request is counted by the node that first received it.
         if !isForwarded {
             reporter.measurements.withLock { $0.countRefreshWait(clock.now - start) }
         }

@@ -7,12 +7,12 @@ import KeeperConfiguration
 import KeeperCore
 import KeeperNode
 
-/// What operators can make a node do; the history records who did.
+/// Handles operator actions, and records in the history who requested them.
 struct OperateController: Sendable {
     private struct Refreshed: Encodable {
         let appid: AppID
         let name: String?
-        /// Only for a client that can `read`, and never for the page's cookie.
+        /// Set only for a client with the `read` permission, and never for a console session.
         let accessToken: String?
         let fingerprint: Fingerprint
         let expiresIn: Int64
@@ -60,7 +60,7 @@ struct OperateController: Sendable {
         return Response(json: refreshed)
     }
 
-    /// `POST /operate/step-down`: answers once another node leads.
+    /// `POST /operate/step-down`: responds once another node is the leader.
     func stepDown(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         let client = try context.requireClient()
         let slot = try context.keepConnectionOpen(in: slots)
@@ -84,7 +84,7 @@ struct OperateController: Sendable {
         }
     }
 
-    /// `POST /operate/alarm-test`: posts a message to this node's webhook, and tells what that answered.
+    /// `POST /operate/alarm-test`: posts a message to this node's webhook, and returns the webhook's response.
     func testAlarm(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         try limiter.admit(context.requireClient(), .reports)
         let slot = try context.keepConnectionOpen(in: slots)
@@ -95,9 +95,10 @@ struct OperateController: Sendable {
         return Response(json: TestSent(node: node.state.me.name, answer: delivery.answer))
     }
 
-    /// Asks this node, and then the leader that it names.
+    /// Asks this node to step down, and then the leader that it points to.
     ///
-    /// If that one names yet another, the lead has just moved. The operator did not mean the new leader, so it stays.
+    /// If that node points to a third, leadership has just moved. The operator did not mean the new leader, so it
+    /// stays.
     private func unseatLeader(for client: Client) async throws(APIError) -> StepDownOutcome {
         let outcome = await node.stepDown(for: client.id)
         guard case .notLeader(let leader?) = outcome else { return outcome }

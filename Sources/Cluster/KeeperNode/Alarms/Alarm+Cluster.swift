@@ -47,7 +47,7 @@ extension Alarm {
         }
     }
 
-    /// What `Snapshot.alarms` leaves out while a token is missing.
+    /// The alarms that `Snapshot.alarms` omits while a token is missing.
     private static func subjects(hiddenByMissing token: CredentialID) -> [Subject] {
         guard !token.isTicket else { return [] }
         let tickets = TicketType.allCases.map { CredentialID(token.app, ticket: $0) }

@@ -2,11 +2,11 @@ import Alarms
 import Basics
 import KeeperCore
 
-/// Alarms of the core that differ only in their app, and so share one message.
+/// A group of core alarms that differ only in their app, and so share one message.
 ///
 /// Ten thousand apps may have the same alarm at once. An alarm about the node or the cluster is a group by itself.
 struct AlarmGroup {
-    /// What alarms must have in common for one message to be true of them all.
+    /// The fields that must match for alarms to share a message.
     private enum Key: Hashable {
         case single(ClusterAlarm)
         case credentials(topic: ClusterAlarm.Kind, noun: String, FetchFailure.Reason?, NodeName?, address: Excerpt?)
@@ -27,7 +27,7 @@ struct AlarmGroup {
 
     var credentialIDs: [CredentialID] { alarms.compactMap(\.credentialID) }
 
-    /// The alarm whose message stands for all: the first, without its app and rid if there are others.
+    /// The first alarm, with its app and rid removed if the group has other alarms.
     ///
     /// The advice would otherwise tell the operator to refresh only that app.
     var representative: ClusterAlarm {
@@ -47,9 +47,9 @@ struct AlarmGroup {
 }
 
 extension [ClusterAlarm] {
-    /// The alarms in the form that the webhook and the log take, the most serious first.
+    /// The alarms converted for the webhook and the log, the most serious first.
     ///
-    /// Each group's message is made only once.
+    /// Each group's message is built only once.
     var described: [Alarm] {
         let stoppedIDs = Set(filter { $0.kind == .stopped }.map(\.credentialID))
         let ordered = ClusterAlarm.Kind.allCases.flatMap { kind in filter { $0.kind == kind }.leastTimeLeftFirst }

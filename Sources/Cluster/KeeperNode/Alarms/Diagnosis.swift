@@ -11,10 +11,10 @@ package struct Concern: Hashable, Codable, Sendable {
     package var credentialIDs: [CredentialID] = []
 }
 
-/// Everything that a node knows to be wrong at one moment.
+/// All problems that a node knows about at one moment.
 ///
-/// Alarms are divided among the nodes, so that the webhook gets each of them once. The console has to show them all,
-/// whichever node serves it, but leaves out what merely follows from something else.
+/// Each alarm is sent by one node, so that the webhook receives it once. The console shows all alarms no matter which
+/// node serves it, but omits those that are only a consequence of another.
 package struct Diagnosis: Sendable {
     /// The other reasons not to be ready show as alarms about the store or the apps.
     private static let reasonsOfTheNodeItself: Set<NodeHealth.ReasonNotReady> = [.draining, .stuck, .outOfStep]
@@ -71,7 +71,7 @@ package struct Diagnosis: Sendable {
             concerns.append(Concern(message: .inDoubt, credentialIDs: uncertain.map(\.id)))
         }
 
-        // That a node cannot reach WeChat is worth saying only if no alarm gives a more exact cause.
+        // Report that a node cannot reach WeChat only if no alarm gives a more specific cause.
         if !coreAlarms.contains(where: \.namesItsCause) {
             let unfit = status.members.filter { !$0.isMissing && !$0.member.reachesWeChat }
             concerns += unfit.map { Concern(message: .nodeUnfit($0.member.name)) }
@@ -124,7 +124,7 @@ extension ClusterAlarm {
         }
     }
 
-    /// The alarm without WeChat's rid and libcurl's English, which would fill the headline.
+    /// The alarm without WeChat's rid and libcurl's error text, which would crowd the headline.
     ///
     /// The history has both.
     fileprivate var withoutDetailsOfTheCall: ClusterAlarm {

@@ -4,7 +4,7 @@ import KeeperConfiguration
 import KeeperCore
 import Synchronization
 
-/// The alarms about what the core does not see.
+/// Tracks the alarms about problems that the core cannot see.
 final class NodeAlarms: Sendable {
     /// WeChat rejected this node's address the last time that it used an app's token.
     private struct AddressRejection {
@@ -35,7 +35,7 @@ final class NodeAlarms: Sendable {
         return Diagnosis(snapshot, at: clock.now, addressRejections: rejections.map(\.alarm), posted: posted)
     }
 
-    /// The value of `Member.concerns`: the first of this node's own alarms on each topic, as far as they fit.
+    /// The value of `Member.concerns`: this node's first alarm on each topic, up to the size limit.
     var forHeartbeat: [String] {
         var concerns = posted.own.mostSeriousFirst.grouped(by: \.subject.topic).map { Concern($0[0]) }
         if let rejection = currentRejections.min(by: { $0.app < $1.app }) {
@@ -49,7 +49,7 @@ final class NodeAlarms: Sendable {
         return encoded
     }
 
-    /// Raises an alarm for a day at most, or clears it with nil.
+    /// Raises an alarm for at most a day, or clears it if `failure` is nil.
     func setAddressRejection(_ failure: FetchFailure?, of app: AppID) {
         let rejection = failure.map { AddressRejection(app: app, failure: $0, until: clock.now + Schedule.day) }
         addressRejections.withLock { $0[app] = rejection }

@@ -2,7 +2,7 @@ import KeeperCore
 import Localization
 
 extension Difference.Kind {
-    /// The difference as `node` sees it, which all `peers` have in common.
+    /// Describes the difference between `node` and all of `peers`, from the point of view of `node`.
     func message(between node: NodeName, and peers: [NodeName]) -> Message {
         let here = node.rawValue
         let there = peers.map(\.rawValue).joined(separator: ", ")

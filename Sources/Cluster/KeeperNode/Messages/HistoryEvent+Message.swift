@@ -80,7 +80,7 @@ extension HistoryEvent {
         }
     }
 
-    /// What led to it; nil if that is unknown or goes without saying.
+    /// The cause of the event, or nil if it is unknown or obvious.
     package var reason: Localized? {
         switch self {
         case .tookLease(let previous, .expired):

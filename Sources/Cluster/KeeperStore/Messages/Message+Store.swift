@@ -1,6 +1,6 @@
 package import Localization
 
-/// What the stores write to the log; their errors are worded in `Core`.
+/// The stores' log messages.
 extension Message {
     package static func stateDamaged(path: String) -> Message {
         Message(

@@ -4,9 +4,9 @@ import HummingbirdCore
 import KeeperCore
 import KeeperNode
 
-/// Lets a flood of health checks share one response, because anybody may ask and judging health looks at every app.
+/// Caches the health response, because the endpoint is unauthenticated and computing it checks every app.
 actor HealthCache {
-    // A response lasts far longer than it takes to make: 2 ms with one app, and a quarter of a second with 10 000.
+    // A response is cached far longer than it takes to compute: 2 ms with one app, and 250 ms with 10 000.
     private static let minLife = Duration.milliseconds(2)
     private static let lifePerCredential = Duration.microseconds(25)
 
@@ -18,7 +18,7 @@ actor HealthCache {
         self.node = node
     }
 
-    /// It is the time of the question that counts, so those who have waited for a response to be made all share it.
+    /// Freshness is judged by the time of the request, so all requests that waited for a response share it.
     func response(askedAt: Instant) -> Response {
         if let latest, askedAt < validUntil {
             return latest

@@ -4,7 +4,9 @@ import HummingbirdCore
 import KeeperCore
 import KeeperNode
 
-/// What load balancers and supervisors ask without a key; no answer names an app or an address.
+/// Unauthenticated health checks for load balancers and supervisors.
+///
+/// The responses never name an app or an address.
 struct HealthController: Sendable {
     private let node: any NodeAPI
     private let cache: HealthCache

@@ -1,7 +1,7 @@
 import Basics
 import KeeperCore
 
-/// The body of `GET /readyz` and `GET /health`; its members mean the same as those of `StatusDocument`.
+/// The body of `GET /readyz` and `GET /health`, whose fields mean the same as in `StatusDocument`.
 struct HealthDocument: Encodable {
     struct AppCounts: Encodable {
         let total: Int

@@ -1,13 +1,13 @@
 import Basics
 package import KeeperCore
 
-// The status page, the health checks and the metrics all use these words for a state, so that they agree.
+// The console, the health checks and the metrics all use these state names, so that they agree.
 
 /// Whether the node can use Redis.
 package enum RedisState: String, Codable, Sendable {
     case reachable
     case unreachable
-    /// It answers with errors.
+    /// Redis replies with errors.
     case refusing
     /// A single node has no Redis.
     case notConfigured = "none"
@@ -17,7 +17,7 @@ package enum RedisState: String, Codable, Sendable {
 ///
 /// If several cases apply, the first and most serious one is used.
 package enum CredentialCondition: String, Codable, Sendable, CaseIterable {
-    /// There is none to serve.
+    /// There is no credential to serve.
     case missing
     /// It is served, but the last attempt to renew it failed.
     case failing

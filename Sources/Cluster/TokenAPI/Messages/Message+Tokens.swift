@@ -1,7 +1,7 @@
 package import KeeperCore
 package import Localization
 
-/// Answers to requests for tokens, tickets and signatures.
+/// Responses to requests for tokens, tickets and signatures.
 extension Message {
     // MARK: Reads
 

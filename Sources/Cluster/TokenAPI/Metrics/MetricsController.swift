@@ -6,11 +6,11 @@ import KeeperConfiguration
 import KeeperCore
 package import KeeperNode
 
-/// Answers Prometheus.
+/// Serves metrics to Prometheus.
 package struct MetricsController: Sendable {
     /// The values of the parameter `apps`: which credentials get series of their own.
     private enum Scope: String, CaseIterable {
-        /// The first to expire among those that need attention. Ten thousand apps would make fifty thousand series.
+        /// The unhealthy credentials that expire first. Listing all of 10 000 apps would create 50 000 series.
         case unhealthy = "ill"
         case all
     }

@@ -30,7 +30,7 @@ extension MetricsText {
         add("alarms", "Current alarms; only the leader has those about apps.", by: "kind", counts)
     }
 
-    /// Sums up the credentials by their token type, whose label is `line`.
+    /// Adds a summary of the credentials for each token type.
     mutating func addSummary(of credentials: [CredentialStatus]) {
         var states: [String: LabeledCounter<CredentialCondition>] = [:]
         var minSecondsLeft: [String: Int] = [:]

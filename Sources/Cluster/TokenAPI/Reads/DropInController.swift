@@ -10,7 +10,7 @@ import Localization
 ///
 /// The gateway implements it.
 package protocol PassProvider: Sendable {
-    /// What a response gives as a pass's `expires_in`.
+    /// The `expires_in` value that is returned with a pass.
     var announcedSeconds: Int { get }
 
     /// Returns a new pass for this app.
@@ -18,16 +18,17 @@ package protocol PassProvider: Sendable {
 
     /// Returns the app whose tickets a pass or a key may read, or nil if `accessToken` is neither.
     ///
-    /// - Throws: If it is one, but has expired or lacks the permission.
+    /// - Throws: If the pass or key has expired or lacks the permission.
     func app(openedBy accessToken: String, for request: ReadRequest) throws(APIError) -> App?
 }
 
-/// WeChat's own paths, for SDKs that only get another base URL: the same parameters, leniency and errcodes.
+/// Emulates WeChat's token and ticket endpoints, so that an SDK needs only a different base URL.
 ///
-/// `secret` is a client key, or the AppSecret where the app allows it. A client that can `call` gets a pass instead of
-/// the token. Unlike at WeChat, only a client of all apps learns which apps exist.
+/// The parameters, lenient parsing and errcodes match WeChat's. `secret` is a client key, or the AppSecret if the app
+/// allows it. A client with the `call` permission gets a pass instead of the token. Unlike WeChat, we reveal which apps
+/// exist only to a client that has access to all of them.
 struct DropInController: Sendable {
-    /// Who has asked for the token of which app.
+    /// An authenticated client and the app whose token it requested.
     private struct Login {
         let app: App
         let keyHolder: Directory.KeyHolder
@@ -35,8 +36,10 @@ struct DropInController: Sendable {
         var client: Client { keyHolder.client }
     }
 
-    /// WeChat says 7200 however old a ticket is, and SDKs rely on that: silenceper subtracts 1500 and fails on what is
-    /// left, and PowerWeChat subtracts 500 and takes a negative time to mean for ever.
+    /// WeChat returns 7200 regardless of a ticket's age, and SDKs rely on that.
+    ///
+    /// silenceper subtracts 1500 and fails if too little is left. PowerWeChat subtracts 500 and treats a negative time
+    /// as "never expires".
     private static let minTicketSeconds = 1800
 
     let tokens: Tokens
@@ -50,7 +53,7 @@ struct DropInController: Sendable {
         try grant(logIn(with: request.parameters, from: request.requester))
     }
 
-    /// WeCom's `GET /cgi-bin/gettoken`, where the secret alone says which application is meant.
+    /// WeCom's `GET /cgi-bin/gettoken`, where only the secret identifies the application.
     func weComToken(_ request: ReadRequest) throws(APIError) -> JSONResponse {
         let parameters = try request.parameters
         let apps = request.requester.directory.apps(ofCorporation: try parameters.require("corpid", errcode: 41_002))
@@ -59,14 +62,14 @@ struct DropInController: Sendable {
         return try grant(login, after: .success)
     }
 
-    /// `POST /cgi-bin/stable_token`; nil with `force_refresh`, which has to wait for the leader.
+    /// Serves `POST /cgi-bin/stable_token`, or returns nil for `force_refresh`, which has to wait for the leader.
     func stableTokenFromMemory(_ request: ReadRequest) throws(APIError) -> JSONResponse? {
         let (parameters, isForced) = try stableTokenParameters(of: request)
         if isForced { return nil }
         return try grant(logIn(with: parameters, from: request.requester))
     }
 
-    /// `POST /cgi-bin/stable_token`; `force_refresh` reports the current token, and never reaches WeChat.
+    /// `POST /cgi-bin/stable_token`, where `force_refresh` reports the current token and is never passed on to WeChat.
     func stableToken(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         let read = try await ReadRequest(request, to: "/cgi-bin/stable_token", context: context)
         let (parameters, isForced) = try stableTokenParameters(of: read)
@@ -107,7 +110,7 @@ struct DropInController: Sendable {
         return try logIn(to: app.map { [$0] } ?? [], secret: secret, wrongSecretErrcode: 40_125, from: requester)
     }
 
-    /// Finds the one of `apps` that the secret opens; a key that lacks a right counts as a wrong secret.
+    /// Finds the app in `apps` that the secret is valid for, treating a key without permission as a wrong secret.
     private func logIn(
         to apps: [App],
         secret: String,
@@ -197,7 +200,7 @@ struct DropInController: Sendable {
         return JSONResponse(json, epoch: reading.credential.epoch)
     }
 
-    /// Tickets are for whoever holds one of our tokens, a pass, or a key that can `call`.
+    /// Authorizes a ticket read, which needs one of our tokens, a pass, or a key with the `call` permission.
     private func app(openedBy accessToken: String, for request: ReadRequest) throws(APIError) -> App {
         let directory = request.requester.directory
         if let id = tokens.owner(of: Token(accessToken)), let app = directory.app(id: id.rawValue) { return app }
@@ -209,7 +212,8 @@ struct DropInController: Sendable {
 }
 
 extension JSONWriter {
-    /// Only some of WeChat's answers begin like this, and some SDKs take any `errcode` in the others for a failure.
+    /// Only some WeChat responses start with these fields, and some SDKs treat any `errcode` in the others as a
+    /// failure.
     fileprivate static var success: JSONWriter {
         var json = JSONWriter()
         json.add("errcode", 0)

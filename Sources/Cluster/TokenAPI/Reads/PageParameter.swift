@@ -1,10 +1,10 @@
 import Basics
 
-/// The parameter `url` of `/jssdk/config` as it was sent, before it is decoded.
+/// The raw `url` parameter of `/jssdk/config`, before percent-decoding.
 ///
-/// People paste a page's address as it is, and libraries encode more or less of it: Python's aiohttp leaves `:`, `/`
-/// and `?` alone. Mostly it does not matter which. Where it does, a guess would give a signature that WeChat rejects
-/// without saying why, so the request is refused instead.
+/// Users paste a page's URL unencoded, and libraries differ in how much they encode: Python's aiohttp leaves `:`, `/`
+/// and `?` alone. Usually this makes no difference. When it does, we reject the request, because a wrong guess would
+/// produce a signature that WeChat rejects without saying why.
 struct PageParameter {
     private static let prefix = "url=".utf8
     /// What every library escapes in a value: `#`, `%`, `&`, `+`, `;` and `=`.
@@ -26,7 +26,7 @@ struct PageParameter {
         isLastParameter = index == fields.count - 1
     }
 
-    /// Whether the value names one page if it was pasted and another if it was encoded, and nothing shows which it was.
+    /// Whether the value means different pages depending on whether it was encoded, and we cannot tell if it was.
     var isAmbiguous: Bool {
         if wasSurelyEncoded { return false }
 
@@ -38,7 +38,7 @@ struct PageParameter {
     }
 
     private var wasSurelyEncoded: Bool {
-        // No encoder leaves a `=`, or escapes some slashes and not others.
+        // No encoder leaves `=` unescaped, or escapes some slashes and not others.
         let hasMixedSlashes = contains("/") && contains("%2f")
         let wasSurelyPasted = contains("=") || hasMixedSlashes
         return !wasSurelyPasted && Self.escapesOfEncoders.contains(where: contains)

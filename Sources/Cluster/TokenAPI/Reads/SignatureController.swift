@@ -53,7 +53,7 @@ struct SignatureController: Sendable {
         return Response(JSONResponse(json, epoch: ticket.epoch))
     }
 
-    /// The URL without its fragment, if it is a page that the app's `js-domains` allow.
+    /// Returns the URL without its fragment, and throws unless the app's `js-domains` allow it.
     private func page(at url: String, of app: App) throws(APIError) -> String {
         let page = String(utf8: url.utf8.prefix { $0 != UInt8(ascii: "#") })
         let ascii = page.percentEncoded(keeping: ":/?&=@[]%").lowercased()
@@ -83,9 +83,9 @@ struct SignatureController: Sendable {
         let fields = url.split(separator: "&")
         return zip(fields, fields.dropFirst()).contains { previous, field in
             guard field.hasPrefix("url=") else { return false }
-            // This is the form above, however the foreign address is encoded.
+            // This catches the form above, no matter how the foreign URL is encoded.
             let followsTimestamp = previous.hasPrefix("timestamp=")
-            // With an address in the clear, the foreign page could put all that comes before into its timestamp.
+            // With an unencoded URL, the foreign page could put everything before it into its timestamp.
             let hasScheme = field.contains(":")
             return followsTimestamp || hasScheme
         }

@@ -4,7 +4,7 @@ import KeeperConfiguration
 import KeeperCore
 import WeChatAPI
 
-/// What business servers come for: tokens and tickets, and the report of a dead token.
+/// Serves tokens and tickets to business servers, and accepts their reports of rejected tokens.
 struct TokenController: Sendable {
     private static let maxReportedTokenBytes = WeChatAPI.maxCredentialBytes
 
@@ -24,7 +24,7 @@ struct TokenController: Sendable {
         return response(with: try tokens.serve(app, ticket: type), as: "ticket", of: app)
     }
 
-    /// `POST /token/refresh`: the caller says that WeChat refused this token.
+    /// `POST /token/refresh`: the caller reports that WeChat rejected this token.
     func report(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         let client = try context.requireClient()
         let body = try await request.collectJSON(members: ["appid", "access_token"])

@@ -9,9 +9,9 @@ package import Logging
 import Synchronization
 import WeChatAPI
 
-/// The node's tokens and tickets as handlers need them: whatever goes wrong is a `APIError` for the caller.
+/// Gives handlers access to the node's tokens and tickets, and turns every failure into an `APIError`.
 package final class Tokens: Sendable {
-    /// What came of a refresh that found a token.
+    /// The result of a refresh that returned a token.
     package struct RefreshResult {
         let reading: Reading
         let wasRefreshed: Bool
@@ -28,10 +28,12 @@ package final class Tokens: Sendable {
         self.logger = logger
     }
 
-    /// How many answers held a token, a ticket or a signature.
+    /// The number of responses that contained a token, a ticket or a signature.
     package var readCount: Int { served.load(ordering: .relaxed) }
 
-    /// The app's token or ticket; throws 503 with the reason and the time of the next try if there is none.
+    /// Returns the app's token or ticket.
+    ///
+    /// - Throws: 503 with the reason and the time of the next attempt, if there is none.
     package func reading(of app: App, ticket: TicketType? = nil) throws(APIError) -> Reading {
         let id = CredentialID(app.id, ticket: ticket)
         switch node.read(id) {
@@ -129,7 +131,9 @@ extension Tokens: MetricsSource {
 }
 
 extension App {
-    /// The type with this name; throws 400 if it is not one of `known`, and 404 if the app's `tickets` do not list it.
+    /// Looks up a ticket type by name.
+    ///
+    /// - Throws: 400 if it is not in `known`, and 404 if the app's `tickets` do not list it.
     func ticketType(named name: String?, among known: [TicketType] = TicketType.allCases) throws(APIError) -> TicketType
     {
         guard let type = known.first(where: { $0.rawValue.hasSameBytes(as: name ?? "") }) else {
