@@ -11,7 +11,7 @@ package struct Alarm: Hashable, Sendable {
         /// Kinds that turn into each other share a topic, so that no false all-clear is sent between them.
         package var topic: String
         package var credentialID: CredentialID?
-        /// Tells apart the alarms on one topic: the name of a node, a subscriber or a path, for example.
+        /// Distinguishes alarms on the same topic, for example by the name of a node, a subscriber or a path.
         package var name: String?
 
         package init(topic: String, credentialID: CredentialID? = nil, name: String? = nil) {
@@ -27,22 +27,22 @@ package struct Alarm: Hashable, Sendable {
     /// Alarms about different apps are reported together if their kinds and messages are equal.
     package let message: Message
 
-    /// Whether the webhook gets it at once, rather than after it has lasted for a minute.
+    /// Whether the alarm is sent to the webhook immediately, rather than after it has lasted for a minute.
     package var isUrgent: Bool
-    /// How often the webhook is reminded of it.
+    /// How often the alarm is sent to the webhook again while it lasts.
     package var reminderInterval = Duration.seconds(3600)
     /// Identifies what the operator has to do.
     ///
     /// When it changes to another non-nil value, the alarm is sent again.
     package var remedy: String?
-    /// Whether it gets a line in the log when it begins.
+    /// Whether the alarm is logged when it is raised.
     ///
     /// Turn this off if its cause is already logged.
     package var isLogged = true
 
     /// The subjects whose alarms cannot be observed while this one lasts, and so must not get an all-clear.
     package var hiddenSubjects: [Subject] = []
-    /// The subject whose alarm already gives this one's cause, so that a chat message need not have both.
+    /// The subject whose alarm already states this one's cause, so that a chat message can omit this one.
     package var explainedBy: Subject?
 
     /// Makes an alarm whose kind is the message's code, unless `kind` is given.

@@ -1,14 +1,12 @@
 import Synchronization
 
-/// Where the parts of a node post their current alarms.
-///
-/// Any thread may use it.
+/// The thread-safe collection where a node's components post their current alarms.
 package final class AlarmBoard: Sendable {
     /// Alarms, divided by which node has to send them to the webhook.
     package struct Alarms: Sendable {
-        /// Those that perhaps only this node knows of, and that it sends itself.
+        /// Alarms that other nodes may not know about, which this node sends itself.
         package var own: [Alarm]
-        /// Those that every node works out alike, and that the leader sends.
+        /// Alarms that all nodes compute identically, which the leader sends.
         package var shared: [Alarm]
 
         package init(own: [Alarm] = [], shared: [Alarm] = []) {
@@ -27,7 +25,7 @@ package final class AlarmBoard: Sendable {
         return Alarms(own: sources.flatMap(\.own), shared: sources.flatMap(\.shared))
     }
 
-    /// Replaces the alarms of one source, which has to bound their number.
+    /// Replaces the alarms of one source, which is responsible for limiting their number.
     package func set(_ alarms: Alarms, from source: String) {
         bySource.withLock { $0[source] = alarms }
     }

@@ -13,9 +13,11 @@ package struct AlarmMonitor: Sendable {
         let alarms: [Alarm]
         let unowned: [Alarm]
 
+        /// Creates an observation.
+        ///
         /// - Parameters:
-        ///   - alarms: Those that this node has to send, the most serious first.
-        ///   - unowned: Those that another node has to send.
+        ///   - alarms: The alarms that this node has to send, the most serious first.
+        ///   - unowned: The alarms that another node has to send.
         package init(alarms: [Alarm], unowned: [Alarm]) {
             self.alarms = alarms
             self.unowned = unowned
@@ -29,7 +31,7 @@ package struct AlarmMonitor: Sendable {
     private let sender: AlarmSender?
     private let logger: Logger
 
-    /// Prepares a monitor, which posts on `board` if the webhook fails.
+    /// Creates a monitor, which raises an alarm on `board` if the webhook fails.
     package init(directory: CurrentDirectory, board: AlarmBoard, logger: Logger) {
         let configuration = directory.value.configuration
         self.directory = directory
@@ -67,7 +69,7 @@ package struct AlarmMonitor: Sendable {
         let due = book.due(observation.alarms, unowned: observation.unowned, at: now())
         guard !due.isEmpty else { return }
 
-        // What does not fit stays due, and goes out with a later message.
+        // Reports that do not fit remain due, and are sent in a later message.
         let batch = sender.webhook.formatter.batch(from: due)
         let delivery = await sender.send(batch)
         if delivery.isDelivered {

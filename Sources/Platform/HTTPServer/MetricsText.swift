@@ -1,15 +1,17 @@
 package import Basics
 
-/// A part of the program that has metrics of its own.
+/// A component that has its own metrics.
 package protocol MetricsSource: Sendable {
-    /// Appends the current values. It runs on the render queue, not on a thread that serves reads.
+    /// Appends the current values.
+    ///
+    /// This runs on the render queue, not on a thread that serves reads.
     func addMetrics(to metrics: inout MetricsText)
 }
 
 /// Writes Prometheus's text format.
 ///
-/// Every `add` appends one metric, with its name behind `wxkeeper_`. A name that ends in `_total` is a counter, and
-/// any other is a gauge.
+/// Every `add` appends one metric, and prefixes its name with `wxkeeper_`. A name that ends in `_total` is a counter,
+/// and any other is a gauge.
 package struct MetricsText {
     package struct Sample {
         let labels: KeyValuePairs<String, String>
@@ -21,7 +23,7 @@ package struct MetricsText {
         }
     }
 
-    /// Whether the request has asked for a series for every app, of which there may be ten thousand.
+    /// Whether the request asked for a series for every app, of which there may be ten thousand.
     package let listsAllApps: Bool
     package private(set) var text = ""
 
@@ -36,7 +38,7 @@ package struct MetricsText {
         }
     }
 
-    /// Adds a metric without labels; for nil, it is described but has no sample.
+    /// Adds a metric without labels, which has a description but no sample if `value` is nil.
     package mutating func add(_ name: String, _ help: String, _ value: (some CustomStringConvertible)?) {
         guard let value else { return add(name, help, samples: []) }
         add(name, help, samples: [Sample([:], value)])
@@ -91,7 +93,7 @@ package struct MetricsText {
         text += "wxkeeper_\(name)\(labels) \(sample.value)\n"
     }
 
-    /// Once the control characters are gone, JSON's escapes are those of Prometheus.
+    /// With control characters removed, JSON's escapes are the same as Prometheus's.
     private static func quoted(_ value: String) -> String {
         let printable = value.utf8.filter { $0 >= UInt8(ascii: " ") }
         return JSON.quoted(String(utf8: printable))

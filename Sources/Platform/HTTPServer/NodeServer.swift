@@ -5,9 +5,9 @@ import NIOCore
 import NIOPosix
 import Threads
 
-/// Serves routes at `node.listen`, and the public ones also at `node.public` if the configuration has that.
+/// Serves routes on `node.listen`, and the public ones also on `node.public` if that is configured.
 ///
-/// `KeeperChannel` shows the way of a request through a connection.
+/// See `KeeperChannel` for how a request passes through a connection.
 package final class NodeServer: Sendable {
     /// Runs everything for `node.public`, from the handshake to the handler, so that none of it delays a read.
     private static let publicThread = TaskThread(isUrgent: false)
@@ -16,9 +16,10 @@ package final class NodeServer: Sendable {
     let mainPort: ServerPort
     private let publicPort: ServerPort?
 
-    /// Prepares a server, which listens once it runs.
+    /// Creates a server, which starts listening when it runs.
     ///
-    /// - Parameter isDraining: Whether the node is shutting down. It is asked for every response.
+    /// `isDraining` returns whether the node is shutting down, and is called for every response.
+    ///
     /// - Throws: If NIOSSL rejects the certificate of `node.public`.
     package init(
         routes: [Route],
@@ -34,7 +35,7 @@ package final class NodeServer: Sendable {
         let table = RouteTable(routes: routes, fallback: fallback, gatekeeper: gatekeeper, observer: observer)
 
         var limits = resources.limits
-        // An upload also stands still while WeChat does not read, and then the client is owed the gateway's 504.
+        // An upload also stalls while WeChat is not reading, and then the client should get the gateway's 504.
         limits.upload = max(limits.upload, TimeAmount(configuration.wechat.gatewayTimeout + .seconds(5)))
         var settings = ExchangeHandler.Settings(
             limits: limits,
@@ -80,19 +81,23 @@ package final class NodeServer: Sendable {
         )
     }
 
-    /// Shows this certificate from the next connection on; a server that was made without TLS stays without it.
-    /// - Throws: If NIOSSL refuses the certificate; the previous one then stays in use.
+    /// Uses this certificate for new connections, or does nothing if the server was created without TLS.
+    ///
+    /// - Throws: If NIOSSL rejects the certificate, in which case the previous one stays in use.
     package func renewTLS(_ identity: TLSIdentity) throws {
         try mainPort.tls?.renew(identity)
     }
 
-    /// The same for `node.public`.
+    /// Like `renewTLS`, but for `node.public`.
     package func renewPublicTLS(_ identity: TLSIdentity) throws {
         try publicPort?.tls?.renew(identity)
     }
 
-    /// Serves until it is canceled or shut down gracefully, which finishes the requests in progress.
-    /// - Throws: NIO's `IOError` if an address cannot be bound; otherwise `onListening` gets the port of `node.listen`.
+    /// Serves until it is canceled, or until a graceful shutdown has finished the requests in progress.
+    ///
+    /// `onListening` is called with the port of `node.listen`.
+    ///
+    /// - Throws: NIO's `IOError` if an address cannot be bound.
     package func run(onListening: @escaping @Sendable (Int) async -> Void) async throws {
         try await withThrowingDiscardingTaskGroup { group in
             group.addTask {

@@ -21,7 +21,10 @@ package struct ServerResources: Sendable {
     /// Nil if `node.listen` uses plain HTTP.
     let tls: ServerTLS?
 
-    /// - Parameter keyring: Signs the console's cookies, and must be the same on all nodes.
+    /// Creates the shared resources.
+    ///
+    /// `keyring` signs the console's cookies, and must be the same on all nodes.
+    ///
     /// - Throws: If NIOSSL rejects the certificate.
     package init(directory: CurrentDirectory, limits: ConnectionLimits, keyring: Keyring, logger: Logger) throws {
         self.directory = directory

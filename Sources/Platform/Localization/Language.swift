@@ -1,4 +1,4 @@
-/// The languages of everything that people read.
+/// The languages of all user-facing text.
 package enum Language: String, Codable, Sendable, CaseIterable {
     case english = "en"
     case chinese = "zh"
@@ -9,7 +9,7 @@ package enum Language: String, Codable, Sendable, CaseIterable {
         self = isChinese ? .chinese : .english
     }
 
-    /// The language of `WXKEEPER_LANG` or else of the locale; an empty variable counts as unset.
+    /// Takes the language from `WXKEEPER_LANG` or else from the locale, treating an empty variable as unset.
     package init(environment: [String: String]) {
         let tags = ["WXKEEPER_LANG", "LC_ALL", "LC_MESSAGES", "LANG"].compactMap { environment[$0] }
         self.init(tag: tags.first { !$0.isEmpty })

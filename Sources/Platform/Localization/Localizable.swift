@@ -1,7 +1,7 @@
 package import Basics
 package import KeeperCore
 
-/// A value that can stand in a sentence.
+/// A value that can be interpolated into localized text.
 package protocol Localizable {
     func text(in language: Language) -> String
 }
@@ -12,14 +12,14 @@ extension Excerpt: Localizable {
 }
 
 extension String: Localizable {
-    /// Any string may come from outside, so it is treated as an `Excerpt`.
+    /// Any string may be untrusted, so it is treated as an `Excerpt`.
     package func text(in language: Language) -> String { Excerpt(self).text(in: language) }
 }
 
 extension Duration: Localizable {
     /// The duration in one unit, such as `90 s` or `5 分钟`.
     ///
-    /// Seconds are rounded up, so that a short wait is never "0 s"; minutes and hours are rounded to the nearest.
+    /// Seconds are rounded up, so that a short wait is never "0 s". Minutes and hours are rounded to the nearest.
     package func text(in language: Language) -> String {
         let seconds = Int((milliseconds + 999) / 1000)
         if seconds < 120 {

@@ -1,8 +1,8 @@
-/// A phrase in both languages; it cannot be made with only one, so a missing translation does not compile.
+/// A phrase in both languages, which are both required so that a missing translation does not compile.
 ///
 ///     Localized(en: "node \(name) has been missing for \(time)", zh: "节点 \(name) 已失联 \(time)")
 ///
-/// Whatever is `Localizable` can be interpolated, and appears in the language of the text around it.
+/// Any `Localizable` value can be interpolated, and appears in the language of the text around it.
 package struct Localized: Localizable, Hashable, Codable, Sendable {
     private let english: String
     private let chinese: String
@@ -12,7 +12,7 @@ package struct Localized: Localizable, Hashable, Codable, Sendable {
         chinese = zh.text(in: .chinese)
     }
 
-    /// Text that is the same in both languages; it is neither cut nor cleaned.
+    /// Creates text that is the same in both languages, without truncating or sanitizing it.
     package init(verbatim text: String) {
         english = text
         chinese = text
@@ -27,7 +27,7 @@ package struct Localized: Localizable, Hashable, Codable, Sendable {
 }
 
 extension Localized {
-    /// A string literal whose interpolated values are put into words once the language is known.
+    /// A string literal whose interpolated values are formatted once the language is known.
     package struct Template: ExpressibleByStringInterpolation, StringInterpolationProtocol {
         package typealias StringInterpolation = Template
 
@@ -49,7 +49,7 @@ extension Localized {
             parts.append(Localized(verbatim: text))
         }
 
-        /// `\(value)` words a value; a string is cut after 300 bytes and loses its control characters.
+        /// `\(value)` localizes a value, truncating a string to 300 bytes and removing its control characters.
         package mutating func appendInterpolation(_ value: some Localizable) {
             parts.append(value)
         }
@@ -66,7 +66,7 @@ extension Localized {
             appendLiteral(suffix)
         }
 
-        /// `\(verbatim: text)` keeps a string whole, with its line breaks; never use it for text from outside.
+        /// `\(verbatim: text)` keeps a string whole, with its line breaks, so never use it for untrusted text.
         package mutating func appendInterpolation(verbatim text: String) {
             appendLiteral(text)
         }

@@ -1,23 +1,23 @@
-/// Something to tell a person: in `errmsg`, on the status page, in an alarm, in the history or in the log.
+/// User-facing text for `errmsg`, the console, an alarm, the history or the log.
 ///
-/// A message is only words, and never contains a secret. Code that has to decide something looks at the value behind
-/// it, such as a `FetchFailure` or a `StoreError`. Each module keeps its own messages in a folder `Messages`.
+/// A message is only text, and never contains a secret. To make a decision, use the value behind it, such as a
+/// `FetchFailure` or a `StoreError`. Each module keeps its own messages in a `Messages` folder.
 package struct Message: Error, Localizable, Hashable, Codable, Sendable {
-    /// Names the message in the log and in `/status`; people search and alert by it, so it does not change.
+    /// Identifies the message in the log and in `/status`, and must not change because users search and alert on it.
     ///
-    /// It names the words, so it can differ from the `Alarm.kind`: `stopped` and `failing` are both `failing`.
+    /// It identifies the text, so it can differ from the `Alarm.kind`: `stopped` and `failing` are both `failing`.
     package let code: String
     package let severity: Severity
     /// What happened, without a full stop.
     package var summary: Localized
-    /// What to do, starting with the first step, which the status page prints in bold up to the first `;` or `。`.
+    /// What to do, starting with the first step, which the console prints in bold up to the first `;` or `。`.
     package let advice: Localized?
-    /// What it means for callers; this follows the advice, but is not passed on to a message that this one causes.
+    /// The impact on callers, which follows the advice but is not inherited by a message that this one causes.
     package let consequence: Localized?
     /// WeChat's `errcode`, if it gave one.
     package var errcode: Int?
 
-    /// Makes a message, which takes the advice and the errcode of its `cause` because those are more specific.
+    /// Creates a message, which inherits the advice and the errcode of its `cause` because those are more specific.
     ///
     /// The summary has to mention the cause itself.
     package init(

@@ -1,4 +1,4 @@
-/// How urgently a message needs a person.
+/// How urgently a message needs attention.
 package enum Severity: String, Comparable, Codable, Sendable {
     case info
     case warning

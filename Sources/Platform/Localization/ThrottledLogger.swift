@@ -35,7 +35,7 @@ package final class ThrottledLogger: Sendable {
         logger.log(message, metadata: metadata)
     }
 
-    /// Returns nil while the topic is silenced, and otherwise how many messages the last silence swallowed.
+    /// Returns nil while the topic is throttled, or else how many messages were suppressed since the last one.
     private func breakSilence(on topic: Topic) -> Int? {
         let now = ContinuousClock.now
         return silences.withLock { silences in

@@ -21,9 +21,11 @@ package struct Keyring: Sendable, CustomReflectable {
         }
     }
 
-    /// Never empty, and the primary secret's come first.
+    /// Never empty, with the primary secret's keys first.
     private let keys: [Keys]
 
+    /// Creates a keyring.
+    ///
     /// - Parameters:
     ///   - secret: The primary secret, which encrypts, decrypts and signs.
     ///   - secondary: Secrets that only decrypt.
@@ -35,7 +37,9 @@ package struct Keyring: Sendable, CustomReflectable {
         self.keys = keys
     }
 
-    /// The keyring for one use; put the cluster's name into `purpose` if its keys must not work in another cluster.
+    /// Derives the keyring for one use.
+    ///
+    /// Include the cluster's name in `purpose` if the keys must not work in another cluster.
     package func derived(for purpose: String) -> Keyring {
         Keyring(keys: keys.map { Keys(root: Crypto.deriveKey(from: $0.root, purpose: "wxkeeper purpose \(purpose)")) })
     }
@@ -43,25 +47,27 @@ package struct Keyring: Sendable, CustomReflectable {
     /// This keyring without its secondary secrets.
     package var primary: Keyring { Keyring(keys: [keys[0]]) }
 
-    /// This keyring without its primary secret, to find what needs to be encrypted again; nil if that leaves none.
+    /// This keyring without its primary secret, for finding what needs re-encrypting, or nil if it has no other
+    /// secrets.
     package var secondary: Keyring? { keys.count > 1 ? Keyring(keys: Array(keys.dropFirst())) : nil }
 
     /// Keeps the keys out of `print` and `dump`.
     package var customMirror: Mirror { Mirror(self, children: []) }
 
-    /// Returns the 32 bytes of HMAC-SHA256 under the primary secret; compare them with `Crypto.isEqual`.
+    /// Returns the 32-byte HMAC-SHA256 under the primary secret, which you must compare with `Crypto.isEqual`.
     package func hmac(_ message: some Sequence<UInt8>) -> [UInt8] {
         Crypto.hmac(message, key: keys[0].signing)
     }
 
     // MARK: Bytes
 
-    /// The result begins with a random nonce, so it differs every time.
+    /// Encrypts with a random nonce, so the result differs every time.
     package func encrypt(_ plaintext: some Sequence<UInt8>, context: String) -> [UInt8] {
         Crypto.encrypt(plaintext, key: keys[0].encryption, context: context)
     }
 
-    /// Returns nil unless one of the secrets has encrypted these bytes for this purpose and context.
+    /// Decrypts the bytes, or returns nil unless they were encrypted with one of the secrets for this purpose and
+    /// context.
     package func decrypt(_ ciphertext: some Collection<UInt8>, context: String) -> [UInt8]? {
         for candidate in keys {
             if let plaintext = Crypto.decrypt(ciphertext, key: candidate.encryption, context: context) {
@@ -73,7 +79,7 @@ package struct Keyring: Sendable, CustomReflectable {
 
     // MARK: Base64
 
-    /// Like `encrypt`, for a place that takes only text.
+    /// Like `encrypt`, but returns Base64 text.
     package func encryptToBase64(_ plaintext: some Sequence<UInt8>, context: String) -> String {
         Data(encrypt(plaintext, context: context)).base64EncodedString()
     }
@@ -84,7 +90,7 @@ package struct Keyring: Sendable, CustomReflectable {
         return decrypt([UInt8](ciphertext), context: context)
     }
 
-    /// Encrypts a value's JSON to Base64; the result is empty for nil.
+    /// Encodes a value as JSON and encrypts it to Base64, or returns an empty string for nil.
     package func encryptJSON(_ value: (some Encodable)?, context: String) -> String {
         guard let value, let json = try? JSONEncoder().encode(value) else { return "" }
         return encryptToBase64(json, context: context)

@@ -23,7 +23,7 @@ extension Date {
         self = timeInUTC.addingTimeInterval(Self.number(match.fraction) - utcOffset)
     }
 
-    /// Returns a time such as `2026-01-31T08:00:00.250+08:00`; `utcOffset` is in seconds east of UTC.
+    /// Returns a time such as `2026-01-31T08:00:00.250+08:00`, given `utcOffset` in seconds east of UTC.
     package func rfc3339(utcOffset: Int = 0, withMilliseconds: Bool = true) -> String {
         let style = ISO8601FormatStyle(
             timeZoneSeparator: .colon,

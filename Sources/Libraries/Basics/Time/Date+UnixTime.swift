@@ -1,8 +1,8 @@
 package import FoundationEssentials
 
-/// `Date` is our type for the wall clock; stores and protocols have it as whole seconds or milliseconds since 1970.
+/// Conversions between `Date`, our wall clock type, and the Unix seconds or milliseconds that stores and protocols use.
 ///
-/// A time may come from outside, so these clamp it to the years 1970 to 9999, where no arithmetic on it overflows.
+/// A time may be untrusted, so these clamp it to the years 1970 to 9999, where arithmetic on it cannot overflow.
 extension Date {
     private static let maxUnixMilliseconds = 253_402_200_000_000
 
@@ -16,7 +16,7 @@ extension Date {
 
     /// Rounded down.
     package var unixMilliseconds: Int {
-        // A `Double` may hold a whole millisecond as slightly less, which must not become the one before.
+        // A `Double` may store a whole millisecond as slightly less, which must not round down to the previous one.
         let milliseconds = timeIntervalSince1970 * 1000 + 0.1
         return Int(min(max(0, milliseconds), Double(Self.maxUnixMilliseconds)))
     }

@@ -1,7 +1,7 @@
 package import KeeperCore
 package import Localization
 
-/// The lines of a post to the alarms' webhook; `apps` is nil for an alarm about the node or the cluster.
+/// The lines of a webhook message, where `apps` is nil for an alarm about the node or the cluster.
 extension Localized {
     package static func alarmTitle(cluster: String?, node: NodeName) -> Localized {
         Localized(
@@ -36,7 +36,7 @@ extension Localized {
         zh: "【测试】这是一条测试消息，无需处理。收到即表示告警通道正常。"
     )
 
-    /// The URL ends the line, so that no chat takes punctuation for a part of it.
+    /// The URL comes last, so that chat apps do not treat punctuation as part of it.
     package static func pageLink(url: String) -> Localized {
         Localized(en: "Status page: \(verbatim: url)", zh: "状态页：\(verbatim: url)")
     }
@@ -51,9 +51,9 @@ extension Localized {
         return Localized(en: "What to do: \(advice)", zh: "处理方法：\(advice)")
     }
 
-    /// Lists the names of the first of `total` apps.
+    /// Lists the first few names out of `total` apps.
     package static func appList(_ names: [String], total: Int) -> Localized {
-        // Each name is cut and cleaned by itself, so that a long list does not lose its end.
+        // Truncate and sanitize each name separately, so that a long list does not lose its end.
         let safeNames = names.map { $0.text(in: .english) }
         let list = Localized(
             en: "\(verbatim: safeNames.joined(separator: ", "))",
@@ -65,7 +65,7 @@ extension Localized {
 }
 
 extension Alarm {
-    /// The webhook gets this alarm too once it works again, so the text has to be true then.
+    /// The webhook also receives this alarm once it recovers, so the text must still be true then.
     package static func webhookFailing(on node: NodeName, error: String) -> Alarm {
         let message = Message(
             code: "webhook-failing",

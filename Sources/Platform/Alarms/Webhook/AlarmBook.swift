@@ -2,20 +2,20 @@ import KeeperCore
 
 /// Decides which alarms go to the webhook, and when.
 ///
-/// An alarm is sent once it has lasted for `patience`, again every hour, and a last time when it is over.
+/// An alarm is sent once it has lasted for `patience`, again at its reminder interval, and a last time when it clears.
 struct AlarmBook {
-    /// How long an alarm must last to be raised, and be gone to be cleared.
+    /// How long an alarm must be present before it is raised, or absent before it is cleared.
     ///
-    /// A takeover or a restart of Redis is over by then.
+    /// A takeover or a Redis restart finishes within this time.
     static let patience = Duration.seconds(60)
-    /// A shorter gap does not restart the patience, or nobody would hear of a Redis that answers every other command.
+    /// A shorter gap does not restart `patience`, or a Redis that fails every other command would never be reported.
     private static let maxGap = Duration.seconds(15)
 
-    /// The course of one subject's alarm.
+    /// The state of one subject's alarm.
     private struct Entry {
-        /// Its latest form.
+        /// The most recent version of the alarm.
         var alarm: Alarm
-        /// Its place in the list in which it was last seen.
+        /// The alarm's index in the last list that contained it.
         var position = 0
         let firstSeen: Instant
         var lastSeen: Instant
@@ -32,13 +32,14 @@ struct AlarmBook {
     private var entries: [Alarm.Subject: Entry] = [:]
     private var pacer = AlarmPacer()
 
-    /// Takes note of the current alarms, and returns what is to be sent now, in the same order.
+    /// Records the current alarms, and returns the reports to send now, in the same order.
     ///
-    /// After an attempt to send it, call `noteSent` or `noteFailed` before you ask again.
+    /// After trying to send them, call `noteSent` or `noteFailed` before calling this again.
+    ///
     /// - Parameters:
     ///   - alarms: The alarms that this node has to raise.
-    ///   - unowned: The alarms that another node has to raise. We may have raised them when we led, and then still owe
-    ///     the all-clear, but not before they are over.
+    ///   - unowned: The alarms that another node has to raise. If we raised one as the leader, we still have to send
+    ///     its all-clear when it ends.
     ///   - now: The time of this check.
     mutating func due(_ alarms: [Alarm], unowned: [Alarm], at now: Instant) -> [AlarmReport] {
         updateEntries(alarms, unowned: unowned, at: now)
@@ -97,11 +98,11 @@ struct AlarmBook {
             entry.lastSeen = now
             entries[alarm.subject] = entry
         }
-        // An alarm that has passed before anybody was told is forgotten.
+        // Drop alarms that ended before they were sent.
         entries = entries.filter { _, entry in entry.needsAllClear || now - entry.lastSeen < Self.maxGap }
     }
 
-    /// What is to be said about an alarm now; nil if nothing is.
+    /// Returns the state to report for an alarm now, or nil if no report is due.
     private func dueState(of entry: Entry, at now: Instant) -> AlarmReport.State? {
         let isGone = entry.lastSeen < now
         if isGone {

@@ -3,7 +3,7 @@ import KeeperConfiguration
 import KeeperCore
 import Localization
 
-/// Puts alarms into words for a chat, or into JSON for a program.
+/// Formats alarms as text for a chat, or as JSON for a program.
 struct AlarmFormatter {
     /// The alarms of one message.
     struct Batch {
@@ -35,11 +35,11 @@ struct AlarmFormatter {
         /// How many alarms are not listed.
         let more: Int
         let page: String?
-        /// Left out unless it is true.
+        /// Omitted unless it is true.
         let test: Bool?
     }
 
-    /// WeCom's robots accept 2048.
+    /// WeCom's robots accept at most 2048 bytes.
     private static let maxTextBytes = 2000
     private static let maxAppsInHeadline = 5
     private static let maxEntriesPerReport = 100
@@ -48,11 +48,11 @@ struct AlarmFormatter {
     /// Nil for a single node.
     let cluster: String?
     let node: NodeName
-    /// The URL of the status page; nil if it has none that a browser could open.
+    /// The URL of the console, or nil if it has none that a browser could open.
     let page: String?
     let directory: CurrentDirectory
 
-    /// As many of the first reports as fit into one message, and at least one.
+    /// Takes as many reports from the front as fit into one message, but at least one.
     func batch(from reports: [AlarmReport]) -> Batch {
         var count = 1
         while count < reports.count, fits(reports.prefix(count + 1)) {
@@ -62,7 +62,7 @@ struct AlarmFormatter {
         return Batch(reports: Array(reports.prefix(count)), omittedCount: omitted.count)
     }
 
-    /// The message for a chat; if its only report is too long, that is cut off, but not the link after it.
+    /// Returns the chat message, truncating a single oversized report but keeping the link after it.
     func text(of batch: Batch) -> String {
         String(utf8: fullText(of: batch).utf8.prefix(maxBytesBeforeLink)) + link
     }

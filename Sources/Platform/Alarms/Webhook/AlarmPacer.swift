@@ -1,6 +1,6 @@
 import KeeperCore
 
-/// Spaces out the messages to the webhook.
+/// Rate-limits messages to the webhook.
 ///
 /// The pause between messages about one kind of alarm doubles while they keep coming. So an outage that reaches 10 000
 /// apps one by one neither floods the chat nor hides an alarm of another kind.
@@ -19,7 +19,7 @@ struct AlarmPacer {
         let pause: Duration
         let until: Instant
 
-        /// The topic has calmed down if it stays quiet until then, and its next pause is the shortest again.
+        /// If the topic stays quiet until this time, its pause resets to the minimum.
         var resetsAt: Instant { until + pause + AlarmBook.patience }
     }
 

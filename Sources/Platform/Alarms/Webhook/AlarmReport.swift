@@ -2,7 +2,7 @@ import Basics
 import KeeperCore
 import Localization
 
-/// One line of a chat message, which says that some alarms have begun, are over or still last.
+/// One line of a chat message, which says that some alarms were raised, have cleared or are still active.
 struct AlarmReport {
     /// A message lists its reports in this order.
     enum State: String, CaseIterable {
@@ -18,9 +18,7 @@ struct AlarmReport {
     }
 
     let state: State
-    /// Never empty.
-    ///
-    /// They have the same kind and message.
+    /// One or more alarms with the same kind and message.
     let alarms: [Alarm]
 
     var kind: String { alarms[0].kind }

@@ -6,7 +6,7 @@ import KeeperCore
 
 /// Posts alarms to a chat robot or a program.
 package struct Webhook: Sendable {
-    /// What came of one message.
+    /// The result of posting one message.
     package struct Delivery: Equatable, Sendable {
         package let isDelivered: Bool
         /// The status and the errcode, or why there was no response.
@@ -17,7 +17,7 @@ package struct Webhook: Sendable {
 
     private static let timeout = Duration.seconds(5)
     private static let maxResponseBytes = 1 << 20
-    /// Shorter parts of a robot's URL are words such as `send`, and no keys.
+    /// Shorter parts of a robot's URL are words such as `send`, not keys.
     private static let minKeyBytes = 8
 
     let formatter: AlarmFormatter
@@ -39,12 +39,12 @@ package struct Webhook: Sendable {
         )
     }
 
-    /// Posts a message that says that it is only a test; takes at most five seconds.
+    /// Posts a message that is labeled as a test, with a timeout of five seconds.
     package func postTest() async -> Delivery {
         await post(.test)
     }
 
-    /// Posts one message, once.
+    /// Posts one message without retrying.
     func post(_ batch: AlarmFormatter.Batch) async -> Delivery {
         do {
             let response = try await CurlClient.shared.send(request(for: batch, at: .now), timeout: Self.timeout)
@@ -82,10 +82,10 @@ package struct Webhook: Sendable {
         return request
     }
 
-    /// What a response says about the message.
+    /// Interprets the webhook's response.
     ///
-    /// Robots answer 200 even to a message that they drop. WeCom and DingTalk then set `errcode`, and Feishu `code`.
-    /// We look for those in the format `json` too, because its URL may be a robot's by mistake.
+    /// Robots respond with 200 even if they drop the message. WeCom and DingTalk then set `errcode`, and Feishu sets
+    /// `code`. We check those fields in the `json` format too, in case it was configured with a robot's URL.
     func delivery(status: Int, body: [UInt8]) -> Delivery {
         guard (200..<300).contains(status) else { return Delivery(isDelivered: false, answer: "HTTP \(status)") }
 
@@ -98,7 +98,7 @@ package struct Webhook: Sendable {
 
         var answer = "HTTP \(status), errcode \(code)"
         if isProgram {
-            // Many programs repeat the HTTP status in `code`. Their words are not quoted: any of them may be a key.
+            // Many programs repeat the HTTP status in `code`. Do not quote their text, which may contain a key.
             return Delivery(isDelivered: (0..<300).contains(code), answer: answer)
         }
         if code != 0, let reason = reason(in: reply) {
@@ -107,7 +107,7 @@ package struct Webhook: Sendable {
         return Delivery(isDelivered: code == 0, answer: answer)
     }
 
-    /// A robot's own words, which tell what its code does not: DingTalk has one code for all its security settings.
+    /// The robot's error text, which matters because DingTalk uses one code for all its security settings.
     private func reason(in reply: JSON.Object) -> String? {
         guard let words = reply.string("errmsg") ?? reply.string("msg") else { return nil }
 
@@ -117,7 +117,7 @@ package struct Webhook: Sendable {
         return String(utf8: bytes[..<end]).redacting(secrets)
     }
 
-    /// The parts of the URL that may be a robot's key, and the secret that signs.
+    /// The parts of the URL that may be a robot's key, and the signing secret.
     private var secrets: [String] {
         let url = settings.webhook
         let queryValues = url.query?.split(separator: "&").map { $0.drop { $0 != "=" }.dropFirst() } ?? []
@@ -130,7 +130,7 @@ package struct Webhook: Sendable {
         return secrets
     }
 
-    /// Nil for a single node that listens on an address such as 0.0.0.0, and does not say where it is.
+    /// The console's URL, or nil for a single node that listens on an address such as 0.0.0.0 and advertises none.
     private static func page(of configuration: Configuration) -> String? {
         let url = configuration.alarms?.page ?? configuration.node.advertise
         return url.address.isConcrete ? url.text + "/" : nil

@@ -2,13 +2,13 @@ import HTTPTypes
 import Hummingbird
 import KeeperConfiguration
 
-/// Asks the `Gatekeeper` before a route's handler runs, and turns away a wrong spelling or method.
+/// Consults the `Gatekeeper` before a route's handler runs, and rejects a malformed path or a wrong method.
 ///
-/// Usual reads such as `GET /token` never come here. A check for our own routes belongs in `Gatekeeper.admit`, and one
-/// for every caller in `Requester.accept(as:)`.
+/// Fast-path reads such as `GET /token` bypass this middleware. A check for our own routes belongs in
+/// `Gatekeeper.admit`, and one for every caller in `Requester.accept(as:)`.
 struct AccessMiddleware: RouterMiddleware {
     let route: Route
-    /// Those of all routes with the same path.
+    /// The methods of all routes with the same path.
     let allowedMethods: [HTTPRequest.Method]
     let gatekeeper: Gatekeeper
 
@@ -34,7 +34,7 @@ struct AccessMiddleware: RouterMiddleware {
             guard route.passesOn(request.method) else { return wrongMethod(request) }
             let response = try await next(request, context)
 
-            // An admin may end its own key, and must still get the response. A change checks the key when it commits.
+            // An admin may revoke its own key and must still get the response. A change checks the key when it commits.
             if route.audience != .client(.admin) {
                 try context.requester.confirmAccess()
             }

@@ -24,6 +24,7 @@ package final class Attribution: Sendable {
 
     package var facts: Facts { current.withLock { $0 } }
 
+    /// Updates the facts under the lock.
     package func note(_ change: (inout Facts) -> Void) {
         current.withLock { change(&$0) }
     }

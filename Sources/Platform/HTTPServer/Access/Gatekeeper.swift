@@ -8,15 +8,16 @@ struct Gatekeeper: Sendable {
     let limiter: RateLimiter
     let sessions: Sessions
 
-    /// Checks all that the route's row demands, and returns the client if the route is for clients.
+    /// Checks all of the route's requirements, and returns the client if the route is for clients.
     ///
-    /// A request reaches a route through the `AccessMiddleware` or, if it is a usual read, through the `ReadResponder`.
-    /// Both call this, but it checks only routes for clients: the drop-in paths and the gateway find their keys by
-    /// themselves. A check that must hold for every caller belongs in `Requester.accept(as:)`.
+    /// A request reaches a route through the `AccessMiddleware` or, for a fast-path read, through the `ReadResponder`.
+    /// Both call this, but it checks only routes for clients: the drop-in paths and the gateway do their own
+    /// authentication. A check that applies to every caller belongs in `Requester.accept(as:)`.
     ///
-    /// `authorization` is the value of that header, and `session` that of the page's cookie. The header counts if there
-    /// are both.
-    /// - Throws: 401 without a key, 403 without the right, 400 for an unknown parameter, and 429 beyond the `limits`.
+    /// `authorization` is the value of that header, and `session` is the console's cookie. The header takes precedence.
+    ///
+    /// - Throws: 401 without a key, 403 without the permission, 400 for an unknown parameter, and 429 over the
+    ///   `limits`.
     func admit(
         _ requester: Requester,
         to route: Route,
@@ -44,15 +45,17 @@ struct Gatekeeper: Sendable {
         return client
     }
 
-    /// The client behind the header; throws 401 without one, and 403 if it may not connect from where it is.
-    /// - Parameter isCrossSite: whether another site's page may have sent the request, and so could do harm with it.
+    /// Returns the client that the `Authorization` header identifies.
+    ///
+    /// - Throws: 401 if there is none, and 403 if the client may not connect from this address. Also 403 for Basic
+    ///   authentication if `isCrossSite` is set, meaning that another site may have triggered a harmful request.
     func authenticate(_ header: String?, from requester: Requester, isCrossSite: Bool) throws(APIError) -> Client {
         guard let header else { throw .keyMissing }
         guard let authorization = Authorization(header), let holder = requester.holder(of: authorization) else {
             throw APIError(.unauthorized, .keyUnknown)
         }
         try requester.accept(as: holder)
-        // A browser adds the status page's password to requests from any site.
+        // A browser adds the console's password to requests from any site.
         if authorization.isBasic, isCrossSite {
             throw APIError(.forbidden, .crossSite)
         }
@@ -74,7 +77,7 @@ struct Gatekeeper: Sendable {
         case .caller:
             return false
         case .otherSite:
-            // Looking changes and uses up nothing, so other sites may link to the page.
+            // Observing has no side effects and uses no quota, so other sites may link to the console.
             return permission != .observe
         case .possibleForm:
             // curl labels JSON as a form too, so only the operators' paths are this strict.
@@ -84,7 +87,7 @@ struct Gatekeeper: Sendable {
 }
 
 extension Requester {
-    /// The app that a client means on one of our own paths: the one with this name, or else its only one.
+    /// Resolves the app for a request to one of our own routes: the named app, or else the client's only one.
     package func app(named name: String?, by client: Client?) throws(APIError) -> App {
         guard let client else { throw .keyMissing }
         do {
@@ -92,7 +95,7 @@ extension Requester {
             attribution.note(app: app)
             return app
         } catch {
-            // The name is not quoted: it may be a secret in the wrong place.
+            // Do not quote the name, which may be a secret in the wrong place.
             switch error {
             case .ambiguous: throw APIError(.badRequest, .appidRequired)
             case .notFound: throw APIError(.notFound, .appNotFound)

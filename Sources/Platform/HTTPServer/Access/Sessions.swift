@@ -2,16 +2,17 @@ import Basics
 package import KeeperConfiguration
 import Storage
 
-/// Signs and verifies the cookie of the page's login; every node can verify those of every other, and nothing is stored.
+/// Signs and verifies the console's session cookies, which are stateless and valid on every node.
 ///
-/// The value is `EXPIRY:SIGNATURE:CLIENT`. The signature also covers the key that logged in, so a session ends with it.
+/// The value is `EXPIRY:SIGNATURE:CLIENT`. The signature also covers the key that was used to log in, so a session ends
+/// when that key expires or is revoked.
 package struct Sessions: Sendable {
     package static let cookieName = "wxkeeper_session"
     package static let lifetimeSeconds = 12 * 3600
-    /// The paths that a session opens; never the gateway, and nothing that returns a token.
+    /// The permissions that a session can use, which exclude the gateway and anything that returns a token.
     static let permissions: Set<Client.Permission> = [.observe, .operate, .admin]
     private static let cookiePrefix = Array("\(cookieName)=".utf8)
-    /// Several times the longest that we issue.
+    /// Several times the length of the longest cookie that we issue.
     private static let maxCookieBytes = 512
 
     let keyring: Keyring
@@ -36,12 +37,12 @@ package struct Sessions: Sendable {
         return nil
     }
 
-    /// The value of a new cookie; `now` is in Unix seconds.
+    /// Returns the value of a new cookie, given `now` in Unix seconds.
     package func issue(to holder: Directory.KeyHolder, at now: Int) -> String {
         value(for: holder, expiry: now + Self.lifetimeSeconds)
     }
 
-    /// Who has logged in; nil unless the value is genuine, and both it and its key are still good at `now`.
+    /// Returns the logged-in client, or nil unless the cookie is authentic and both it and its key are valid at `now`.
     func holder(of cookie: String, in directory: Directory, at now: Int) -> Directory.KeyHolder? {
         let parts = cookie.split(separator: ":", maxSplits: 2)
         guard parts.count == 3, let expiry = Int(parts[0]), now < expiry else { return nil }

@@ -1,7 +1,7 @@
 package import Basics
 package import Localization
 
-/// Why a caller is not let in, or may not do what it asks.
+/// Authentication and authorization errors.
 extension Message {
     // MARK: Keys
 
@@ -81,7 +81,7 @@ extension Message {
         )
     }
 
-    /// `limit` is the setting as the configuration has it, such as `limits.reads: 100/s`.
+    /// `limit` is the setting as it appears in the configuration, such as `limits.reads: 100/s`.
     package static func rateLimited(client: String, limit: String) -> Message {
         Message(
             code: "rate-limited",

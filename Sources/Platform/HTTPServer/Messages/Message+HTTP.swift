@@ -1,6 +1,6 @@
 package import Localization
 
-/// What is wrong with the form of a request, or with its connection.
+/// Errors for malformed requests and connection problems.
 extension Message {
     package static let tooManyInProgress = Message(
         code: "too-many-in-progress",
@@ -135,7 +135,7 @@ extension Message {
         summary: Localized(en: "the request is not valid HTTP/1.1", zh: "请求不符合 HTTP/1.1 规范")
     )
 
-    /// `name` is that of a header or a method.
+    /// `name` is the name of a header or a method.
     package static func unsupportedHTTP(name: String) -> Message {
         Message(
             code: "unsupported-http",

@@ -26,7 +26,7 @@ struct FallbackMiddleware: RouterMiddleware {
         if let response = await fallback(request, context) {
             return response
         }
-        // Only a client learns which paths exist.
+        // Suggest a path only to an authenticated client.
         let header = request.headers[.authorization]
         _ = try gatekeeper.authenticate(header, from: context.requester, isCrossSite: request.initiator == .otherSite)
         let suggestion = Suggestion.closest(to: request.uri.path, among: knownPaths)

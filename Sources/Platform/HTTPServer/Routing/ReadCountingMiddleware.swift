@@ -2,7 +2,7 @@ import FoundationEssentials
 import HTTPTypes
 import Hummingbird
 
-/// Counts the reads that the router answers; the `ReadResponder` counts the usual ones.
+/// Counts the reads that the router handles, while the `ReadResponder` counts those on the fast path.
 struct ReadCountingMiddleware: RouterMiddleware {
     let path: String
     let observer: any RequestObserver

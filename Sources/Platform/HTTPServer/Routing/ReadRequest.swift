@@ -2,15 +2,15 @@ package import HTTPTypes
 package import HummingbirdCore
 package import KeeperConfiguration
 
-/// A request for a token or a ticket, whether the router or the `ReadHandler` has received it.
+/// A request for a token or a ticket, received by either the router or the `ReadHandler`.
 package struct ReadRequest {
     package let method: HTTPRequest.Method
-    /// The route's own spelling.
+    /// The path as the route spells it.
     package let path: String
     package let query: RequestParameters
     package let body: [UInt8]
     package let requester: Requester
-    /// Whose key is in `Authorization`; nil on the drop-in paths, where the key is a parameter.
+    /// The client whose key is in `Authorization`, or nil on the drop-in paths, where the key is a parameter.
     package var client: Client?
 
     /// The parameters of a drop-in path, from the query and the body.

@@ -5,12 +5,12 @@ import KeeperConfiguration
 import Localization
 import NIOHTTP1
 
-/// Takes a read to its route without the router, past the same `Gatekeeper`.
+/// The fast path for reads, which bypasses the router but uses the same `Gatekeeper`.
 ///
-/// It takes only the usual forms of a read. The router answers the others, such as HEAD, extra slashes, a body in
-/// chunks or a request from a browser.
+/// It handles only the common forms of a read. The router handles the others, such as HEAD, extra slashes, a chunked
+/// body or a request from a browser.
 struct ReadResponder: Sendable {
-    /// A read whose head has arrived; a class, so that it is not copied while it waits for its body.
+    /// A read whose head has arrived, which is a class so that it is not copied while it waits for its body.
     final class PendingRead {
         let request: CheckedHead
         var body: [UInt8] = []
@@ -38,9 +38,9 @@ struct ReadResponder: Sendable {
         self.log = log
     }
 
-    /// Nil if the request is for the router.
+    /// Starts a read, or returns nil if the router has to handle the request.
     func begin(_ request: CheckedHead) -> PendingRead? {
-        // The target is split as Hummingbird splits it.
+        // Split the target the same way as Hummingbird does.
         let target = Array(request.head.uri.utf8)
         let path = target.prefix { $0 != UInt8(ascii: "?") }
         guard let route = routesByPath[String(utf8: path)], isUsual(request, for: route.audience) else { return nil }
@@ -49,7 +49,7 @@ struct ReadResponder: Sendable {
         return PendingRead(request, route: route, query: query)
     }
 
-    /// Nil if the request turns out to need more than memory.
+    /// Returns the response, or nil if the request cannot be served from memory after all.
     func respond(to read: PendingRead, on connection: Connection) -> JSONResponse? {
         let requester = Requester(on: connection, forwardedFor: read.request.forwardedFor, directory: directory)
         defer { observer.noteKey(of: requester) }
@@ -61,7 +61,7 @@ struct ReadResponder: Sendable {
             requester: requester
         )
         do throws(APIError) {
-            // A client's usual read has neither a browser's headers nor a body, so nothing points to a page.
+            // A fast-path read has neither browser headers nor a body, so it cannot come from a web page.
             request.client = try gatekeeper.admit(
                 requester,
                 to: read.route,

@@ -56,7 +56,7 @@ struct RootResponder: HTTPResponder {
             // This happens only at `node.public`, whose router has no gateway behind it.
             return Response(APIError(.notFound, .unknownPath(suggestion: nil)), to: request)
         } catch {
-            // A caller that has gone away makes handlers fail too. That is not our fault, and nobody needs an answer.
+            // Handlers also fail when the caller has disconnected. That is not a server error, and needs no response.
             guard channel.isActive else { throw error }
             let message = Message.internalError(error)
             log.warn(message)

@@ -5,25 +5,26 @@ package import KeeperConfiguration
 /// One row of the route table.
 package struct Route: Sendable {
     package typealias Handler = @Sendable (Request, RouteContext) async throws -> Response
-    /// Answers from memory, and so may run on the event loop; nil leaves the request to the `Handler`.
+    /// Responds from memory, and so may run on the event loop, or returns nil to leave the request to the `Handler`.
     package typealias Read = @Sendable (ReadRequest) throws(APIError) -> JSONResponse?
 
+    /// Who a route is for, which determines how its requests are authenticated.
     package enum Audience: Equatable {
-        /// Needs no key, and ignores parameters: health checkers add their own.
+        /// Needs no key, and ignores parameters because health checkers add their own.
         case anyone
-        /// Needs a key with this right, and refuses unknown parameters.
+        /// Needs a key with this permission, and rejects unknown parameters.
         case client(Client.Permission)
-        /// One of WeChat's paths: the handler checks the method and `secret`, and failures come with HTTP 200.
+        /// One of WeChat's paths, where the handler checks the method and `secret`, and errors use HTTP 200.
         case sdk
-        /// Another node, which the handler recognizes by the seal on the body.
+        /// Another node, which the handler authenticates by decrypting the body.
         case peer
     }
 
     let method: HTTPRequest.Method
-    /// A segment `{name}` stands for any.
+    /// A `{name}` segment matches any value.
     package let path: String
     package let audience: Audience
-    /// The names that a client's query may have.
+    /// The query parameters that a client may send.
     let parameters: [String]
     let read: Read?
     let handler: Handler
@@ -48,7 +49,7 @@ package struct Route: Sendable {
         self.handler = handler
     }
 
-    /// A route that always answers from memory.
+    /// Creates a route that always responds from memory.
     package init(
         _ method: HTTPRequest.Method,
         _ path: String,
@@ -75,7 +76,7 @@ package struct Route: Sendable {
         return route
     }
 
-    /// Whether the usage counts its requests: those for tokens, tickets and signatures, and reports.
+    /// Whether its requests count as reads in the usage statistics: tokens, tickets, signatures and reports.
     var countsAsRead: Bool { [.sdk, .client(.read), .client(.refresh)].contains(audience) }
 
     var allowedMethods: [HTTPRequest.Method] {
@@ -84,7 +85,9 @@ package struct Route: Sendable {
         return audience == .anyone ? [.get, .head, .options] : [.get, .head]
     }
 
-    /// Whether the handler gets a request with this method; on WeChat's paths it answers a wrong one as WeChat does.
+    /// Whether the handler receives requests with this method.
+    ///
+    /// On WeChat's paths, the handler rejects a wrong method the way WeChat does.
     func passesOn(_ method: HTTPRequest.Method) -> Bool {
         audience == .sdk || allowedMethods.contains(method)
     }

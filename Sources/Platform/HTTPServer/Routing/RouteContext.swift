@@ -3,7 +3,7 @@ import Hummingbird
 package import KeeperConfiguration
 import Logging
 
-/// What a handler knows about its request: who asks, from where, and for what.
+/// What a handler knows about its request: the caller, its address and the path parameters.
 package struct RouteContext: RequestContext {
     struct Source: RequestContextSource {
         let requester: Requester
@@ -14,7 +14,7 @@ package struct RouteContext: RequestContext {
     var coreContext: CoreRequestContextStorage
     package let requester: Requester
     package let query: RequestParameters
-    /// Whose key the request carries; the `AccessMiddleware` sets it on every route for clients.
+    /// The authenticated client, which the `AccessMiddleware` sets on every route for clients.
     var client: Client?
 
     init(source: Source) {
@@ -23,7 +23,7 @@ package struct RouteContext: RequestContext {
         query = source.query
     }
 
-    /// The app or client that stands for `{name}` in the route's path.
+    /// The value of `{name}` in the route's path, which names an app or a client.
     package var name: String { (parameters.get("name") ?? "").printable(limit: 200) }
 
     package func requireClient() throws(APIError) -> Client {
@@ -31,7 +31,9 @@ package struct RouteContext: RequestContext {
         return client
     }
 
-    /// The app with this name, or the client's only one; only a client of all apps learns that one does not exist.
+    /// Returns the app with this name, or the client's only app if the name is nil.
+    ///
+    /// Only a client with access to all apps is told that an app does not exist.
     package func app(named name: String?) throws(APIError) -> App {
         try requester.app(named: name, by: client)
     }

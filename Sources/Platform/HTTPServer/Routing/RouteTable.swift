@@ -1,7 +1,9 @@
 import HTTPTypes
 package import Hummingbird
 
-/// Is told who has made each request, on the thread that serves it, and so must not block.
+/// Observes who made each request.
+///
+/// It is called on the thread that serves the request, so it must not block.
 package protocol RequestObserver: Sendable {
     /// Called at the end of every request.
     func noteKey(of requester: Requester)
@@ -12,7 +14,7 @@ package protocol RequestObserver: Sendable {
 
 /// Every path that a node serves itself, from which it builds its routers.
 package struct RouteTable: Sendable {
-    /// Responds to a request that has no route, or returns nil to let it have a 404.
+    /// Responds to a request that has no route, or returns nil for a 404.
     package typealias Fallback = @Sendable (Request, RouteContext) async -> Response?
 
     let routes: [Route]
@@ -40,7 +42,7 @@ package struct RouteTable: Sendable {
         return router.buildResponder()
     }
 
-    /// The router at `node.public`, where no key gives access to anything.
+    /// The router for `node.public`, where keys grant no access.
     func makePublicRouter() -> RouterResponder<RouteContext> {
         let router = Router(context: RouteContext.self)
         add(routes.filter(\.isPublic), to: router)

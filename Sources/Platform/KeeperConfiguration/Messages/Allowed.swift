@@ -1,7 +1,7 @@
 import Basics
 package import Localization
 
-/// What may be written at some place in a configuration: the second half of `found …; allowed: …`.
+/// The values that a configuration setting accepts: the second half of `found …; allowed: …`.
 package struct Allowed: Localizable, Sendable {
     private let phrase: Localized
 
@@ -117,7 +117,7 @@ extension Allowed {
         zh: "${NAME}；要表示 ${ 本身请写 $${"
     )
 
-    /// Adds that a variable can stand in for the key.
+    /// Adds that an environment variable can be used instead of the key.
     package func orVariable(_ name: String) -> Allowed {
         Allowed(en: "\(self); or set \(name)", zh: "\(self)；也可以设置 \(name)")
     }

@@ -1,9 +1,9 @@
 package import Basics
 package import Localization
 
-/// What is said about a place in a configuration, after its file, line and key.
+/// The description of a configuration problem, which follows its file, line and key.
 ///
-/// Paths and URLs are the operator's own and appear in full, because the advice is of no use with half a path.
+/// Paths and URLs come from the operator and are not truncated, because the advice is useless with half a path.
 package struct ProblemText: Localizable, Hashable, Sendable {
     private let phrase: Localized
 
@@ -19,7 +19,7 @@ package struct ProblemText: Localizable, Hashable, Sendable {
 extension ProblemText {
     // MARK: Mistakes
 
-    /// The form that most mistakes take.
+    /// The form of most configuration errors.
     package static func mismatch(found: Found, allowed: Allowed) -> ProblemText {
         ProblemText(en: "found \(found); allowed: \(allowed)", zh: "\(found)；应为：\(allowed)")
     }

@@ -1,10 +1,10 @@
 import Basics
 package import Localization
 
-/// Text from a configuration, as a message about it may repeat it.
+/// Text from a configuration, in a form that is safe to quote in a message.
 package enum Quotation: Localizable {
     case shown(String)
-    /// The text may be a secret, so only its number of characters is told.
+    /// The text may be a secret, so only its length in characters is shown.
     case hidden(length: Int)
 
     package func text(in language: Language) -> String {

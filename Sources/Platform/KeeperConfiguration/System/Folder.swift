@@ -1,6 +1,6 @@
 import Glibc
 
-/// Questions about folders, which are given by their paths.
+/// Helpers for folder paths.
 enum Folder {
     /// The path up to its last slash: empty for `/file`, and `.` for a bare name.
     static func parent(of path: String) -> String {

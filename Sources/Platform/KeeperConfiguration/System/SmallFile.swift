@@ -5,7 +5,7 @@ import Glibc
 package struct SmallFile {
     /// Leaves out the path, which may be a secret that was written in the wrong place.
     package struct Failure: Error, CustomStringConvertible {
-        /// The system's words, such as "Permission denied".
+        /// The system's error text, such as "Permission denied".
         package let description: String
 
         fileprivate init(code: Int32) {
@@ -16,7 +16,7 @@ package struct SmallFile {
 
     let path: String
     let bytes: [UInt8]
-    /// Whether every user of the machine may read it.
+    /// Whether the file is world-readable.
     let isPublic: Bool
 
     /// The contents without the byte order mark and the white space that editors add at either end.
@@ -24,7 +24,7 @@ package struct SmallFile {
         String(utf8: bytes.withoutByteOrderMark).trimmed
     }
 
-    /// Reads a file or a pipe; more than `limit` bytes are a failure.
+    /// Reads a file or a pipe, and throws if it has more than `limit` bytes.
     package init(path: String, limit: Int = 4096) throws(Failure) {
         // Without O_NONBLOCK, opening a named pipe would wait for a writer for ever.
         // SAFETY: Swift passes the path as a C string that lives for the call.
@@ -32,7 +32,7 @@ package struct SmallFile {
         guard descriptor >= 0 else { throw Failure(code: errno) }
         defer { close(descriptor) }
 
-        // Reading does wait, because a pipe's writer may be slow.
+        // Switch back to blocking reads, because a pipe's writer may be slow.
         _ = fcntl(descriptor, F_SETFL, 0)
 
         self.path = path
@@ -66,7 +66,7 @@ package struct SmallFile {
 }
 
 extension [UInt8] {
-    /// The bytes without the mark that Windows editors put at the start of UTF-8.
+    /// The bytes without the byte order mark that Windows editors put at the start of UTF-8.
     var withoutByteOrderMark: ArraySlice<UInt8> {
         let mark = "\u{FEFF}".utf8
         return starts(with: mark) ? dropFirst(mark.count) : self[...]

@@ -10,7 +10,7 @@ extension StoreError {
         }
     }
 
-    /// The words for an error of the node's own disk, where a timeout has nothing to do with Redis.
+    /// The message for an error on the node's own disk, where a timeout has nothing to do with Redis.
     package var diskMessage: Message {
         rejection?.message ?? .diskSlow
     }

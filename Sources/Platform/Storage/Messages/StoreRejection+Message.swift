@@ -287,7 +287,7 @@ extension StoreRejection.RedisReason {
 }
 
 extension Localized {
-    /// The consequence of whatever keeps a cluster from writing to Redis.
+    /// Describes the impact of any failure that keeps a cluster from writing to Redis.
     package static let renewalHalted = Localized(
         en: "until this is fixed, classic tokens are not renewed; other tokens and tickets still are",
         zh: "故障期间只有 api: classic 的应用暂停刷新，其他应用的 token 和 ticket 照常刷新"

@@ -13,7 +13,7 @@ extension WeChatError {
         return message
     }
 
-    /// The argument for `wxkeeper refresh`; a placeholder if the advice is for many apps.
+    /// The argument for `wxkeeper refresh`, or a placeholder if the advice is for many apps.
     private var appid: String { app?.rawValue ?? "APPID" }
 
     private var explanation: Message {
