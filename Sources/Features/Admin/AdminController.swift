@@ -167,7 +167,7 @@ package struct AdminController: Sendable {
         let state = receipt.commit.state
         switch action {
         case .putClient(let id, _), .rotateKey(let id, _):
-            // The key exists nowhere else, so the answer must not depend on another trip to the store.
+            // The key exists nowhere else, so the response must not depend on another round trip to the store.
             var document = document(of: try client(id, in: state), in: state.registry, keyUses: nil)
             document.key = receipt.commit.change.key?.reveal()
             document.pending = pending
@@ -181,7 +181,7 @@ package struct AdminController: Sendable {
         }
     }
 
-    /// Reads `If-Match` and `If-None-Match: *` (RFC 9110, 13.1); a version may come without its quotation marks.
+    /// Parses `If-Match` and `If-None-Match: *` (RFC 9110, 13.1), accepting a version without its quotation marks.
     private static func precondition(of request: Request) -> ChangeRequest.Precondition? {
         guard let tags = request.headers[.ifMatch] else {
             return request.headers[.ifNoneMatch] == "*" ? .isNew : nil
@@ -210,7 +210,7 @@ package struct AdminController: Sendable {
         return client
     }
 
-    /// Nil while the store is away; the clients are listed all the same.
+    /// Returns nil while the store is unavailable, so that the clients can still be listed.
     private func keyUses(of clients: [Client]) async -> KeyUsesByDigest? {
         try? await traffic.keyUses(ofKeys: clients.flatMap(\.keys).map(\.digest))
     }
@@ -223,7 +223,7 @@ package struct AdminController: Sendable {
     }
 }
 
-/// The answer to a `DELETE`.
+/// The response to a `DELETE`.
 private struct Removal: Encodable {
     var id: String?
     var appid: AppID?

@@ -3,7 +3,7 @@ import KeeperConfiguration
 import KeeperCore
 package import KeeperRegistry
 
-/// An app as `/admin/apps` shows it, never with its secret; its settings have the names that they have in the file.
+/// An app as `/admin/apps` returns it, without its secret and with the same setting names as the file.
 package struct AppDocument: Codable, Sendable {
     /// The body of `GET /admin/apps`.
     package struct List: Codable, Sendable {
@@ -41,11 +41,11 @@ package struct AppDocument: Codable, Sendable {
     package var tickets: [String]
     package var jsDomains: [String]?
     package var dropIn: String?
-    /// The names of the presets, and of the Redis keys that belong to none.
+    /// The names of the presets, and of any Redis keys that are not part of a preset.
     package var publish: [String]?
     package var callback: Callback?
 
-    /// Only in the answer to a change: the living nodes that have not confirmed it.
+    /// The live nodes that have not confirmed a change, set only in the response to that change.
     package var pending: [String]?
 
     private enum CodingKeys: String, CodingKey {

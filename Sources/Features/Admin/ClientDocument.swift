@@ -5,7 +5,7 @@ import KeeperConfiguration
 import KeeperCore
 package import KeeperRegistry
 
-/// A client as `/admin/clients` shows it; its settings have the names and the forms that they have in the file.
+/// A client as `/admin/clients` returns it, with the same setting names and formats as the file.
 package struct ClientDocument: Codable, Sendable {
     /// The body of `GET /admin/clients`.
     package struct List: Codable, Sendable {
@@ -29,15 +29,16 @@ package struct ClientDocument: Codable, Sendable {
         }
     }
 
+    /// The metadata of one of a client's keys, without the key itself.
     package struct Key: Codable, Sendable {
         package enum State: String, Codable, Sendable {
             case current
-            /// It works until `until`.
+            /// The key works until `until`.
             case ending
             case ended
         }
 
-        /// Tells a client's keys apart, and says nothing about them to anybody without the cluster's secret.
+        /// Distinguishes a client's keys, but reveals nothing about them without the cluster's secret.
         package var id: String
         package var state: State
         /// Nil for a key from the file.
@@ -47,8 +48,8 @@ package struct ClientDocument: Codable, Sendable {
         package var lastAddress: String?
         /// The last use from each of a few addresses, newest first.
         ///
-        /// It is empty if the key has not been used. It is nil if that is unknown, as while the store is away, and in the
-        /// answer to a change.
+        /// It is empty if the key has not been used. It is nil in the response to a change, and if the uses are
+        /// unknown, for example while the store is unavailable.
         package var seen: [Use]?
     }
 
@@ -72,9 +73,9 @@ package struct ClientDocument: Codable, Sendable {
     /// Newest first, or in the order of the file.
     package var keys: [Key]
 
-    /// Only in the answer to the change that has made it.
+    /// The new key, set only in the response to the change that created it.
     package var key: String?
-    /// Only in the answer to a change: the living nodes that have not confirmed it.
+    /// The live nodes that have not confirmed a change, set only in the response to that change.
     package var pending: [String]?
 
     init(_ client: Client, in registry: Registry, describeKey: (Client.Key) -> Key) {
@@ -110,7 +111,7 @@ extension ClientDocument.Key {
             return
         }
         state = key.hasExpired ? .ended : .ending
-        // A revoked key has no date that would mean anything.
+        // A revoked key has no meaningful expiry date.
         until = expiry > 0 ? rfc3339(unixSeconds: expiry) : nil
     }
 }

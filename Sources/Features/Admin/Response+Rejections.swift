@@ -8,7 +8,7 @@ import Localization
 import Storage
 import WeChatAPI
 
-/// The answer to a change that was refused: the usual error, and what a form needs to show it.
+/// The response to a rejected change: the usual error, plus the details that a form needs to display it.
 private struct RejectionDocument: Encodable {
     struct Mistake: Encodable {
         /// Such as `can[1]`.
@@ -19,12 +19,12 @@ private struct RejectionDocument: Encodable {
     let errcode: Int
     let errmsg: String
     var problems: [Mistake]?
-    /// True if `?force=true` would override the refusal.
+    /// True if `?force=true` would override the rejection.
     var canForce: Bool?
 }
 
 extension Response {
-    /// A body of 64 KB has room for thousands of mistakes.
+    /// A 64 KB body can contain thousands of errors.
     private static let maxProblems = 100
 
     init(refusing request: ChangeRequest, because rejection: ChangeRejection, in language: Language) {

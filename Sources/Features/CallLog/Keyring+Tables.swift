@@ -10,12 +10,12 @@ extension Keyring {
     private static let tab = UInt8(ascii: "\t")
     private static let newline = UInt8(ascii: "\n")
 
-    /// A name for the store that every node derives alike, and that says nothing about what it stands for.
+    /// Derives an opaque storage id from the fields, which is the same on every node.
     func id(of fields: [String]) -> String {
         hmac(fields.joined(separator: "\t").utf8).prefix(Self.idBytes).hex
     }
 
-    /// The table in Base64; no field may hold a tab or a newline.
+    /// Encrypts a table to Base64, whose fields must not contain a tab or a newline.
     func encryptTable(_ lines: [[String]], context: String) -> String {
         var plain: [UInt8] = []
         for fields in lines {
@@ -28,7 +28,7 @@ extension Keyring {
         return encryptToBase64(plain, context: context)
     }
 
-    /// The table in `text`, which is empty if it cannot be decrypted.
+    /// Decrypts a table, or returns an empty one if that fails.
     func decryptTable(_ text: String, context: String) -> [[String]] {
         guard let plain = decrypt(base64: text, context: context) else { return [] }
         return plain.split(separator: Self.newline).map { line in

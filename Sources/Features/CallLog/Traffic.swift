@@ -5,10 +5,10 @@ package import Logging
 package import Storage
 import Threads
 
-/// Who called what: the call log, the daily usage, where each key was seen, and the alarms that follow from calls.
+/// Records who called what: the call log, daily usage, where each key was used, and alarms about calls.
 ///
-/// Requests only leave a note with the `recorder`. Once a second, `run` takes the notes to the store, and learns there
-/// what became of the other nodes' calls. Questions are answered from the store, for the whole cluster.
+/// A request only adds a record to the `recorder`. Once a second, `run` writes the records to the store and reads the
+/// results of the other nodes' calls. Queries are served from the store, and cover the whole cluster.
 package final class Traffic: Sendable {
     private static let period = Duration.seconds(1)
 
@@ -21,8 +21,9 @@ package final class Traffic: Sendable {
     private let usageReader: UsageReader
     private let logger: Logger
 
-    /// Prepares to record; nothing is written until `run`.
-    /// - Parameter logsCalls: whether each call also gets a line in the log.
+    /// Creates the service, which writes nothing until `run` is called.
+    ///
+    /// If `logsCalls` is true, each call also gets a line in the log.
     package init(
         _ configuration: Configuration,
         store: any TrafficStore,
@@ -39,8 +40,9 @@ package final class Traffic: Sendable {
         usageReader = UsageReader(store: store, keyring: self.keyring)
     }
 
-    /// Writes and watches until the task is cancelled; then writes what is left, and closes the store.
-    /// - Parameter isStoreWorking: whether the store answers the rest of the node.
+    /// Writes records and checks for alarms until the task is cancelled, then flushes and closes the store.
+    ///
+    /// `isStoreWorking` returns whether the store works for the rest of the node.
     package func run(
         directory: CurrentDirectory,
         isStoreWorking: () -> Bool = { true },
@@ -67,19 +69,20 @@ package final class Traffic: Sendable {
         await store.close()
     }
 
-    /// The last calls of the cluster; those of the last two seconds may be missing.
+    /// Returns the cluster's most recent calls, possibly without those of the last two seconds.
     package func recentCalls() async throws(StoreError) -> RecentCalls {
         try await callReader.read()
     }
 
-    /// The cluster's usage on a day; it is empty for a day that is not kept.
+    /// Returns the cluster's usage on a day, which is empty outside the retention period.
     package func usage(on day: BeijingDay) async throws(StoreError) -> DayUsage {
         try await usageReader.read(day)
     }
 
-    /// Where in the cluster the keys with these digests were last used, newest first; a key that was not has no entry.
+    /// Returns where in the cluster the keys with these digests were last used, newest first.
     ///
-    /// A new address shows within two seconds, while the time of a known one may be ten seconds behind.
+    /// An unused key has no entry. A new address appears within two seconds, but the time for a known address may lag
+    /// by ten seconds.
     package func keyUses(ofKeys digests: [[UInt8]]) async throws(StoreError) -> [[UInt8]: [KeyUse]] {
         try await KeyUseStore(store: store, keyring: keyring).read(digests)
     }

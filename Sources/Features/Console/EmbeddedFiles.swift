@@ -6,7 +6,7 @@ import HummingbirdCore
 
 /// The files that are compiled into the program, as responses.
 enum EmbeddedFiles {
-    /// One self-contained file, whose policy admits its own style and script by their hashes and nothing else.
+    /// One self-contained file, whose content security policy allows only its own style and script, by their hashes.
     static let consolePage: Response = {
         let style = PackageResources.page_css
         let script = Array(scripts.joined())

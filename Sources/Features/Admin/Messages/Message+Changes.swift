@@ -2,9 +2,9 @@ import HTTPServer
 package import KeeperCore
 package import Localization
 
-/// Why a change to an app or a client is refused.
+/// The reasons for rejecting a change to an app or a client.
 extension Message {
-    /// Each of the `mistakes` names its key.
+    /// Each error in the list names its configuration key.
     package static func changeHasMistakes(_ mistakes: [Localized]) -> Message {
         let english = mistakes.map { $0.text(in: .english) }.joined(separator: "\n")
         let chinese = mistakes.map { $0.text(in: .chinese) }.joined(separator: "\n")

@@ -1,21 +1,21 @@
 /// What a call says about the health of its app.
 enum CallVerdict {
     case success
-    /// It has failed, but only because of the user whom it was about; the app works.
+    /// The call failed only because of the user that it was about, so the app itself works.
     case aboutOneUser
-    /// The path's quota is used up until the day ends, or until somebody resets it.
+    /// The path's quota is used up until the day ends or an operator resets it.
     case quotaUsedUp
     /// The path was called too often in this minute or hour.
     case tooFrequent
     case failure
 
-    /// From WeChat's list of return codes, and the pages of the calls for messages, logins and content checks.
+    /// From WeChat's list of return codes, and its API pages for messages, logins and content checks.
     private static let errcodesAboutOneUser: Set = [
         40_003, 46_004,  // No such user.
         43_004, 43_019, 50_005,  // The user does not follow the account, or is on its blacklist.
         43_101, 43_108,  // The user has not agreed to the message, or is being sent another one.
         45_015, 45_047,  // The user has not written for too long, or has had enough replies.
-        40_029, 40_163, 40_226, 42_003,  // The code of a login is wrong, used, blocked or old.
+        40_029, 40_163, 40_226, 42_003,  // The login code is wrong, used, blocked or expired.
         61_010, 87_009, 87_014,  // The user has not visited lately, has an old session, or has posted risky content.
     ]
     /// From https://developer.work.weixin.qq.com/document/path/90313.
@@ -30,7 +30,7 @@ enum CallVerdict {
             self = .success
             return
         }
-        // Our own refusals borrow WeChat's errcodes, but say nothing about its quotas.
+        // Our own rejections reuse WeChat's errcodes, but say nothing about its quotas.
         guard case .errcode(let errcode) = call.cause else {
             self = .failure
             return

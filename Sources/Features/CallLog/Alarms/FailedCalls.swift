@@ -2,7 +2,7 @@ package import KeeperCore
 
 /// The calls through the gateway that an alarm is about.
 package struct FailedCalls: Hashable, Sendable {
-    /// One client's part in them.
+    /// One client's share of the failed calls.
     package struct Share: Hashable, Sendable {
         package let client: String
         package let calls: Int
@@ -18,9 +18,9 @@ package struct FailedCalls: Hashable, Sendable {
     /// Why a call has failed.
     package enum Cause: Hashable, Sendable {
         case errcode(Int)
-        /// WeChat answered with an HTTP error.
+        /// WeChat responded with an HTTP error.
         case status(Int)
-        /// The node refused the call, could not send it or got no answer; the code is that of its message.
+        /// The node rejected the call, could not send it or got no response, and `code` is that error's `Message.code`.
         case own(code: String)
     }
 
@@ -31,7 +31,7 @@ package struct FailedCalls: Hashable, Sendable {
     /// The path and the cause of most of the failures.
     package let path: String
     package let cause: Cause
-    /// Those who had the largest part, in that order.
+    /// The clients with the largest shares, in descending order.
     package var clients: [Share]
 
     package init(app: AppID, path: String, cause: Cause, clients: [Share]) {

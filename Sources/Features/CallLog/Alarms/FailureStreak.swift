@@ -3,7 +3,7 @@ import Basics
 import FoundationEssentials
 import KeeperCore
 
-/// The calls of one app, from a failure on and for as long as most of them fail.
+/// Tracks one app's calls, starting at a failure and for as long as most of them fail.
 struct FailureStreak {
     private struct Counts {
         var calls = 0
@@ -14,7 +14,7 @@ struct FailureStreak {
         }
     }
 
-    /// The calls of half a minute.
+    /// The calls in one 30-second interval.
     private struct Slice {
         var total = Counts()
         var clients: [String: Counts] = [:]
@@ -46,12 +46,12 @@ struct FailureStreak {
     /// How long calls must have been failing, and how far back they are counted.
     private static let window = Duration.seconds(300)
     private static let sliceMilliseconds = 30_000
-    /// Fewer failures in the window are no basis for an alarm.
+    /// The minimum number of failures in the window for an alarm.
     private static let minFailures = 10
     /// The streak is over after this many calls without a failure, if they span `recoveryTime`.
     private static let recoveryCalls = 5
     private static let recoveryTime = Duration.seconds(10)
-    /// Bounds the clients and the symptoms that a slice tells apart.
+    /// The maximum number of distinct clients, and of distinct symptoms, in a slice.
     private static let maxNames = 10
 
     let start: Date
@@ -78,14 +78,14 @@ struct FailureStreak {
         count(call, hasFailed: false)
     }
 
-    /// Whether calls succeed again, most of them do, or none has failed for a whole window.
+    /// Whether calls have recovered, most of them succeed, or none has failed for a whole window.
     func isOver(at now: Date) -> Bool {
         let hasRecovered = successesSinceFailure >= Self.recoveryCalls && lastSuccess - lastFailure >= Self.recoveryTime
         let total = total(at: now)
         return hasRecovered || total.failed * 2 <= total.calls
     }
 
-    /// Nil while the streak is too short or too thin.
+    /// Returns nil while the streak is too short or has too few failures.
     func alarm(about app: AppID, at now: Date) -> Alarm? {
         let total = total(at: now)
         guard lastFailure - start >= Self.window, total.failed >= Self.minFailures else { return nil }

@@ -4,9 +4,9 @@ import FoundationEssentials
 import KeeperCore
 import Storage
 
-/// Feeds the `TrafficWatch` with the calls of this node and, as far as the store has them, with those of the others.
+/// Feeds the `TrafficWatch` with this node's calls, and with those of other nodes that have reached the store.
 struct TrafficMonitor {
-    /// How long writes must have failed before the node takes it that the leader does not hear of its calls.
+    /// How long writes must fail before the node assumes that the leader cannot see its calls.
     private static let patience = Duration.seconds(30)
     /// How often the clients of a quota are looked up again.
     private static let clientsPeriod = Duration.seconds(5)
@@ -15,10 +15,10 @@ struct TrafficMonitor {
     private let usageReader: UsageReader
     private var tail: LogTail
     private var watch = TrafficWatch()
-    /// Who has used up each quota that has an alarm.
+    /// The clients that used up each quota that has an alarm.
     private var clients: [TrafficWatch.Quota: [FailedCalls.Share]] = [:]
     private var clientsFoundAt = ContinuousClock.now
-    /// The last time at which the store did not answer the rest of the node either.
+    /// The last time that the store was also failing for the rest of the node.
     private var lastStoreFailure: ContinuousClock.Instant?
 
     init(node: NodeName, store: any TrafficStore, keyring: Keyring, usageReader: UsageReader) {
@@ -27,12 +27,13 @@ struct TrafficMonitor {
         tail = LogTail(.summaries, store: store, keyring: keyring)
     }
 
-    /// The current alarms.
+    /// Returns the current alarms.
+    ///
     /// - Parameters:
     ///   - own: The summaries that this node has just tried to write.
     ///   - ownUsage: What this node has counted today.
     ///   - outage: Since when and why its writes fail, if they do.
-    ///   - isStoreWorking: Whether the store answers the rest of the node.
+    ///   - isStoreWorking: Whether the store works for the rest of the node.
     ///   - isWeCom: Whether an app is WeCom's, where errcodes have other meanings.
     mutating func alarms(
         adding own: [CallRecord],
@@ -57,7 +58,7 @@ struct TrafficMonitor {
         return AlarmBoard.Alarms(own: alarms + [.callsUnrecorded(node, outage.error)])
     }
 
-    /// Returns false if the store does not answer.
+    /// Returns false if the store cannot be read.
     private mutating func readSummaries(isWeCom: (AppID) -> Bool) async -> Bool {
         for _ in 1...LogTail.maxSteps {
             guard let step = try? await tail.next() else { return false }
@@ -67,7 +68,7 @@ struct TrafficMonitor {
         return true
     }
 
-    /// Without the cluster's usage, the last that was known of it is better than this node's own.
+    /// If the cluster's usage cannot be read, its last known value is better than this node's own.
     private mutating func findClientsIfDue(isStoreReadable: Bool, own: DayUsage) async {
         let quotas = watch.quotas
         clients = clients.filter { quotas.contains($0.key) }

@@ -3,9 +3,9 @@ import Basics
 import FoundationEssentials
 import KeeperCore
 
-/// Decides the alarms about calls from their summaries.
+/// Derives the alarms about calls from their summaries.
 ///
-/// Every node reads the summaries of all nodes, so all come to the same alarms, and only the leader has to send them.
+/// Every node reads the summaries of all nodes, so they all compute the same alarms and only the leader sends them.
 struct TrafficWatch {
     /// Quotas are per app and path.
     struct Quota: Hashable {
@@ -19,25 +19,25 @@ struct TrafficWatch {
         let isDaily: Bool
     }
 
-    /// How long the alarm about a limit per minute lasts after a refusal; calls succeed again with every new minute.
+    /// How long the alarm about a per-minute limit lasts after a rejection, since that limit resets every minute.
     ///
-    /// The chat hears of an alarm after a minute and overlooks short gaps. So it hears of this one if refusals come
-    /// minute after minute, and not after a single burst.
+    /// An alarm is sent to the webhook after a minute, ignoring short gaps. So this one is sent if calls are rejected
+    /// minute after minute, but not after a single burst.
     private static let frequencyAlarmTime = Duration.seconds(50)
     /// Bounds the quotas and the apps that are watched at once.
     private static let maxWatched = 1000
-    /// Of each kind, the oldest are raised.
+    /// The limit for each kind of alarm, above which only the oldest are raised.
     private static let maxAlarms = 100
 
     private var rejections: [Quota: Rejection] = [:]
     private var streaks: [AppID: FailureStreak] = [:]
-    /// The time of each node's latest summary, by which those are known that come a second time.
+    /// The time of each node's latest summary, which is used to detect duplicates.
     private var seenUntil: [String: Date] = [:]
 
     /// The quotas that have an alarm.
     var quotas: Set<Quota> { Set(rejections.keys) }
 
-    /// Takes summaries in the order in which they were written, and skips those that it has had before.
+    /// Processes summaries in the order that they were written, skipping duplicates.
     mutating func observe(_ summaries: [CallRecord], at now: Date, isWeCom: (AppID) -> Bool) {
         // These are in the future only after our clock was set back, and would hide all calls until it has caught up.
         seenUntil = seenUntil.filter { $0.value <= now }
@@ -56,7 +56,7 @@ struct TrafficWatch {
         }
     }
 
-    /// The current alarms; `clients` says who has used a quota up.
+    /// Returns the current alarms, calling `clients` to find out who used up a quota.
     mutating func alarms(at now: Date, clients: (Quota) -> [FailedCalls.Share]) -> [Alarm] {
         forgetWhatIsOver(at: now)
         seenUntil = seenUntil.filter { now - $0.value < Schedule.day }
@@ -76,13 +76,13 @@ struct TrafficWatch {
         return quotaAlarms + failureAlarms.prefix(Self.maxAlarms)
     }
 
-    /// A call that was refused for a quota has its own alarm, and counts neither for nor against its app.
+    /// A call that was rejected for a quota has its own alarm, and counts as neither a success nor a failure.
     private mutating func observe(_ call: CallRecord, of app: AppID, as verdict: CallVerdict) {
         let quota = Quota(app: app, path: call.path)
         switch verdict {
         case .success:
             streaks[app]?.addSuccess(call)
-            // A call that was already on its way may have got the last of the quota.
+            // A call that was already in flight may have used the last of the quota.
             if let rejection = rejections[quota], rejection.isDaily, call.startedAt >= rejection.last.at {
                 rejections[quota] = nil
             }
@@ -105,7 +105,7 @@ struct TrafficWatch {
             }
             return
         }
-        // Callers that repeat a refused call may also run into the limit per minute, which is the lesser news.
+        // Callers that retry a rejected call may also hit the per-minute limit, which matters less than the daily one.
         guard isDaily || !known.isDaily, call.at >= known.last.at else { return }
         rejections[quota] = Rejection(start: known.start, last: call, isDaily: isDaily)
     }

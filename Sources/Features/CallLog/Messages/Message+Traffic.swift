@@ -3,7 +3,7 @@ package import KeeperCore
 package import Localization
 import Storage
 
-/// What is said about the call log, the usage and the alarms that follow from calls.
+/// Alarms about the call log, the usage statistics and failing calls.
 extension Alarm {
     /// WeChat rejects a path because it was called too often: today, or else in this minute or hour.
     package static func quotaUsedUp(_ calls: FailedCalls, isDaily: Bool) -> Alarm {
@@ -102,7 +102,7 @@ extension Message {
         ).about(calls)
     }
 
-    /// - Parameter node: nil in that node's own log.
+    /// Pass nil for `node` in that node's own log.
     package static func callsUnrecorded(on node: NodeName?, because error: StoreError) -> Message {
         let cause = error.message(for: feature)
         return Message(
@@ -132,7 +132,7 @@ extension Message {
         )
     }
 
-    /// - Parameter example: a value that would do.
+    /// `example` is a valid value.
     package static func badValue(name: String, example: String) -> Message {
         Message(
             code: "bad-value",
@@ -153,7 +153,7 @@ extension Message {
 }
 
 extension FailedCalls {
-    /// Nil if none is known.
+    /// Nil if no client is known.
     fileprivate var clientList: Localized? {
         let shares = clients.map { share in
             guard share.failed > 0 else {

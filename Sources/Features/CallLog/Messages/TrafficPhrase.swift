@@ -1,6 +1,6 @@
 package import Localization
 
-/// What the commands `calls` and `usage` say.
+/// The output of `wxkeeper calls` and `wxkeeper usage`.
 package enum TrafficPhrase {
     package static let callColumns = [
         Localized(en: "TIME", zh: "时间"),

@@ -9,7 +9,7 @@ package struct CallsDocument: Codable, Sendable {
     /// What the failures among them mean and what to do, by `explanationKey`.
     package var explanations: [String: String]
 
-    /// A `CallRecord`, which says what the members mean.
+    /// The JSON form of a `CallRecord`, which documents the fields.
     package struct Call: Codable, Hashable, Sendable {
         /// In RFC 3339.
         package var at: String
@@ -23,7 +23,7 @@ package struct CallsDocument: Codable, Sendable {
         package var ms: Int
         package var error: String?
 
-        /// Our own refusals borrow WeChat's errcodes, so `error` says more.
+        /// Our own rejections reuse WeChat's errcodes, so `error` is more specific.
         package var explanationKey: String { error ?? String(errcode) }
     }
 

@@ -4,9 +4,9 @@ import Basics
 package struct UsageDocument: Codable, Sendable {
     /// The day in Beijing, as `2027-01-31`.
     package var day: String
-    /// The rows that were asked for, with most calls first.
+    /// The requested rows, with the most calls first.
     package var usage: [Row]
-    /// The whole day's totals, whatever was asked for: all 24 hours, and the clients with most calls first.
+    /// The whole day's totals regardless of the filters: all 24 hours, and the clients with the most calls first.
     package var hours: [Hour]
     package var clients: [ClientTotal]
 
@@ -22,7 +22,7 @@ package struct UsageDocument: Codable, Sendable {
         package var hour: Int
         package var calls: Int
         package var failed: Int
-        /// The part of `calls` that were reads.
+        /// How many of `calls` were reads.
         package var reads: Int
     }
 
@@ -43,7 +43,7 @@ package struct UsageDocument: Codable, Sendable {
                 Row(client: key.client, appid: key.app, path: key.path, calls: counts.calls, failed: counts.failed)
             )
         }
-        // The names keep rows with equal counts in their places from one answer to the next.
+        // Break ties by name, so that the order is stable between responses.
         rows.sort { (-$0.calls, $0.client, $0.appid, $0.path) < (-$1.calls, $1.client, $1.appid, $1.path) }
         usage = Array(rows.prefix(limit))
 

@@ -1,7 +1,7 @@
 import HTTPServer
 import Hummingbird
 
-/// The routes at which WeChat and WeCom call back.
+/// Handles callbacks from WeChat and WeCom.
 struct CallbackController: Sendable {
     let receiver: CallbackReceiver
 

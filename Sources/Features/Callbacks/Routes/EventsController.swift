@@ -6,18 +6,18 @@ import KeeperConfiguration
 import KeeperCore
 import KeeperNode
 
-/// The routes of subscribers that fetch their events.
+/// The routes for pull subscribers.
 struct EventsController: Sendable {
-    /// Load balancers often end a request that has been silent for a minute.
+    /// Load balancers often time out a request that has been idle for a minute.
     private static let maxWaitSeconds = 50
-    /// A node that is about to stop lets callers go, but not so fast that they spin.
+    /// A draining node ends long polls early, but not so fast that callers spin.
     private static let maxWaitWhileDraining = Duration.seconds(1)
     private static let maxAcknowledgedCount = 400
     private static let maxIDBytes = 64
 
     let broker: EventBroker
     let node: any NodeAPI
-    /// An answer may have a few megabytes, and holds its slot until the caller has read it.
+    /// A response may be a few megabytes, and holds its slot until the caller has read it.
     private let fetchSlots: Slots
     private let acknowledgementSlots: Slots
 
@@ -38,7 +38,7 @@ struct EventsController: Sendable {
             throw try context.requireClient().rejection(.subscriberNeedsOwnKeys(subscriber.id))
         }
         let wait = try Self.wait(in: context.query)
-        // The answer to HEAD has no body, so the events would only be kept from their subscriber.
+        // A response to HEAD has no body, so taking events would only withhold them from their subscriber.
         guard request.method == .get else { return Response(json: EventsDocument([], of: app.id)) }
 
         guard let slot = fetchSlots.take(for: try context.requireClient().id) else {
@@ -64,7 +64,7 @@ struct EventsController: Sendable {
     /// `POST /events/ack`.
     func acknowledge(_ request: Request, context: RouteContext) async throws(APIError) -> Response {
         let body = try await request.collectBody(maxBytes: RequestParameters.maxBodyBytes)
-        // The slot comes after the body, so that a slow client cannot hold it, and before the ids are decoded.
+        // Take the slot after reading the body, so that a slow client cannot hold it, but before decoding the ids.
         let slot = try context.takeSlot(in: acknowledgementSlots)
         defer { extendLifetime(slot) }
 

@@ -7,7 +7,7 @@ import KeeperCore
 import Localization
 import Logging
 
-/// Shows operators how the subscribers are doing, and lets them retry or discard a backlog.
+/// Shows operators the state of the subscribers, and lets them retry or discard a backlog.
 struct InboxController: Sendable {
     let broker: EventBroker
     let renderQueue: RenderQueue
@@ -53,9 +53,9 @@ struct InboxController: Sendable {
         return Response(json: result)
     }
 
-    /// One that has been removed, even with its app, may be named as long as events wait for it.
+    /// Finds the named subscriber, even if it or its app was removed, as long as events are waiting for it.
     ///
-    /// `corpid` tells it from a subscriber of the same name, if the app's name has passed to another corporation.
+    /// `corpid` distinguishes subscribers with the same name, if the app's name now belongs to another corporation.
     private func subscriber(namedIn request: Request, context: RouteContext) async throws(APIError) -> Subscriber.ID {
         let body = try await request.collectJSON(members: ["appid", "subscriber", "corpid"])
         let client = try context.requireClient()

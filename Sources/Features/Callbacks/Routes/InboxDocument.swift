@@ -4,7 +4,7 @@ import KeeperConfiguration
 import KeeperCore
 import Localization
 
-/// The body of `GET /inbox`; it has nothing of an event's content.
+/// The body of `GET /inbox`, which never includes an event's content.
 struct InboxDocument: Encodable {
     struct Row: Encodable {
         let appid: AppID
@@ -16,7 +16,7 @@ struct InboxDocument: Encodable {
         let client: String?
         let replies: String?
         let types: [String]?
-        /// It is no longer configured, but events still wait for it.
+        /// Whether the subscriber is no longer configured, but still has events waiting.
         let removed: Bool
         /// Why it cannot fetch its events.
         let problem: String?
@@ -42,10 +42,10 @@ struct InboxDocument: Encodable {
 
     private static let maxRows = 1000
 
-    /// What this node's outbox takes of `node.inbox-size`.
+    /// How much of `node.inbox-size` this node's outbox uses.
     let bytes: Int
     let maxBytes: Int
-    /// What the queues take of their budget in Redis.
+    /// How much of their budget in Redis the queues use.
     let queueBytes: Int?
     let maxQueueBytes: Int?
     /// How many of a cluster's events exist only on a node's disk.

@@ -5,7 +5,7 @@ import HTTPTypes
 import Hummingbird
 import KeeperConfiguration
 
-/// Lets people log in to the page with a key, so that the browser keeps a cookie and never the key.
+/// Lets users log in to the console with a key, so that the browser stores a cookie and never the key.
 struct LoginController: Sendable {
     let sessions: Sessions
 
@@ -25,9 +25,9 @@ struct LoginController: Sendable {
         return response
     }
 
-    /// `POST /logout`: has the browser forget the cookie.
+    /// `POST /logout`: tells the browser to delete the cookie.
     ///
-    /// A copy of it works until it expires or its key ends.
+    /// A copy of the cookie keeps working until it expires, or until its key expires or is revoked.
     func logOut(_ request: Request, context: RouteContext) throws(APIError) -> Response {
         try refuseOtherSites(request)
         var response = Response(json: [String: String]())
@@ -39,13 +39,13 @@ struct LoginController: Sendable {
         if request.initiator == .otherSite { throw APIError(.forbidden, .crossSite) }
     }
 
-    /// It names no `Path`, so that the browser takes the page's folder, which a proxy may have put below a prefix.
+    /// Omits `Path`, so that the browser uses the console's folder, which a proxy may have put under a prefix.
     private func header(_ value: String, maxAge: Int, for request: Request, _ context: RouteContext) -> String {
         let header = "\(Sessions.cookieName)=\(value); Max-Age=\(maxAge); HttpOnly; SameSite=Strict"
         return isOverTLS(request, context) ? header + "; Secure" : header
     }
 
-    /// Whether the browser uses TLS, which a proxy in between may have ended or begun.
+    /// Whether the browser uses TLS, which a proxy in between may have terminated or added.
     private func isOverTLS(_ request: Request, _ context: RouteContext) -> Bool {
         if let page = request.headers[.origin] { return page.hasPrefix("https://") }
         if let scheme = request.headers[.xForwardedProto] { return scheme == "https" }

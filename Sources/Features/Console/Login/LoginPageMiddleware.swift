@@ -2,9 +2,9 @@ import HTTPServer
 import HTTPTypes
 import Hummingbird
 
-/// Gives a browser the page even without a session, because the page has the form to log in with.
+/// Serves the console's page even without a session, because the page contains the login form.
 ///
-/// The page holds no data, and the status is 401 all the same.
+/// The page contains no data, and the status is still 401.
 struct LoginPageMiddleware: RouterMiddleware {
     @concurrent
     func handle(

@@ -1,6 +1,6 @@
 package import Localization
 
-/// What operators read on the status page, and in answer to their commands.
+/// Messages for operators, in the console and in responses to their commands.
 extension Message {
     // MARK: Concerns that raise no alarm
 

@@ -22,13 +22,13 @@ struct CredentialSelection {
     private static let maxPageNumber = 1_000_000
     private static let maxPageSize = 1000
 
-    /// Part of an appid or a name, or a whole errcode; in lowercase UTF-8.
+    /// Part of an appid or a name, or a whole errcode, in lowercase UTF-8.
     private let search: [UInt8]
     private let sortKey: SortKey
     private let pageNumber: Int
     private let pageSize: Int
 
-    /// Reads the query; throws 400 for a value that is not allowed.
+    /// Parses the query, and throws 400 for an invalid value.
     init(_ query: RequestParameters) throws(APIError) {
         let searchText = String(utf8: (query["search"] ?? "").utf8.prefix(Self.maxSearchBytes))
         search = Array(searchText.lowercased().utf8)
@@ -37,8 +37,9 @@ struct CredentialSelection {
         pageSize = try query.number("limit", max: Self.maxPageSize) ?? Self.maxPageSize
     }
 
-    /// The selected page, or the last one if there are not that many.
-    /// - Parameter alarmed: those that a concern names; their token may be healthy while their calls fail.
+    /// Returns the selected page, or the last one if there are not that many.
+    ///
+    /// `alarmed` has the credentials that a concern names, whose tokens may be healthy while their calls fail.
     func page(
         of credentials: [CredentialStatus],
         alarmed: Set<CredentialID>,

@@ -2,7 +2,7 @@ import KeeperCore
 package import KeeperNode
 import Localization
 
-/// The body of `GET /history`: who led, what became of tokens and who changed what, newest first.
+/// The body of `GET /history`: leadership changes, token events and who changed what, newest first.
 package struct HistoryDocument: Codable, Sendable {
     package var terms: [Entry]
     package var rotations: [Entry]

@@ -96,7 +96,7 @@ struct StatusBuilder {
 
     private func peer(from seen: SeenMember) -> StatusDocument.Peer {
         let member = seen.member
-        // While the store is away, its entry for this node misses every reload.
+        // While the store is unavailable, its entry for this node does not reflect reloads.
         let facts = member.incarnation == me.incarnation ? me : member
         let differences = snapshot.node.comparison.alarmsByPeer[member.name, default: []]
         return StatusDocument.Peer(

@@ -6,13 +6,13 @@ package import TokenAPI
 /// It contains no token or secret, and its sentences are in the language of the request. The names of the properties,
 /// in snake case, are the keys that `openapi.yaml` promises.
 package struct StatusDocument: Codable, Sendable {
-    /// The level of the gravest concern.
+    /// The level of the most serious concern.
     package var level: Level
-    /// The gravest concern in one sentence, or that there is none.
+    /// One sentence that states the most serious concern, or that there is none.
     package var summary: String
-    /// What is wrong, gravest first; at most 20.
+    /// Up to 20 problems, the most serious first.
     package var concerns: [Concern]
-    /// `cluster.name`; nil for a single node.
+    /// `cluster.name`, or nil for a single node.
     package var cluster: String?
     package var node: AnsweringNode
     package var leader: String?
@@ -25,17 +25,17 @@ package struct StatusDocument: Codable, Sendable {
     /// The time since the store last confirmed the node's state, or nil if it never has.
     package var syncAgeMs: Int64?
     package var stale: Bool
-    /// The living nodes, including the one that answers.
+    /// The live nodes, including the responding node.
     package var nodes: [Peer]
-    /// Nodes that vanished without shutting down; they stay listed for a day.
+    /// Nodes that disappeared without shutting down, which stay listed for a day.
     package var nodesMissing: [Peer]
     package var counters: Counters
     /// One page of tokens and tickets.
     package var apps: [Credential]
     package var listing: Listing
-    /// Whether the node that answers sends alarms anywhere.
+    /// Whether the responding node has a webhook for alarms.
     package var hasWebhook: Bool
-    /// The id of the client that asked.
+    /// The id of the client that made the request.
     package var client: String
     /// Whether that client may use `/operate`.
     package var canOperate: Bool
@@ -59,11 +59,12 @@ package struct StatusDocument: Codable, Sendable {
         package var summary: String
         /// What to do about it.
         package var advice: String?
-        /// The first five of `appCount` apps; empty if the problem is with a node or with Redis.
+        /// The first five of `appCount` apps, or none if the problem is with a node or with Redis.
         package var apps: [Credential]
         package var appCount: Int
     }
 
+    /// The node that served this response.
     package struct AnsweringNode: Codable, Sendable {
         package var name: String
         package var address: String
@@ -79,17 +80,17 @@ package struct StatusDocument: Codable, Sendable {
         package var lastSeenMs: Int64
         /// `unfit` for a while after it failed to reach WeChat, otherwise `fit`.
         package var wechat: String
-        /// Whether its apps differ from those of the node that answers.
+        /// Whether its apps differ from those of the responding node.
         package var appsDiffer: Bool
-        /// Whether its clients differ from those of the node that answers.
+        /// Whether its clients differ from those of the responding node.
         package var clientsDiffer: Bool
         /// The version of wxkeeper that it runs.
         package var version: String?
-        /// A fingerprint of the apps and clients in its file; nodes that agree on them have the same.
+        /// A fingerprint of the apps and clients in its file, which is equal on nodes that agree on them.
         package var configuration: String?
         /// In RFC 3339, by its machine's clock.
         package var startedAt: String?
-        /// The last reload that succeeded; nil if there was none.
+        /// The time of the last successful reload, or nil if there was none.
         package var reloadedAt: String?
     }
 
@@ -113,7 +114,7 @@ package struct StatusDocument: Codable, Sendable {
         package var ageSeconds: Int64?
         /// Why the last call to WeChat failed.
         package var lastFailure: Cause?
-        /// A follower knows this only after WeChat has refused a call.
+        /// A follower knows this only after WeChat has rejected a call.
         package var nextAttemptSeconds: Int64?
         package var rotationsToday: Int
 
@@ -143,11 +144,11 @@ package struct StatusDocument: Codable, Sendable {
         package var limit: Int
     }
 
-    /// Figures of the node that answers, counted since it started.
+    /// The responding node's counters since it started.
     package struct Counters: Codable, Sendable {
         package var apps: Int
         package var unhealthyApps: Int
-        /// The time until the first token expires; zero if one is missing.
+        /// The time until the first token expires, or zero if one is missing.
         package var secondsLeft: Int64?
         /// Tokens and tickets served.
         package var reads: Int

@@ -1,7 +1,7 @@
 package import Basics
 package import Localization
 
-/// Why the gateway does not pass a call on to WeChat, or has no answer to it.
+/// Why the gateway did not forward a call to WeChat, or got no response to it.
 extension Message {
     // MARK: Passes and keys
 

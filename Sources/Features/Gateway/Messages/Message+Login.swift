@@ -1,7 +1,7 @@
 package import Basics
 package import Localization
 
-/// What the gateway says about users' logins, and about calls that carry no key.
+/// The gateway's messages about user logins and keyless calls.
 extension Message {
     package static func loginRepeatsParameter(client: String) -> Message {
         Message(
