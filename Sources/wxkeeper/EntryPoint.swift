@@ -5,12 +5,12 @@ import Glibc
 
 /// Prepares the process and runs the command in a task, which leaves the main thread free for `StopSignals`.
 ///
-/// Commands end with `_exit`, because exit handlers would tear down OpenSSL under the threads that still use it. Only
-/// the help and mistakes on the command line end with ArgumentParser's `exit`, before there are such threads.
+/// Commands end with `_exit`, because exit handlers would tear down OpenSSL while other threads still use it. Only help
+/// and usage errors end with ArgumentParser's `exit`, before any such threads exist.
 @main
 enum EntryPoint {
     static func main() {
-        // Both must come before the second thread. A heap per thread would make memory grow with the processors.
+        // Both must run before a second thread starts. With a heap per thread, memory would grow with the CPU count.
         clinux_forbid_new_privileges()
         mallopt(M_ARENA_MAX, 1)
 
@@ -20,7 +20,7 @@ enum EntryPoint {
 
         Task.detached { await runCommand() }
 
-        // `clinux_block_signals` has made the same test before `main`; the two must agree.
+        // `clinux_block_signals` made the same check before `main`, and the two must agree.
         let isServing = CommandLine.arguments.dropFirst().first == "serve"
         if isServing {
             StopSignals.handle()
@@ -42,7 +42,7 @@ enum EntryPoint {
         } catch let exitCode as ExitCode {
             _exit(exitCode.rawValue)
         } catch {
-            // ArgumentParser words the other errors, and prints the help, which it also throws.
+            // ArgumentParser formats the other errors. It also prints the help, which it throws as an error.
             guard let ownError = CommandError(describing: error) else { Wxkeeper.exit(withError: error) }
             exit(with: ownError)
         }

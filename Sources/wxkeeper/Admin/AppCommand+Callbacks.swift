@@ -6,7 +6,7 @@ import KeeperConfiguration
 import Localization
 
 extension AppCommand {
-    /// The keys of a callback; they are never arguments, which other users could see.
+    /// Options for a callback's keys, which are never passed as arguments because other users could see them.
     struct CallbackKeyOptions: ParsableArguments {
         @Option(help: ArgumentHelp(en: "The file with the Token.", zh: "存放 Token 的文件。"))
         var tokenFile: String?
@@ -43,7 +43,7 @@ extension AppCommand {
         func run() async throws {
             var callback = try keys.read()
             guard !callback.isEmpty else { throw CommandError(.usage, AdminPhrase.nothingToSet) }
-            // A key and plain mode exclude each other, so the one that is given replaces the other.
+            // A key and plain mode are mutually exclusive, so setting one removes the other.
             if keys.mode == "plain", keys.aesKeyFile == nil {
                 callback["aes-key"] = .null
             } else if keys.mode == nil, keys.aesKeyFile != nil {
@@ -104,7 +104,7 @@ extension AppCommand {
 
     private static let subscriberHelp = ArgumentHelp(en: "The subscriber's name.", zh: "订阅方的名称。")
 
-    /// Names the other subscribers, which keeps them as they are; fails if somebody changes the app meanwhile.
+    /// Replaces one subscriber, listing the others by name to keep them, and fails if the app changes concurrently.
     private static func replaceSubscriber(
         _ id: String,
         of appid: String,

@@ -2,7 +2,7 @@ import ArgumentParser
 import KeeperConfiguration
 import Localization
 
-/// The settings of an app apart from its secret; the node checks them.
+/// Options for an app's settings other than its secret, which the node validates.
 struct AppOptions: ParsableArguments {
     @Option(help: ArgumentHelp(en: "What people call it.", zh: "应用名称。"))
     var name: String?

@@ -2,7 +2,7 @@ import ArgumentParser
 import KeeperConfiguration
 import Localization
 
-/// The settings of a client; the node checks them.
+/// Options for a client's settings, which the node validates.
 struct ClientOptions: ParsableArguments {
     @Option(
         parsing: .upToNextOption,

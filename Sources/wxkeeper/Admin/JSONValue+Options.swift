@@ -1,7 +1,7 @@
 import KeeperConfiguration
 
 extension JSONValue {
-    /// The list that an option's values stand for; nil if the option was not given.
+    /// Creates a list from an option's values, or returns nil if the option was not given.
     init?(optionValues values: [String]) {
         guard !values.isEmpty else { return nil }
         self = .list(values.splitAtCommas.map(JSONValue.text))

@@ -2,7 +2,7 @@ import Basics
 import CurlClient
 import KeeperConfiguration
 
-/// What the answers to all changes have in common.
+/// The fields that the responses to all changes share.
 struct ChangeReply: Decodable {
     let pending: [String]
 }

@@ -4,7 +4,7 @@ import Glibc
 import KeeperConfiguration
 import Localization
 
-/// Where a new AppSecret comes from; it is never an argument, which other users could see.
+/// Options for reading a new AppSecret, which is never passed as an argument because other users could see it.
 struct SecretOptions: ParsableArguments {
     @Option(help: ArgumentHelp(en: "The file with the AppSecret.", zh: "存放 AppSecret 的文件。"))
     var secretFile: String?
@@ -17,7 +17,7 @@ struct SecretOptions: ParsableArguments {
     )
     var force = false
 
-    /// Reads the file if there is one, or else asks a person, or else reads standard input.
+    /// Reads the secret from the file if one was given, or else from a terminal prompt or standard input.
     func read() throws -> JSONValue {
         let isTerminal = isatty(STDIN_FILENO) == 1
         let file = secretFile ?? (isTerminal ? nil : "-")

@@ -2,7 +2,7 @@ import ArgumentParser
 import KeeperConfiguration
 import Localization
 
-/// Lets `client set` and `app set` take settings away.
+/// Lets `client set` and `app set` remove settings.
 struct UnsetOption: ParsableArguments {
     @Option(
         parsing: .upToNextOption,
@@ -10,7 +10,7 @@ struct UnsetOption: ParsableArguments {
     )
     var unset: [String] = []
 
-    /// Adds a null for each setting to unset; throws if there is nothing to change.
+    /// Adds a null for each setting to unset, and throws if there is nothing to change.
     func patch(with settings: [String: JSONValue]) throws(CommandError) -> [String: JSONValue] {
         var patch = settings
         for key in unset.splitAtCommas where patch[key] == nil {

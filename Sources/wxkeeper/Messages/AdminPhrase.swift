@@ -1,6 +1,6 @@
 package import Localization
 
-/// What `wxkeeper client` and `wxkeeper app` say.
+/// The output of `wxkeeper client` and `wxkeeper app`.
 package enum AdminPhrase {
     package static func pending(nodes: [String]) -> Localized {
         let list = nodes.joined(separator: ", ")
@@ -33,7 +33,7 @@ package enum AdminPhrase {
         Localized(en: "Changed client \(id).", zh: "已修改客户端 \(id)。")
     }
 
-    /// `oldKeyEnd` is nil if the old key has ended at once.
+    /// `oldKeyEnd` is nil if the old key was revoked immediately.
     package static func rotatedKey(of id: String, oldKeyEnd: String?) -> Localized {
         let old = oldKeyEnd.map { Localized(en: "works until \($0)", zh: "将在 \($0) 失效") }
         let fate = old ?? Localized(en: "has ended", zh: "已失效")

@@ -2,7 +2,7 @@ package import Basics
 package import KeeperCore
 package import Localization
 
-/// What `wxkeeper check` says.
+/// The output of `wxkeeper check`.
 package enum CheckPhrase {
     // MARK: The summary
 

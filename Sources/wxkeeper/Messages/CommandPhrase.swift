@@ -1,7 +1,7 @@
 package import Basics
 package import Localization
 
-/// What any command may say about its process, its files and its keys.
+/// Messages about the process, files and keys that all commands share.
 package enum CommandPhrase {
     package static let warningLabel = Localized(en: "warning: ", zh: "警告：")
 
@@ -13,7 +13,7 @@ package enum CommandPhrase {
         zh: "无法创建线程：请把 Docker 升级到 20.10.10 或更高版本（旧版本会拦截 clone3），或调高进程数上限"
     )
 
-    /// Blames an option, such as `--id`, or a variable.
+    /// Attributes an error to an option, such as `--id`, or to an environment variable.
     package static func mistake(in option: String, _ mistake: Localized) -> Localized {
         Localized(en: "\(option): \(mistake)", zh: "\(option): \(mistake)")
     }
@@ -23,7 +23,7 @@ package enum CommandPhrase {
         zh: "只能使用字母、数字、点、横线和下划线，最多 64 个字符"
     )
 
-    /// Follows our own words about an error, on a line of its own.
+    /// Quotes Redis's reply on a separate line, after our own error message.
     package static func redisSaid(_ reply: String) -> Localized {
         Localized(en: "\n  Redis said: \(verbatim: reply)", zh: "\n  Redis 的原始报错：\(verbatim: reply)")
     }

@@ -1,6 +1,6 @@
 package import Localization
 
-/// What `wxkeeper init` asks and says.
+/// The prompts and output of `wxkeeper init`.
 package enum InitPhrase {
     // MARK: Questions, each with the rule that is shown after a wrong answer
 

@@ -1,6 +1,6 @@
 package import Localization
 
-/// What `wxkeeper listen` says.
+/// The output of `wxkeeper listen`.
 package enum ListenPhrase {
     package static func started(appid: String, url: String) -> Localized {
         Localized(

@@ -86,7 +86,7 @@ extension Message {
         )
     }
 
-    /// `node` is for the alarm, which other nodes show too; the node's own log leaves it out.
+    /// Pass `node` for the alarm, which other nodes also show, and omit it for the node's own log.
     package static func reloadFailed(on node: NodeName? = nil, cause: Message) -> Message {
         Message(
             code: "reload-failed",
@@ -99,9 +99,9 @@ extension Message {
         )
     }
 
-    /// One mistake in the configuration that a reload has found, as a line for the log.
+    /// A log line for one configuration error that a reload found.
     ///
-    /// It is not cut like other strings, because the remedy comes at its end.
+    /// Unlike other strings it is not truncated, because the advice comes at the end.
     package static func reloadFailed(mistake: String) -> Message {
         let cause = Message(
             code: "reload-mistakes",

@@ -1,6 +1,6 @@
 package import Localization
 
-/// What `wxkeeper reload` says by itself; the node words its own verdict.
+/// The output of `wxkeeper reload`, apart from the result, which the node formats.
 package enum ReloadPhrase {
     package static func noNode(socket: String) -> Localized {
         Localized(

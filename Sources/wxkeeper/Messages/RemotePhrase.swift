@@ -1,6 +1,6 @@
 package import Localization
 
-/// What the commands say that ask a running node over HTTP.
+/// The output of the commands that call a running node over HTTP.
 package enum RemotePhrase {
     package static let noKey = Localized(
         en: "no client key: use --key-file or set WXKEEPER_KEY",

@@ -23,7 +23,7 @@ struct ReloadCommand: AsyncParsableCommand {
         ).translated
     )
 
-    /// Longer than the node takes to give up on its files, and shorter than systemd waits for a reload.
+    /// Longer than the node's timeout for reading its files, and shorter than systemd's timeout for a reload.
     private static let timeout = Reloader.readTimeout + .seconds(15)
 
     @OptionGroup var config: ConfigOption
@@ -34,7 +34,7 @@ struct ReloadCommand: AsyncParsableCommand {
         do {
             stateFolder = try Configuration.stateFolder(file: config.file, environment: environment)
         } catch {
-            // The node should raise its alarm for a broken file, so we look for it where it is by default.
+            // The node should still raise its alarm for a broken file, so look for it in the default state folder.
             let defaultFolder = try Configuration.stateFolder(file: nil, environment: environment)
             guard let verdict = try? await requestReload(in: defaultFolder) else { throw error }
             return try report(verdict, otherwise: error)

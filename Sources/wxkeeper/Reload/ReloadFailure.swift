@@ -2,12 +2,12 @@ package import KeeperCore
 
 /// Why a node has kept its previous configuration.
 package enum ReloadFailure: Hashable, Sendable {
-    /// The place is the file, line and key of the first mistake.
+    /// `firstPlace` is the file, line and key of the first error.
     case mistakes(firstPlace: Excerpt, count: Int)
-    /// Reading the files did not end.
+    /// Reading the files timed out.
     case timedOut(after: Duration)
     /// The new configuration would lock every caller out.
     case noClients
-    /// The new configuration has the name of this item, which was added at run time, or one of its mirrors.
+    /// The new configuration uses the name, or one of the mirrors, of this item that was added at run time.
     case conflict(Inventory.Item)
 }

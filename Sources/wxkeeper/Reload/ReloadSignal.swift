@@ -2,9 +2,9 @@ import Localization
 import ServiceLifecycle
 import UnixSignals
 
-/// Reloads on SIGHUP; several that arrive during a reload count as one.
+/// Reloads on SIGHUP, coalescing the signals that arrive during a reload.
 ///
-/// The signal is blocked before `main` (see CLinux), so one that comes early waits for this service.
+/// The signal is blocked before `main` (see CLinux), so an early one stays pending until this service starts.
 struct ReloadSignal: Service {
     let reloader: Reloader
 

@@ -18,7 +18,7 @@ enum ReloadSocket {
         stateFolder + "/reload.sock"
     }
 
-    /// A form of a configuration's path that is the same however the path is spelled.
+    /// Returns a canonical form of a configuration file's path.
     static func identity(ofFile path: String?) -> String? {
         path.map { URL(filePath: $0).absoluteURL.resolvingSymlinksInPath().path }
     }
@@ -38,7 +38,7 @@ enum ReloadSocket {
     }
 }
 
-/// Passes on everything that the peer has sent, once, when it stops sending.
+/// Buffers the peer's data, and delivers it in one piece when the peer stops sending.
 private final class MessageCollector: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
 

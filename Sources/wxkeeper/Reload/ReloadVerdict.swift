@@ -1,8 +1,8 @@
-/// What a node answers to `wxkeeper reload`, already in the caller's language.
+/// A node's response to `wxkeeper reload`, already in the caller's language.
 enum ReloadVerdict: Codable, Sendable {
     case applied(summary: String, warnings: [String])
     /// Nothing has changed.
     case refused(reasons: [String])
-    /// The node was started with another configuration than the one in the request, and has not reloaded.
+    /// The node was started with a different configuration file than the request names, and did not reload.
     case otherFile
 }

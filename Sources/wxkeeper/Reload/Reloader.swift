@@ -15,11 +15,11 @@ final class Reloader: Service {
         let reply: AsyncStream<ReloadVerdict>.Continuation
     }
 
-    /// A file on a disk that hangs must not block every later reload, nor go unnoticed.
+    /// A hung disk must not block all later reloads or go unnoticed.
     static let readTimeout = Duration.seconds(30)
-    /// No more mistakes than this, and no more warnings, are logged or sent to the command.
+    /// The maximum number of errors, and separately of warnings, that are logged or sent to the command.
     private static let maxProblems = 1000
-    /// The alarm names the place of the first mistake, and has to fit into the node's entry in Redis.
+    /// The alarm includes the location of the first error, and has to fit into the node's entry in Redis.
     private static let maxPlaceBytes = 160
 
     private let source: ConfigOption
@@ -29,7 +29,7 @@ final class Reloader: Service {
     private let startedWithClients: Bool
     private let logger: Logger
 
-    /// Holds two at most, because `ReloadSignal` and `ReloadListener` each wait for their answer.
+    /// Holds at most two requests, because `ReloadSignal` and `ReloadListener` each wait for their result.
     private let requests = AsyncStream.makeStream(of: Request.self)
     /// Has no elements, and finishes when the node has started.
     private let startUp = AsyncStream.makeStream(of: Never.self)
@@ -55,7 +55,7 @@ final class Reloader: Service {
         startUp.continuation.finish()
     }
 
-    /// Returns once the node has applied or refused its files, and throws only if the task is cancelled.
+    /// Returns once the node has applied or rejected its files, and throws only if the task is cancelled.
     @discardableResult
     func reload(answeringIn language: Language) async throws -> ReloadVerdict {
         let (verdicts, reply) = AsyncStream.makeStream(of: ReloadVerdict.self)
@@ -70,7 +70,7 @@ final class Reloader: Service {
         for await _ in startUp.stream {}
         try Task.checkCancellation()
 
-        // A file that is only half written must not lock everybody out, or bring the default key back.
+        // A partly written file must not lock out all clients, or re-enable the default key.
         var requiresClients = startedWithClients
 
         for await request in requests.stream {
@@ -135,7 +135,7 @@ final class Reloader: Service {
             logger.log(.reloadFailed(mistake: "\(problem)"))
         }
 
-        // The end of a place has the line and the key, which say more than the beginning of a long path.
+        // Keep the end of the location, because the line and the key say more than the start of a long path.
         let firstPlace = problems.first?.place.withoutControls() ?? ""
         let shortened = String(utf8: firstPlace.utf8.suffix(Self.maxPlaceBytes))
         activeConfiguration.noteFailedReload(.mistakes(firstPlace: Excerpt(shortened), count: problems.count))

@@ -45,7 +45,7 @@ struct CallsCommand: AsyncParsableCommand {
 
         var known = try await fetch(limit: max(limit, Self.followLimit))
         try printAsTheyCame(Array(known.prefix(max(limit, 0))))
-        // Once the node has answered, we go on following through its restarts.
+        // After the first response, keep following even if the node restarts.
         while true {
             try await Task.sleep(for: .seconds(1))
             let latest: [CallsDocument.Call]
@@ -77,7 +77,7 @@ struct CallsCommand: AsyncParsableCommand {
         return document.calls
     }
 
-    /// Times would not do, because another node's calls may arrive late; and two calls may be alike in everything.
+    /// Timestamps are not enough, because another node's calls may arrive late, and two calls may be identical.
     private static func calls(
         in latest: [CallsDocument.Call],
         butNotIn known: [CallsDocument.Call]

@@ -20,7 +20,7 @@ struct ListenCommand: AsyncParsableCommand {
     private static let deliveryTimeout = Duration.seconds(60)
     /// How often we check whether the next event may be sent.
     private static let turnPollPeriod = Duration.milliseconds(5)
-    /// The node has refused the key, the app or the request, and would do so again.
+    /// These mean that the node rejected the key, the app or the request, so retrying is pointless.
     private static let finalStatuses = [400, 401, 403, 404]
 
     @Argument(help: ArgumentHelp(en: "The app.", zh: "应用的 appid。")) var appid: String
@@ -34,7 +34,7 @@ struct ListenCommand: AsyncParsableCommand {
         let target = try targetURL()
         // A development server with one thread would wait on our idle connection, and accept no other.
         let program = CurlClient(usesKeepAlive: false)
-        // The first answer comes at once, so a wrong key is reported before we claim to be listening.
+        // The first fetch returns immediately, so a wrong key is reported before we claim to be listening.
         var events = try await fetch(waiting: .zero)
         Terminal.error(ListenPhrase.started(appid: appid, url: "\(target)").translated)
 
@@ -73,14 +73,14 @@ struct ListenCommand: AsyncParsableCommand {
         return document.events
     }
 
-    /// The node hands an event out again after a minute, when a slow program may still be working on it.
+    /// The node redelivers an event after a minute, when a slow program may still be working on it.
     private func fetch(skipping openIDs: Set<String>) async throws -> [EventsDocument.Event] {
-        // An open event that fails during a long wait would be skipped although it is due, and stay away for a minute.
+        // An open event that fails during a long poll would be skipped although it is due, and be delayed by a minute.
         let wait = openIDs.isEmpty ? Self.wait : .seconds(1)
         return try await fetch(waiting: wait).filter { !openIDs.contains($0.id) }
     }
 
-    /// Returns once the request has begun to leave, and so waits while the program is not running.
+    /// Returns once the request starts to be sent, and so waits while the program is not running.
     private func send(_ request: CurlRequest, with program: CurlClient) async throws -> CurlStream {
         var pause = Pause()
         while true {
@@ -89,7 +89,7 @@ struct ListenCommand: AsyncParsableCommand {
         }
     }
 
-    /// Prints a line, which has nothing of the event's content; `status` is nil if the program has not answered.
+    /// Prints a line without the event's content, where `status` is nil if the program did not respond.
     private func finish(_ event: EventsDocument.Event, status: Int?, notingIn open: OpenEvents) throws {
         let isDelivered = status.map((200..<300).contains) ?? false
         open.finish(event.id, isDelivered: isDelivered)
@@ -104,7 +104,7 @@ struct ListenCommand: AsyncParsableCommand {
         try Terminal.print(node.output.json ? String(utf8: JSON.encode(fields)) : words.joined(separator: "  "))
     }
 
-    /// The node may be far away, so no event waits for the acknowledgement of the one before it.
+    /// Acknowledges events in the background, so that latency to the node does not delay the next event.
     private func keepAcknowledging(_ open: OpenEvents) async throws {
         while true {
             let ids = open.delivered(upTo: EventBroker.maxFetchCount)
@@ -118,7 +118,7 @@ struct ListenCommand: AsyncParsableCommand {
         }
     }
 
-    /// Repeats a request while the node, or its Redis, is away.
+    /// Retries a request while the node or its Redis is unavailable.
     private func askNode<Body: Decodable>(_ send: () async throws -> CurlResponse) async throws -> Body {
         var pause = Pause()
         while true {
@@ -164,17 +164,17 @@ private final class OpenEvents: Sendable {
 
     private let state = Mutex(State())
 
-    /// Those that have gone to the program.
+    /// The events that have been sent to the program.
     var sentIDs: Set<String> { state.withLock { $0.underWay.union($0.delivered) } }
 
-    /// Whether all have gone to the program, and it could take another.
+    /// Whether all events have been sent to the program, and it has room for another.
     var needsMore: Bool { state.withLock { $0.window.room > 0 } }
 
     func add(_ deliveries: [Delivery]) {
         state.withLock { $0.window.add(deliveries, receivedAt: \.receivedAt, at: .now) }
     }
 
-    /// The one whose turn it is, if any.
+    /// Returns the next event that may be sent, if any.
     func next() -> Delivery? {
         state.withLock { state in
             guard let delivery = state.window.next(at: .now) else { return nil }
@@ -202,7 +202,7 @@ private final class OpenEvents: Sendable {
     }
 }
 
-/// Waits a second between tries, and says why only the first time.
+/// Waits a second between attempts, and prints the reason only the first time.
 private struct Pause {
     private var hasWarned = false
 

@@ -4,7 +4,9 @@ import CurlClient
 import KeeperConfiguration
 import Localization
 
-/// How a command reaches a running node over HTTP; the key is never an argument, which other users could see.
+/// Options for reaching a running node over HTTP.
+///
+/// The key is never passed as an argument, because other users could see it.
 struct RemoteOptions: ParsableArguments {
     private static let getTimeout = Duration.seconds(10)
     /// The node may have to wait for a leader, and for WeChat.
@@ -26,8 +28,9 @@ struct RemoteOptions: ParsableArguments {
 
     @OptionGroup var output: OutputOption
 
-    /// Sends a GET; parameters that are nil are left out.
-    /// - Parameter wait: how long the node may hold the request on purpose.
+    /// Sends a GET request, omitting parameters that are nil.
+    ///
+    /// `wait` is how long the node may hold the request as a long poll.
     func get(
         _ path: String,
         query: KeyValuePairs<String, String?> = [:],
@@ -53,7 +56,7 @@ struct RemoteOptions: ParsableArguments {
         try await change("POST", path, body: JSON.encode(body))
     }
 
-    /// Sends a request that changes something, once; the body is JSON.
+    /// Sends a request that changes something, with a JSON body and without retrying.
     func change(
         _ method: String,
         _ path: String,
@@ -73,15 +76,15 @@ struct RemoteOptions: ParsableArguments {
         return try await send(request, to: node, timeout: Self.changeTimeout)
     }
 
-    /// Prints the response as it is with `--json`, or else as `describe` words its body.
+    /// Prints the raw response with `--json`, or else the text that `describe` returns for its body.
     ///
-    /// - Throws: The node's error, or one that says that the response is not a node's.
+    /// - Throws: The node's error, or an error saying that the response did not come from a node.
     func print<Body: Decodable>(_ response: CurlResponse, describe: (Body) -> String) throws(CommandError) {
         let body: Body = try body(of: response)
         try Terminal.print(output.json ? response.text.trimmed : describe(body))
     }
 
-    /// Decodes the body of a response; throws like `print`.
+    /// Decodes the body of a response, and throws the same errors as `print`.
     func body<Body: Decodable>(of response: CurlResponse) throws(CommandError) -> Body {
         guard response.status == 200, let body = try? JSON.decode(Body.self, from: response.body, snakeCase: true)
         else { throw error(in: response) }
@@ -122,7 +125,7 @@ struct RemoteOptions: ParsableArguments {
             return try Secret(word: key.trimmed, source: "WXKEEPER_KEY")
         }
 
-        // The key that a node has made on this machine is never sent to another.
+        // Never send the key that a local node generated to another machine.
         let usualStateFolder = NodeSettings.defaultState(ProcessEnvironment.variables)
         let stateFolder = ProcessEnvironment.value(of: "WXKEEPER_STATE") ?? usualStateFolder
         let defaultKey = DefaultKey(path.hasPrefix("/admin/") ? .admin : .programs, stateFolder: stateFolder)

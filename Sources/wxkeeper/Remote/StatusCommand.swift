@@ -22,7 +22,7 @@ struct StatusCommand: AsyncParsableCommand {
     func run() async throws {
         try await show()
 
-        // Once the node has answered, we go on watching through its restarts.
+        // After the first response, keep watching even if the node restarts.
         while watch {
             try await Task.sleep(for: .seconds(1))
             do {

@@ -44,7 +44,7 @@ extension StatusDocument {
     private func role(of peer: Peer) -> Localized {
         if peer.leader { return RemotePhrase.leader }
 
-        // Without Redis, the list is only what the node last saw. The others may lead by now, or be gone.
+        // Without Redis the list may be stale: another node may be the leader by now, or be gone.
         let isWithoutRedis = stale || redis == .unreachable || redis == .refusing
         return isWithoutRedis ? RemotePhrase.roleUnknown : RemotePhrase.follower
     }

@@ -7,13 +7,13 @@ import KeeperNode
 import KeeperStore
 import Synchronization
 
-/// The configuration that is in force, and the only way to change it while the node runs.
+/// The configuration in effect, and the only way to change it while the node runs.
 ///
-/// Reloads and renewals of certificates come from different tasks. Each passes its change on while it holds the lock,
-/// so neither can undo the other's.
+/// Reloads and certificate renewals run in different tasks. Each applies its change while holding the lock, so neither
+/// can undo the other's.
 final class ActiveConfiguration: Sendable {
     private struct State {
-        /// Its certificates are those from the start; the ones in use are in `certificates`.
+        /// Holds the certificates from startup, while `certificates` has the ones in use.
         var configuration: Configuration
         /// Has the same roles for as long as the node runs, because turning TLS on or off needs a restart.
         var certificates: [CertificateRole: LoadedCertificates]
@@ -36,7 +36,7 @@ final class ActiveConfiguration: Sendable {
 
     // MARK: Reloading
 
-    /// Applies the apps, clients and certificates of `next`, and clears the alarm about a reload that failed.
+    /// Applies the apps, clients and certificates of `next`, and clears the alarm about a failed reload.
     ///
     /// - Returns: An alarm for each role whose previous certificates had to stay in use.
     func apply(_ next: Configuration) async -> [Alarm] {
@@ -66,7 +66,7 @@ final class ActiveConfiguration: Sendable {
         node.alarmBoard.set([alarm], from: Self.alarmSource)
     }
 
-    /// The sections in which `next` differs by more than `apply` can change.
+    /// Returns the sections in which `next` has changes that `apply` cannot make.
     func sectionsNeedingRestart(for next: Configuration) -> [String] {
         state.withLock { $0.configuration.sectionsNeedingRestart(for: next) }
     }

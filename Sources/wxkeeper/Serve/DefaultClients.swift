@@ -5,7 +5,7 @@ import KeeperCore
 import Localization
 import Logging
 
-/// Lets a node that was started without clients be used with the `DefaultKey`s; for any other node it does nothing.
+/// Adds clients for the `DefaultKey`s to a node that was started without any, and does nothing otherwise.
 struct DefaultClients {
     private var programs: Client?
     private var admin: Client?
@@ -17,7 +17,7 @@ struct DefaultClients {
         self.hasFile = hasFile
         let programsKey = DefaultKey(.programs, stateFolder: configuration.node.state)
         let adminKey = DefaultKey(.admin, stateFolder: configuration.node.state)
-        // The nodes of a cluster would each make other keys. But a single node that joins one keeps those that it has.
+        // Each node of a cluster would generate different keys. A single node that joins one keeps its existing keys.
         let mayCreate = configuration.cluster == nil
 
         if lacksAdmin(configuration), mayCreate || adminKey.exists {
@@ -52,7 +52,7 @@ struct DefaultClients {
         hasFile ? configuration.clients.isEmpty : !configuration.clients.contains { $0.can(.admin) }
     }
 
-    /// Warns if a key on the disk no longer works; it reads that disk, and so may block.
+    /// Warns if a key on disk no longer works, and may block while it reads the disk.
     static func warnIfKeyIsUnused(in configuration: Configuration, logger: Logger) {
         let key = DefaultKey(.programs, stateFolder: configuration.node.state)
         if isUnused(key, by: configuration.clients) {
@@ -64,7 +64,7 @@ struct DefaultClients {
     func printGreeting() {
         guard let greeting else { return }
 
-        // Writing blocks if nobody reads standard output.
+        // Writing blocks if nothing is reading standard output.
         _ = startThread { try? Terminal.print(greeting) }
     }
 

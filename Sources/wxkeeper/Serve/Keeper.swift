@@ -17,20 +17,20 @@ import ServiceLifecycle
 struct Keeper {
     private typealias GroupMember = ServiceGroupConfiguration.ServiceConfiguration
 
-    /// What a shutdown may take beyond the waits that the configuration sets.
+    /// Extra time for a shutdown, on top of the configured waits.
     private static let shutdownMargin = Duration.seconds(15)
 
     private let node: NodeService
     private let server: KeeperServer
     private let activeConfiguration: ActiveConfiguration
     private let reloader: Reloader
-    /// Nil if the system does not allow it.
+    /// Nil if the socket could not be created.
     private let reloadListener: ReloadListener?
     private let drain: Duration
     private let shutdownTimeout: Duration
     private let logger: Logger
 
-    /// Opens the store, the registry and the reload socket; nothing else happens until `run`.
+    /// Opens the store, the registry and the reload socket, but does not start the node.
     ///
     /// - Throws: A `StoreError` if the state folder cannot be used, and `RegistryFile.Unusable`.
     init(
@@ -104,7 +104,7 @@ struct Keeper {
             logger.log(.noReloadSocket)
         }
 
-        // The handover waits for a call to WeChat that is under way, and the server for gateway calls.
+        // The handover waits for calls to WeChat that are in flight, and the server waits for gateway calls.
         drain = configuration.node.drain
         let callWaits = configuration.schedule.callTimeout + configuration.wechat.gatewayDrain
         shutdownTimeout = drain + callWaits + Self.shutdownMargin
@@ -113,7 +113,7 @@ struct Keeper {
 
     /// Runs the node until SIGTERM or SIGINT, and returns when it has shut down.
     ///
-    /// - Throws: If the server cannot listen; the lease is released first.
+    /// - Throws: If the server cannot listen, after releasing the lease.
     func run(onListening: @escaping @Sendable () -> Void) async throws {
         let stopRequests = StopSignals.stopRequests(timeout: shutdownTimeout, logger: logger)
         let handover = Handover(stopRequests: stopRequests, node: node, drain: drain, logger: logger)
@@ -152,7 +152,7 @@ struct Keeper {
         return services
     }
 
-    /// When such a service ends, for whatever reason, the others shut down in their order.
+    /// When an essential service ends for any reason, the others shut down in order.
     private func essential(_ service: some Service) -> GroupMember {
         GroupMember(
             service: service,

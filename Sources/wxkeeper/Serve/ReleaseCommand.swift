@@ -22,7 +22,7 @@ struct ReleaseCommand: AsyncParsableCommand {
     func run() async throws {
         let membership = try Configuration.membership(file: config.file, environment: ProcessEnvironment.variables)
 
-        // A single node has no lease that anybody else could be waiting for.
+        // A single node has no lease that another node could be waiting for.
         guard let membership else { return }
 
         // The secret is empty here, which is enough, because `release` encrypts and decrypts nothing.

@@ -60,7 +60,7 @@ struct ServeCommand: AsyncParsableCommand {
         umask(0o077)
         NIOSingletons.groupLoopCountSuggestion = eventLoops
 
-        // This comes before the first secret is read, and so before there is a log to complain to.
+        // This must run before the first secret is read, so there is no logger to report a failure to yet.
         var hasFailedToForbidDumps = false
         if !inspectable {
             hasFailedToForbidDumps = !forbidDumps()
@@ -82,8 +82,8 @@ struct ServeCommand: AsyncParsableCommand {
         } catch {
             let message = CommandError(describing: error)?.message ?? "\(error)"
             logger.critical("\(message)")
-            // The unit lists `Status.configuration` in `RestartPreventExitStatus=`. But an address may only be late at
-            // boot, so we exit with a status after which systemd tries again.
+            // The unit lists `Status.configuration` in `RestartPreventExitStatus=`. But an address may just not be up
+            // yet at boot, so we exit with a status that makes systemd retry.
             throw ExitCode.failure
         }
     }
@@ -111,7 +111,7 @@ struct ServeCommand: AsyncParsableCommand {
         }
     }
 
-    /// Raises the limit on open files as far as we may, and divides it between the features.
+    /// Raises the open file limit as far as allowed, and divides it among the features.
     private func makeBudget(for node: NodeSettings, logger: Logger) -> ResourceBudget {
         let descriptors = Int(clinux_raise_descriptor_limit())
         let budget = ResourceBudget(

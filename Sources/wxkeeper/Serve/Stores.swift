@@ -6,24 +6,26 @@ import KeeperStore
 import Logging
 import Storage
 
-/// Where a node keeps things: in a cluster mostly in Redis, and on a single node all in `node.state`.
+/// A node's storage, which is mostly Redis in a cluster, and only `node.state` on a single node.
 struct Stores {
     let tokens: any Store
     let traffic: any TrafficStore
     let registryCopy: RegistryFile
     /// Nil on a single node.
     let registryLog: RegistryLog?
-    /// The same as `tokens`; nil on a single node.
+    /// The same store as `tokens`, or nil on a single node.
     let redis: RedisStore?
 
     /// Has only the current secret.
     let keyring: Keyring
     /// Also decrypts what this node has stored under its earlier secrets.
     let eventKeyring: Keyring
-    /// What a node of a cluster had as a single node; the passes that it signed then go on working.
+    /// The secret that a cluster node had as a single node, which keeps the passes that it signed then valid.
     let formerSecret: Secret?
 
-    /// Connects to nothing yet; throws if another process has the folder, or a single node cannot use it.
+    /// Creates the stores without connecting to Redis.
+    ///
+    /// - Throws: If another process has locked the state folder, or a single node cannot use it.
     init(for configuration: Configuration, logger: Logger) throws(StoreError) {
         if let cluster = configuration.cluster {
             try StateFolder.lockUntilExit(configuration.node.state)

@@ -10,7 +10,7 @@ import Logging
 import Storage
 import WeChatAPI
 
-/// Tries what a node would do at its start, without disturbing one that is running.
+/// Tests what a node does at startup, without disturbing a running one.
 struct LiveCheck {
     private static let maxApps = 100
     private static let nodeTimeout = Duration.seconds(5)
@@ -59,7 +59,7 @@ struct LiveCheck {
         return CheckPhrase.alreadyRunning(configuration.node.id, on: address)
     }
 
-    /// Whether the program that has the port is a node with this name.
+    /// Whether the process that is using the port is a node with this name.
     private func isNodeRunning() async -> Bool {
         let node = configuration.node
         let request = CurlRequest(node.localURL.appending(path: "/livez"), caFile: node.peersCA)
@@ -133,7 +133,7 @@ struct LiveCheck {
         var failures: [CommandError] = []
         var uncheckedCount = configuration.apps.count
 
-        // Each further app at one of these would cost another timeout.
+        // Every further app on one of these servers would cost another timeout.
         var unreachableServers: Set<WeChatRoute.Destination> = []
 
         for app in configuration.apps.prefix(Self.maxApps) {
@@ -156,7 +156,7 @@ struct LiveCheck {
         return failures
     }
 
-    /// Success cannot name the address that WeChat sees, because WeChat tells it only when it refuses it.
+    /// Cannot report the address that WeChat sees on success, because WeChat reveals it only when it rejects it.
     private func checkSecret(of app: App, at weChat: WeChatAPI) async throws -> Localized {
         switch await weChat.verifySecret(of: app, before: .now + Self.weChatTimeout) {
         case .refused(let rejection):

@@ -4,7 +4,7 @@ import KeeperStore
 import Storage
 
 extension RedisInspection {
-    /// Inspects the Redis of a configuration, for a person who is waiting.
+    /// Inspects a configuration's Redis for an interactive command.
     init(_ cluster: ClusterSettings, hasMirrors: Bool) async throws(Failure) {
         try await self.init(
             cluster: cluster.name,

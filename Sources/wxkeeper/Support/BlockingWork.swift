@@ -2,10 +2,10 @@ import Basics
 import Dispatch
 import KeeperConfiguration
 
-/// Runs work that may block for ever, such as reading from a disk that hangs, on a thread of its own.
+/// Runs work that may block forever, such as reading from a hung disk, on its own thread.
 ///
-/// Such work cannot be interrupted. When the caller stops waiting, the thread is left behind and its result is dropped,
-/// so it holds up neither the cooperative pool nor the shutdown.
+/// Such work cannot be interrupted. When the caller stops waiting, the thread is abandoned and its result is dropped,
+/// so it blocks neither the cooperative pool nor the shutdown.
 enum BlockingWork {
     /// Waits for the result of `work`, and throws only if the task is cancelled.
     static func run<Value: Sendable>(_ work: @escaping @Sendable () -> Value) async throws -> Value {
@@ -13,7 +13,7 @@ enum BlockingWork {
         let job: @Sendable () -> Void = { continuation.yield(work()) }
 
         if !startThread(job) {
-            // At the limit on processes, we borrow a thread that exists already.
+            // If the process limit is reached, borrow an existing thread.
             DispatchQueue.global().async(execute: job)
         }
 

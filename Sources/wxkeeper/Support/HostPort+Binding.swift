@@ -4,7 +4,7 @@ import Glibc
 import NIOCore
 
 extension HostPort {
-    /// Why a server could not listen here; nil if it could.
+    /// Returns why a server could not listen on this address, or nil if it could.
     ///
     /// The test only binds and never listens, so no caller can connect meanwhile.
     func bindFailure() -> CommandError? {

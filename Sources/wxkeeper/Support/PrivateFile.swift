@@ -6,8 +6,8 @@ import Glibc
 enum PrivateFile {
     /// Creates a file and its folder, and ends the text with a line break.
     ///
-    /// The file appears complete or not at all, and never replaces another: it is written under a name of its own and
-    /// then linked, which fails if the path is taken.
+    /// The write is atomic and never replaces another file. The text goes to a temporary file, which is then linked,
+    /// and linking fails if the path exists.
     static func create(at path: String, text: String) throws(CommandError) {
         // If this fails, `open` says why.
         try? FileManager.default.createDirectory(

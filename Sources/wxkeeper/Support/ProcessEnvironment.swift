@@ -1,6 +1,6 @@
 import FoundationEssentials
 
-/// The environment variables as they were at the start.
+/// The environment variables as they were at startup.
 enum ProcessEnvironment {
     static let variables = ProcessInfo.processInfo.environment
 

@@ -33,7 +33,7 @@ extension Secret {
         self.init(word)
     }
 
-    /// The hash in hexadecimal, as the configuration has it.
+    /// The hash in hexadecimal, as it appears in the configuration.
     var sha256: String { Crypto.sha256(reveal().utf8).hex }
 
     /// An item of `clients:` for this key.

@@ -39,7 +39,7 @@ struct CommandError: Error {
 }
 
 extension CommandError {
-    /// Words an error of our own modules; nil for any other.
+    /// Converts an error from our own modules, or returns nil for any other.
     init?(describing error: any Error) {
         switch error {
         case let error as CommandError: self = error
@@ -76,7 +76,7 @@ extension CommandError {
 }
 
 extension ExitCode {
-    /// The highest code among errors that have been printed already; nil if there are none.
+    /// Takes the highest exit code among errors that were already printed, or returns nil if there are none.
     init?(gravestOf errors: [CommandError]) {
         guard let highest = errors.map(\.status.rawValue).max() else { return nil }
         self.init(highest)

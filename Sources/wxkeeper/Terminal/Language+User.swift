@@ -2,7 +2,7 @@ import ArgumentParser
 import Localization
 
 extension Language {
-    /// The language of whoever runs the command.
+    /// The language of the user who runs the command.
     static let user = Language(environment: ProcessEnvironment.variables)
 }
 

@@ -4,12 +4,12 @@ import Glibc
 import KeeperConfiguration
 import Localization
 
-/// A value that comes from an option, or else from a person at the terminal.
+/// A value that comes from an option, or else from a terminal prompt.
 struct Question {
     private static let controlC: UInt8 = 3
 
     let prompt: Localized
-    /// What a wrong answer is met with.
+    /// The hint that is shown after an invalid answer.
     let rule: Localized
     /// The option that answers the question, such as `--appid`.
     let option: String
@@ -17,7 +17,8 @@ struct Question {
     var defaultAnswer: String?
     var isHidden = false
 
-    /// Returns the first answer that `parse` accepts; a person is asked again, but a wrong option is an error.
+    /// Returns the first answer that `parse` accepts, prompting again after invalid input but throwing for a bad
+    /// option.
     func answer<Value>(given: String?, parse: (String) -> Value?) throws -> Value {
         if given == nil, isatty(STDIN_FILENO) == 1 {
             return try askUntilValid(parse)
@@ -68,7 +69,7 @@ struct Question {
 }
 
 extension Question {
-    /// Reads an AppSecret from a file, or from standard input for `-`; without a file, it asks a person.
+    /// Reads an AppSecret from a file, from standard input for `-`, or from a prompt if no file is given.
     static func appSecret(from file: String?) throws -> String {
         let given = try file.map { try Secret(file: $0, source: "--secret-file") }
         let question = Question(

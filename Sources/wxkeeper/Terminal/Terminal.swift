@@ -1,7 +1,7 @@
 import Basics
 import Glibc
 
-/// Unbuffered output that cannot carry terminal escape sequences, whoever wrote the text.
+/// Unbuffered output that never contains terminal escape sequences from the text that it prints.
 enum Terminal {
     /// Writes a line to standard output.
     ///
@@ -30,7 +30,7 @@ enum Terminal {
         write("\u{1B}[H\u{1B}[J", to: STDOUT_FILENO)
     }
 
-    /// Writes all of `text`, without cleaning it.
+    /// Writes all of `text`, without sanitizing it.
     ///
     /// - Returns: False, with `errno` set, if that fails.
     @discardableResult

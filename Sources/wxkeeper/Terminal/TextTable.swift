@@ -1,7 +1,7 @@
 import Basics
 import Localization
 
-/// Rows whose cells are aligned for a terminal; all rows must have the same number of cells.
+/// Aligns rows for a terminal, all of which must have the same number of cells.
 struct TextTable {
     /// The scripts of East Asia begin here, and a terminal gives each of their characters two columns.
     private static let firstWideScalar: UInt32 = 0x2E80

@@ -18,7 +18,7 @@ extension Alarm {
             advice: renewalAdvice
         )
         var alarm = aboutExpiry(message, of: role)
-        // It comes two weeks ahead, and hourly reminders would teach people to ignore the chat.
+        // The alarm starts two weeks ahead, and hourly reminders would teach people to ignore the chat.
         alarm.reminderInterval = Schedule.day
         return alarm
     }
@@ -38,7 +38,7 @@ extension Alarm {
         return alarm
     }
 
-    /// The node keeps its previous certificates, and would not start again.
+    /// The node keeps using its previous certificates, but would fail to restart.
     package static func certificateUnusable(
         _ node: NodeName,
         _ role: CertificateRole,

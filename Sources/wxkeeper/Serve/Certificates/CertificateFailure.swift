@@ -1,12 +1,14 @@
 package import KeeperCore
 
-/// What a node uses a set of certificate files for; the raw value is the section of the configuration that names them.
+/// What a node uses a set of certificate files for.
+///
+/// The raw value is the configuration section that names the files.
 package enum CertificateRole: String, Sendable, CaseIterable {
-    /// What the node shows to its callers.
+    /// The certificate that the node presents to its callers.
     case server = "node.tls"
-    /// What the node shows to WeChat's callbacks at `node.public`.
+    /// The certificate that the node presents for WeChat's callbacks on `node.public`.
     case publicServer = "node.public-tls"
-    /// What the node shows to Redis, and the authorities that it trusts there.
+    /// The client certificate for Redis, and the CAs that the node trusts for it.
     case redis = "cluster.redis-tls"
 }
 
@@ -19,7 +21,7 @@ package enum CertificateFailure: Error, Hashable, Sendable {
         case ca
     }
 
-    /// The reason is in the system's words, such as "Permission denied".
+    /// `reason` is the system's error text, such as "Permission denied".
     case unreadable(File, reason: Excerpt)
     /// The file is empty or damaged, or holds something else.
     case malformed(File)
@@ -27,6 +29,6 @@ package enum CertificateFailure: Error, Hashable, Sendable {
     case keyMismatch
     /// A key or a signature is weak, or of a type that is not supported.
     case unsupported
-    /// Reading the files did not end.
+    /// Reading the files timed out.
     case timedOut
 }

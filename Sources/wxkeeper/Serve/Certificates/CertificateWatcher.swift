@@ -10,16 +10,16 @@ import Logging
 import ServiceLifecycle
 import Synchronization
 
-/// Puts the renewed certificate files of one role to use, and raises the alarms about them.
+/// Loads the renewed certificate files of one role, and raises alarms about them.
 ///
-/// It reads only those files and never the configuration, so an edit that is under way there neither goes live nor
-/// holds up a renewal. It polls, because inotify sees neither a swapped link further up the path nor a change on NFS.
+/// It reads only those files and never the configuration, so an unfinished edit there neither goes live nor blocks a
+/// renewal. It polls, because inotify sees neither a swapped link further up the path nor a change on NFS.
 final class CertificateWatcher: Service {
     private static let interval = Duration.seconds(5)
-    /// A renewal writes its files one after the other, so they may be unusable for a moment without any fault.
+    /// A renewal writes its files one at a time, so it is normal for them to be briefly unusable.
     private static let gracePeriod = Duration.seconds(8)
     private static let readTimeout = Duration.seconds(10)
-    /// Each read that hangs costs a thread, but a few more are worth trying, as the path may lead elsewhere now.
+    /// Each hung read costs a thread, but retrying is worthwhile because the path may now point elsewhere.
     private static let maxUnfinishedReads = 32
 
     private let role: CertificateRole
@@ -63,7 +63,7 @@ final class CertificateWatcher: Service {
         }
     }
 
-    /// Throws a `CertificateFailure` if the files cannot be used; the previous certificates then stay in use.
+    /// Throws a `CertificateFailure` and keeps the previous certificates if the files cannot be used.
     private func renewIfChanged() async throws {
         guard let inUse = activeConfiguration.certificates(for: role) else { return }
         let onDisk = try await readAgain(inUse)
@@ -89,7 +89,7 @@ final class CertificateWatcher: Service {
         return try result.get()
     }
 
-    /// Judges the certificate that is in use, which is not the one in the files while those are unusable.
+    /// Checks the certificate in use, which differs from the one on disk while the files are unusable.
     private var expiryAlarm: Alarm? {
         guard let identity = activeConfiguration.certificates(for: role)?.identity else { return nil }
         let timeLeft = Duration.seconds(identity.expiry - Date.now.unixSeconds)

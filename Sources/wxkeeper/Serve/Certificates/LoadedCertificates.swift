@@ -9,7 +9,7 @@ import RedisClient
 enum LoadedCertificates: Equatable {
     case server(TLSIdentity)
     case publicServer(TLSIdentity)
-    /// Without a file, the system's authorities are trusted.
+    /// Without a file, the system's CAs are trusted.
     case redis(TLSClientSettings, authoritiesFile: String?)
 
     var role: CertificateRole {
@@ -20,7 +20,7 @@ enum LoadedCertificates: Equatable {
         }
     }
 
-    /// The certificate that we show; Redis need not ask for one.
+    /// The certificate that we present, which is optional for Redis.
     var identity: TLSIdentity? {
         switch self {
         case .server(let identity), .publicServer(let identity): identity
@@ -28,10 +28,10 @@ enum LoadedCertificates: Equatable {
         }
     }
 
-    /// Reads the same paths again, and blocks for as long as the disk does.
+    /// Reads the same paths again, blocking on the disk.
     ///
-    /// Each time, the kernel follows the links that are on the way then. That is how Kubernetes, which swaps `..data`,
-    /// and certbot, which swaps the links in `live/`, deliver a renewal.
+    /// Symbolic links are resolved on every read. That is how Kubernetes, which swaps `..data`, and certbot, which
+    /// swaps the links in `live/`, deliver a renewal.
     func readAgain() throws(CertificateFailure) -> LoadedCertificates {
         switch self {
         case .server(let identity):

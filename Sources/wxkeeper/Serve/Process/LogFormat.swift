@@ -3,7 +3,7 @@ import Basics
 import FoundationEssentials
 public import Logging
 
-/// How an entry of the log is written, which is always as one line, whatever characters its text has.
+/// The format of a log entry, which is always a single line regardless of the characters in its text.
 enum LogFormat: String, CaseIterable, ExpressibleByArgument {
     case text
     case json

@@ -5,8 +5,8 @@ import Synchronization
 
 /// The node's log on standard error.
 ///
-/// Logging never blocks, so a stalled reader cannot cost the lease. Lines wait in a backlog for a thread that writes
-/// them, and when the backlog is full they are dropped and counted.
+/// Logging never blocks, so a stalled reader cannot make the node lose its lease. Lines wait in a backlog for a writer
+/// thread. When the backlog is full, they are dropped and counted.
 final class NodeLog: Sendable {
     private struct Backlog {
         var lines = ""
@@ -39,7 +39,7 @@ final class NodeLog: Sendable {
     private func append(level: Logger.Level, message: String, metadata: Logger.Metadata) {
         let line = format.line(level: level, node: node, message: message, metadata: metadata)
         backlog.withLock { backlog in
-            // One job writes all the lines that have gathered by the time it runs.
+            // One job writes all the lines that have accumulated by the time it runs.
             if backlog.lines.isEmpty {
                 writer.async { self.writeBacklog() }
             }

@@ -17,10 +17,10 @@ enum StopSignals {
         let logger: Logger
     }
 
-    /// Nil during the start, when there is nothing to hand over yet.
+    /// Nil during startup, when there is nothing to hand over yet.
     private static let shutdown = Mutex<Shutdown?>(nil)
 
-    /// Turns the first signal into an element of the stream; until this is called, it ends the process.
+    /// Returns a stream that yields on the first signal, which would otherwise end the process.
     ///
     /// If the process is still running `timeout` after that signal, it exits with 1.
     static func stopRequests(timeout: Duration, logger: Logger) -> AsyncStream<Void> {
@@ -37,7 +37,7 @@ enum StopSignals {
         Systemd.notifyStopping(within: shutdown.timeout)
         shutdown.requests.yield()
 
-        // A shutdown that goes well ends the process during this wait.
+        // A clean shutdown ends the process during this wait.
         let hasSecondSignal = waitForSignal(timeout: shutdown.timeout)
         if hasSecondSignal {
             _exit(0)

@@ -1,9 +1,9 @@
 import Basics
 import CLinux
 
-/// Messages to systemd, as sd_notify(3) describes them; without systemd, they do nothing.
+/// Sends sd_notify(3) messages to systemd, or does nothing without systemd.
 enum Systemd {
-    /// The unit's `WatchdogSec`; nil if it has none.
+    /// The unit's `WatchdogSec`, or nil if it has none.
     static var watchdogTimeout: Duration? {
         guard let text = ProcessEnvironment.value(of: "WATCHDOG_USEC") else { return nil }
         guard let microseconds = Int(text), microseconds > 0 else { return nil }

@@ -13,7 +13,7 @@ struct Handover: Service {
     let logger: Logger
 
     func run() async throws {
-        // If the group shuts down without a request, another service has failed, and there are no callers to drain.
+        // If the group shuts down without a stop request, another service has failed and there is nothing to drain.
         var requests = stopRequests.cancelOnGracefulShutdown().makeAsyncIterator()
         guard await requests.next() != nil else { return }
 

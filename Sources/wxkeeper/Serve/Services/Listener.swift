@@ -4,9 +4,9 @@ import KeeperNode
 import KeeperServer
 import ServiceLifecycle
 
-/// Runs the HTTP server from the node's first read of the store until the shutdown has waited long enough for calls.
+/// Runs the HTTP server, from the node's first read of the store until the shutdown's grace period ends.
 struct Listener: Service {
-    /// Without Redis the node listens all the same after this long, so that it can say what is wrong.
+    /// If Redis is unavailable, the node starts listening after this long anyway, so that it can report the problem.
     private static let firstReadTimeout = Duration.seconds(2)
 
     let node: NodeService
@@ -22,7 +22,7 @@ struct Listener: Service {
         do {
             try await serve()
         } catch {
-            // A node that was asked to stop has not failed, however its server ends.
+            // If the node was asked to stop, a server error is not a failure.
             if node.isDraining { return }
 
             await node.leave()
@@ -30,7 +30,7 @@ struct Listener: Service {
         }
     }
 
-    /// Left to itself, the server would wait for its slowest caller, so it is cancelled when the time for calls is up.
+    /// Cancels the server when the grace period ends, because it would otherwise wait for its slowest caller.
     private func serve() async throws {
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask {

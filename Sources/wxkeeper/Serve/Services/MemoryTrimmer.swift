@@ -1,9 +1,9 @@
 import CLinux
 import ServiceLifecycle
 
-/// Returns free memory to the kernel; by itself, glibc keeps the holes in its heap.
+/// Returns free memory to the kernel, because glibc does not release the holes in its heap by itself.
 struct MemoryTrimmer: Service {
-    /// By then, what was needed only to read the configuration has been freed.
+    /// By then, the memory that was used to read the configuration has been freed.
     private static let initialDelay = Duration.seconds(5)
     private static let interval = Duration.seconds(30)
 

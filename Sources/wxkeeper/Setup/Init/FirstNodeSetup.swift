@@ -1,10 +1,10 @@
 import Basics
 import KeeperConfiguration
 
-/// Makes the files of a single node, or of the first node of a cluster.
+/// Generates the files for a single node, or for the first node of a cluster.
 struct FirstNodeSetup {
     let interview: Interview
-    /// The cluster's name, in case the user gives a Redis.
+    /// The cluster's name, which is used only if the user gives a Redis URL.
     let cluster: String
     let target: NodeFolder
 

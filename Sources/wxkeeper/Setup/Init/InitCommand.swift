@@ -87,7 +87,9 @@ struct InitCommand: AsyncParsableCommand {
         return configuration
     }
 
-    /// Whether Redis has a cluster of this name with another secret; a Redis that is not up yet only gets a warning.
+    /// Whether Redis has a cluster with this name and a different secret.
+    ///
+    /// If Redis is not up yet, this only prints a warning.
     private func isNameTaken(_ cluster: ClusterSettings) async -> Bool {
         do {
             return try await RedisInspection(cluster, hasMirrors: false).clusterWithOtherSecret != nil

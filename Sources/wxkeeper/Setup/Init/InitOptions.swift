@@ -1,7 +1,7 @@
 import ArgumentParser
 import Localization
 
-/// The answers to the questions of `wxkeeper init` that were given beforehand.
+/// Options that answer the prompts of `wxkeeper init` in advance.
 struct InitOptions: ParsableArguments {
     static let defaultCluster = "prod"
 

@@ -2,7 +2,7 @@ import Basics
 import FoundationEssentials
 import KeeperConfiguration
 
-/// The questions of `wxkeeper init`; each is asked only if no option answers it.
+/// The prompts of `wxkeeper init`, each of which is skipped if an option answers it.
 struct Interview {
     let options: InitOptions
 
@@ -11,7 +11,7 @@ struct Interview {
         return try question.answer(given: options.appid) { $0.isName(punctuation: "_-") }
     }
 
-    /// Only an id that begins with `ww` settles the kind, because older corporations have ids like those of accounts.
+    /// Only an id that starts with `ww` determines the kind, because older corporations' ids look like account ids.
     func askKind(of appid: String) throws -> App.Kind {
         if appid.looksLikeCorpID {
             if let given = options.kind, App.Kind(rawValue: given) != .wecom {
@@ -48,7 +48,7 @@ struct Interview {
 
     /// Nil for a single node.
     func askRedisURL() throws -> String? {
-        // A mistake in the option is explained in more detail when the new file is read.
+        // An invalid option is explained in more detail when the new file is read.
         if let given = options.redis {
             return given.isEmpty ? nil : given
         }

@@ -2,7 +2,8 @@ import Basics
 import FoundationEssentials
 import KeeperConfiguration
 
-/// Makes the files of a further node: another node's configuration with a new identity, and the files that it names.
+/// Generates the files for an additional node: another node's configuration with a new identity, and the files it
+/// names.
 struct JoiningNodeSetup {
     private static let maxFileBytes = 1 << 24
 

@@ -30,7 +30,7 @@ struct NodeFolder {
     /// The value for `node.state`.
     var stateFolder: String { isForService ? "/var/lib/wxkeeper" : "state" }
 
-    /// The path within this folder of a file that its configuration names; nil if the file is elsewhere.
+    /// Returns the relative path of a file that the configuration names, or nil if it is outside this folder.
     func relativePath(of file: String) -> String? {
         let folder = URL(filePath: path, directoryHint: .isDirectory).absoluteURL.standardized
         let components = URL(filePath: file, relativeTo: folder).absoluteURL.standardized.pathComponents
@@ -38,8 +38,9 @@ struct NodeFolder {
         return components.dropFirst(folder.pathComponents.count).joined(separator: "/")
     }
 
-    /// Creates files, given by their relative paths and texts, that only the node's user can read.
-    /// - Parameter withheld: The files that the packaged service must not read.
+    /// Creates files that only the node's user can read, given their relative paths and contents.
+    ///
+    /// `withheld` lists the files that the packaged service must not read.
     mutating func write(_ files: [String: String], withheld: [String]) throws {
         if !FileManager.default.fileExists(atPath: path) {
             writtenPaths.append(path)
@@ -64,7 +65,7 @@ struct NodeFolder {
         }
     }
 
-    /// The service needs the subfolders on the way to a file too.
+    /// The service also needs access to the subfolders that contain the file.
     private func giveToService(_ name: String) throws {
         var current = path
         for component in name.split(separator: "/") {
