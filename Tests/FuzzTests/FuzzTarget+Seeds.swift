@@ -75,6 +75,6 @@ extension FuzzTarget {
 
     private static let memberSeed = """
         {"address": "http://a", "appsDigest": 4, "callWindow": [0, 1000000000000000000], "hasProvisional": true,
-         "incarnation": 2, "name": "a", "reachesWeChat": false, "shellAlarms": [], "tickedAt": {"nanoseconds": 6}}
+         "incarnation": 2, "name": "a", "reachesWeChat": false, "concerns": [], "tickedAt": {"nanoseconds": 6}}
         """
 }
