@@ -27,13 +27,7 @@ extension [CredentialSpec] {
         return tokens.map { token in
             let app = token.id.app
             let tickets = TicketType.allCases.filter { ids.contains(CredentialID(app, ticket: $0)) }
-            return AppSpec(
-                id: app,
-                secret: Secret(""),
-                tokenType: token.tokenType,
-                tickets: tickets,
-                accountIdentity: token.tokenType == .wecom ? "" : nil
-            )
+            return AppSpec(id: app, secret: Secret(""), tokenType: token.tokenType, tickets: tickets)
         }
     }
 }

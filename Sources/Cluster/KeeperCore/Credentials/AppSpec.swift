@@ -8,30 +8,23 @@ package struct AppSpec: Equatable, Sendable {
     package var tokenType: TokenType
     /// The tickets to manage in addition to the token, without duplicates.
     package var tickets: [TicketType]
-    /// What selects the account besides the appid, or nil if nothing does.
-    ///
-    /// It may contain the secret.
-    private var accountIdentity: Token?
+    /// The `corpid` of a WeCom application.
+    package var corporation: String?
+    /// The app's own server, if it has one.
+    package var baseURL: String?
 
-    package init(
-        id: AppID,
-        secret: Secret,
-        tokenType: TokenType,
-        tickets: [TicketType] = [],
-        accountIdentity: String? = nil
-    ) {
+    package init(id: AppID, secret: Secret, tokenType: TokenType, tickets: [TicketType] = []) {
         self.id = id
         self.secret = secret
         self.tokenType = tokenType
         self.tickets = tickets
-        self.accountIdentity = accountIdentity.map { Token($0) }
     }
 
     /// A fingerprint of the account that the app refers to, or nil if the appid alone identifies it.
     ///
     /// The same id can refer to different accounts before and after a reload.
     package func account(fingerprint: (Token) -> Fingerprint) -> Fingerprint? {
-        accountIdentity.map(fingerprint)
+        accountIdentity.map { fingerprint(Token($0)) }
     }
 
     /// Its token, then its tickets.
@@ -42,5 +35,13 @@ package struct AppSpec: Equatable, Sendable {
             CredentialSpec(id: CredentialID(id, ticket: ticket), tokenType: .ticket(ticket), account: account)
         }
         return [tokenSpec] + ticketSpecs
+    }
+
+    /// What identifies the account besides the appid, or nil if nothing does.
+    ///
+    /// A WeCom application has no id of its own, and is identified by its corporation and its secret.
+    private var accountIdentity: String? {
+        guard tokenType == .wecom else { return baseURL }
+        return [baseURL, corporation, secret.reveal()].compactMap(\.self).joined(separator: " ")
     }
 }

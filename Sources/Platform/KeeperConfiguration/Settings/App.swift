@@ -64,14 +64,9 @@ package struct App: Equatable, Sendable {
 
     /// What the core needs to know of it.
     package var spec: AppSpec {
-        AppSpec(id: id, secret: secret, tokenType: tokenType, tickets: tickets, accountIdentity: accountIdentity)
-    }
-
-    /// What identifies the account besides the appid, or nil if nothing does.
-    ///
-    /// A WeCom application has no id of its own, and is identified by its corporation and its secret.
-    private var accountIdentity: String? {
-        guard tokenType == .wecom else { return baseURL }
-        return [baseURL, corporation, secret.reveal()].compactMap(\.self).joined(separator: " ")
+        var spec = AppSpec(id: id, secret: secret, tokenType: tokenType, tickets: tickets)
+        spec.corporation = corporation
+        spec.baseURL = baseURL
+        return spec
     }
 }
