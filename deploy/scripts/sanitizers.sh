@@ -8,6 +8,9 @@ cd "$(dirname "$0")/../.."
 export WXKEEPER_STRICT=1
 export SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=4
 
+# The modules whose tests run a node or an HTTP server in the process.
+server_modules='KeeperNode|Alarms|HTTPServer|TokenAPI|Gateway|Callbacks|CallLog|Console'
+
 # run_tests SANITIZER MODULES [PRELOADED_LIBRARY]. XCTest is disabled because it leaks.
 run_tests() {
     local sanitizer=$1 modules=$2 preloaded_library=${3:-}
@@ -22,16 +25,16 @@ find_races() {
     local library=$PWD/.build/mutex-for-tsan.so
     mkdir -p .build
     clang -O1 -Wall -Werror -shared -fPIC -o "$library" deploy/scripts/mutex-for-tsan.c
-    TSAN_OPTIONS=halt_on_error=1 run_tests thread 'KeeperNode|KeeperServer|WeChatAPI' "$library"
+    TSAN_OPTIONS=halt_on_error=1 run_tests thread "$server_modules|WeChatAPI" "$library"
 }
 
 find_bad_accesses() {
-    ASAN_OPTIONS=detect_leaks=0 run_tests address 'KeeperNode|KeeperServer|KeeperConfiguration'
+    ASAN_OPTIONS=detect_leaks=0 run_tests address "$server_modules|KeeperConfiguration"
 }
 
 # These tests reach libcrypto, hiredis and libcurl.
 find_leaks() {
-    ASAN_OPTIONS=detect_leaks=1 run_tests address 'Basics|KeeperStore|WeChatAPI'
+    ASAN_OPTIONS=detect_leaks=1 run_tests address 'Basics|Storage|KeeperStore|WeChatAPI'
 }
 
 if (($# == 0)); then
