@@ -64,7 +64,7 @@ run_tests() {
 # tests_that OUTCOME GROUP: prints the log's line for each test that passed, failed or was skipped.
 tests_that() {
     grep --text --extended-regexp "^[^ ]+ +Test .* $1( after [0-9.]+ seconds|\.$|: )" "$logs/$2.log" |
-        grep --text --invert-match 'Test run with'
+        grep --text --invert-match --extended-regexp 'Test run with|recorded an issue'
 }
 
 print_row() {

@@ -3,7 +3,7 @@ const { existsSync } = require('node:fs')
 const http = require('node:http')
 const { text } = require('node:stream/consumers')
 const { setTimeout: sleep } = require('node:timers/promises')
-const { Keeper } = require('../../../docs/examples/keeper.js')
+const { Keeper } = require('../../../../docs/examples/keeper.js')
 
 const { URL, KEY, APPID, WECHAT, NAME, STOP, PAUSE } = process.env
 const [job, library] = process.argv.slice(2)

@@ -1,6 +1,6 @@
 <?php
 // client.php JOB LIBRARY: see Caller.swift.
-require __DIR__ . '/../../../docs/examples/Keeper.php';
+require __DIR__ . '/../../../../docs/examples/Keeper.php';
 
 foreach (['URL', 'KEY', 'APPID', 'WECHAT', 'NAME', 'STOP', 'PAUSE'] as $name) {
     define($name, getenv($name));
