@@ -1,5 +1,6 @@
 import Basics
 import KeeperConfiguration
+import KeeperCore
 import Localization
 import Testing
 
@@ -19,5 +20,18 @@ import Testing
 
         #expect(JSON.encode(heartbeat).count <= NodeAlarms.maxHeartbeatBytes)
         #expect(heartbeat.first?.contains("outage") == true)
+    }
+
+    @Test func `a heartbeat has the webhook's alarm first, and several alarms on one topic`() throws {
+        let alarms = NodeAlarms(directory: CurrentDirectory(Directory(try makeConfiguration(""))), clock: NodeClock())
+        let outages = ["first", "second"].map { name in
+            Alarm(Message(code: "outage", severity: .critical, summary: Localized(verbatim: name)), name: name)
+        }
+        alarms.board.set(outages + [.webhookFailing(on: NodeName("a"), error: "timeout")], from: "test")
+
+        let heartbeat = alarms.forHeartbeat
+
+        #expect(heartbeat.count == 3)
+        #expect(heartbeat.first?.contains("webhook-failing") == true)
     }
 }

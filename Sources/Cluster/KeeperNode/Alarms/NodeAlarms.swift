@@ -17,7 +17,9 @@ final class NodeAlarms: Sendable {
     }
 
     /// `scripts.lua` ignores a node whose entry exceeds 8 KB, which is about 6 KB before encryption and Base64.
-    static let maxHeartbeatBytes = 4500
+    static let maxHeartbeatBytes = 4000
+    /// More would never fit, and the heartbeat is made on the thread of the node's loop.
+    private static let maxHeartbeatAlarms = 8
 
     let board = AlarmBoard()
 
@@ -35,9 +37,16 @@ final class NodeAlarms: Sendable {
         return Diagnosis(snapshot, at: clock.now, addressRejections: rejections.map(\.alarm), posted: posted)
     }
 
-    /// The value of `Member.concerns`: this node's first alarm on each topic, up to the size limit.
+    /// The value of `Member.concerns`: as many of this node's own alarms as fit.
+    ///
+    /// Every topic gets one place before any gets a second.
     var forHeartbeat: [String] {
-        var concerns = posted.own.mostSeriousFirst.grouped(by: \.subject.topic).map { Concern($0[0]) }
+        let topics = posted.own.mostSeriousFirst.grouped(by: \.subject.topic)
+        let ranked = topics.map { $0[0] } + topics.flatMap { $0.dropFirst() }
+        // A failing webhook cannot announce itself, so that alarm must not be cut off.
+        let webhookFirst = ranked.filter(\.isAboutWebhook) + ranked.filter { !$0.isAboutWebhook }
+
+        var concerns = webhookFirst.prefix(Self.maxHeartbeatAlarms).map(Concern.init)
         if let rejection = currentRejections.min(by: { $0.app < $1.app }) {
             concerns.insert(Concern(AlarmGroup(alarms: [rejection.alarm])), at: 0)
         }

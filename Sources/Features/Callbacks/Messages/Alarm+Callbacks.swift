@@ -222,7 +222,8 @@ extension Alarm {
             ),
             cause: .inboxCause(error)
         )
-        return Alarm(message)
+        // The name keeps it apart from the alarms about Redis, which have the same kind.
+        return Alarm(message, name: "outbox")
     }
 
     /// A node is running again without the outbox that had these events, of which Redis has no copy.

@@ -40,12 +40,14 @@ extension InboxOverview {
                 alarms.append(.eventsStranded(peer.content.node, count: peer.content.unqueuedCount))
             }
         }
+        // These come last, so that many backlogs do not push a missed reply off the list.
+        var aboutBacklogs: [Alarm] = []
         for (id, queue) in queues.sorted(by: { $0.key.description < $1.key.description }) {
             guard let subscriber = directory.subscriber(id) else { continue }
-            alarms += Self.backlogAlarms(about: queue, of: subscriber, at: now)
+            aboutBacklogs += Self.backlogAlarms(about: queue, of: subscriber, at: now)
             alarms += Self.replyAlarm(about: queue, of: subscriber, at: now).map { [$0] } ?? []
         }
-        return Array(alarms.mostSeriousFirst.prefix(Self.maxAlarms))
+        return Array((alarms + aboutBacklogs).mostSeriousFirst.prefix(Self.maxAlarms))
     }
 
     /// The subscribers that recently had an event which did not decrypt.

@@ -17,6 +17,8 @@ struct RejectionWatch {
     /// A quiet account may get no push that ends the alarm.
     private static let memory: TimeInterval = 3600
     private static let overloadMemory: TimeInterval = 300
+    /// An unauthenticated client can cause an alarm for every app.
+    private static let maxAlarms = 20
 
     private var streaks: [AppID: Streak] = [:]
     private var lastOverload = Date.distantPast
@@ -42,7 +44,8 @@ struct RejectionWatch {
             forgetOldStreak(of: app, at: now)
         }
         let alarming = streaks.filter { $0.value.count >= Self.alarmingCount }
-        var alarms = alarming.sorted { $0.key < $1.key }.map { Alarm.pushesRefused($0.key, at: node, $0.value.last) }
+        let listed = alarming.sorted { $0.key < $1.key }.prefix(Self.maxAlarms)
+        var alarms = listed.map { Alarm.pushesRefused($0.key, at: node, $0.value.last) }
         if now < lastOverload + Self.overloadMemory {
             alarms.append(.pushesOverloading(node))
         }
