@@ -393,7 +393,7 @@ paths:
 
   /:
     get:
-      operationId: getPage
+      operationId: getConsole
       summary: The status page
       tags: [observation]
       responses:
@@ -406,7 +406,7 @@ paths:
       tags: [observation]
       parameters:
         - { name: search, in: query, description: "Part of a name or appid, or an errcode.", schema: { type: string } }
-        - { name: sort, in: query, schema: { type: string, enum: [state, appid, left, rotations], default: state } }
+        - { name: sort, in: query, schema: { type: string, enum: [state, appid, expiry, rotations], default: state } }
         - { name: page, in: query, schema: { type: integer, minimum: 1, maximum: 1000000, default: 1 } }
         - { name: limit, in: query, schema: { type: integer, minimum: 1, maximum: 1000, default: 1000 } }
       responses:
@@ -530,7 +530,7 @@ paths:
       operationId: getMetrics
       summary: Metrics for Prometheus, with series for up to 100 troubled apps or for all apps
       tags: [observation]
-      parameters: [{ name: apps, in: query, schema: { type: string, enum: [ill, all], default: ill } }]
+      parameters: [{ name: apps, in: query, schema: { type: string, enum: [unhealthy, all], default: unhealthy } }]
       responses:
         "200": { description: Prometheus's text format., content: { text/plain: {} } }
         default: { $ref: "#/components/responses/Failure" }
@@ -570,14 +570,14 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [node, answer]
+                required: [node, response]
                 properties:
                   node: { type: string, description: The node that sent it. }
-                  answer: { type: string, examples: ["HTTP 200, errcode 0"] }
+                  response: { type: string, examples: ["HTTP 200, errcode 0"] }
         default: { $ref: "#/components/responses/Failure" }
   /operate/refresh:
     post:
-      operationId: orderRefresh
+      operationId: forceRefresh
       summary: Fetch another token now, even if the current one works
       tags: [operation]
       requestBody:
@@ -671,7 +671,7 @@ paths:
         "200":
           description: A new client comes with its `key`, this once.
           content: { application/json: { schema: { $ref: "#/components/schemas/Client" } } }
-        default: { $ref: "#/components/responses/Refusal" }
+        default: { $ref: "#/components/responses/ChangeError" }
     delete:
       operationId: revokeClient
       summary: End a client's keys and passes for good, even if it is in the file
@@ -681,7 +681,7 @@ paths:
         "200":
           description: The keys have ended.
           content: { application/json: { schema: { $ref: "#/components/schemas/Removal" } } }
-        default: { $ref: "#/components/responses/Refusal" }
+        default: { $ref: "#/components/responses/ChangeError" }
   /admin/clients/{name}/rotate:
     parameters: [{ name: name, in: path, required: true, schema: { type: string, pattern: "^[A-Za-z0-9._-]{1,64}$" } }]
     post:
@@ -700,7 +700,7 @@ paths:
         "200":
           description: The client with its new `key`, this once.
           content: { application/json: { schema: { $ref: "#/components/schemas/Client" } } }
-        default: { $ref: "#/components/responses/Refusal" }
+        default: { $ref: "#/components/responses/ChangeError" }
   /admin/apps:
     get:
       operationId: listApps
@@ -739,7 +739,7 @@ paths:
         "200":
           description: The app; its first token may take a few seconds more.
           content: { application/json: { schema: { $ref: "#/components/schemas/App" } } }
-        default: { $ref: "#/components/responses/Refusal" }
+        default: { $ref: "#/components/responses/ChangeError" }
     delete:
       operationId: removeApp
       summary: Stop keeping an app's token
@@ -748,7 +748,7 @@ paths:
         "200":
           description: The app is gone.
           content: { application/json: { schema: { $ref: "#/components/schemas/Removal" } } }
-        default: { $ref: "#/components/responses/Refusal" }
+        default: { $ref: "#/components/responses/ChangeError" }
 
 components:
   securitySchemes:
@@ -777,7 +777,7 @@ components:
               subscriber: { type: string }
               corpid: { type: string, description: Selects the backlog of an earlier WeCom app with the same name. }
   responses:
-    Refusal:
+    ChangeError:
       description: |
         400: mistakes, all at once. 404: no such name. 409: it comes from the file, or is the last admin. 412: the
         precondition fails. 502: WeChat could not check the secret. 503: no Redis or no disk; only here can the
@@ -849,14 +849,14 @@ components:
               role: { type: string, enum: [leader, follower] }
               apps:
                 type: object
-                properties: { total: { type: integer }, well: { type: integer }, ill: { type: integer } }
+                properties: { total: { type: integer }, healthy: { type: integer }, unhealthy: { type: integer } }
   schemas:
     AppID: { type: string, examples: [wx0123456789abcdef] }
     Counts:
       type: object
       required: [calls, failed]
       properties: { calls: { type: integer, format: int64 }, failed: { type: integer, format: int64 } }
-    Level: { type: string, enum: [well, attention, bad] }
+    Level: { type: string, enum: [healthy, warning, critical] }
     Readiness:
       type: object
       required: [ready, reasons, epoch, redis, stale]
@@ -864,20 +864,20 @@ components:
         ready: { type: boolean }
         reasons:
           type: array
-          items: { type: string, enum: [draining, stuck, starting, appsNotAskedYet, noValidToken, outOfStep] }
+          items: { type: string, enum: [draining, stuck, starting, awaiting-tokens, no-valid-token, out-of-sync] }
         leader: { type: string }
         epoch: { type: integer, format: int64 }
         lease_left_ms: { type: integer }
-        redis: { type: string, enum: [reachable, unreachable, refusing, none] }
+        redis: { type: string, enum: [reachable, unreachable, rejecting, none] }
         sync_age_ms: { type: integer, format: int64 }
         stale: { type: boolean }
     Status:
       allOf: [$ref: "#/components/schemas/Readiness"]
-      required: [level, summary, concerns, node, nodes, nodes_missing, apps, listing, counters, has_webhook, can_operate]
+      required: [level, summary, problems, node, nodes, nodes_missing, apps, listing, counters, has_webhook, can_operate]
       properties:
         level: { $ref: "#/components/schemas/Level" }
         summary: { type: string }
-        concerns: { type: array, maxItems: 20, description: Gravest first., items: { $ref: "#/components/schemas/Concern" } }
+        problems: { type: array, maxItems: 20, description: Gravest first., items: { $ref: "#/components/schemas/Problem" } }
         cluster: { type: string }
         node:
           type: object
@@ -890,13 +890,13 @@ components:
         listing: { type: object, required: [total, found, page, pages, limit], additionalProperties: { type: integer } }
         counters:
           type: object
-          required: [apps, apps_ill, reads, refreshes_done, refreshes_failed]
+          required: [apps, unhealthy_apps, reads, fetches_succeeded, fetches_failed]
           additionalProperties: { type: integer, format: int64 }
         client: { type: string, description: The id of the client that asks. }
         can_operate: { type: boolean }
         can_admin: { type: boolean }
         accepts_changes: { type: boolean, description: False without Redis or without a writable `node.state`. }
-    Concern:
+    Problem:
       type: object
       required: [code, level, summary, apps, app_count]
       properties:
@@ -915,7 +915,7 @@ components:
         address: { type: string }
         leader: { type: boolean }
         last_seen_ms: { type: integer }
-        wechat: { type: string, enum: [fit, unfit] }
+        wechat: { type: string, enum: [healthy, unhealthy] }
         apps_differ: { type: boolean }
         clients_differ: { type: boolean }
         version: { type: string }
@@ -924,21 +924,21 @@ components:
         reloaded_at: { type: string, format: date-time, description: Absent if it has never reloaded. }
     Credential:
       type: object
-      required: [appid, line, well, state, version, rotations_today]
+      required: [appid, type, healthy, state, version, rotations_today]
       properties:
         appid: { type: string, description: "`APPID#TYPE` for a ticket." }
         name: { type: string }
         kind: { type: string, enum: [official-account, mini-program, wecom] }
         source: { $ref: "#/components/schemas/Source" }
-        line: { type: string, enum: [stable, classic, wecom, ticket] }
-        well: { type: boolean }
-        state: { type: string, enum: [missing, failing, uncertain, well] }
+        type: { type: string, enum: [stable, classic, wecom, ticket] }
+        healthy: { type: boolean }
+        state: { type: string, enum: [missing, failing, in-doubt, healthy] }
         version: { type: integer, format: int64 }
         fingerprint: { type: string }
         seconds_left: { type: integer }
-        life_seconds: { type: integer }
+        lifetime_seconds: { type: integer }
         age_seconds: { type: integer }
-        trouble: { type: object, properties: { errcode: { type: integer }, summary: { type: string } } }
+        error: { type: object, properties: { errcode: { type: integer }, summary: { type: string } } }
         next_attempt_seconds: { type: integer }
         rotations_today: { type: integer }
     Names: { type: [array, "null"], items: { type: string } }
@@ -978,7 +978,7 @@ components:
       required: [id, state]
       properties:
         id: { type: string, description: Tells keys apart; it is no part of the key or of its hash. }
-        state: { type: string, enum: [current, ending, ended] }
+        state: { type: string, enum: [current, expiring, expired] }
         created_at: { type: string, format: date-time }
         until: { type: string, format: date-time }
         last_seen: { type: string, format: date-time }
@@ -1061,12 +1061,12 @@ components:
       properties: { appid: { type: string } }
     Event:
       type: object
-      required: [at_ms, node, what, outcome, summary]
+      required: [at_ms, node, type, outcome, summary]
       properties:
         at_ms: { type: integer, format: int64 }
         node: { type: string }
-        what: { type: string, enum: [takeover, step-down, rotation, repair, order, change] }
-        outcome: { type: string, enum: [begun, done, failed] }
+        type: { type: string, enum: [takeover, step-down, rotation, repair, operator-request, change] }
+        outcome: { type: string, enum: [started, succeeded, failed] }
         summary: { type: string }
         reason: { type: string }
         client: { type: string }

@@ -70,11 +70,11 @@ extension FuzzTarget {
         {"call": {"id": 1, "window": [0, 1000000000000000000]}, "isInDoubt": true, "version": 5,
          "credential": {"account": "aa", "cause": "due", "earlier": ["ee"], "epoch": 3, "expiresAt": {"nanoseconds": 9},
            "fetchedAt": {"nanoseconds": 8}, "fingerprint": "ff", "life": [0, 1000000000000000000],
-           "line": {"ticket": {"_0": "wx_card"}}, "token": {"secret": "t"}, "version": 5}}
+           "token": {"secret": "t"}, "tokenType": {"ticket": {"_0": "wx_card"}}, "version": 5}}
         """
 
     private static let memberSeed = """
         {"address": "http://a", "appsDigest": 4, "callWindow": [0, 1000000000000000000], "hasProvisional": true,
-         "incarnation": 2, "name": "a", "reachesWeChat": false, "concerns": [], "tickedAt": {"nanoseconds": 6}}
+         "incarnation": 2, "name": "a", "reachesWeChat": false, "problems": [], "tickedAt": {"nanoseconds": 6}}
         """
 }

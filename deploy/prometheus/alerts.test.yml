@@ -13,9 +13,9 @@ tests:
       - { series: 'wxkeeper_epoch{job="w",instance="a"}', values: '7x20 8x40' }
       - { series: 'wxkeeper_nodes{job="w",instance="a"}', values: '3x60' }
       - { series: 'wxkeeper_alarms{job="w",instance="a",kind="no-token"}', values: '0x60' }
-      - { series: 'wxkeeper_stale_publications_total{job="w",instance="a"}', values: '0x60' }
-      - { series: 'wxkeeper_credential_least_left_seconds{job="w",instance="a",line="classic"}', values: '4500-15x60' }
-      - { series: 'wxkeeper_credential_least_left_seconds{job="w",instance="a",line="stable"}', values: '1185-15x60' }
+      - { series: 'wxkeeper_late_writes_total{job="w",instance="a"}', values: '0x60' }
+      - { series: 'wxkeeper_credential_min_ttl_seconds{job="w",instance="a",type="classic"}', values: '4500-15x60' }
+      - { series: 'wxkeeper_credential_min_ttl_seconds{job="w",instance="a",type="stable"}', values: '1185-15x60' }
     promql_expr_test:
       - { expr: 'count(ALERTS)', eval_time: 4m, exp_samples: [] }
       - { expr: 'count(ALERTS{alertstate="firing"})', eval_time: 15m, exp_samples: [] }
@@ -24,50 +24,50 @@ tests:
   - name: each fault raises its alert once it has lasted long enough
     interval: 15s
     input_series:
-      - { series: 'wxkeeper_ready{job="silent"}', values: '1x4 stale' }
+      - { series: 'wxkeeper_ready{job="down"}', values: '1x4 stale' }
       - { series: 'wxkeeper_ready{job="node-not-ready",instance="c:2130"}', values: '1x3 0x60' }
       - { series: 'wxkeeper_leader{job="no-leader",instance="a"}', values: '1x3 0x60' }
       - { series: 'wxkeeper_leader{job="no-leader",instance="b"}', values: '0x64' }
       - { series: 'wxkeeper_alarms{job="no-leader",instance="b",kind="no-leader"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="no-token",kind="no-token"}', values: '0x3 7x60' }
-      - { series: 'wxkeeper_credential_left_seconds{job="no-token",app="wx1",instance="a"}', values: '0x64' }
-      - { series: 'wxkeeper_credential_left_seconds{job="no-token",app="wx1",instance="b"}', values: '0x64' }
-      - { series: 'wxkeeper_credential_left_seconds{job="no-token",app="wx2",instance="a"}', values: '90x64' }
-      - { series: 'wxkeeper_credential_left_seconds{namespace="other",job="no-token",app="wx3"}', values: '0x64' }
-      - { series: 'wxkeeper_credential_least_left_seconds{job="token-ending",line="classic"}', values: '3600x3 899x60' }
-      - { series: 'wxkeeper_credential_least_left_seconds{job="token-ending",line="stable"}', values: '300x3 199x60' }
-      - { series: 'wxkeeper_credential_least_left_seconds{job="token-ending",line="wecom"}', values: '10x64' }
-      - { series: 'wxkeeper_alarms{job="credentials-refused",kind="stopped"}', values: '0x3 1x60' }
-      - { series: 'wxkeeper_credential_errcode{job="credentials-refused",app="wx1"}', values: '40125x64' }
-      - { series: 'wxkeeper_credential_errcode{namespace="other",job="credentials-refused",app="wx3"}', values: '40125x64' }
+      - { series: 'wxkeeper_credential_ttl_seconds{job="no-token",app="wx1",instance="a"}', values: '0x64' }
+      - { series: 'wxkeeper_credential_ttl_seconds{job="no-token",app="wx1",instance="b"}', values: '0x64' }
+      - { series: 'wxkeeper_credential_ttl_seconds{job="no-token",app="wx2",instance="a"}', values: '90x64' }
+      - { series: 'wxkeeper_credential_ttl_seconds{namespace="other",job="no-token",app="wx3"}', values: '0x64' }
+      - { series: 'wxkeeper_credential_min_ttl_seconds{job="token-expiring",type="classic"}', values: '3600x3 899x60' }
+      - { series: 'wxkeeper_credential_min_ttl_seconds{job="token-expiring",type="stable"}', values: '300x3 199x60' }
+      - { series: 'wxkeeper_credential_min_ttl_seconds{job="token-expiring",type="wecom"}', values: '10x64' }
+      - { series: 'wxkeeper_alarms{job="credentials-rejected",kind="credentials-rejected"}', values: '0x3 1x60' }
+      - { series: 'wxkeeper_credential_errcode{job="credentials-rejected",app="wx1"}', values: '40125x64' }
+      - { series: 'wxkeeper_credential_errcode{namespace="other",job="credentials-rejected",app="wx3"}', values: '40125x64' }
       - { series: 'wxkeeper_alarms{job="redis-unreachable",kind="redis-unreachable"}', values: '0x3 1x60' }
-      - { series: 'wxkeeper_alarms{job="redis-refusing",kind="redis-refusing"}', values: '0x3 1x60' }
-      - { series: 'wxkeeper_alarms{job="redis-foreign",kind="redis-foreign"}', values: '0x3 1x60' }
-      - { series: 'wxkeeper_stale_publications_total{job="stale-publication"}', values: '0x3 1x60' }
+      - { series: 'wxkeeper_alarms{job="redis-rejecting",kind="redis-rejecting"}', values: '0x3 1x60' }
+      - { series: 'wxkeeper_alarms{job="redis-foreign-data",kind="redis-foreign-data"}', values: '0x3 1x60' }
+      - { series: 'wxkeeper_late_writes_total{job="late-write"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_epoch{job="lease-unstable",instance="a"}', values: '1x3 2 3 4 5 6x60' }
-      - { series: 'wxkeeper_lease_lapses_total{job="lease-lapses",instance="a"}', values: '0x3 5x60' }
-      - { series: 'wxkeeper_alarms{job="renewal-failing",kind="failing"}', values: '0x3 1x60' }
+      - { series: 'wxkeeper_leases_lost_total{job="leases-lost",instance="a"}', values: '0x3 5x60' }
+      - { series: 'wxkeeper_alarms{job="renewal-failing",kind="renewal-failing"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="external-rotation",kind="external-rotation"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="node-missing",kind="node-missing"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="apps-differ",kind="apps-differ"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="reload-failed",kind="reload-failed"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="clients-differ",kind="clients-differ"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="webhook-failing",kind="webhook-failing"}', values: '0x3 1x60' }
-      - { series: 'wxkeeper_alarms{job="name-contested",kind="name-contested"}', values: '0x3 1x60' }
+      - { series: 'wxkeeper_alarms{job="duplicate-node-name",kind="duplicate-node-name"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="certificate-expiring",kind="certificate-expiring"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="certificate-expired",kind="certificate-expired"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="certificate-unusable",kind="certificate-unusable"}', values: '0x3 1x60' }
-      - { series: 'wxkeeper_alarms{job="address-refused",kind="address-refused"}', values: '0x3 1x60' }
+      - { series: 'wxkeeper_alarms{job="address-rejected",kind="address-rejected"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="state-file",kind="state-file"}', values: '0x3 1x60' }
-      - { series: 'wxkeeper_alarms{job="quota-used-up",kind="quota-used-up"}', values: '0x3 1x60' }
+      - { series: 'wxkeeper_alarms{job="quota-exceeded",kind="quota-exceeded"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="calls-failing",kind="calls-failing"}', values: '0x3 1x60' }
-      - { series: 'wxkeeper_alarms{job="calls-unrecorded",kind="calls-unrecorded"}', values: '0x3 1x60' }
+      - { series: 'wxkeeper_alarms{job="call-log-failing",kind="call-log-failing"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="events-waiting",kind="events-waiting"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="events-lost",kind="events-lost"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="inbox-filling",kind="inbox-filling"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="inbox-failing",kind="inbox-failing"}', values: '0x3 1x60' }
-      - { series: 'wxkeeper_alarms{job="pushes-refused",kind="pushes-refused"}', values: '0x3 1x60' }
-      - { series: 'wxkeeper_alarms{job="pushes-unanswered",kind="pushes-unanswered"}', values: '0x3 1x60' }
+      - { series: 'wxkeeper_alarms{job="pushes-rejected",kind="pushes-rejected"}', values: '0x3 1x60' }
+      - { series: 'wxkeeper_alarms{job="replies-failing",kind="replies-failing"}', values: '0x3 1x60' }
     promql_expr_test:
       - { expr: 'count(ALERTS)', eval_time: 45s, exp_samples: [] }
       # Faults that may pass by themselves are still pending.
@@ -76,33 +76,33 @@ tests:
         exp_samples:
           - { labels: '{job="apps-differ"}', value: 1 }
           - { labels: '{job="clients-differ"}', value: 1 }
-          - { labels: '{job="quota-used-up"}', value: 1 }
-          - { labels: '{job="calls-unrecorded"}', value: 1 }
+          - { labels: '{job="quota-exceeded"}', value: 1 }
+          - { labels: '{job="call-log-failing"}', value: 1 }
           - { labels: '{job="inbox-failing"}', value: 1 }
-          - { labels: '{job="pushes-refused"}', value: 1 }
+          - { labels: '{job="pushes-rejected"}', value: 1 }
           - { labels: '{job="renewal-failing"}', value: 1 }
           - { labels: '{job="certificate-expiring"}', value: 1 }
           - { labels: '{job="certificate-unusable"}', value: 1 }
           - { labels: '{job="webhook-failing"}', value: 1 }
-          - { labels: '{job="name-contested"}', value: 1 }
+          - { labels: '{job="duplicate-node-name"}', value: 1 }
           - { labels: '{job="no-token"}', value: 1 }
           - { labels: '{job="node-missing"}', value: 1 }
           - { labels: '{job="node-not-ready"}', value: 1 }
           - { labels: '{job="redis-unreachable"}', value: 1 }
-          - { labels: '{job="silent"}', value: 1 }
+          - { labels: '{job="down"}', value: 1 }
       - expr: 'count by (alertname, job, severity) (ALERTS{alertstate="firing"})'
         eval_time: 8m
         exp_samples:
-          - { labels: '{alertname="WxkeeperSilent",job="silent",severity="critical"}', value: 1 }
+          - { labels: '{alertname="WxkeeperDown",job="down",severity="critical"}', value: 1 }
           - { labels: '{alertname="WxkeeperNoLeader",job="no-leader",severity="critical"}', value: 1 }
           - { labels: '{alertname="WxkeeperNoToken",job="no-token",severity="critical"}', value: 1 }
-          - { labels: '{alertname="WxkeeperTokenEnding",job="token-ending",severity="critical"}', value: 2 }
-          - { labels: '{alertname="WxkeeperCredentialsRefused",job="credentials-refused",severity="critical"}', value: 1 }
+          - { labels: '{alertname="WxkeeperTokenExpiring",job="token-expiring",severity="critical"}', value: 2 }
+          - { labels: '{alertname="WxkeeperCredentialsRejected",job="credentials-rejected",severity="critical"}', value: 1 }
           - { labels: '{alertname="WxkeeperRedisUnreachable",job="redis-unreachable",severity="critical"}', value: 1 }
-          - { labels: '{alertname="WxkeeperRedisRefusing",job="redis-refusing",severity="critical"}', value: 1 }
-          - { labels: '{alertname="WxkeeperRedisForeign",job="redis-foreign",severity="critical"}', value: 1 }
-          - { labels: '{alertname="WxkeeperStalePublication",job="stale-publication",severity="warning"}', value: 1 }
-          - { labels: '{alertname="WxkeeperLeaseUnstable",job="lease-lapses",severity="warning"}', value: 1 }
+          - { labels: '{alertname="WxkeeperRedisRejecting",job="redis-rejecting",severity="critical"}', value: 1 }
+          - { labels: '{alertname="WxkeeperRedisForeignData",job="redis-foreign-data",severity="critical"}', value: 1 }
+          - { labels: '{alertname="WxkeeperLateWrite",job="late-write",severity="warning"}', value: 1 }
+          - { labels: '{alertname="WxkeeperLeaseUnstable",job="leases-lost",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperLeaseUnstable",job="lease-unstable",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperRenewalFailing",job="renewal-failing",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperExternalRotation",job="external-rotation",severity="warning"}', value: 1 }
@@ -112,21 +112,21 @@ tests:
           - { labels: '{alertname="WxkeeperReloadFailed",job="reload-failed",severity="critical"}', value: 1 }
           - { labels: '{alertname="WxkeeperClientsDiffer",job="clients-differ",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperWebhookFailing",job="webhook-failing",severity="warning"}', value: 1 }
-          - { labels: '{alertname="WxkeeperNameContested",job="name-contested",severity="warning"}', value: 1 }
+          - { labels: '{alertname="WxkeeperDuplicateNodeName",job="duplicate-node-name",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperCertificateExpiring",job="certificate-expiring",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperCertificateExpired",job="certificate-expired",severity="critical"}', value: 1 }
           - { labels: '{alertname="WxkeeperCertificateUnusable",job="certificate-unusable",severity="warning"}', value: 1 }
-          - { labels: '{alertname="WxkeeperAddressRefused",job="address-refused",severity="critical"}', value: 1 }
+          - { labels: '{alertname="WxkeeperAddressRejected",job="address-rejected",severity="critical"}', value: 1 }
           - { labels: '{alertname="WxkeeperStateFile",job="state-file",severity="critical"}', value: 1 }
-          - { labels: '{alertname="WxkeeperQuotaUsedUp",job="quota-used-up",severity="critical"}', value: 1 }
+          - { labels: '{alertname="WxkeeperQuotaExceeded",job="quota-exceeded",severity="critical"}', value: 1 }
           - { labels: '{alertname="WxkeeperCallsFailing",job="calls-failing",severity="critical"}', value: 1 }
-          - { labels: '{alertname="WxkeeperCallsUnrecorded",job="calls-unrecorded",severity="warning"}', value: 1 }
+          - { labels: '{alertname="WxkeeperCallLogFailing",job="call-log-failing",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperEventsWaiting",job="events-waiting",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperEventsLost",job="events-lost",severity="critical"}', value: 1 }
           - { labels: '{alertname="WxkeeperInboxFilling",job="inbox-filling",severity="warning"}', value: 1 }
           - { labels: '{alertname="WxkeeperInboxFailing",job="inbox-failing",severity="critical"}', value: 1 }
-          - { labels: '{alertname="WxkeeperPushesRefused",job="pushes-refused",severity="warning"}', value: 1 }
-          - { labels: '{alertname="WxkeeperPushesUnanswered",job="pushes-unanswered",severity="warning"}', value: 1 }
+          - { labels: '{alertname="WxkeeperPushesRejected",job="pushes-rejected",severity="warning"}', value: 1 }
+          - { labels: '{alertname="WxkeeperRepliesFailing",job="replies-failing",severity="warning"}', value: 1 }
     alert_rule_test:
       - alertname: WxkeeperNoToken
         eval_time: 8m
@@ -136,10 +136,10 @@ tests:
               summary: 'Missing tokens or tickets: 7'
               description: 'Callers get 503. The status page says why. Affected: wx1 '
               runbook: docs/operating.md#alarms
-      - alertname: WxkeeperCredentialsRefused
+      - alertname: WxkeeperCredentialsRejected
         eval_time: 8m
         exp_alerts:
-          - exp_labels: { job: credentials-refused, severity: critical }
+          - exp_labels: { job: credentials-rejected, severity: critical }
             exp_annotations:
               summary: 'Apps whose appid or AppSecret WeChat rejects: 1'
               description: "Correct the configuration on every node and reload. Affected: wx1 (40125) "
@@ -151,17 +151,17 @@ tests:
       - { series: 'wxkeeper_ready{namespace="prod",job="w",instance="a"}', values: '1x60' }
       - { series: 'wxkeeper_leader{namespace="prod",job="w",instance="a"}', values: '0x60' }
       - { series: 'wxkeeper_alarms{namespace="prod",job="w",instance="a",kind="no-token"}', values: '0x60' }
-      - { series: 'wxkeeper_credentials{namespace="prod",job="w",instance="a",line="classic",condition="missing"}', values: '0x3 2x60' }
-      - { series: 'wxkeeper_credentials{namespace="prod",job="w",instance="a",line="stable",condition="missing"}', values: '0x3 3x60' }
-      - { series: 'wxkeeper_credentials{namespace="prod",job="w",instance="b",line="classic",condition="missing"}', values: '0x3 7x60' }
-      - { series: 'wxkeeper_credential_left_seconds{namespace="prod",job="w",instance="a",app="wx1"}', values: '0x60' }
-      - { series: 'wxkeeper_credential_left_seconds{namespace="test",job="w",instance="a",app="wx2"}', values: '0x60' }
+      - { series: 'wxkeeper_credentials{namespace="prod",job="w",instance="a",type="classic",state="missing"}', values: '0x3 2x60' }
+      - { series: 'wxkeeper_credentials{namespace="prod",job="w",instance="a",type="stable",state="missing"}', values: '0x3 3x60' }
+      - { series: 'wxkeeper_credentials{namespace="prod",job="w",instance="b",type="classic",state="missing"}', values: '0x3 7x60' }
+      - { series: 'wxkeeper_credential_ttl_seconds{namespace="prod",job="w",instance="a",app="wx1"}', values: '0x60' }
+      - { series: 'wxkeeper_credential_ttl_seconds{namespace="test",job="w",instance="a",app="wx2"}', values: '0x60' }
       - { series: 'wxkeeper_leader{job="one-has-them",instance="a"}', values: '0x60' }
-      - { series: 'wxkeeper_credentials{job="one-has-them",instance="a",condition="missing"}', values: '0x60' }
-      - { series: 'wxkeeper_credentials{job="one-has-them",instance="b",condition="missing"}', values: '4x60' }
+      - { series: 'wxkeeper_credentials{job="one-has-them",instance="a",state="missing"}', values: '0x60' }
+      - { series: 'wxkeeper_credentials{job="one-has-them",instance="b",state="missing"}', values: '4x60' }
       # While there is a leader, only its alarms count.
       - { series: 'wxkeeper_leader{job="new",instance="a"}', values: '1x60' }
-      - { series: 'wxkeeper_credentials{job="new",instance="a",condition="missing"}', values: '4x60' }
+      - { series: 'wxkeeper_credentials{job="new",instance="a",state="missing"}', values: '4x60' }
     alert_rule_test:
       - alertname: WxkeeperNoToken
         eval_time: 8m
@@ -195,8 +195,8 @@ tests:
       - expr: 'count by (alertname, job) (ALERTS{alertstate="firing"})'
         eval_time: 7h
         exp_samples:
-          - { labels: '{alertname="WxkeeperSilent",job="wxkeeper-died"}', value: 1 }
-          - { labels: '{alertname="WxkeeperSilent",job="wxkeeper-never"}', value: 1 }
+          - { labels: '{alertname="WxkeeperDown",job="wxkeeper-died"}', value: 1 }
+          - { labels: '{alertname="WxkeeperDown",job="wxkeeper-never"}', value: 1 }
 
   - name: scraping nothing at all raises an alert
     interval: 15s
@@ -206,4 +206,4 @@ tests:
       - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
         eval_time: 4m
         exp_samples:
-          - { labels: '{alertname="WxkeeperSilent"}', value: 1 }
+          - { labels: '{alertname="WxkeeperDown"}', value: 1 }

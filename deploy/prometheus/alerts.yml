@@ -4,7 +4,7 @@
 groups:
   - name: wxkeeper
     rules:
-      - alert: WxkeeperSilent
+      - alert: WxkeeperDown
         # A cluster is any job named wxkeeper*, or any that had these metrics in the last six hours.
         expr: >-
           (group by (namespace, job) (up{job=~"wxkeeper.*"} or last_over_time(wxkeeper_ready[6h]))
@@ -36,7 +36,7 @@ groups:
         expr: >-
           sum by (namespace, job) (wxkeeper_alarms{kind="no-token"}) > 0
           or (
-            min by (namespace, job) (sum by (namespace, job, instance) (wxkeeper_credentials{condition="missing"})) > 0
+            min by (namespace, job) (sum by (namespace, job, instance) (wxkeeper_credentials{state="missing"})) > 0
             unless max by (namespace, job) (wxkeeper_leader) > 0)
         for: 1m
         labels: { severity: critical }
@@ -44,15 +44,15 @@ groups:
           summary: 'Missing tokens or tickets: {{ $value }}'
           description: >-
             Callers get 503. The status page says why. Affected:
-            {{ range printf "topk(5, max by (app) (wxkeeper_credential_left_seconds{namespace=%q,job=%q} == 0) + 1)" $labels.namespace $labels.job | query }}{{ .Labels.app }} {{ end }}
+            {{ range printf "topk(5, max by (app) (wxkeeper_credential_ttl_seconds{namespace=%q,job=%q} == 0) + 1)" $labels.namespace $labels.job | query }}{{ .Labels.app }} {{ end }}
           runbook: docs/operating.md#alarms
 
-      - alert: WxkeeperTokenEnding
+      - alert: WxkeeperTokenExpiring
         # Classic tokens are renewed at half their life, stable ones five minutes before they expire.
         expr: >-
-          min by (namespace, job, line) (
-            wxkeeper_credential_least_left_seconds{line="classic"} < 900
-            or wxkeeper_credential_least_left_seconds{line="stable"} < 200)
+          min by (namespace, job, type) (
+            wxkeeper_credential_min_ttl_seconds{type="classic"} < 900
+            or wxkeeper_credential_min_ttl_seconds{type="stable"} < 200)
         for: 30s
         labels: { severity: critical }
         annotations:
@@ -60,8 +60,8 @@ groups:
           description: Callers will get 503 when it expires. The status page says why renewal fails.
           runbook: docs/operating.md#alarms
 
-      - alert: WxkeeperCredentialsRefused
-        expr: sum by (namespace, job) (wxkeeper_alarms{kind="stopped"}) > 0
+      - alert: WxkeeperCredentialsRejected
+        expr: sum by (namespace, job) (wxkeeper_alarms{kind="credentials-rejected"}) > 0
         for: 30s
         labels: { severity: critical }
         annotations:
@@ -82,8 +82,8 @@ groups:
             and the tickets are still renewed.
           runbook: docs/operating.md#alarms
 
-      - alert: WxkeeperRedisRefusing
-        expr: sum by (namespace, job) (wxkeeper_alarms{kind="redis-refusing"}) > 0
+      - alert: WxkeeperRedisRejecting
+        expr: sum by (namespace, job) (wxkeeper_alarms{kind="redis-rejecting"}) > 0
         for: 30s
         labels: { severity: critical }
         annotations:
@@ -91,8 +91,8 @@ groups:
           description: Redis may be full or read-only, or the user lacks a permission. The status page says which.
           runbook: docs/operating.md#alarms
 
-      - alert: WxkeeperRedisForeign
-        expr: sum by (namespace, job) (wxkeeper_alarms{kind="redis-foreign"}) > 0
+      - alert: WxkeeperRedisForeignData
+        expr: sum by (namespace, job) (wxkeeper_alarms{kind="redis-foreign-data"}) > 0
         labels: { severity: critical }
         annotations:
           summary: Redis holds data that no node of this cluster wrote
@@ -101,8 +101,8 @@ groups:
             Redis password.
           runbook: docs/operating.md#alarms
 
-      - alert: WxkeeperStalePublication
-        expr: sum by (namespace, job) (increase(wxkeeper_stale_publications_total[15m])) > 0
+      - alert: WxkeeperLateWrite
+        expr: sum by (namespace, job) (increase(wxkeeper_late_writes_total[15m])) > 0
         labels: { severity: warning }
         annotations:
           summary: A token arrived too late to be stored
@@ -112,7 +112,7 @@ groups:
       - alert: WxkeeperLeaseUnstable
         expr: >-
           max by (namespace, job) (changes(wxkeeper_epoch[10m])) > 3
-          or sum by (namespace, job) (increase(wxkeeper_lease_lapses_total[10m])) > 3
+          or sum by (namespace, job) (increase(wxkeeper_leases_lost_total[10m])) > 3
         labels: { severity: warning }
         annotations:
           summary: The leader keeps changing
@@ -122,7 +122,7 @@ groups:
           runbook: docs/operating.md#alarms
 
       - alert: WxkeeperRenewalFailing
-        expr: sum by (namespace, job) (wxkeeper_alarms{kind="failing"}) > 0
+        expr: sum by (namespace, job) (wxkeeper_alarms{kind="renewal-failing"}) > 0
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -197,8 +197,8 @@ groups:
           description: Its status page shows what the webhook answers. Correct that, then run wxkeeper alarm test.
           runbook: docs/operating.md#alarms
 
-      - alert: WxkeeperNameContested
-        expr: sum by (namespace, job) (wxkeeper_alarms{kind="name-contested"}) > 0
+      - alert: WxkeeperDuplicateNodeName
+        expr: sum by (namespace, job) (wxkeeper_alarms{kind="duplicate-node-name"}) > 0
         for: 1m
         labels: { severity: warning }
         annotations:
@@ -232,8 +232,8 @@ groups:
           description: It keeps the previous certificate, and would not start again. The status page says what is wrong.
           runbook: docs/operating.md#alarms
 
-      - alert: WxkeeperAddressRefused
-        expr: wxkeeper_alarms{kind="address-refused"} > 0
+      - alert: WxkeeperAddressRejected
+        expr: wxkeeper_alarms{kind="address-rejected"} > 0
         for: 30s
         labels: { severity: critical }
         annotations:
@@ -250,9 +250,9 @@ groups:
           description: Check the disk and the permissions of node.state.
           runbook: docs/operating.md#alarms
 
-      - alert: WxkeeperQuotaUsedUp
+      - alert: WxkeeperQuotaExceeded
         # A single burst beyond a limit per minute raises the alarm for less than a minute.
-        expr: sum by (namespace, job) (wxkeeper_alarms{kind="quota-used-up"}) > 0
+        expr: sum by (namespace, job) (wxkeeper_alarms{kind="quota-exceeded"}) > 0
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -268,8 +268,8 @@ groups:
           description: The status page names the app, the path and the clients. wxkeeper calls --failed says why.
           runbook: docs/calls.md#why-did-this-call-fail
 
-      - alert: WxkeeperCallsUnrecorded
-        expr: wxkeeper_alarms{kind="calls-unrecorded"} > 0
+      - alert: WxkeeperCallLogFailing
+        expr: wxkeeper_alarms{kind="call-log-failing"} > 0
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -310,8 +310,8 @@ groups:
           description: The status page says whether the disk or Redis is at fault.
           runbook: docs/callbacks.md#when-something-is-wrong
 
-      - alert: WxkeeperPushesRefused
-        expr: sum by (namespace, job) (wxkeeper_alarms{kind="pushes-refused"}) > 0
+      - alert: WxkeeperPushesRejected
+        expr: sum by (namespace, job) (wxkeeper_alarms{kind="pushes-rejected"}) > 0
         for: 1m
         labels: { severity: warning }
         annotations:
@@ -319,8 +319,8 @@ groups:
           description: The keys may differ from those in WeChat's console. The status page names the app.
           runbook: docs/callbacks.md#when-something-is-wrong
 
-      - alert: WxkeeperPushesUnanswered
-        expr: sum by (namespace, job) (wxkeeper_alarms{kind="pushes-unanswered"}) > 0
+      - alert: WxkeeperRepliesFailing
+        expr: sum by (namespace, job) (wxkeeper_alarms{kind="replies-failing"}) > 0
         labels: { severity: warning }
         annotations:
           summary: 'Users get no reply from a subscriber'

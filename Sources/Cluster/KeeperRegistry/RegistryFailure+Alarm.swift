@@ -11,9 +11,9 @@ extension RegistryFailure {
 
     private func message(on node: NodeName) -> Message {
         switch self {
-        case .outOfStep(let error):
+        case .outOfSync(let error):
             Message(
-                code: "registry-out-of-step",
+                code: "registry-out-of-sync",
                 severity: .critical,
                 summary: Localized(
                     en: "node \(node) cannot exchange changes to apps and clients with Redis: \(error.message)",

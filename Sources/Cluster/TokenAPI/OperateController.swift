@@ -28,7 +28,7 @@ struct OperateController: Sendable {
 
     private struct TestSent: Encodable {
         let node: NodeName
-        let answer: String
+        let response: String
     }
 
     let node: any NodeAPI
@@ -91,8 +91,8 @@ struct OperateController: Sendable {
         defer { extendLifetime(slot) }
 
         guard let delivery = await node.sendTestAlarm() else { throw APIError(.conflict, .noWebhook) }
-        guard delivery.isDelivered else { throw APIError(.badGateway, .webhookFailed(error: delivery.answer)) }
-        return Response(json: TestSent(node: node.state.me.name, answer: delivery.answer))
+        guard delivery.isDelivered else { throw APIError(.badGateway, .webhookFailed(error: delivery.response)) }
+        return Response(json: TestSent(node: node.state.me.name, response: delivery.response))
     }
 
     /// Asks this node to step down, and then the leader that it points to.

@@ -34,8 +34,8 @@ package struct ClientDocument: Codable, Sendable {
         package enum State: String, Codable, Sendable {
             case current
             /// The key works until `until`.
-            case ending
-            case ended
+            case expiring
+            case expired
         }
 
         /// Distinguishes a client's keys, but reveals nothing about them without the cluster's secret.
@@ -110,7 +110,7 @@ extension ClientDocument.Key {
             state = .current
             return
         }
-        state = key.hasExpired ? .ended : .ending
+        state = key.hasExpired ? .expired : .expiring
         // A revoked key has no meaningful expiry date.
         until = expiry > 0 ? rfc3339(unixSeconds: expiry) : nil
     }

@@ -79,7 +79,7 @@ extension CallbackService: MetricsSource {
         }
         let ages = samples { queue in queue.oldest.map { Int(Date.now.timeIntervalSince($0)) } ?? 0 }
         metrics.add("events_waiting", "Events that a subscriber has not got yet.", samples: samples(of: \.backlog))
-        metrics.add("events_oldest_seconds", "How long the first of them has waited.", samples: ages)
+        metrics.add("events_oldest_age_seconds", "How long the first of them has waited.", samples: ages)
         metrics.add(
             "events_lost_total",
             "Events dropped at the limit or for their age.",

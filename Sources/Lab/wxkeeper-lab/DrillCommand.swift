@@ -48,7 +48,7 @@ struct DrillCommand: AsyncParsableCommand {
     var json = false
 
     @Flag(help: "Stretch the timeouts for a busy machine. Not for drills that freeze a node.")
-    var patient = false
+    var longTimeouts = false
 
     @OptionGroup(title: "The storm")
     var storm: StormOptions
@@ -115,7 +115,7 @@ struct DrillCommand: AsyncParsableCommand {
             options.readsPerSecond = StormDrill.defaultReadsPerSecond
         }
         options.followerProgram = followerProgram
-        options.isPatient = patient
+        options.isPatient = longTimeouts
         return options
     }
 

@@ -5,7 +5,7 @@
 package struct Message: Error, Localizable, Hashable, Codable, Sendable {
     /// Identifies the message in the log and in `/status`, and must not change because users search and alert on it.
     ///
-    /// It identifies the text, so it can differ from the `Alarm.kind`: `stopped` and `failing` are both `failing`.
+    /// It identifies the text, so it can differ from the `Alarm.kind`.
     package let code: String
     package let severity: Severity
     /// What happened, without a full stop.

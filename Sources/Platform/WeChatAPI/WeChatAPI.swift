@@ -15,7 +15,7 @@ package struct WeChatAPI: Sendable {
 
     private static let maxResponseBytes = 256 << 10
     /// WeChat documents two hours, and may raise that.
-    private static let validLifeSeconds = 1...(30 * 86_400)
+    private static let validLifetimeSeconds = 1...(30 * 86_400)
 
     private let route: WeChatRoute
     private let client = CurlClient(limit: 256)
@@ -136,10 +136,10 @@ package struct WeChatAPI: Sendable {
         }
 
         guard isUsable(credential) else { return .unknown(unexpected(response)) }
-        guard let lifeSeconds = reply.members.integer("expires_in"), validLifeSeconds.contains(lifeSeconds) else {
+        guard let seconds = reply.members.integer("expires_in"), validLifetimeSeconds.contains(seconds) else {
             return .unknown(unexpected(response))
         }
-        return .issued(token: Token(credential), life: .seconds(lifeSeconds))
+        return .issued(token: Token(credential), life: .seconds(seconds))
     }
 
     /// Callers paste credentials into URLs and shell commands, so they must not contain spaces or control characters.

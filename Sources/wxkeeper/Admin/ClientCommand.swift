@@ -106,7 +106,7 @@ struct ClientCommand: ParsableCommand {
                 body: ["grace": grace].compactMapValues(\.self)
             )
             try node.printChange(response) { (client: ClientDocument) in
-                let oldKeyEnd = client.keys.first { $0.state == .ending }?.until.map(localTime)
+                let oldKeyEnd = client.keys.first { $0.state == .expiring }?.until.map(localTime)
                 Terminal.error(AdminPhrase.rotatedKey(of: id, oldKeyEnd: oldKeyEnd).translated)
                 return client.key ?? ""
             }
@@ -168,8 +168,8 @@ extension ClientDocument.Key {
     fileprivate var consoleText: String {
         switch state {
         case .current: AdminPhrase.keyCurrent.translated
-        case .ending: AdminPhrase.keyEnding(at: localTime(until ?? "")).translated
-        case .ended: AdminPhrase.keyEnded.translated
+        case .expiring: AdminPhrase.keyEnding(at: localTime(until ?? "")).translated
+        case .expired: AdminPhrase.keyEnded.translated
         }
     }
 

@@ -104,7 +104,7 @@ extension Message {
     /// Unlike other strings it is not truncated, because the advice comes at the end.
     package static func reloadFailed(mistake: String) -> Message {
         let cause = Message(
-            code: "reload-mistakes",
+            code: "reload-invalid",
             severity: .info,
             summary: Localized(verbatim: mistake.withoutControls())
         )

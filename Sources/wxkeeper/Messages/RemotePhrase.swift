@@ -42,10 +42,10 @@ package enum RemotePhrase {
 
     // MARK: alarm test
 
-    package static func testAlarmSent(node: String, answer: String) -> Localized {
+    package static func testAlarmSent(node: String, response: String) -> Localized {
         Localized(
-            en: "Node \(node) sent a test alarm. The webhook answered: \(answer)",
-            zh: "节点 \(node) 已发送测试告警，webhook 返回：\(answer)"
+            en: "Node \(node) sent a test alarm. The webhook answered: \(response)",
+            zh: "节点 \(node) 已发送测试告警，webhook 返回：\(response)"
         )
     }
 

@@ -6,7 +6,7 @@ extension ReloadFailure {
         case .mistakes(let place, let count):
             let total = count > 1 ? count : nil
             return Message(
-                code: "reload-mistakes",
+                code: "reload-invalid",
                 severity: .info,
                 summary: Localized(
                     en: "a mistake at \(place)\(optional: total, prefix: " (", suffix: " in all)")",

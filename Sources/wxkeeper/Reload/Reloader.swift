@@ -112,7 +112,7 @@ final class Reloader: Service {
         }
 
         let summary = Message.reloaded(apps: next.apps.count, clients: next.clients.count)
-        logger.log(summary, metadata: ["audit": .stringConvertible(true), "what": "reload"])
+        logger.log(summary, metadata: ["audit": .stringConvertible(true), "type": "reload"])
 
         var warnings = next.warnings.prefix(Self.maxProblems).map { $0.text(in: language) }
         for alarm in certificateAlarms {

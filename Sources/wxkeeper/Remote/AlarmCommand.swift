@@ -14,7 +14,7 @@ struct AlarmCommand: AsyncParsableCommand {
     struct Test: AsyncParsableCommand {
         private struct Reply: Decodable {
             let node: String
-            let answer: String
+            let response: String
         }
 
         static let configuration = CommandConfiguration(
@@ -45,7 +45,7 @@ struct AlarmCommand: AsyncParsableCommand {
             }
             let response = try await node.post("/operate/alarm-test")
             try node.print(response) { (reply: Reply) in
-                RemotePhrase.testAlarmSent(node: reply.node, answer: reply.answer).translated
+                RemotePhrase.testAlarmSent(node: reply.node, response: reply.response).translated
             }
         }
 
@@ -55,15 +55,15 @@ struct AlarmCommand: AsyncParsableCommand {
             }
             let delivery = await webhook.postTest()
             guard delivery.isDelivered else {
-                let failure = Message.webhookFailed(error: delivery.answer)
+                let failure = Message.webhookFailed(error: delivery.response)
                 throw CommandError(.failed, translated: failure.sentence(in: .user))
             }
 
             let name = configuration.node.id.rawValue
             if node.output.json {
-                try Terminal.print(json: ["node": name, "answer": delivery.answer])
+                try Terminal.print(json: ["node": name, "response": delivery.response])
             } else {
-                try Terminal.print(RemotePhrase.testAlarmSent(node: name, answer: delivery.answer).translated)
+                try Terminal.print(RemotePhrase.testAlarmSent(node: name, response: delivery.response).translated)
             }
         }
     }

@@ -7,7 +7,7 @@ import TokenAPI
 extension StatusDocument {
     /// What `wxkeeper status` prints: what is wrong, then the nodes, then the tokens.
     var consoleText: String {
-        var paragraphs = concerns.isEmpty ? [summary] : concerns.map(\.consoleText)
+        var paragraphs = problems.isEmpty ? [summary] : problems.map(\.consoleText)
         paragraphs.append(nodesText)
         paragraphs.append(appsText)
         return paragraphs.joined(separator: "\n\n")
@@ -45,7 +45,7 @@ extension StatusDocument {
         if peer.leader { return RemotePhrase.leader }
 
         // Without Redis the list may be stale: another node may be the leader by now, or be gone.
-        let isWithoutRedis = stale || redis == .unreachable || redis == .refusing
+        let isWithoutRedis = stale || redis == .unreachable || redis == .rejecting
         return isWithoutRedis ? RemotePhrase.roleUnknown : RemotePhrase.follower
     }
 
@@ -72,9 +72,9 @@ extension StatusDocument {
     }
 }
 
-extension StatusDocument.Concern {
+extension StatusDocument.Problem {
     fileprivate var consoleText: String {
-        let label = level == .bad ? RemotePhrase.problemLabel : RemotePhrase.warningLabel
+        let label = level == .critical ? RemotePhrase.problemLabel : RemotePhrase.warningLabel
         var lines = [label.translated + summary]
 
         var appLabels = apps.map { appLabel(appid: $0.appid, name: $0.name) }
@@ -96,7 +96,7 @@ extension CredentialCondition {
     fileprivate var phrase: Localized {
         switch self {
         case .healthy: RemotePhrase.tokenHealthy
-        case .uncertain: RemotePhrase.tokenInDoubt
+        case .inDoubt: RemotePhrase.tokenInDoubt
         case .failing: RemotePhrase.tokenFailing
         case .missing: RemotePhrase.tokenMissing
         }

@@ -255,7 +255,7 @@ struct OutageTests {
         #expect(cluster.ask(.forced, at: cluster.leader) == .refreshed)
 
         cluster.runUntil { !node.serves(.classic) }
-        #expect(cluster.time { node.health.reasonsNotReady == [.outOfStep] } < 11)
+        #expect(cluster.time { node.health.reasonsNotReady == [.outOfSync] } < 11)
     }
 
     @Test(arguments: [true, false])

@@ -21,15 +21,15 @@ import Testing
     private static let credential = """
         {"account": "aa", "cause": "due", "earlier": ["ee"], "epoch": 3, "expiresAt": {"nanoseconds": 9},
          "fetchedAt": {"nanoseconds": 8}, "fingerprint": "ff", "life": \(second),
-         "line": {"ticket": {"_0": "wx_card"}}, "token": {"secret": "t"}, "version": 5}
+         "token": {"secret": "t"}, "tokenType": {"ticket": {"_0": "wx_card"}}, "version": 5}
         """
 
     // MARK: What this version writes
 
     @Test func aMemberKeepsItsFormat() throws {
         let member = """
-            {"address": "http://a", "appsDigest": 4, "callWindow": \(Self.second), "concerns": ["c"],
-             "hasProvisional": true, "incarnation": 2, "inventoryDigest": "dd", "name": "a", "reachesWeChat": false,
+            {"address": "http://a", "appsDigest": 4, "callWindow": \(Self.second), "hasProvisional": true,
+             "incarnation": 2, "inventoryDigest": "dd", "name": "a", "problems": ["c"], "reachesWeChat": false,
              "reloadedAt": {"nanoseconds": 8}, "startedAt": {"nanoseconds": 7}, "tickedAt": {"nanoseconds": 6},
              "version": "0.1.0"}
             """
@@ -37,12 +37,12 @@ import Testing
     }
 
     @Test func aConcernKeepsItsFormat() throws {
-        let concern = """
+        let problem = """
             {"credentialIDs": ["wx1"],
              "message": {"advice": {"chinese": "做", "english": "do"}, "code": "c", "errcode": 1, "severity": "warning",
                "summary": {"chinese": "错", "english": "wrong"}}}
             """
-        try expectRoundTrip(of: Concern.self, concern)
+        try expectRoundTrip(of: ClusterProblem.self, problem)
     }
 
     @Test func aRecordKeepsItsFormat() throws {
@@ -87,8 +87,8 @@ import Testing
     @Test(arguments: [
         #"{"tookLease": {"_1": "expired", "from": "b"}}"#,
         #"{"resigned": {"_0": "leaving"}}"#,
-        #"{"fetched": {"_0": "wx1", "_1": "ordered", "life": \#(second)}}"#,
-        #"{"fetchFailed": {"_0": "wx1", "_1": "dead", "_2": \#(failure), "retryAfter": \#(second)}}"#,
+        #"{"fetched": {"_0": "wx1", "_1": "forced", "life": \#(second)}}"#,
+        #"{"fetchFailed": {"_0": "wx1", "_1": "died-early", "_2": \#(failure), "retryAfter": \#(second)}}"#,
         #"{"diedEarly": {"isSingleNode": false}}"#,
         #"{"forcedRefresh": {"client": "ops"}}"#,
         #"{"changed": {"_0": {"revokedClient": {"_0": "shop"}}, "by": "ops"}}"#,

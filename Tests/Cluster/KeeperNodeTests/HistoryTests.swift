@@ -12,7 +12,7 @@ import WeChatSimulator
             cluster.weChat.arm(.init(.error(-1), times: 2))
             let node = try await cluster.start()
 
-            let history = try await node.waitForHistory { $0.rotations.first?.outcome == .done }
+            let history = try await node.waitForHistory { $0.rotations.first?.outcome == .succeeded }
 
             #expect(history.rotations.map(\.errcode) == [nil, -1])
             #expect(node.logCount("got no token") == 2)

@@ -20,7 +20,7 @@ extension StoreTests {
         private static let fieldsOfHashes = [
             "lease": ["epoch", "beat", "holder", "member"],
             "nodes": ["a", "stranger"],
-            "tok:wxshop": ["version", "token", "trouble", "call", "window", "doubt"],
+            "tok:wxshop": ["version", "token", "failure", "call", "window", "doubt"],
         ]
 
         @Test(arguments: Backend.servers)

@@ -22,7 +22,7 @@ import Testing
         try await TestServer.with { node in
             node.failFetch(of: "wx1", losingToken: true)
             let reply = try await node.get("/health")
-            #expect(reply["apps"] == #"{"ill":1,"total":4,"well":3}"#)
+            #expect(reply["apps"] == #"{"healthy":3,"total":4,"unhealthy":1}"#)
         }
     }
 
@@ -32,7 +32,7 @@ import Testing
             for path in ["/livez", "/readyz", "/leader", "/health"] {
                 #expect(try await node.get(path).status == 503)
             }
-            #expect(try await node.status().concerns.first?.code == "not-ready.stuck")
+            #expect(try await node.status().problems.first?.code == "not-ready.stuck")
         }
     }
 

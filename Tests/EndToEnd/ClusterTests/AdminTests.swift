@@ -115,7 +115,7 @@ import WeChatSimulator
             $0.nodes = 1
             $0.apps = []
         } do: { cluster in
-            try await eventually(cluster.admin(0), shows: #""level":"well""#)
+            try await eventually(cluster.admin(0), shows: #""level":"healthy""#)
         }
     }
 }

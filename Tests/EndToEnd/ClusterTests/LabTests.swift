@@ -79,11 +79,13 @@ import WeChatSimulator
     @Test func drillCommandPrintsFiguresAndWritesAReport() async throws {
         try await Sandbox.with { sandbox in
             let report = sandbox.path + "/report.html"
-            let arguments = ["drill", "rolling-restart", "--rate", "20", "--patient", "--json", "--report", report]
+            let arguments = [
+                "drill", "rolling-restart", "--rate", "20", "--long-timeouts", "--json", "--report", report,
+            ]
             let output = try await ProcessResult(running: "wxkeeper-lab", arguments).checked()
 
             #expect(output.contains(#""failed_reads":0"#))
-            #expect(output.contains(/"calls_done":[1-9]/))
+            #expect(output.contains(/"calls_succeeded":[1-9]/))
             #expect(try readFile(report).contains("<svg"))
         }
     }

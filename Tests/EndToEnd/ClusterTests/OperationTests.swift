@@ -53,7 +53,7 @@ import WeChatSimulator
             let old = try await cluster.token(of: stable)
 
             try await follower.http.forceRefresh(stable) { cluster.wechat.token(of: stable) != old }
-            try await eventually(leader.http, shows: #""what":"order""#, at: "/history")
+            try await eventually(leader.http, shows: #""type":"operator-request""#, at: "/history")
 
             let reply = try await follower.http.post("/operate/step-down")
             #expect(reply.status == 200)

@@ -7,7 +7,7 @@ import WeChatSimulator
 /// Redis stays away.
 @Suite(.serialized) struct OutageTests {
     @Test func drillCostsNoRead() async throws {
-        try await expectDrillToPass("redis-away")
+        try await expectDrillToPass("redis-outage")
     }
 
     @Test func everythingButClassicTokensGoesOnAndRedisGetsOnlyWhatIsFetchedAgain() async throws {

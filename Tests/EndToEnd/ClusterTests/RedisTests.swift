@@ -45,7 +45,7 @@ import WeChatSimulator
         let overwriteEverything = """
             local forgery = ARGV[1]
             for _, key in ipairs(redis.call('KEYS', '*')) do
-                redis.pcall('HSET', key, forgery, '', 'trouble', '')
+                redis.pcall('HSET', key, forgery, '', 'failure', '')
                 for _, field in ipairs(redis.pcall('HKEYS', key)) do
                     if not tonumber(redis.call('HGET', key, field)) then
                         redis.call('HSET', key, field, forgery)

@@ -37,7 +37,7 @@ import WeChatSimulator
             try await cluster.nodes.concurrentMap { try await $0.start() }
             for node in cluster.nodes {
                 try await eventually("every app has a token", within: .seconds(300), every: .milliseconds(250)) {
-                    try await node.http.get("/health").text.contains("\"well\":\(appCount)")
+                    try await node.http.get("/health").text.contains("\"healthy\":\(appCount)")
                 }
             }
             let elapsed = ContinuousClock.now - start

@@ -4,7 +4,7 @@ import Testing
 /// Runs alone, as the group `storm` of run-tests.sh.
 @Suite struct StormTests {
     @Test func everyPromiseHoldsInAOneMinuteStorm() async throws {
-        let arguments = ["drill", "storm", "--seed", "1", "--duration", "1m", "--patient"]
+        let arguments = ["drill", "storm", "--seed", "1", "--duration", "1m", "--long-timeouts"]
         let storm = try await ProcessResult(
             running: "wxkeeper-lab",
             arguments,

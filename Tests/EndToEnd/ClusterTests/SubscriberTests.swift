@@ -146,7 +146,7 @@ private let hello = SimulatedPusher.text("confidential")
 
             #expect(attempts.withLock { $0 } == 2)
             #expect(try await stage.worker.get("/events").text.ranges(of: "confidential").count == 1)
-            try await eventually(stage.cluster.front, shows: "pushes-unanswered")
+            try await eventually(stage.cluster.front, shows: "replies-failing")
         }
     }
 
@@ -248,10 +248,10 @@ private let hello = SimulatedPusher.text("confidential")
             #expect(try await stage.worker.get("/events").status == 503)
 
             try await stage.cluster.redis.start()
-            try await eventually(stage.cluster.front, shows: #""level":"well""#)
+            try await eventually(stage.cluster.front, shows: #""level":"healthy""#)
             // Another alarm shows that the node has looked for trouble since Redis came back.
             try await stage.pushWithEveryFlaw()
-            try await eventually(stage.cluster.front, shows: "pushes-refused")
+            try await eventually(stage.cluster.front, shows: "pushes-rejected")
             try await eventually("there is no alarm about the inbox", within: .seconds(30)) {
                 try await !stage.cluster.front.get("/status").text.contains("inbox-failing")
             }
@@ -346,10 +346,10 @@ private let hello = SimulatedPusher.text("confidential")
     @Test func everyFlawIsRefusedAndTheyBecomeAnAlarmUntilAGenuinePushComes() async throws {
         try await Stage.with { stage in
             try await stage.pushWithEveryFlaw()
-            try await eventually(stage.cluster.front, shows: "pushes-refused")
+            try await eventually(stage.cluster.front, shows: "pushes-rejected")
 
             #expect(try await stage.push(hello, .init { $0.isCompatible = true }) == .success)
-            try await eventually(stage.cluster.front, shows: #""level":"well""#)
+            try await eventually(stage.cluster.front, shows: #""level":"healthy""#)
         }
     }
 

@@ -21,7 +21,7 @@ import WeChatSimulator
             try await cluster.waitUntilAllNodesShow(#""node":"\#(follower.name)""#, at: "/calls?search=\(rid)")
             try await eventually("the chat hears of it") { cluster.alarms.contains(Self.path) }
             for node in cluster.nodes {
-                #expect(node.log.contains("quota-used-up") == (node === leader))
+                #expect(node.log.contains("quota-exceeded") == (node === leader))
             }
 
             let everything =
@@ -33,7 +33,7 @@ import WeChatSimulator
 
             cluster.wechat.clearFaults()
             try await send(1, to: leader, key: Self.greedyKey)
-            try await cluster.waitUntilAllNodesShow(#""concerns":[]"#)
+            try await cluster.waitUntilAllNodesShow(#""problems":[]"#)
         }
     }
 

@@ -93,7 +93,7 @@ import Testing
     @Test func `a call without an answer differs from one that was not sent`() async throws {
         try await TestServer.withRecording(answering: { _ in "" }) { node in
             _ = try await node.sendMessage()
-            #expect(try await node.calls(atLeast: 1).calls[0].line.hasSuffix("504 504 gateway.no-answer"))
+            #expect(try await node.calls(atLeast: 1).calls[0].line.hasSuffix("504 504 gateway.no-response"))
         }
         let yaml = TestConfiguration.standard + TestConfiguration.gatewayClients + TestConfiguration.unreachableWeChat
         try await TestServer.withRecording(yaml) { node in

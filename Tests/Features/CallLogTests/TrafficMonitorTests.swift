@@ -14,7 +14,7 @@ import Testing
             await other.writer.flush()
 
             let alarms = await alarms(in: store, adding: [], outage: nil)
-            #expect(alarms.shared.map(\.kind) == ["quota-used-up"])
+            #expect(alarms.shared.map(\.kind) == ["quota-exceeded"])
             #expect(alarms.own.isEmpty)
         }
     }
@@ -32,7 +32,7 @@ import Testing
                 outage: .init(start: .now - .seconds(30), error: full)
             )
             #expect(early.own.isEmpty)
-            #expect(late.own.map(\.kind) == ["quota-used-up", "calls-unrecorded"])
+            #expect(late.own.map(\.kind) == ["quota-exceeded", "call-log-failing"])
             #expect(late.shared.isEmpty)
         }
     }
@@ -44,7 +44,7 @@ import Testing
 
             let alarms = await alarms(in: store, adding: [], outage: outage, isStoreWorking: isStoreWorking)
 
-            #expect(alarms.own.map(\.kind) == (isStoreWorking ? ["calls-unrecorded"] : []))
+            #expect(alarms.own.map(\.kind) == (isStoreWorking ? ["call-log-failing"] : []))
         }
     }
 

@@ -77,7 +77,7 @@ import Testing
     mutating func `a limit per minute is not urgent, and its alarm passes by itself`(errcode: Int, isWeCom: Bool) {
         scene.isWeCom = isWeCom
         scene.observe(scene.call(errcode))
-        #expect(scene.alarms.map(\.kind) == ["quota-used-up"])
+        #expect(scene.alarms.map(\.kind) == ["quota-exceeded"])
         #expect(scene.alarms.map(\.isUrgent) == [false])
         scene.seconds += 50
         #expect(scene.alarms.isEmpty)
@@ -164,6 +164,6 @@ import Testing
 
     @Test mutating func `a quota that is used up is one alarm, not two`() {
         scene.run(for: 900) { [$0.call(45009, times: 10)] }
-        #expect(scene.alarms.map(\.kind) == ["quota-used-up"])
+        #expect(scene.alarms.map(\.kind) == ["quota-exceeded"])
     }
 }

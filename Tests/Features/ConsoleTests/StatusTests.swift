@@ -41,21 +41,21 @@ import Testing
             #expect(try await node.status().level == .healthy)
 
             node.failFetch(of: "wx1", losingToken: false)
-            #expect(try await node.status().level == .attention)
+            #expect(try await node.status().level == .warning)
 
             for id in ["hr", "hr#jsapi", "crm"] {
                 node.failFetch(of: id, losingToken: true)
             }
             let status = try await node.status(language: "zh-CN")
-            #expect(status.level == .bad)
+            #expect(status.level == .critical)
             #expect(status.summary.contains("没有可用的 token"))
-            #expect(status.concerns.map(\.code) == ["no-token", "failing"])
+            #expect(status.problems.map(\.code) == ["no-token", "renewal-failing"])
 
-            let names = status.concerns.map { concern in concern.apps.map { $0.name ?? $0.appid } }
+            let names = status.problems.map { problem in problem.apps.map { $0.name ?? $0.appid } }
             #expect(names == [["crm", "hr"], ["商城"]])
-            for concern in status.concerns {
-                #expect(concern.errcode == 40_164)
-                #expect(concern.advice?.contains("白名单") == true)
+            for problem in status.problems {
+                #expect(problem.errcode == 40_164)
+                #expect(problem.advice?.contains("白名单") == true)
             }
         }
     }
@@ -65,9 +65,9 @@ import Testing
             node.failFetch(of: "crm", losingToken: true, address: "203.0.113.1")
             node.failFetch(of: "hr", losingToken: true, address: "203.0.113.2")
 
-            let concerns = try await node.status().concerns
-            #expect(concerns.map(\.appCount) == [1, 1])
-            #expect(concerns.last?.summary.contains("203.0.113.2") == true)
+            let problems = try await node.status().problems
+            #expect(problems.map(\.appCount) == [1, 1])
+            #expect(problems.last?.summary.contains("203.0.113.2") == true)
         }
     }
 
@@ -101,8 +101,8 @@ import Testing
         try await TestServer.with { node in
             node.provider.replaceApps(count: 10_000)
             let status = try await node.status("limit=25")
-            #expect(status.concerns.map(\.apps.count) == [5])
-            #expect(status.concerns.map(\.appCount) == [10_000])
+            #expect(status.problems.map(\.apps.count) == [5])
+            #expect(status.problems.map(\.appCount) == [10_000])
             #expect(status.listing.pages == 400)
             #expect(!status.ready)
 
@@ -162,7 +162,7 @@ import Testing
 
             let metrics = try await node.get("/metrics", key: "watcher-key").body
             #expect(metrics.contains("\nwxkeeper_reads_total 1\n"))
-            #expect(metrics.contains(#"wxkeeper_credential_errcode{app="wx1",line="stable",name="商城"} 40164"#))
+            #expect(metrics.contains(#"wxkeeper_credential_errcode{app="wx1",type="stable",name="商城"} 40164"#))
             for file in ["prometheus/alerts.yml", "grafana/wxkeeper.json"] {
                 let text = try readFile("\(repositoryPath)/deploy/\(file)")
                 for name in text.matches(of: /wxkeeper_[a-z_]+/) {

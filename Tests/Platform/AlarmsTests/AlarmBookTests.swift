@@ -20,7 +20,7 @@ import Testing
     @Test func raisesAfterAMinuteRemindsHourlyAndClearsOnce() {
         let sent = messages(until: 9000) { second in second <= 4000 ? [noToken] : [] }
 
-        #expect(sent == ["60 raised no-token", "3660 lasting no-token", "4060 cleared no-token"])
+        #expect(sent == ["60 raised no-token", "3660 ongoing no-token", "4060 cleared no-token"])
     }
 
     @Test func ignoresWhatPassesWithinAMinute() {
@@ -38,7 +38,7 @@ import Testing
     @Test func aTokenThatWillNotComeIsReportedAtOnce() {
         let sent = messages { _ in [stopped, noToken] }
 
-        #expect(sent == ["0 raised no-token", "0 raised stopped"])
+        #expect(sent == ["0 raised no-token", "0 raised credentials-rejected"])
     }
 
     @Test func anUrgentAlarmIsSentAtOnceAndThenAtItsOwnInterval() {
@@ -47,7 +47,7 @@ import Testing
 
         let sent = messages(until: 90_000, posted: { _ in [expiring] })
 
-        #expect(sent == ["0 raised expiring", "86400 lasting expiring"])
+        #expect(sent == ["0 raised expiring", "86400 ongoing expiring"])
     }
 
     // MARK: What is news
@@ -55,13 +55,13 @@ import Testing
     @Test func aBusyWeChatIsNoNewsAboutAStoppedApp() {
         let sent = messages { second in second % 200 < 100 ? [stopped] : [busy] }
 
-        #expect(sent == ["0 raised stopped"])
+        #expect(sent == ["0 raised credentials-rejected"])
     }
 
     @Test func aFailureThatNeedsAnotherRemedyIsNews() {
         let sent = messages(about: busy, replacedBy: stopped)
 
-        #expect(sent == ["60 raised failing", "100 raised stopped"])
+        #expect(sent == ["60 raised renewal-failing", "100 raised credentials-rejected"])
     }
 
     @Test func eachMissingNodeIsAnAlarmOfItsOwn() {
@@ -81,8 +81,8 @@ import Testing
         let afterOtherCommand = messages(about: first, replacedBy: otherCommand)
         let afterOtherReason = messages(about: first, replacedBy: otherReason)
 
-        #expect(afterOtherCommand == ["60 raised redis-refusing"])
-        #expect(afterOtherReason == ["60 raised redis-refusing", "100 raised redis-refusing"])
+        #expect(afterOtherCommand == ["60 raised redis-rejecting"])
+        #expect(afterOtherReason == ["60 raised redis-rejecting", "100 raised redis-rejecting"])
     }
 
     @Test func anAlarmThatTurnsIntoAnotherIsNewsAndNoAllClear() {
@@ -105,13 +105,13 @@ import Testing
             second <= 4000 ? [stopped, neverRaised] : []
         }
 
-        #expect(sent == ["0 raised stopped", "4060 cleared stopped"])
+        #expect(sent == ["0 raised credentials-rejected", "4060 cleared credentials-rejected"])
     }
 
     @Test func leaderThatReturnsDoesNotRaiseItsAlarmAgain() {
         let sent = messages(following: 100..<300) { _ in [stopped] }
 
-        #expect(sent == ["0 raised stopped"])
+        #expect(sent == ["0 raised credentials-rejected"])
     }
 
     @Test func losingTheStoreDoesNotClearTheAlarmAboutTheLeader() {
@@ -131,13 +131,13 @@ import Testing
     @Test func repeatsAMessageThatFailed() {
         let sent = messages(failingBefore: 10) { _ in [stopped] }
 
-        #expect(sent == ["0 raised stopped", "30 raised stopped"])
+        #expect(sent == ["0 raised credentials-rejected", "30 raised credentials-rejected"])
     }
 
     @Test func clearsAnAlarmWhoseFailedMessageMayHaveArrived() {
         let sent = messages(failingBefore: 10) { second in second == 0 ? [stopped] : [] }
 
-        #expect(sent == ["0 raised stopped", "60 cleared stopped"])
+        #expect(sent == ["0 raised credentials-rejected", "60 cleared credentials-rejected"])
     }
 
     @Test func floodIsGroupedSlowsDownAndHidesNoOtherKind() {
@@ -153,9 +153,9 @@ import Testing
             return second < 300 ? failingSoFar : failingSoFar + [stopped]
         }
 
-        let expected = [60, 70, 90, 130, 210, 370].map { "\($0) raised failing" }
+        let expected = [60, 70, 90, 130, 210, 370].map { "\($0) raised renewal-failing" }
         #expect(sent.filter { $0.hasSuffix("failing") } == expected)
-        #expect(sent.contains("300 raised stopped"))
+        #expect(sent.contains("300 raised credentials-rejected"))
     }
 
     // MARK: Helpers

@@ -66,8 +66,8 @@ import Testing
             let delivery = await webhook.post(oneAlarm)
 
             #expect(!delivery.isDelivered)
-            #expect(delivery.answer.contains("connect to"))
-            #expect(!delivery.answer.contains("key"))
+            #expect(delivery.response.contains("connect to"))
+            #expect(!delivery.response.contains("key"))
         }
     }
 
@@ -115,7 +115,7 @@ import Testing
         let webhook = try makeWebhook("format: wecom")
         let reply = #"{"a\#(hostileMarks)":1,"errcode":93000}"#
 
-        #expect(webhook.delivery(status: 200, body: Array(reply.utf8)).answer == "HTTP 200, errcode 93000")
+        #expect(webhook.delivery(status: 200, body: Array(reply.utf8)).response == "HTTP 200, errcode 93000")
     }
 
     @Test(arguments: zip(["feishu", "json", "dingtalk"], ["code", "code", "errcode"]))
@@ -131,9 +131,9 @@ import Testing
         let webhook = try makeWebhook("format: dingtalk, secret: { value: SEC112233 }", url: url)
         let reply = #"{"errcode":310000,"errmsg":"bad webhook 0a1b2c3d4e 5f6a7b8 SEC112233, hint: [17]"}"#
 
-        let answer = webhook.delivery(status: 200, body: Array(reply.utf8)).answer
+        let response = webhook.delivery(status: 200, body: Array(reply.utf8)).response
 
-        #expect(answer == "HTTP 200, errcode 310000 (bad webhook <redacted> <redacted> <redacted>)")
+        #expect(response == "HTTP 200, errcode 310000 (bad webhook <redacted> <redacted> <redacted>)")
     }
 
     @Test(arguments: zip(["wecom", "dingtalk", "feishu", "json"], ["状态页：", "状态页：", "状态页：", "Status page: "]))

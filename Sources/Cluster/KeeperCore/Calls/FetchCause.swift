@@ -9,13 +9,13 @@ package enum FetchCause: String, Codable, Sendable, CaseIterable {
     /// The credential is due for renewal.
     case due
     /// A call with an unknown outcome may have replaced the token.
-    case doubt
+    case doubt = "in-doubt"
     /// The token died early, although no node of this cluster replaced it.
-    case diedEarly = "dead"
+    case diedEarly = "died-early"
     /// WeChat, the leader or a caller reported the token dead, and nothing suggests that another program replaced it.
-    case invalid = "reported"
+    case invalid
     /// An operator forced a refresh.
-    case forced = "ordered"
+    case forced
     /// The routine check of a stable token, which also shows whether another program sent `force_refresh`.
     case watch
     /// After a store outage, only WeChat can tell which node has the newest credential.

@@ -54,10 +54,4 @@ package struct Credential: Hashable, Codable, Sendable {
         // If the sender's clock was set back, that must not extend the token's lifetime.
         shifted(by: sentAt - max(senderTime, fetchedAt))
     }
-
-    /// Records in Redis and in state files have these keys.
-    private enum CodingKeys: String, CodingKey {
-        case version, epoch, token, fingerprint, earlier, life, fetchedAt, expiresAt, account, cause
-        case tokenType = "line"
-    }
 }

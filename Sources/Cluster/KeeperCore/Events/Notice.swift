@@ -38,7 +38,7 @@ package enum Notice: Hashable, Sendable {
     package enum Resignation: String, Codable, Sendable {
         case leaving
         /// An operator asked it to step down.
-        case requested = "ordered"
+        case requested
         case cannotReachWeChat
         case secretRefused
     }

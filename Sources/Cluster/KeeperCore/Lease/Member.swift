@@ -24,7 +24,7 @@ package struct Member: Hashable, Codable, Sendable {
     /// False for a while after the node failed to reach WeChat, or WeChat rejected its IP address.
     package var reachesWeChat = true
     /// Its other alarms, which the shell encodes and the core only passes on, so that every console shows them.
-    package var concerns: [String] = []
+    package var problems: [String] = []
     /// When the node ticked, on the store's clock.
     ///
     /// It is coarse so that one encrypted value can be reused for many ticks.

@@ -38,20 +38,20 @@ package enum ClusterAlarm: Hashable, Sendable {
     package enum Kind: String, Sendable, CaseIterable {
         case notReady = "not-ready"
         case storeUnreachable = "redis-unreachable"
-        case storeRefuses = "redis-refusing"
+        case storeRefuses = "redis-rejecting"
         case stateFile = "state-file"
-        case foreignWriting = "redis-foreign"
+        case foreignWriting = "redis-foreign-data"
         case noLeader = "no-leader"
         case noToken = "no-token"
         case classicExpiring = "classic-expiring"
-        case nameContested = "name-contested"
+        case nameContested = "duplicate-node-name"
         case clientsDiffer = "clients-differ"
         case appsDiffer = "apps-differ"
-        case stopped
-        case addressRefused = "address-refused"
+        case stopped = "credentials-rejected"
+        case addressRefused = "address-rejected"
         case externalRotation = "external-rotation"
         case nodeMissing = "node-missing"
-        case failing
+        case failing = "renewal-failing"
     }
 
     package var kind: Kind {

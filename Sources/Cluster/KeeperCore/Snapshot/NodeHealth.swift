@@ -13,10 +13,10 @@ package struct NodeHealth: Equatable, Sendable {
         /// It has not read the store yet.
         case starting
         /// The leader has not yet tried to fetch every token.
-        case appsNotAskedYet
-        case noValidToken
+        case awaitingTokens = "awaiting-tokens"
+        case noValidToken = "no-valid-token"
         /// It has lost the store, and either cannot check its classic tokens or has a dead one and reaches no peer.
-        case outOfStep
+        case outOfSync = "out-of-sync"
     }
 
     package var node: NodeName

@@ -145,9 +145,9 @@ package struct Snapshot: Sendable {
             case .draining: node.isDraining
             case .stuck: now - node.lastEventAt >= Schedule.stuckAfter
             case .starting: node.confirmedAt == nil && (credentials.isEmpty || awaitsAnyToken(at: now))
-            case .appsNotAskedYet: node.awaitsLeader && awaitsAnyToken(at: now)
+            case .awaitingTokens: node.awaitsLeader && awaitsAnyToken(at: now)
             case .noValidToken: lacksEveryToken(at: now)
-            case .outOfStep: credentials.values.contains(where: \.isOutOfSync)
+            case .outOfSync: credentials.values.contains(where: \.isOutOfSync)
             }
         }
     }

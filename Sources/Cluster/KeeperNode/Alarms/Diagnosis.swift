@@ -5,8 +5,8 @@ package import Localization
 
 /// One problem on the console, with all the tokens and tickets that it affects.
 ///
-/// Other versions read its `Codable` form in `Member.concerns`. See "Change what is stored" in `docs/CONTRIBUTING.md`.
-package struct Concern: Hashable, Codable, Sendable {
+/// Other versions read its `Codable` form in `Member.problems`. See "Change what is stored" in `docs/CONTRIBUTING.md`.
+package struct ClusterProblem: Hashable, Codable, Sendable {
     package let message: Message
     package var credentialIDs: [CredentialID] = []
 }
@@ -17,7 +17,7 @@ package struct Concern: Hashable, Codable, Sendable {
 /// node serves it, but omits those that are only a consequence of another.
 package struct Diagnosis: Sendable {
     /// The other reasons not to be ready show as alarms about the store or the apps.
-    private static let reasonsOfTheNodeItself: Set<NodeHealth.ReasonNotReady> = [.draining, .stuck, .outOfStep]
+    private static let reasonsOfTheNodeItself: Set<NodeHealth.ReasonNotReady> = [.draining, .stuck, .outOfSync]
 
     package let snapshot: Snapshot
     package let now: Instant
@@ -58,25 +58,25 @@ package struct Diagnosis: Sendable {
     /// Everything that is wrong in the cluster, the most serious first.
     ///
     /// - Parameter status: The status of `snapshot` at `now`.
-    package func concerns(in status: NodeStatus) -> [Concern] {
+    package func problems(in status: NodeStatus) -> [ClusterProblem] {
         let reasons = status.health.reasonsNotReady.filter(Self.reasonsOfTheNodeItself.contains)
-        var concerns = reasons.map { Concern(message: $0.message) }
+        var problems = reasons.map { ClusterProblem(message: $0.message) }
 
         let coreAlarms = coreAlarmsOfAllNodes(status)
-        concerns += AlarmGroup.groups(of: coreAlarms.leastTimeLeftFirst).map(Concern.init)
-        concerns += postedConcernsOfAllNodes
+        problems += AlarmGroup.groups(of: coreAlarms.leastTimeLeftFirst).map(ClusterProblem.init)
+        problems += postedProblemsOfAllNodes
 
         let uncertain = status.credentials.filter { $0.condition == .inDoubt }
         if !uncertain.isEmpty {
-            concerns.append(Concern(message: .inDoubt, credentialIDs: uncertain.map(\.id)))
+            problems.append(ClusterProblem(message: .inDoubt, credentialIDs: uncertain.map(\.id)))
         }
 
         // Report that a node cannot reach WeChat only if no alarm gives a more specific cause.
         if !coreAlarms.contains(where: \.namesItsCause) {
             let unfit = status.members.filter { !$0.isMissing && !$0.member.reachesWeChat }
-            concerns += unfit.map { Concern(message: .nodeUnfit($0.member.name)) }
+            problems += unfit.map { ClusterProblem(message: .nodeUnfit($0.member.name)) }
         }
-        return concerns.sorted { $0.message.severity > $1.message.severity }
+        return problems.sorted { $0.message.severity > $1.message.severity }
     }
 
     private func coreAlarmsOfAllNodes(_ status: NodeStatus) -> [ClusterAlarm] {
@@ -96,15 +96,15 @@ package struct Diagnosis: Sendable {
     }
 
     /// Several nodes may report the same problem, and a later version may send a form that does not decode.
-    private var postedConcernsOfAllNodes: [Concern] {
-        let local = (posted.own + posted.shared).map(Concern.init)
-        let encoded = snapshot.node.peers.flatMap(\.concerns)
-        let remote = encoded.compactMap { try? JSON.decode(Concern.self, from: Array($0.utf8)) }
+    private var postedProblemsOfAllNodes: [ClusterProblem] {
+        let local = (posted.own + posted.shared).map(ClusterProblem.init)
+        let encoded = snapshot.node.peers.flatMap(\.problems)
+        let remote = encoded.compactMap { try? JSON.decode(ClusterProblem.self, from: Array($0.utf8)) }
         return (local + remote).grouped(by: \.self).map { $0[0] }
     }
 }
 
-extension Concern {
+extension ClusterProblem {
     init(_ alarm: Alarm) {
         self.init(message: alarm.message, credentialIDs: [alarm.credentialID].compactMap(\.self))
     }

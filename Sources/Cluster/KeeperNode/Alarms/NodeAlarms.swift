@@ -37,7 +37,7 @@ final class NodeAlarms: Sendable {
         return Diagnosis(snapshot, at: clock.now, addressRejections: rejections.map(\.alarm), posted: posted)
     }
 
-    /// The value of `Member.concerns`: as many of this node's own alarms as fit.
+    /// The value of `Member.problems`: as many of this node's own alarms as fit.
     ///
     /// Every topic gets one place before any gets a second.
     var forHeartbeat: [String] {
@@ -46,12 +46,12 @@ final class NodeAlarms: Sendable {
         // A failing webhook cannot announce itself, so that alarm must not be cut off.
         let webhookFirst = ranked.filter(\.isAboutWebhook) + ranked.filter { !$0.isAboutWebhook }
 
-        var concerns = webhookFirst.prefix(Self.maxHeartbeatAlarms).map(Concern.init)
+        var problems = webhookFirst.prefix(Self.maxHeartbeatAlarms).map(ClusterProblem.init)
         if let rejection = currentRejections.min(by: { $0.app < $1.app }) {
-            concerns.insert(Concern(AlarmGroup(alarms: [rejection.alarm])), at: 0)
+            problems.insert(ClusterProblem(AlarmGroup(alarms: [rejection.alarm])), at: 0)
         }
 
-        var encoded = concerns.map { String(utf8: JSON.encode($0)) }
+        var encoded = problems.map { String(utf8: JSON.encode($0)) }
         while !encoded.isEmpty, JSON.encode(encoded).count > Self.maxHeartbeatBytes {
             encoded.removeLast()
         }

@@ -28,7 +28,7 @@ struct RegistryMonitor: Sendable {
             if let error = state.storeError, node.isStoreWorking {
                 failureCount += 1
                 if failureCount > Self.toleratedFailures {
-                    failures.append(.outOfStep(error))
+                    failures.append(.outOfSync(error))
                 }
             } else {
                 failureCount = 0

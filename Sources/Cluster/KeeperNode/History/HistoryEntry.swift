@@ -6,20 +6,20 @@ package import KeeperCore
 ///
 /// Other versions read its `Codable` form; see "Change what is stored" in `docs/CONTRIBUTING.md`.
 package struct HistoryEntry: Codable, Equatable, Sendable {
-    /// The values of `what` in `GET /history` and in the audit log.
+    /// The values of `type` in `GET /history` and in the audit log.
     package enum Kind: String, Codable, Sendable {
         case takeover
         case stepDown = "step-down"
         case rotation
         case repair
         /// A forced refresh, or a request to step down.
-        case operatorRequest = "order"
+        case operatorRequest = "operator-request"
         /// An administrator has changed an app or a client.
         case change
     }
 
     package enum Outcome: String, Codable, Sendable {
-        case begun, done, failed
+        case started, succeeded, failed
     }
 
     package var event: HistoryEvent
@@ -72,8 +72,8 @@ package struct HistoryEntry: Codable, Equatable, Sendable {
 
     package var outcome: Outcome {
         switch event {
-        case .diedEarly, .forcedRefresh, .requestedStepDown, .mayHaveChanged: .begun
-        case .tookLease, .resigned, .lostLease, .fetched, .changed: .done
+        case .diedEarly, .forcedRefresh, .requestedStepDown, .mayHaveChanged: .started
+        case .tookLease, .resigned, .lostLease, .fetched, .changed: .succeeded
         case .fetchFailed, .storedLate: .failed
         }
     }

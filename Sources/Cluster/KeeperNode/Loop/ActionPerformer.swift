@@ -49,7 +49,7 @@ struct ActionPerformer: Sendable {
     private func addingShellState(to command: StoreCommand) -> StoreCommand {
         guard case .tick(var tick) = command else { return command }
         tick.member.inventoryDigest = inventories.digest
-        tick.member.concerns = alarms.forHeartbeat
+        tick.member.problems = alarms.forHeartbeat
         facts.fillIn(&tick.member)
         return .tick(tick)
     }

@@ -16,7 +16,7 @@ extension ClusterAlarm {
             rejection?.message ?? .diskSlow
         case .foreignWriting:
             Message(
-                code: "redis-foreign",
+                code: "redis-foreign-data",
                 severity: .warning,
                 summary: Localized(
                     en: "Redis holds data that no node of this cluster wrote",
@@ -45,7 +45,7 @@ extension ClusterAlarm {
             )
         case .nameContested(let address):
             Message(
-                code: "name-contested",
+                code: "duplicate-node-name",
                 severity: .warning,
                 summary: Localized(
                     en: "another node, at \(address), has the same name as this one",
@@ -137,7 +137,7 @@ extension Message {
 
     fileprivate static func renewalFailed(_ app: CredentialID, cause: Message) -> Message {
         Message(
-            code: "failing",
+            code: "renewal-failing",
             severity: .warning,
             summary: Localized(en: "cannot renew the \(app.noun): \(cause)", zh: "\(app.noun) 刷新失败：\(cause)"),
             cause: cause

@@ -58,7 +58,7 @@ extension Difference.Kind {
             )
         case .unequal(.client(let client), .permissions):
             Message(
-                code: "clients-differ.rights",
+                code: "clients-differ.permissions",
                 severity: .warning,
                 summary: Localized(
                     en: "client \(client) has different rights on node \(here) than on \(there)",

@@ -56,7 +56,7 @@ extension HistoryEvent {
             )
         case .forcedRefresh(let client):
             Message(
-                code: "ordered-refresh",
+                code: "refresh-forced",
                 severity: .info,
                 summary: Localized(en: "\(client) ordered a refresh", zh: "\(client) 发起了手动刷新")
             )
@@ -73,7 +73,7 @@ extension HistoryEvent {
             )
         case .requestedStepDown(let client):
             Message(
-                code: "ordered-step-down",
+                code: "step-down-requested",
                 severity: .info,
                 summary: Localized(en: "\(client) ordered a step-down", zh: "\(client) 发起了 leader 切换")
             )

@@ -100,7 +100,7 @@ extension Message {
 
     package static func historyUnwritten(cause: Message) -> Message {
         Message(
-            code: "history-unwritten",
+            code: "history-write-failed",
             severity: .warning,
             summary: Localized(en: "cannot write the history yet: \(cause)", zh: "历史记录暂时无法写入：\(cause)"),
             cause: cause
@@ -109,7 +109,7 @@ extension Message {
 
     package static func mirrorUnwritten(cause: Message) -> Message {
         Message(
-            code: "mirror-unwritten",
+            code: "mirror-write-failed",
             severity: .warning,
             summary: Localized(
                 en: "cannot write every key under apps[].publish: \(cause)",
@@ -134,7 +134,7 @@ extension Message {
 
     package static func nodeUnfit(_ node: NodeName) -> Message {
         Message(
-            code: "node-unfit",
+            code: "node-cannot-reach-wechat",
             severity: .warning,
             summary: Localized(
                 en: "node \(node) recently could not reach WeChat, or its IP address was refused",

@@ -30,23 +30,23 @@ extension NodeHealth.ReasonNotReady {
                     zh: "如果长时间未恢复，请运行 wxkeeper check --live"
                 )
             )
-        case .appsNotAskedYet:
+        case .awaitingTokens:
             Message(
-                code: "not-ready.appsNotAskedYet",
+                code: "not-ready.awaiting-tokens",
                 severity: .warning,
                 summary: Localized(en: "the first tokens are still being fetched", zh: "正在首次获取 token"),
                 advice: Localized(en: "wait a few seconds", zh: "请稍等几秒")
             )
         case .noValidToken:
             Message(
-                code: "not-ready.noValidToken",
+                code: "not-ready.no-valid-token",
                 severity: .critical,
                 summary: Localized(en: "no app has a valid token", zh: "所有应用都没有可用的 token"),
                 advice: Localized(en: "the status page shows the reason for each app", zh: "具体原因见状态页")
             )
-        case .outOfStep:
+        case .outOfSync:
             Message(
-                code: "not-ready.outOfStep",
+                code: "not-ready.out-of-sync",
                 severity: .critical,
                 summary: Localized(
                     en: "this node is cut off from the cluster and cannot confirm that its tokens work",

@@ -7,9 +7,9 @@ package import KeeperCore
 package struct NodeMetrics: Sendable {
     /// The result of a call to WeChat.
     package enum CallResult: String, CaseIterable, Sendable {
-        case done
-        case refused
-        case notSent = "not_sent"
+        case succeeded
+        case rejected
+        case notSent = "not-sent"
         case unknown
     }
 
@@ -17,7 +17,7 @@ package struct NodeMetrics: Sendable {
     package enum ForwardResult: String, CaseIterable, Sendable {
         case token
         /// The node gave a reason why there is no token: a limit, an unknown app, or a failed call to WeChat.
-        case refused
+        case rejected
         /// The node did not respond, is not the leader, or is too slow or too busy.
         case failed
     }
@@ -112,8 +112,8 @@ extension NodeMetrics.CallResult {
     fileprivate init(_ outcome: CallOutcome) {
         self =
             switch outcome {
-            case .issued: .done
-            case .refused: .refused
+            case .issued: .succeeded
+            case .refused: .rejected
             case .notSent: .notSent
             case .unknown: .unknown
             }
@@ -122,8 +122,8 @@ extension NodeMetrics.CallResult {
     fileprivate init(_ outcome: ProbeOutcome) {
         self =
             switch outcome {
-            case .alive, .dead: .done
-            case .refused: .refused
+            case .alive, .dead: .succeeded
+            case .refused: .rejected
             case .inconclusive: .unknown
             }
     }
@@ -134,7 +134,7 @@ extension NodeMetrics.ForwardResult {
         self =
             switch answer {
             case .token: .token
-            case .tooSoon, .refused, .unreachable, .unknownApp, .lacksParentToken: .refused
+            case .tooSoon, .refused, .unreachable, .unknownApp, .lacksParentToken: .rejected
             case nil, .noLeader, .timedOut, .tooManyWaiting, .nothingToOffer: .failed
             }
     }
@@ -145,7 +145,7 @@ extension CallKind {
         switch self {
         case .classic: "classic"
         case .stable: "stable"
-        case .stableForced: "stable_forced"
+        case .stableForced: "stable-forced"
         case .wecom: "wecom"
         case .ticket: "ticket"
         }

@@ -109,7 +109,7 @@ final class Reporter: Sendable {
     private func audit(_ entry: HistoryEntry) {
         var metadata = directory.logMetadata(for: entry.app)
         metadata["audit"] = .stringConvertible(true)
-        metadata["what"] = "\(entry.kind.rawValue)"
+        metadata["type"] = "\(entry.kind.rawValue)"
         metadata["client"] = entry.client.map { "\($0)" }
         metadata["reason"] = entry.event.reason.map { "\($0.text(in: .english))" }
         metadata["lease.epoch"] = entry.epoch.map { "\($0)" }

@@ -160,10 +160,10 @@ end
 
 -- Records ------------------------------------------------------------------------------------------------------------
 
--- The field `token` holds the encrypted credential, and `trouble` the encrypted failure of the last call. Records are
+-- The field `token` holds the encrypted credential, and `failure` the encrypted failure of the last call. Records are
 -- never deleted, even when their app is removed from the configuration.
 local function readRecord(key)
-  local record = readHash(key, { 'version', 'token', 'trouble', 'call', 'window', 'doubt' })
+  local record = readHash(key, { 'version', 'token', 'failure', 'call', 'window', 'doubt' })
   if not record then return nil end
   record.version, record.doubt = counter(record.version), integer(record.doubt, 0, 1)
   record.call, record.window = integer(record.call, -2 ^ 52, 2 ^ 52), integer(record.window, 0, DAY)
@@ -174,7 +174,7 @@ end
 local function recordReply(key)
   local record = readRecord(key)
   if not record then return false end
-  return { record.version, record.token, record.trouble, record.call, record.window, record.doubt }
+  return { record.version, record.token, record.failure, record.call, record.window, record.doubt }
 end
 
 -- Writes these fields to the credential's record, and notifies the other nodes.
@@ -237,7 +237,7 @@ function scripts.store(credentialID, callID, version, credential, fingerprint)
   if record and record.call == tonumber(callID) then
     update(credentialID, {
       version = version, token = credential, fingerprint = fingerprint,
-      trouble = '', call = 0, window = 0, doubt = 0,
+      failure = '', call = 0, window = 0, doubt = 0,
     })
   elseif record and record.version ~= tonumber(version) then -- The same version is a retry after a lost reply.
     update(credentialID, { doubt = 1 })
@@ -255,7 +255,7 @@ function scripts.put(credentialID, version, credential, fingerprint, lastFailure
                      placeholderID, window, isInDoubt)
   local record = readRecord(ownKey)
   if (record and record.version or 0) == tonumber(expectedVersion) then
-    local fields = { version = version, token = credential, fingerprint = fingerprint, trouble = lastFailure }
+    local fields = { version = version, token = credential, fingerprint = fingerprint, failure = lastFailure }
     if not record then fields.call, fields.window = placeholderID, window end
     if isInDoubt == '1' then fields.doubt = 1 end
     update(credentialID, fields)

@@ -7,12 +7,6 @@ struct HealthDocument: Encodable {
         let total: Int
         let healthy: Int
         let unhealthy: Int
-
-        private enum CodingKeys: String, CodingKey {
-            case total
-            case healthy = "well"
-            case unhealthy = "ill"
-        }
     }
 
     let node: NodeName

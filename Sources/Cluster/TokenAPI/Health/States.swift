@@ -8,7 +8,7 @@ package enum RedisState: String, Codable, Sendable {
     case reachable
     case unreachable
     /// Redis replies with errors.
-    case refusing
+    case rejecting
     /// A single node has no Redis.
     case notConfigured = "none"
 }
@@ -22,8 +22,8 @@ package enum CredentialCondition: String, Codable, Sendable, CaseIterable {
     /// It is served, but the last attempt to renew it failed.
     case failing
     /// It is served, but may have been replaced.
-    case uncertain
-    case healthy = "well"
+    case inDoubt = "in-doubt"
+    case healthy
 }
 
 extension RedisState {
@@ -31,7 +31,7 @@ extension RedisState {
         if isSingleNode {
             self = .notConfigured
         } else if health.storeRejection != nil {
-            self = .refusing
+            self = .rejecting
         } else {
             self = health.isStoreReachable ? .reachable : .unreachable
         }
@@ -46,7 +46,7 @@ extension CredentialStatus {
         switch condition {
         case .missing: .missing
         case .failing: .failing
-        case .inDoubt: .uncertain
+        case .inDoubt: .inDoubt
         case .healthy: .healthy
         }
     }

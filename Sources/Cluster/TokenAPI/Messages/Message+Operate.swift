@@ -27,7 +27,7 @@ extension Message {
 
     package static func stepDownUnanswered(cause: Message) -> Message {
         Message(
-            code: "step-down.unanswered",
+            code: "step-down.no-response",
             severity: .info,
             summary: Localized(
                 en: "the leader may or may not have stepped down: \(cause)",

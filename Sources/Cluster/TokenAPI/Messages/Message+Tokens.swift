@@ -43,7 +43,7 @@ extension Message {
     package static func ticketNotKept(_ type: TicketType, app: String) -> Message {
         let name = type.rawValue
         return Message(
-            code: "ticket-not-kept",
+            code: "ticket-not-configured",
             severity: .info,
             summary: Localized(en: "no \(name) ticket is kept for \(app)", zh: "\(app) 未启用 \(name) ticket"),
             advice: Localized(

@@ -11,7 +11,7 @@ package struct MetricsController: Sendable {
     /// The values of the parameter `apps`: which credentials get series of their own.
     private enum Scope: String, CaseIterable {
         /// The unhealthy credentials that expire first. Listing all of 10 000 apps would create 50 000 series.
-        case unhealthy = "ill"
+        case unhealthy
         case all
     }
 

@@ -16,10 +16,10 @@ extension MetricsText {
         add("stale", "Whether this node cannot confirm that it is up to date.", flag: health.isStale)
         add("nodes", "Nodes seen in the last five seconds.", status.members.count { !$0.isMissing })
         add("apps", "Configured apps.", health.appCount)
-        add("apps_ill", "Apps whose token or ticket needs attention.", health.unhealthyAppCount)
+        add("apps_unhealthy", "Apps whose token or ticket needs attention.", health.unhealthyAppCount)
         add("uptime_seconds", "Time since this node started.", status.uptime.inSeconds)
         add("sync_age_seconds", "Time since Redis last confirmed this node's data.", health.syncAge?.inSeconds)
-        add("lease_left_seconds", "Time left on the leader's lease.", health.leaseLeft?.inSeconds)
+        add("lease_ttl_seconds", "Time left on the leader's lease.", health.leaseLeft?.inSeconds)
     }
 
     mutating func add(_ alarms: [Alarm]) {
@@ -42,11 +42,11 @@ extension MetricsText {
             }
         }
 
-        add("credentials", "Tokens and tickets.", by: "line", and: "condition", states)
+        add("credentials", "Tokens and tickets.", by: "type", and: "state", states)
         add(
-            "credential_least_left_seconds",
+            "credential_min_ttl_seconds",
             "Time until the first valid credential expires.",
-            by: "line",
+            by: "type",
             minSecondsLeft
         )
     }
@@ -57,7 +57,7 @@ extension MetricsText {
             let samples = credentials.map { credential in
                 let labels: KeyValuePairs = [
                     "app": credential.id.description,
-                    "line": credential.tokenType.name,
+                    "type": credential.tokenType.name,
                     "name": appName(credential.id) ?? "",
                 ]
                 return Sample(labels, gauge.value(credential))
@@ -66,35 +66,32 @@ extension MetricsText {
         }
     }
 
-    /// Alerts and dashboards depend on the metrics' names, so these differ from those of `NodeMetrics`.
-    ///
-    /// In them a "renewal" is a tick, and a "refresh" is a caller's request if it is "asked", but otherwise a fetch.
     mutating func addCounters(of counts: NodeMetrics) {
         add("ticks_total", "Ticks sent to the store; each renews or looks at the lease.", counts.ticks.count)
-        add("renewals_failed_total", "Ticks that failed; this does not count renewals of tokens.", counts.failedTicks)
-        add("terms_total", "Terms won, by how the previous one ended.", by: "before", counts.terms.counts)
-        add("lease_lapses_total", "Leases lost without being released.", counts.lostLeases)
+        add("ticks_failed_total", "Ticks that failed; this does not count renewals of tokens.", counts.failedTicks)
+        add("terms_total", "Terms won, by how the previous one ended.", by: "previous_term", counts.terms.counts)
+        add("leases_lost_total", "Leases lost without being released.", counts.lostLeases)
         add("redis_replacements_total", "Times Redis was restarted, replaced or emptied.", counts.storeReplacements)
         add("restorations_total", "Credentials written back after Redis lost them.", counts.restorations)
 
         add(
-            "refreshes_asked_total",
+            "refresh_requests_total",
             "Reports and forced refreshes by this node's callers; most need no fetch.",
             counts.refreshWaits.count
         )
         add(
-            "refreshes_done_total",
+            "fetches_succeeded_total",
             "New tokens and tickets fetched for any cause: the sum of rotations_total.",
             counts.fetches.total
         )
         add(
-            "refreshes_failed_total",
+            "fetches_failed_total",
             "Fetches that failed, whether or not a caller asked for them.",
             counts.failedFetches
         )
         add("rotations_total", "New tokens and tickets, by why they were fetched.", by: "cause", counts.fetches.counts)
-        add("unknown_calls_total", "Failed fetches that may have replaced a token.", counts.possibleRotations)
-        add("stale_publications_total", "Tokens that arrived too late to be stored.", counts.storedLate)
+        add("possible_rotations_total", "Failed fetches that may have replaced a token.", counts.possibleRotations)
+        add("late_writes_total", "Tokens that arrived too late to be stored.", counts.storedLate)
         add("external_rotations_total", "Tokens that ended although no node replaced them.", counts.earlyDeaths)
 
         add(
@@ -113,9 +110,17 @@ extension MetricsText {
     }
 
     mutating func addDurations(of counts: NodeMetrics) {
-        add("lease_renewal_seconds", "Duration of ticks, on leaders and followers alike.", histogram: counts.ticks)
-        add("wechat_call_seconds", "Duration of calls to fetch or check a credential.", histogram: counts.calls)
-        add("forward_seconds", "Duration of requests for a credential to other nodes.", histogram: counts.forwards)
+        add("tick_duration_seconds", "Duration of ticks, on leaders and followers alike.", histogram: counts.ticks)
+        add(
+            "wechat_call_duration_seconds",
+            "Duration of calls to fetch or check a credential.",
+            histogram: counts.calls
+        )
+        add(
+            "forward_duration_seconds",
+            "Duration of requests for a credential to other nodes.",
+            histogram: counts.forwards
+        )
         add("refresh_wait_seconds", "Time that callers waited for a refresh.", histogram: counts.refreshWaits)
     }
 }
@@ -123,10 +128,10 @@ extension MetricsText {
 /// A metric with one sample for each credential.
 private struct CredentialGauge {
     static let all = [
-        CredentialGauge(name: "credential_left_seconds", help: "Time until it expires; 0 if there is none.") {
+        CredentialGauge(name: "credential_ttl_seconds", help: "Time until it expires; 0 if there is none.") {
             Int($0.secondsLeft)
         },
-        CredentialGauge(name: "credential_uncertain", help: "Whether it is dead or may have been replaced.") {
+        CredentialGauge(name: "credential_in_doubt", help: "Whether it is dead or may have been replaced.") {
             $0.isInDoubt ? 1 : 0
         },
         CredentialGauge(

@@ -9,7 +9,7 @@ extension Message {
         let english = mistakes.map { $0.text(in: .english) }.joined(separator: "\n")
         let chinese = mistakes.map { $0.text(in: .chinese) }.joined(separator: "\n")
         return Message(
-            code: "change-mistakes",
+            code: "change-invalid",
             severity: .info,
             summary: Localized(
                 en: "nothing was changed:\n\(verbatim: english)",
@@ -68,7 +68,7 @@ extension Message {
     }
 
     package static let changedMeanwhile = Message(
-        code: "changed-meanwhile",
+        code: "version-conflict",
         severity: .info,
         summary: Localized(
             en: "it has been changed or removed since the version in If-Match",
@@ -136,7 +136,7 @@ extension Message {
 
     package static func changeImpossible(cause: Message) -> Message {
         Message(
-            code: "change-impossible",
+            code: "change-failed",
             severity: .warning,
             summary: Localized(en: "nothing was changed: \(cause)", zh: "未做任何修改：\(cause)"),
             advice: Localized(

@@ -12,7 +12,7 @@ extension Explanation {
                     """,
                 zh: "节点连不上微信，请求没有发出，可以放心重试。请检查节点的网络和代理"
             )
-        case "gateway.no-answer":
+        case "gateway.no-response":
             Localized(
                 en: """
                     the call was sent, but no answer came, so WeChat may have carried it out; check before you \
@@ -43,7 +43,7 @@ extension Explanation {
                 en: "this path is not among the client's calls; add it there if the client needs it",
                 zh: "该路径不在客户端的 calls 里，如有需要请添加"
             )
-        case "gateway.not-named":
+        case "gateway.path-not-listed":
             Localized(
                 en: """
                     this path returns a credential, so the client's calls must list all of it; add it there if the \
@@ -51,12 +51,12 @@ extension Explanation {
                     """,
                 zh: "该接口会返回凭据，必须在客户端的 calls 里写出完整路径才能调用"
             )
-        case "gateway.no-right", "right-missing":
+        case "gateway.permission-missing", "permission-missing":
             Localized(
                 en: "the client lacks the right for this; add call or login to its can",
                 zh: "客户端没有相应的权限，请在 can 里加上 call 或 login"
             )
-        case "gateway.never.secret", "gateway.never.quota", "gateway.never.token":
+        case "gateway.blocked.secret", "gateway.blocked.quota", "gateway.blocked.token":
             Localized(
                 en: """
                     the gateway never passes this path on, because it takes a secret, resets a quota or reveals a \
@@ -64,7 +64,7 @@ extension Explanation {
                     """,
                 zh: "该接口涉及密钥、额度清零或会泄露 token，网关一律不转发，请到微信后台操作"
             )
-        case "app-not-allowed", "app-not-kept":
+        case "app-not-allowed", "app-not-configured":
             Localized(
                 en: """
                     the app is not among the client's apps, or wxkeeper does not keep it; check the appid and the \
@@ -72,7 +72,7 @@ extension Explanation {
                     """,
                 zh: "应用不在客户端的 apps 里，或者没有接入 wxkeeper，请检查 appid 和客户端的 apps"
             )
-        case "gateway.which-app":
+        case "gateway.appid-required":
             Localized(
                 en: "the client's key is for several apps; add from_appid to the call, or use a pass",
                 zh: "客户端的密钥对应多个应用，请在请求里加上 from_appid，或者改用通行证"

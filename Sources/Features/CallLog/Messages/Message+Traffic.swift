@@ -30,7 +30,7 @@ extension Message {
     static func quotaUsedUp(by calls: FailedCalls) -> Message {
         let clients = calls.clientList
         return Message(
-            code: "quota-used-up",
+            code: "quota-exceeded",
             severity: .critical,
             summary: Localized(
                 en: """
@@ -56,7 +56,7 @@ extension Message {
     static func calledTooOften(by calls: FailedCalls) -> Message {
         let clients = calls.clientList
         return Message(
-            code: "quota-used-up",
+            code: "quota-exceeded",
             severity: .warning,
             summary: Localized(
                 en: """
@@ -106,7 +106,7 @@ extension Message {
     package static func callsUnrecorded(on node: NodeName?, because error: StoreError) -> Message {
         let cause = error.message(for: feature)
         return Message(
-            code: "calls-unrecorded",
+            code: "call-log-failing",
             severity: .warning,
             summary: Localized(
                 en: "calls\(optional: node, prefix: " at node ") are served, but not recorded: \(cause)",
@@ -117,7 +117,7 @@ extension Message {
     }
 
     package static let recordingAgain = Message(
-        code: "calls-recorded",
+        code: "call-log-recovered",
         severity: .info,
         summary: Localized(en: "calls are being recorded again", zh: "调用记录已恢复写入")
     )
@@ -125,7 +125,7 @@ extension Message {
     package static func trafficUnreadable(because error: StoreError) -> Message {
         let cause = error.message(for: feature)
         return Message(
-            code: "calls-unreadable",
+            code: "call-log-unreadable",
             severity: .warning,
             summary: Localized(en: "cannot read calls and usage: \(cause)", zh: "无法读取调用记录和用量：\(cause)"),
             cause: cause

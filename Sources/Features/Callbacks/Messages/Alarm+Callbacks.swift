@@ -53,7 +53,7 @@ extension Alarm {
     /// Within the last five minutes, a subscriber has failed a push to which only it may respond.
     package static func pushesUnanswered(_ subscriber: Subscriber.ID, _ failure: DeliveryFailure) -> Alarm {
         let message = Message(
-            code: "pushes-unanswered",
+            code: "replies-failing",
             severity: .warning,
             summary: Localized(
                 en: "WeChat got no answer, because only subscriber \(subscriber) may give one: \(failure.message)",
@@ -67,7 +67,7 @@ extension Alarm {
     /// Within the last five minutes, WeChat got `success` instead of the subscriber's reply.
     package static func replyDropped(_ subscriber: Subscriber.ID, _ failure: DeliveryFailure) -> Alarm {
         let message = Message(
-            code: "pushes-unanswered",
+            code: "replies-failing",
             severity: .warning,
             summary: Localized(
                 en: "a user got no reply from subscriber \(subscriber): \(failure.message)",
@@ -81,7 +81,7 @@ extension Alarm {
     /// A node has rejected several pushes for this app in a row.
     package static func pushesRefused(_ app: AppID, at node: NodeName, _ rejection: CallbackRejection) -> Alarm {
         let message = Message(
-            code: "pushes-refused",
+            code: "pushes-rejected",
             severity: .warning,
             summary: Localized(
                 en: "node \(node) keeps refusing pushes for \(app); most recently it \(rejection.message)",
@@ -97,7 +97,7 @@ extension Alarm {
     /// Within the last five minutes, a node had no slot for a push.
     package static func pushesOverloading(_ node: NodeName) -> Alarm {
         let message = Message(
-            code: "pushes-refused",
+            code: "pushes-rejected",
             severity: .warning,
             summary: Localized(
                 en: "node \(node) has rejected pushes because too many arrived at once",

@@ -7,7 +7,7 @@ extension Message {
     // MARK: For the caller
 
     package static let callbackRefused = Message(
-        code: "callback.refused",
+        code: "callback.rejected",
         severity: .info,
         summary: Localized(en: "the callback was refused", zh: "回调请求被拒绝"),
         advice: Localized(en: "if this is your account, the node's log says why", zh: "如果这是你的账号，请在节点日志里查看原因")
@@ -24,7 +24,7 @@ extension Message {
     )
 
     package static let callbackUnanswered = Message(
-        code: "callback.unanswered",
+        code: "callback.no-reply",
         severity: .info,
         summary: Localized(en: "the callback could not be handled", zh: "回调未能处理")
     )
@@ -214,7 +214,7 @@ extension Message {
     )
 
     fileprivate static let callbackNotSealed = Message(
-        code: "callback.not-sealed",
+        code: "callback.not-encrypted",
         severity: .warning,
         summary: Localized(
             en: "refused a callback that is not encrypted, although the app has an aes-key",

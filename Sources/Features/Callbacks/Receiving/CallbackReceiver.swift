@@ -31,7 +31,8 @@ package final class CallbackReceiver: Sendable {
 
     /// The metric's label values, in addition to those of `CallbackRejection`.
     private enum Outcome: String, CaseIterable {
-        case checked, accepted, duplicate, unanswered, busy
+        case checked, accepted, duplicate, busy
+        case unanswered = "no-reply"
     }
 
     private let broker: EventBroker

@@ -5,7 +5,7 @@ extension Message {
     // MARK: Concerns that raise no alarm
 
     package static let allWell = Message(
-        code: "all-well",
+        code: "healthy",
         severity: .info,
         summary: Localized(en: "everything is working", zh: "一切正常")
     )

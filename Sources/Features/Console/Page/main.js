@@ -74,7 +74,7 @@ function currentView() {
 
 function pageTitle() {
   if (!status && !statusError) return "wxkeeper";
-  const light = { well: "🟢", attention: "🟡", bad: "🔴" }[currentConcerns()[0].level];
+  const light = { healthy: "🟢", warning: "🟡", critical: "🔴" }[currentConcerns()[0].level];
   return `${light} ${route.id || currentView().title} · wxkeeper ${status?.cluster ?? ""}`;
 }
 
@@ -98,7 +98,7 @@ function viewContent(view) {
     return route.id && view.detail ? view.detail(route.id) : view.list();
   } catch (error) {
     console.error(error);
-    return notice("bad", t(`This view failed (${error}). Reload the page.`, `页面出错（${error}），请刷新后重试。`));
+    return notice("critical", t(`This view failed (${error}). Reload the page.`, `页面出错（${error}），请刷新后重试。`));
   }
 }
 

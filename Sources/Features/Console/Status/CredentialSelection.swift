@@ -14,7 +14,7 @@ struct CredentialSelection {
     private enum SortKey: String, CaseIterable {
         case state
         case appid
-        case timeLeft = "left"
+        case timeLeft = "expiry"
         case rotations
     }
 

@@ -12,7 +12,7 @@ package struct HistoryDocument: Codable, Sendable {
     package struct Entry: Codable, Sendable {
         package var atMs: Int64
         package var node: String
-        package var what: HistoryEntry.Kind
+        package var type: HistoryEntry.Kind
         package var outcome: HistoryEntry.Outcome
         package var summary: String
         package var reason: String?
@@ -27,7 +27,7 @@ package struct HistoryDocument: Codable, Sendable {
         init(_ entry: HistoryEntry, in language: Language, appName: (CredentialID) -> String?) {
             atMs = entry.atMs
             node = entry.node
-            what = entry.kind
+            type = entry.kind
             outcome = entry.outcome
             summary = entry.event.message.text(in: language)
             reason = entry.event.reason?.text(in: language)

@@ -10,8 +10,8 @@ import WeChatAPI
 
 /// Turns a snapshot into the status document, in time proportional to the number of apps.
 struct StatusBuilder {
-    private static let maxConcerns = 20
-    private static let maxAppsPerConcern = 5
+    private static let maxProblems = 20
+    private static let maxAppsPerProblem = 5
     private static let configurationDigits = 8
 
     private let diagnosis: Diagnosis
@@ -39,15 +39,15 @@ struct StatusBuilder {
         for client: Client
     ) -> StatusDocument {
         let health = status.health
-        let findings = diagnosis.concerns(in: status)
-        let concerns = findings.prefix(Self.maxConcerns).map(concern)
+        let findings = diagnosis.problems(in: status)
+        let problems = findings.prefix(Self.maxProblems).map(problem)
         let alarmed = Set(findings.flatMap(\.credentialIDs))
         let page = selection.page(of: status.credentials, alarmed: alarmed, appName: directory.appName)
 
         return StatusDocument(
-            level: concerns.first?.level ?? .healthy,
-            summary: concerns.first?.summary ?? Message.allWell.text(in: language),
-            concerns: concerns,
+            level: problems.first?.level ?? .healthy,
+            summary: problems.first?.summary ?? Message.allWell.text(in: language),
+            problems: problems,
             cluster: directory.configuration.cluster?.name,
             node: answeringNode,
             leader: health.leader?.rawValue,
@@ -80,12 +80,12 @@ struct StatusBuilder {
         )
     }
 
-    private func concern(from finding: Concern) -> StatusDocument.Concern {
+    private func problem(from finding: ClusterProblem) -> StatusDocument.Problem {
         let message = finding.message
-        let shownIDs = Set(finding.credentialIDs.prefix(Self.maxAppsPerConcern))
-        return StatusDocument.Concern(
+        let shownIDs = Set(finding.credentialIDs.prefix(Self.maxAppsPerProblem))
+        return StatusDocument.Problem(
             code: message.code,
-            level: message.severity == .critical ? .bad : .attention,
+            level: message.severity == .critical ? .critical : .warning,
             errcode: message.errcode,
             summary: message.text(in: language),
             advice: message.advice(in: language),
@@ -104,7 +104,7 @@ struct StatusBuilder {
             address: member.address,
             leader: member.name == status.health.leader,
             lastSeenMs: seen.silence.milliseconds,
-            wechat: member.reachesWeChat ? "fit" : "unfit",
+            wechat: member.reachesWeChat ? "healthy" : "unhealthy",
             appsDiffer: differences.contains { $0.kind == .appsDiffer },
             clientsDiffer: differences.contains { $0.kind == .clientsDiffer },
             version: facts.version,
@@ -125,8 +125,8 @@ struct StatusBuilder {
             unhealthyApps: status.health.unhealthyAppCount,
             secondsLeft: tokens.map(\.secondsLeft).min(),
             reads: readCount,
-            refreshesDone: measurements.fetches.total,
-            refreshesFailed: measurements.failedFetches
+            fetchesSucceeded: measurements.fetches.total,
+            fetchesFailed: measurements.failedFetches
         )
     }
 
@@ -145,7 +145,7 @@ struct StatusBuilder {
             version: credential.version,
             fingerprint: credential.fingerprint?.rawValue,
             secondsLeft: credential.left?.wholeSeconds,
-            lifeSeconds: credential.life?.wholeSeconds,
+            lifetimeSeconds: credential.life?.wholeSeconds,
             ageSeconds: credential.age?.wholeSeconds,
             lastFailure: lastFailure,
             nextAttemptSeconds: credential.nextAttempt?.wholeSeconds,

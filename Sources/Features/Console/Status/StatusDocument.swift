@@ -11,7 +11,7 @@ package struct StatusDocument: Codable, Sendable {
     /// One sentence that states the most serious concern, or that there is none.
     package var summary: String
     /// Up to 20 problems, the most serious first.
-    package var concerns: [Concern]
+    package var problems: [Problem]
     /// `cluster.name`, or nil for a single node.
     package var cluster: String?
     package var node: AnsweringNode
@@ -45,13 +45,13 @@ package struct StatusDocument: Codable, Sendable {
     package var acceptsChanges: Bool
 
     package enum Level: String, Codable, Sendable {
-        case healthy = "well"
-        case attention
-        case bad
+        case healthy
+        case warning
+        case critical
     }
 
     /// One problem, with all the apps that have it.
-    package struct Concern: Codable, Sendable {
+    package struct Problem: Codable, Sendable {
         /// See `Message.code`.
         package var code: String
         package var level: Level
@@ -78,7 +78,7 @@ package struct StatusDocument: Codable, Sendable {
         package var address: String
         package var leader: Bool
         package var lastSeenMs: Int64
-        /// `unfit` for a while after it failed to reach WeChat, otherwise `fit`.
+        /// `unhealthy` for a while after it failed to reach WeChat, otherwise `healthy`.
         package var wechat: String
         /// Whether its apps differ from those of the responding node.
         package var appsDiffer: Bool
@@ -110,7 +110,7 @@ package struct StatusDocument: Codable, Sendable {
         package var version: UInt64
         package var fingerprint: String?
         package var secondsLeft: Int64?
-        package var lifeSeconds: Int64?
+        package var lifetimeSeconds: Int64?
         package var ageSeconds: Int64?
         /// Why the last call to WeChat failed.
         package var lastFailure: Cause?
@@ -120,10 +120,10 @@ package struct StatusDocument: Codable, Sendable {
 
         private enum CodingKeys: String, CodingKey {
             case appid, name, kind, source, state, version, fingerprint
-            case secondsLeft, lifeSeconds, ageSeconds, nextAttemptSeconds, rotationsToday
-            case tokenType = "line"
-            case isHealthy = "well"
-            case lastFailure = "trouble"
+            case secondsLeft, lifetimeSeconds, ageSeconds, nextAttemptSeconds, rotationsToday
+            case tokenType = "type"
+            case isHealthy = "healthy"
+            case lastFailure = "error"
         }
     }
 
@@ -152,12 +152,7 @@ package struct StatusDocument: Codable, Sendable {
         package var secondsLeft: Int64?
         /// Tokens and tickets served.
         package var reads: Int
-        package var refreshesDone: Int
-        package var refreshesFailed: Int
-
-        private enum CodingKeys: String, CodingKey {
-            case apps, secondsLeft, reads, refreshesDone, refreshesFailed
-            case unhealthyApps = "appsIll"
-        }
+        package var fetchesSucceeded: Int
+        package var fetchesFailed: Int
     }
 }

@@ -78,7 +78,7 @@ extension Message {
 
     package static func mayNotCall(client: String) -> Message {
         Message(
-            code: "gateway.no-right",
+            code: "gateway.permission-missing",
             severity: .info,
             summary: Localized(
                 en: "client \(client) may not call WeChat through wxkeeper",
@@ -90,7 +90,7 @@ extension Message {
 
     package static func appAmbiguous(client: String) -> Message {
         Message(
-            code: "gateway.which-app",
+            code: "gateway.appid-required",
             severity: .info,
             summary: Localized(en: "client \(client) has several apps", zh: "客户端 \(client) 可以使用多个应用"),
             advice: Localized(en: "add from_appid=APPID to the query", zh: "请在 URL 中加上 from_appid=APPID")
@@ -126,7 +126,7 @@ extension Message {
 
     package static func pathNotNamed(client: String, path: String) -> Message {
         Message(
-            code: "gateway.not-named",
+            code: "gateway.path-not-listed",
             severity: .info,
             summary: Localized(
                 en: "\(path) hands out a credential, and the calls list of client \(client) does not name it",
@@ -143,7 +143,7 @@ extension Message {
 
     package static func pathTakesSecret(_ path: String, client: String?) -> Message {
         Message(
-            code: "gateway.never.secret",
+            code: "gateway.blocked.secret",
             severity: .info,
             summary: Localized(
                 en: """
@@ -162,7 +162,7 @@ extension Message {
 
     package static func pathResetsQuota(_ path: String, client: String?) -> Message {
         Message(
-            code: "gateway.never.quota",
+            code: "gateway.blocked.quota",
             severity: .info,
             summary: Localized(
                 en: """
@@ -180,7 +180,7 @@ extension Message {
 
     package static func pathRevealsToken(_ path: String, client: String?) -> Message {
         Message(
-            code: "gateway.never.token",
+            code: "gateway.blocked.token",
             severity: .info,
             summary: Localized(
                 en: """
@@ -278,7 +278,7 @@ extension Message {
 
     package static func callUnanswered(detail: String) -> Message {
         Message(
-            code: "gateway.no-answer",
+            code: "gateway.no-response",
             severity: .warning,
             summary: Localized(
                 en: "the call was sent but WeChat did not answer, so it may have been done: \(detail)",

@@ -23,7 +23,7 @@ package final class CallCounter: Sendable {
             case .errcode(let errcode): String(errcode)
             case .httpError(let status): "http-\(status)"
             case .notSent: "not-sent"
-            case .noAnswer: "no-answer"
+            case .noAnswer: "no-response"
             }
         }
     }

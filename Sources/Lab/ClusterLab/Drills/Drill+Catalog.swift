@@ -6,7 +6,7 @@ extension Drill {
     /// Every drill, in the order of docs/drill.md.
     package static let all: [Drill] = [
         stopLeader, stepDown, killLeader, loseLeader, killLeaderInCall, pauseLeader, cutLeader, cutLeaderFromWeChat,
-        redisDown, redisAway, redisEmpty, redisRestore, redisFailover, wechatDown, stampede, rollingRestart,
+        redisDown, redisOutage, redisEmpty, redisRestore, redisFailover, wechatDown, stampede, rollingRestart,
         callbacks,
     ]
 
@@ -133,8 +133,8 @@ extension Drill {
         try await cluster.restartRedis(recorder)
     }
 
-    private static let redisAway = Drill(
-        name: "redis-away",
+    private static let redisOutage = Drill(
+        name: "redis-outage",
         summary: Localized(
             en: "Redis stays away while a stable token dies, and then the last leader too.",
             zh: "Redis 故障期间稳定版 token 失效，随后原 leader 也宕机。"

@@ -31,7 +31,7 @@ package struct DrillReport {
     private var banner: String {
         guard !results.isEmpty else {
             let nothingYet = Localized(en: "No drill has finished", zh: "还没有演练完成")
-            return "<article class='attention'><h1>\(nothingYet.html)</h1></article>"
+            return "<article class='warning'><h1>\(nothingYet.html)</h1></article>"
         }
 
         let passed = results.count(where: \.hasPassed)
@@ -45,7 +45,7 @@ package struct DrillReport {
             result.violations.map { "<p class='violation'>\(link(to: result.drill)) \($0.html)</p>" }
         }
         return """
-            <article class='\(passed == results.count ? "well" : "bad")'>\
+            <article class='\(passed == results.count ? "healthy" : "critical")'>\
             <h1>\(verdict.html)</h1>\(violations.joined())<p>\(setup.html)<br>\(time)</p></article>
             """
     }
@@ -78,7 +78,7 @@ package struct DrillReport {
             ),
             tile(
                 Localized(en: "Gateway calls done", zh: "网关调用成功"),
-                figure: callsDone(in: results),
+                figure: callsSucceeded(in: results),
                 detail: otherCalls(in: results)
             ),
             tile(
@@ -105,12 +105,12 @@ package struct DrillReport {
 
     /// Renders a count that should be zero.
     private func faultCount(_ count: Int) -> String {
-        "<b class='\(count == 0 ? "well" : "bad")'>\(count)</b>"
+        "<b class='\(count == 0 ? "healthy" : "critical")'>\(count)</b>"
     }
 
     // MARK: Gateway calls
 
-    private func callsDone(in results: [DrillResult]) -> String {
+    private func callsSucceeded(in results: [DrillResult]) -> String {
         let done = results.map { $0.calls(that: .done) }.reduce(0, +)
         let all = results.map(\.calls).reduce(0, +)
         return "<b>\(done) / \(all)</b>"
@@ -173,7 +173,7 @@ package struct DrillReport {
     private func callsCell(_ result: DrillResult) -> String {
         let twice = Localized(en: "\(result.repeatedCalls) carried out twice", zh: "重复执行 \(result.repeatedCalls) 次")
         let others = "<small>\(otherCalls(in: [result]))</small>"
-        return callsDone(in: [result]) + others + remark(twice, isBad: result.repeatedCalls > 0)
+        return callsSucceeded(in: [result]) + others + remark(twice, isBad: result.repeatedCalls > 0)
     }
 
     private func tokensCell(_ result: DrillResult) -> String {
@@ -195,7 +195,7 @@ package struct DrillReport {
     }
 
     private func remark(_ text: Localized, isBad: Bool) -> String {
-        "<small class='\(isBad ? "bad" : "")'>\(text.html)</small>"
+        "<small class='\(isBad ? "critical" : "")'>\(text.html)</small>"
     }
 
     private func link(to drill: Drill) -> String {
@@ -204,9 +204,9 @@ package struct DrillReport {
 
     private func badge(for result: DrillResult) -> String {
         if result.hasPassed {
-            return "<span class='badge well'>\(Localized(en: "passed", zh: "通过").html)</span>"
+            return "<span class='badge healthy'>\(Localized(en: "passed", zh: "通过").html)</span>"
         }
-        return "<span class='badge bad'>\(Localized(en: "failed", zh: "未通过").html)</span>"
+        return "<span class='badge critical'>\(Localized(en: "failed", zh: "未通过").html)</span>"
     }
 
     // MARK: The runs
@@ -224,7 +224,7 @@ package struct DrillReport {
         let violations = DrillResult(drill, runs: [run]).violations
         let isUnfolded = number == 1 || !violations.isEmpty
         let title = Localized(en: "Run \(number)", zh: "第 \(number) 轮")
-        let warnings = violations.map { "<p class='violation bad'>\($0.html)</p>" }
+        let warnings = violations.map { "<p class='violation critical'>\($0.html)</p>" }
         let notes = run.notes.map { "<li><time>\($0.time.millisecondsText)</time><p>\($0.text.html)</p>" }
 
         return """

@@ -118,10 +118,10 @@ extension DrillResult {
         let reads: Int
         let readsPerSecond: Int
         let failedReads: Int
-        let callsDone: Int
+        let callsSucceeded: Int
         let callsNotSent: Int
-        let callsRefusedByWechat: Int
-        let callsUnanswered: Int
+        let callsRejectedByWechat: Int
+        let callsWithoutResponse: Int
         let callsRepeated: Int
         let overlaps: Int
         let needlessRotations: Int
@@ -139,10 +139,10 @@ extension DrillResult {
             reads: reads,
             readsPerSecond: readsPerSecond,
             failedReads: failedReads,
-            callsDone: calls(that: .done),
+            callsSucceeded: calls(that: .done),
             callsNotSent: calls(that: .notSent),
-            callsRefusedByWechat: calls(that: .refusedByWeChat),
-            callsUnanswered: calls(that: .unanswered),
+            callsRejectedByWechat: calls(that: .refusedByWeChat),
+            callsWithoutResponse: calls(that: .unanswered),
             callsRepeated: repeatedCalls,
             overlaps: overlaps,
             needlessRotations: needlessRotations,

@@ -13,7 +13,7 @@ struct DrillTimeline {
     private struct Lane {
         /// A CSS class of report.html.
         enum Style: String {
-            case plain, well, attention, bad
+            case plain, healthy, warning, critical
         }
 
         let title: Localized
@@ -61,20 +61,20 @@ struct DrillTimeline {
         let failed = run.reads.filter(\.hasFailed).map { Period(start: $0.start, end: $0.end) }
         let dead = run.reads.filter(\.isDead).map { Period(start: $0.end, end: $0.end) }
         return [
-            Lane(title: Localized(en: "good reads", zh: "读取成功"), style: .well, periods: good),
-            Lane(title: Localized(en: "reads over 0.5 s", zh: "读取超过 0.5 秒"), style: .attention, periods: slow),
-            Lane(title: Localized(en: "failed reads", zh: "读取失败"), style: .bad, periods: failed),
-            Lane(title: Localized(en: "dead tokens", zh: "读到失效 token"), style: .bad, periods: dead),
+            Lane(title: Localized(en: "good reads", zh: "读取成功"), style: .healthy, periods: good),
+            Lane(title: Localized(en: "reads over 0.5 s", zh: "读取超过 0.5 秒"), style: .warning, periods: slow),
+            Lane(title: Localized(en: "failed reads", zh: "读取失败"), style: .critical, periods: failed),
+            Lane(title: Localized(en: "dead tokens", zh: "读到失效 token"), style: .critical, periods: dead),
         ]
     }
 
     private var gatewayLanes: [Lane] {
         [
-            callLane(Localized(en: "calls done", zh: "调用成功"), .well) { $0.outcome == .done },
-            callLane(Localized(en: "not sent", zh: "调用未发出"), .attention) { $0.outcome == .notSent },
-            callLane(Localized(en: "WeChat's errors", zh: "微信返回错误"), .attention) { $0.outcome == .refusedByWeChat },
-            callLane(Localized(en: "no answer", zh: "调用无响应"), .attention) { $0.outcome == .unanswered },
-            callLane(Localized(en: "done twice", zh: "重复执行"), .bad, where: \.wasRepeated),
+            callLane(Localized(en: "calls done", zh: "调用成功"), .healthy) { $0.outcome == .done },
+            callLane(Localized(en: "not sent", zh: "调用未发出"), .warning) { $0.outcome == .notSent },
+            callLane(Localized(en: "WeChat's errors", zh: "微信返回错误"), .warning) { $0.outcome == .refusedByWeChat },
+            callLane(Localized(en: "no answer", zh: "调用无响应"), .warning) { $0.outcome == .unanswered },
+            callLane(Localized(en: "done twice", zh: "重复执行"), .critical, where: \.wasRepeated),
         ]
     }
 

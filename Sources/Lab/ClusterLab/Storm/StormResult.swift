@@ -13,7 +13,7 @@ package struct StormResult: Sendable {
         let deadTokenSeconds: Double
         let rotations: Int
         let overlaps: Int
-        let callsDone: Int
+        let callsSucceeded: Int
         let callsRepeated: Int
         let pushesAcknowledged: Int
         let eventsLost: Int
@@ -58,7 +58,7 @@ package struct StormResult: Sendable {
                 reads      \(recording.reads.count), \(recording.failedReads) failed, \
             dead token for \(recording.deadTime.millisecondsText)
                 rotations  \(recording.rotations), \(recording.overlaps) overlapped
-                calls      \(callsDone) of \(recording.gatewayCalls.count) done, \(recording.repeatedCalls) sent twice
+                calls      \(callsSucceeded) of \(recording.gatewayCalls.count) done, \(recording.repeatedCalls) sent twice
                 pushes     \(pushes) acknowledged, \(replies) with a reply
                 events     \(lostEventCount) lost, \(repeatedEvents) repeated, \
             at \(CallbackLoad.Subscriber.allCases.count) subscribers together
@@ -85,7 +85,7 @@ package struct StormResult: Sendable {
             deadTokenSeconds: recording.deadTime.inSeconds,
             rotations: recording.rotations,
             overlaps: recording.overlaps,
-            callsDone: callsDone,
+            callsSucceeded: callsSucceeded,
             callsRepeated: recording.repeatedCalls,
             pushesAcknowledged: pushes,
             eventsLost: lostEventCount,
@@ -98,7 +98,7 @@ package struct StormResult: Sendable {
         return String(utf8: JSON.encode(document, snakeCase: true))
     }
 
-    private var callsDone: Int { recording.gatewayCalls.count { $0.outcome == .done } }
+    private var callsSucceeded: Int { recording.gatewayCalls.count { $0.outcome == .done } }
 
     private var lostEventCount: Int { lostEvents.values.reduce(0, +) }
 

@@ -31,7 +31,7 @@ package final class SimulatedPusher: Sendable {
 
     /// Defects that a real push from WeChat would never have.
     package enum Flaw: String, CaseIterable, Sendable {
-        case unsealed
+        case unencrypted
         case wrongToken = "wrong-token"
         case wrongReceiver = "wrong-receiver"
         case lengthBeyondBuffer = "wrong-length"
@@ -141,7 +141,7 @@ package final class SimulatedPusher: Sendable {
         var keys = keys
         var time = Int(Date.now.timeIntervalSince1970)
         switch manner.flaw {
-        case .unsealed: keys.aesKey = nil
+        case .unencrypted: keys.aesKey = nil
         case .wrongToken: keys.token += "x"
         case .wrongReceiver: keys.receiver += "x"
         case .fiveHoursOld: time -= 5 * 3600

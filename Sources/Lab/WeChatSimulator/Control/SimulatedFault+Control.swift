@@ -5,7 +5,7 @@ extension SimulatedFault {
     enum ControlName: String, CaseIterable {
         case delay
         case hang
-        case lostAnswer = "lost-answer"
+        case lostAnswer = "lost-response"
         case truncated
         case resetBefore = "reset-before"
         case resetAfter = "reset-after"

@@ -175,16 +175,16 @@ extension SimulatorCore {
             "newer": standing?.newer,
             "revoked": standing?.isRevoked ?? false,
             "appid": standing?.owner,
-            "line": standing?.type.name,
+            "type": standing?.type.name,
             "fingerprint": fingerprint(value),
         ]
     }
 
     private mutating func revoke(_ parameters: ControlParameters) throws(ControlError) -> OrderedJSON {
-        try parameters.allowOnly(["appid", "line"])
+        try parameters.allowOnly(["appid", "type"])
         let app = try app(namedIn: parameters)
         var types = app.tokenTypes
-        if let chosen = try parameters.choice("line", among: types, by: \.name) {
+        if let chosen = try parameters.choice("type", among: types, by: \.name) {
             types = [chosen]
         }
         let tokens = issuer.revoke(types, of: app)

@@ -64,7 +64,7 @@ struct DemoTraffic: Sendable {
     /// Nodes record calls in batches, so what the greeting describes takes a second or two to appear.
     private func isStageShown(in cluster: Cluster) async throws -> Bool {
         let signs = [
-            "/status": "quota-used-up",
+            "/status": "quota-exceeded",
             "/calls?client=orders&errcode=45009": "orders",
             "/admin/clients/\(DemoProgram.crm.client)": DemoProgram.forgottenCRM.address,
         ]

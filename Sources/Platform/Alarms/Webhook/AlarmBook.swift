@@ -111,7 +111,7 @@ struct AlarmBook {
 
         let needsAnotherRemedy = entry.alarm.remedy != nil && entry.alarm.remedy != entry.lastDelivery?.remedy
         if let delivery = entry.lastDelivery, !needsAnotherRemedy {
-            return now - delivery.sentAt >= entry.alarm.reminderInterval ? .lasting : nil
+            return now - delivery.sentAt >= entry.alarm.reminderInterval ? .ongoing : nil
         }
 
         let hasLasted = now - entry.firstSeen >= Self.patience

@@ -9,7 +9,7 @@ struct AlarmReport {
         case raised
         case cleared
         /// A reminder.
-        case lasting
+        case ongoing
     }
 
     private struct Key: Hashable {

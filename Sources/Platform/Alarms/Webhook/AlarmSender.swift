@@ -21,9 +21,9 @@ struct AlarmSender: Sendable {
         if delivery.isDelivered {
             board.set([], from: Self.source)
         } else if !Task.isCancelled {
-            let alarms = [Alarm.webhookFailing(on: node, error: delivery.answer)]
+            let alarms = [Alarm.webhookFailing(on: node, error: delivery.response)]
             if board[Self.source]?.own != alarms {
-                logger.log(.webhookFailed(error: delivery.answer))
+                logger.log(.webhookFailed(error: delivery.response))
             }
             board.set(alarms, from: Self.source)
         }

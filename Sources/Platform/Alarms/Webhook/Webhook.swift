@@ -12,7 +12,7 @@ package struct Webhook: Sendable {
         /// The status and the errcode, or why there was no response.
         ///
         /// It never shows the path or the query of the URL, because they contain the robot's key.
-        package let answer: String
+        package let response: String
     }
 
     private static let timeout = Duration.seconds(5)
@@ -51,7 +51,7 @@ package struct Webhook: Sendable {
             return delivery(status: response.status, body: response.body)
         } catch {
             // A `CurlError` quotes no more of a URL than its host and port.
-            return Delivery(isDelivered: false, answer: "\(error)")
+            return Delivery(isDelivered: false, response: "\(error)")
         }
     }
 
@@ -87,24 +87,24 @@ package struct Webhook: Sendable {
     /// Robots respond with 200 even if they drop the message. WeCom and DingTalk then set `errcode`, and Feishu sets
     /// `code`. We check those fields in the `json` format too, in case it was configured with a robot's URL.
     func delivery(status: Int, body: [UInt8]) -> Delivery {
-        guard (200..<300).contains(status) else { return Delivery(isDelivered: false, answer: "HTTP \(status)") }
+        guard (200..<300).contains(status) else { return Delivery(isDelivered: false, response: "HTTP \(status)") }
 
         let isProgram = settings.format == .json
         let reply = JSON.Object(body)
         guard let reply, let code = reply.integer("errcode") ?? reply.integer("code") else {
-            let answer = isProgram ? "HTTP \(status)" : "HTTP \(status), errcode missing"
-            return Delivery(isDelivered: isProgram, answer: answer)
+            let response = isProgram ? "HTTP \(status)" : "HTTP \(status), errcode missing"
+            return Delivery(isDelivered: isProgram, response: response)
         }
 
-        var answer = "HTTP \(status), errcode \(code)"
+        var response = "HTTP \(status), errcode \(code)"
         if isProgram {
             // Many programs repeat the HTTP status in `code`. Do not quote their text, which may contain a key.
-            return Delivery(isDelivered: (0..<300).contains(code), answer: answer)
+            return Delivery(isDelivered: (0..<300).contains(code), response: response)
         }
         if code != 0, let reason = reason(in: reply) {
-            answer += " (\(reason))"
+            response += " (\(reason))"
         }
-        return Delivery(isDelivered: code == 0, answer: answer)
+        return Delivery(isDelivered: code == 0, response: response)
     }
 
     /// The robot's error text, which matters because DingTalk uses one code for all its security settings.

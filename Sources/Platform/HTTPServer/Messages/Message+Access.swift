@@ -54,7 +54,7 @@ extension Message {
 
     package static func permissionMissing(client: String, permission: String) -> Message {
         Message(
-            code: "right-missing",
+            code: "permission-missing",
             severity: .warning,
             summary: Localized(
                 en: "client \(client) lacks the \(permission) permission",
@@ -109,7 +109,7 @@ extension Message {
     }
 
     package static let appNotFound = Message(
-        code: "app-not-kept",
+        code: "app-not-configured",
         severity: .info,
         summary: Localized(en: "no such app is configured", zh: "没有配置该应用"),
         advice: Localized(

@@ -69,7 +69,7 @@ extension Message {
 
     package static func notOnce(name: String) -> Message {
         Message(
-            code: "not-once",
+            code: "parameter-count",
             severity: .info,
             summary: Localized(en: "\(name) must appear exactly once", zh: "\(name) 必须且只能出现一次")
         )

@@ -46,7 +46,7 @@ extension ConnectionFailure {
             )
         case .noAnswer:
             Message(
-                code: "no-answer",
+                code: "no-response",
                 severity: .info,
                 summary: Localized(en: "no answer in time", zh: "响应超时")
             )
@@ -66,7 +66,7 @@ extension ConnectionFailure {
             )
         case .sentinelsRefuse:
             Message(
-                code: "sentinel-refuses",
+                code: "sentinel-rejected",
                 severity: .info,
                 summary: Localized(en: "the sentinels refuse our requests", zh: "哨兵拒绝了请求"),
                 advice: Localized(

@@ -48,7 +48,7 @@ extension FetchFailure {
             )
         case .noAnswer(let detail):
             Message(
-                code: "wechat-silent",
+                code: "wechat-no-response",
                 severity: .warning,
                 summary: Localized(
                     en: "WeChat did not answer\(optional: detail, prefix: ": ")",

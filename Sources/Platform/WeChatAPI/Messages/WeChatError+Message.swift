@@ -56,7 +56,7 @@ extension WeChatError {
             )
         case .addressRejected:
             Message(
-                code: "address-refused",
+                code: "address-rejected",
                 severity: .critical,
                 summary: Localized(
                     en: """
@@ -86,7 +86,7 @@ extension WeChatError {
             )
         case .addressUntrusted:
             Message(
-                code: "address-refused.wecom",
+                code: "address-rejected.wecom",
                 severity: .critical,
                 summary: Localized(
                     en: """
@@ -125,7 +125,7 @@ extension WeChatError {
             )
         case .approvalDenied:
             Message(
-                code: "admin-refused",
+                code: "admin-denied",
                 severity: .critical,
                 summary: Localized(
                     en: "the account's administrator rejected this IP address",
@@ -237,7 +237,7 @@ extension WeChatError {
             )
         case .tokenRejected:
             Message(
-                code: "token-refused",
+                code: "token-rejected",
                 severity: .warning,
                 summary: Localized(
                     en: "WeChat no longer accepts the token that this call used",
@@ -247,7 +247,7 @@ extension WeChatError {
             )
         case .other:
             Message(
-                code: "wechat-refused",
+                code: "wechat-rejected",
                 severity: .warning,
                 summary: Localized(
                     en: "WeChat refused the request\(optional: detail, prefix: ": ")",

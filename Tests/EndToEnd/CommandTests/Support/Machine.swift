@@ -59,7 +59,7 @@ struct Machine {
         let node = try await start(command)
         try await node.waitUntil("the node is ready") {
             let health = try await run("curl -sf http://127.0.0.1:\(port ?? self.port)/health")
-            return health.output.contains(#""ill":0"#)
+            return health.output.contains(#""unhealthy":0"#)
         }
         return node
     }

@@ -143,7 +143,7 @@ import WeChatSimulator
 
             let words = "the certificate in node.tls of node a has expired"
             try await node.waitUntil("/status", contains: words)
-            #expect(try await node.read("/status").contains(#""level":"bad""#))
+            #expect(try await node.read("/status").contains(#""level":"critical""#))
             try await node.webhook.waitFor(words)
         }
     }

@@ -319,7 +319,7 @@ def subscribes_and_discards_the_backlog(operator, appid):
     operator.confirm()
     operator.press("Discard", "清空积压")
     operator.confirm()
-    expect(operator.page.locator("#subscribers .badge.well")).to_be_visible()
+    expect(operator.page.locator("#subscribers .badge.healthy")).to_be_visible()
 
     operator.use(operator.page.locator(f"#subscribers a[href='#/apps/{appid}']"))
     operator.press("Unsubscribe", "取消订阅")
@@ -376,7 +376,7 @@ def is_told_of_a_failing_token_and_retries(operator):
     requests.delete(f"{SIMULATOR}/simulator/fault").raise_for_status()
     operator.use(page.locator("#concerns article button"))
     operator.confirm()
-    expect(page.locator("#concerns article")).to_have_class("well")
+    expect(page.locator("#concerns article")).to_have_class("healthy")
     operator.sees("#history", "40125")
 
 

@@ -258,7 +258,7 @@ final class Scripts: Sendable {
 /// These texts are part of the stored format: if one changes, the values that are already in Redis can no longer be decrypted.
 private enum Context {
     static func credential(_ id: CredentialID, version: UInt64) -> String { "token \(version) \(id)" }
-    static func failure(_ id: CredentialID, version: UInt64) -> String { "trouble \(version) \(id)" }
+    static func failure(_ id: CredentialID, version: UInt64) -> String { "failure \(version) \(id)" }
     static func holder(_ incarnation: String) -> String { "holder \(incarnation)" }
     static func node(_ name: String) -> String { "node \(name)" }
     static func history(_ list: HistoryList) -> String { "history \(list.rawValue)" }

@@ -1,24 +1,24 @@
 // What is wrong and what to do about it, on top of every view.
 
-const TRAFFIC_CONCERNS = ["quota-used-up", "calls-failing"];
-const INBOX_CONCERNS = ["events-waiting", "events-lost", "pushes-unanswered", "inbox-filling", "inbox-failing"];
+const TRAFFIC_CONCERNS = ["quota-exceeded", "calls-failing"];
+const INBOX_CONCERNS = ["events-waiting", "events-lost", "replies-failing", "inbox-filling", "inbox-failing"];
 const WRONG_SECRET_ERRCODES = [40001, 40125];
 
 /** Gravest first, and never empty. */
 function currentConcerns() {
   if (statusError) return [lostContact()];
-  if (status.concerns.length > 0) return status.concerns;
+  if (status.problems.length > 0) return status.problems;
   return [{ level: status.level, summary: status.summary }];
 }
 
 function lostContact() {
-  if (statusError.answer.isBlocked) return { level: "bad", summary: statusError.message };
+  if (statusError.answer.isBlocked) return { level: "critical", summary: statusError.message };
   const silence = t(`Lost contact with ${location.host}`, `无法连接 ${location.host}`);
   const advice = t(
     "Check your network and run systemctl status wxkeeper on the node, or open another node. This page keeps trying.",
     "请检查网络，并在节点上执行 systemctl status wxkeeper，或改用其他节点的地址。页面会自动重连。",
   );
-  return { level: "bad", summary: statusError.status ? statusError.message : silence, advice };
+  return { level: "critical", summary: statusError.status ? statusError.message : silence, advice };
 }
 
 /** The gravest concern is spelled out; the others open on demand, so that the view stays in sight. */
@@ -42,7 +42,7 @@ function stateOfTokens() {
   if (statusError) return status && outdatedNote(resources.get("status").updatedAt);
   const hasEveryToken = status.ready && status.counters.seconds_left > 0;
   if (!hasEveryToken) return null;
-  if (status.level === "well") return t("Every app has a valid token.", "所有应用的 token 均有效。");
+  if (status.level === "healthy") return t("Every app has a valid token.", "所有应用的 token 均有效。");
   return t("Callers are still getting tokens.", "业务目前仍能正常获取 token。");
 }
 
@@ -64,7 +64,7 @@ function affectedApp(app, concern) {
     return element("p.affected", { key: app.appid }, name, trafficLinks(app, concern));
   }
   const wait = duration(app.next_attempt_seconds);
-  const willRetry = app.trouble && app.next_attempt_seconds > 0;
+  const willRetry = app.error && app.next_attempt_seconds > 0;
   return element(
     "p.affected",
     { key: app.appid },
@@ -72,18 +72,18 @@ function affectedApp(app, concern) {
     element("span", consequence(app, concern.code)),
     willRetry && element("span", t(`Next attempt in ${wait}.`, `${wait}后自动重试。`)),
     secretButton(app),
-    app.trouble && refreshButton(app),
+    app.error && refreshButton(app),
   );
 }
 
 function secretButton(app) {
-  const isSecretRefused = app.line !== "ticket" && WRONG_SECRET_ERRCODES.includes(app.trouble?.errcode);
+  const isSecretRefused = app.type !== "ticket" && WRONG_SECRET_ERRCODES.includes(app.error?.errcode);
   const isOffered = isSecretRefused && app.source === "api" && canChange();
   return isOffered && button(t("Change secret", "更换 AppSecret"), () => showChangeSecret(app));
 }
 
 function trafficLinks({ appid }, concern) {
-  const isQuota = concern.code === "quota-used-up" && concern.level === "bad";
+  const isQuota = concern.code === "quota-exceeded" && concern.level === "critical";
   const usage = isQuota ? t("Who used it up", "谁用完了额度") : t("Who is calling", "谁在调用");
   const calls = callsHref({ appid, failed: true });
   return [
@@ -94,22 +94,22 @@ function trafficLinks({ appid }, concern) {
 
 /** WeChat has quotas for a day, and limits for a minute or an hour that are less grave. */
 function quotaState(concern) {
-  return concern.level === "bad" ? t("Quota used up", "额度已用完") : t("Rate limited", "频率超限");
+  return concern.level === "critical" ? t("Quota used up", "额度已用完") : t("Rate limited", "频率超限");
 }
 
 function consequence(app, concernCode) {
-  const noun = app.line === "ticket" ? "ticket" : "token";
+  const noun = app.type === "ticket" ? "ticket" : "token";
   const left = duration(app.seconds_left);
   if (app.state === "missing") {
     return t(`has no ${noun}, so its callers are failing.`, `没有可用的 ${noun}，业务已受影响。`);
   }
-  if (concernCode.startsWith("address-refused")) {
+  if (concernCode.startsWith("address-rejected")) {
     return t("cannot call WeChat through that node.", "经该节点转发的请求被微信拒绝。");
   }
   if (app.state === "failing" || concernCode === "classic-expiring") {
     return t(`still has a ${noun} for ${left}.`, `当前 ${noun} 还剩 ${left}。`);
   }
-  if (concernCode.startsWith("external-rotation") && app.state === "well") {
+  if (concernCode.startsWith("external-rotation") && app.state === "healthy") {
     return t("has a new token, but this can happen again.", "已重新获取 token，但随时可能再被顶掉。");
   }
   return null;
@@ -124,7 +124,7 @@ function remedy(advice) {
 
 /** The concerns whose code begins with `prefix` and that name this app. */
 function concernsAbout(appid, prefix) {
-  return status.concerns.filter(concern => {
+  return status.problems.filter(concern => {
     return concern.code.startsWith(prefix) && concern.apps.some(app => app.appid === appid);
   });
 }

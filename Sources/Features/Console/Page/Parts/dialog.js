@@ -35,7 +35,7 @@ function showOutcome(title, text, pending) {
 
 function pendingNotice(pending = []) {
   const nodes = enumerate(pending);
-  return pending.length > 0 && notice("attention", t(
+  return pending.length > 0 && notice("warning", t(
     `Not in force yet at ${nodes}. A node applies the change as soon as it reaches Redis.`,
     `${nodes} 尚未生效，连上 Redis 后会自动同步。`,
   ));
@@ -104,7 +104,7 @@ function showRefusal(form, error, force) {
   const refusal = form.querySelector(".refusal");
   if (messages.length > 0 || canForce) {
     const forceButton = canForce && button(t("Do it anyway", "仍然执行"), force, "danger");
-    refusal.append(notice("bad", messages.map(text => element("p", prose(text))), forceButton));
+    refusal.append(notice("critical", messages.map(text => element("p", prose(text))), forceButton));
   }
   const first = form.querySelector("[aria-invalid]") ?? refusal;
   first.focus();

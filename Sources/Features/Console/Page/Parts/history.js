@@ -24,7 +24,7 @@ function eventItem(entry) {
 }
 
 function isAboutLease(entry) {
-  return entry.what === "takeover" || entry.what === "step-down";
+  return entry.type === "takeover" || entry.type === "step-down";
 }
 
 function namesClient(entry) {
@@ -39,9 +39,9 @@ function eventTitle(entry) {
 
 /** Who led when, newest first. A leader that vanished recorded no end, so its term lasts until the next one. */
 function leaderTerms(entries) {
-  const takeovers = entries.filter(entry => entry.what === "takeover");
+  const takeovers = entries.filter(entry => entry.type === "takeover");
   return takeovers.map((takeover, index) => {
-    const ending = entries.find(entry => entry.what === "step-down" && entry.epoch === takeover.epoch);
+    const ending = entries.find(entry => entry.type === "step-down" && entry.epoch === takeover.epoch);
     const next = takeovers[index - 1];
     const isCurrent = !next && !ending && status.leader === takeover.node;
     const end = isCurrent ? now() : (ending ?? next)?.at_ms;
@@ -61,7 +61,7 @@ function termItem(term) {
     "div",
     element("b", term.node),
     term.end && t(` for ${length} `, ` 任期 ${length} `),
-    term.isCurrent && badge("well", t("Leads now", "现任")),
+    term.isCurrent && badge("healthy", t("Leads now", "现任")),
     term.reason && small(sentence(term.reason)),
   );
   return element("li", { key: term.at_ms }, element("time", clock(term.at_ms)), text);

@@ -81,7 +81,7 @@ function pathRank(members) {
 function quotaConcern(row) {
   const isToday = !route.filters.day || route.filters.day === beijingDay();
   const namesPath = concern => concern.summary.match(/\/[\w/*-]+/)?.[0] === row.path;
-  return isToday && concernsAbout(row.appid, "quota-used-up").find(namesPath);
+  return isToday && concernsAbout(row.appid, "quota-exceeded").find(namesPath);
 }
 
 /** A day has room for a few thousand rows. The rest is counted under the name "other". */
@@ -114,7 +114,7 @@ function usageAppCell(row) {
 
 function shareCell(row) {
   if (row.total === 0) return "–";
-  const tone = quotaConcern(row) ? "bad" : "";
+  const tone = quotaConcern(row) ? "critical" : "";
   return element("span.share", meter(tone, successes(row), row.total), percent(successes(row), row.total));
 }
 

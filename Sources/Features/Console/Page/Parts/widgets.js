@@ -1,4 +1,4 @@
-// The pieces that views are made of. A tone is "well", "attention", "bad", or "" for none.
+// The pieces that views are made of. A tone is "healthy", "warning", "critical", or "" for none.
 
 const PAGE_SIZE = 25;
 
@@ -76,10 +76,10 @@ function loaded({ data, error, isChanging, updatedAt }, render) {
     return element("p.empty.loading", { "aria-busy": "true" }, t("Loading…", "加载中…"));
   }
   if (!data) {
-    return notice("attention", prose(error.message));
+    return notice("warning", prose(error.message));
   }
   // The banner already says so when the node is gone.
-  const warning = error && !statusError && notice("attention", prose(error.message), " ", outdatedNote(updatedAt));
+  const warning = error && !statusError && notice("warning", prose(error.message), " ", outdatedNote(updatedAt));
   return element("div", { "aria-busy": isChanging && "true" }, warning, render(data));
 }
 

@@ -96,8 +96,8 @@ function showRemoveApp(app) {
 }
 
 function refreshButton(credential) {
-  if (!canOperate() || credential.line === "ticket") return null;
-  const verb = credential.trouble ? t("Retry now", "立即重试") : t("Force a refresh", "强制刷新");
+  if (!canOperate() || credential.type === "ticket") return null;
+  const verb = credential.error ? t("Retry now", "立即重试") : t("Force a refresh", "强制刷新");
   return button(verb, () => showRefresh(credential, verb));
 }
 

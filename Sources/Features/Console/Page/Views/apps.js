@@ -33,32 +33,32 @@ function appKinds() {
 
 function tokenTypeName(credential) {
   const names = { stable: t("Stable token", "稳定版 token"), classic: t("Classic token", "普通版 token") };
-  if (credential.line === "ticket") return `${credential.appid.split("#")[1]} ticket`;
-  return names[credential.line] ?? t("WeCom token", "企业微信 token");
+  if (credential.type === "ticket") return `${credential.appid.split("#")[1]} ticket`;
+  return names[credential.type] ?? t("WeCom token", "企业微信 token");
 }
 
 /** The tone and the words for the worst that is true of a token or ticket. */
 function credentialState({ appid, state }) {
-  if (state === "missing") return ["bad", t("Unavailable", "不可用")];
-  if (state === "failing") return ["attention", t("Renewal failing", "刷新失败")];
-  if (state === "uncertain") return ["attention", t("In doubt", "待确认")];
-  if (concernsAbout(appid, "address-refused").length > 0) return ["bad", t("Calls refused", "调用被拒")];
-  const [quota] = concernsAbout(appid, "quota-used-up");
+  if (state === "missing") return ["critical", t("Unavailable", "不可用")];
+  if (state === "failing") return ["warning", t("Renewal failing", "刷新失败")];
+  if (state === "in-doubt") return ["warning", t("In doubt", "待确认")];
+  if (concernsAbout(appid, "address-rejected").length > 0) return ["critical", t("Calls refused", "调用被拒")];
+  const [quota] = concernsAbout(appid, "quota-exceeded");
   if (quota) return [quota.level, quotaState(quota)];
-  if (concernsAbout(appid, "calls-failing").length > 0) return ["bad", t("Calls failing", "调用失败")];
-  return ["well", t("Healthy", "正常")];
+  if (concernsAbout(appid, "calls-failing").length > 0) return ["critical", t("Calls failing", "调用失败")];
+  return ["healthy", t("Healthy", "正常")];
 }
 
 function stateCell(credential) {
-  const errcode = credential.trouble?.errcode;
+  const errcode = credential.error?.errcode;
   return [badge(...credentialState(credential)), errcode ? small(`errcode ${errcode}`) : null];
 }
 
 function timeLeftCell(credential) {
   if (credential.state === "missing") return "–";
-  const tone = credential.state === "well" ? "well" : "attention";
-  const bar = meter(tone, credential.seconds_left, credential.life_seconds);
-  return [credential.line === "ticket" && "≥ ", duration(credential.seconds_left), bar];
+  const tone = credential.state === "healthy" ? "healthy" : "warning";
+  const bar = meter(tone, credential.seconds_left, credential.lifetime_seconds);
+  return [credential.type === "ticket" && "≥ ", duration(credential.seconds_left), bar];
 }
 
 function appsView() {
@@ -66,7 +66,7 @@ function appsView() {
   const path = withQuery("status", { search: filterText("search"), sort, page, limit: PAGE_SIZE });
   const orders = [
     ["", t("Problems first", "异常优先")],
-    ["left", t("Expiring first", "最先过期")],
+    ["expiry", t("Expiring first", "最先过期")],
     ["rotations", t("Most renewed", "刷新最多")],
     ["appid", t("By appid", "按 appid")],
   ];
@@ -131,7 +131,7 @@ function appView(appid) {
 function tokenTable(found, appid) {
   const credentials = found.filter(credential => ownerOf(credential.appid) === appid);
   if (credentials.length === 0) return empty(t("No token to show.", "没有可显示的 token。"));
-  const failure = credentials.find(credential => credential.trouble)?.trouble;
+  const failure = credentials.find(credential => credential.error)?.error;
   const columns = [
     { title: t("Type", "类型"), cell: tokenTypeCell, style: "wide" },
     { title: t("Status", "状态"), cell: stateCell },
@@ -139,7 +139,7 @@ function tokenTable(found, appid) {
     { title: t("Renewals today", "今日刷新次数"), cell: credential => credential.rotations_today },
     { cell: refreshButton, style: "figure" },
   ];
-  return [failure && notice("attention", prose(failure.summary)), table(credentials, row => row.appid, columns)];
+  return [failure && notice("warning", prose(failure.summary)), table(credentials, row => row.appid, columns)];
 }
 
 function tokenTypeCell(credential) {

@@ -42,8 +42,8 @@ function subscriberTable({ subscribers, error, spooled }) {
   );
   const errorNote = t(" Events on other nodes are not shown.", "其他节点上的事件暂时无法显示。");
   return [
-    error && notice("attention", prose(error), errorNote),
-    spooled > 0 && notice("attention", spoolNote),
+    error && notice("warning", prose(error), errorNote),
+    spooled > 0 && notice("warning", spoolNote),
     table(shown, row => `${row.appid}/${row.id}/${row.corpid}`, columns),
     footer,
   ];
@@ -60,8 +60,8 @@ function subscriberCell({ id, url, client, replies, types = [], removed }) {
 function backlogCell({ backlog, oldest_at: oldestAt, lost }) {
   const isLate = now() - new Date(oldestAt) >= LATE_MS;
   const losses = lost > 0 && small(element("b.failed", t(`${number(lost)} lost`, `已丢失 ${lost} 个`)));
-  if (backlog === 0) return [badge("well", t("None", "无")), losses];
-  return [badge(isLate ? "bad" : "attention", number(backlog)), losses];
+  if (backlog === 0) return [badge("healthy", t("None", "无")), losses];
+  return [badge(isLate ? "critical" : "warning", number(backlog)), losses];
 }
 
 /** The advice is of use only while events are waiting, or the error is recent. */

@@ -79,10 +79,10 @@ function callPathCell(call) {
 }
 
 function resultCell(call, explanations) {
-  if (!hasFailed(call)) return badge("well", t("OK", "成功"));
+  if (!hasFailed(call)) return badge("healthy", t("OK", "成功"));
   const name = call.errcode ? call.errcode : `HTTP ${call.status}`;
   const title = explanations?.[failureCode(call)];
-  return [element("span.badge.bad", { title }, name), call.error && small(call.error)];
+  return [element("span.badge.critical", { title }, name), call.error && small(call.error)];
 }
 
 /** Each kind of failure in the list is explained once, the most frequent first. */
@@ -109,7 +109,7 @@ function explanationItem(call, explanations) {
   );
   const own = t("This failed in wxkeeper; the caller was told why.", "调用在 wxkeeper 内失败，原因见调用方收到的 errmsg。");
   const explanation = explanations[name] ?? (call.error ? own : unknown);
-  const label = badge("bad", name);
+  const label = badge("critical", name);
   const filter = call.errcode ? link(hrefWith({ errcode: call.errcode }), label) : label;
   return element("p", { key: name }, filter, element("span", prose(explanation)));
 }

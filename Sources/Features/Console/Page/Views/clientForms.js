@@ -119,7 +119,7 @@ function clientSettings(values) {
 }
 
 function ownKeyWarning(client) {
-  return client.id === status.client && notice("attention", t(
+  return client.id === status.client && notice("warning", t(
     "You are logged in as this client. Your session ends with its key.",
     "你正以这个客户端的身份登录，密钥失效后会自动退出。",
   ));

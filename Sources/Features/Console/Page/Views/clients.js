@@ -58,13 +58,13 @@ function clientsView() {
 
 function oldKeyNotice(clients) {
   if (clients.some(lacksSightings)) {
-    return notice("attention", t("Who uses which key cannot be read right now.", "暂时无法读取各密钥的使用情况。"));
+    return notice("warning", t("Who uses which key cannot be read right now.", "暂时无法读取各密钥的使用情况。"));
   }
   const behind = clients.filter(client => oldKeyUses(client).length > 0);
   if (behind.length === 0) return null;
   const unlisted = behind.length - MAX_OLD_KEY_NOTES;
   return element(
-    "div.notice.attention",
+    "div.notice.warning",
     { id: "old-keys" },
     element("b", t("These programs still use an old key", "以下程序还在使用旧密钥")),
     behind.slice(0, MAX_OLD_KEY_NOTES).map(oldKeyNote),
@@ -129,7 +129,7 @@ function clientNameCell(client) {
   return [
     link(href("clients", client.id), element("b", client.id)),
     " ",
-    client.usesOldKey && badge("attention", t("Old key in use", "旧密钥仍在使用")),
+    client.usesOldKey && badge("warning", t("Old key in use", "旧密钥仍在使用")),
     !hasWorkingKey(client) && badge("", t("No working key", "密钥已失效")),
     client.id === status.client && badge("", t("You", "当前登录")),
   ];

@@ -4,7 +4,7 @@
 const MOVED_AFTER_MS = MINUTE_MS;
 
 function hasWorkingKey(client) {
-  return client.keys.some(key => key.state !== "ended");
+  return client.keys.some(key => key.state !== "expired");
 }
 
 /** While Redis is away, `seen` is missing, which is not the same as a key that nobody uses. */
@@ -29,11 +29,11 @@ function lastSighting(client) {
 function newestKey(client) {
   if (client.source === "api") return client.keys[0];
   const lastIn = state => client.keys.findLast(key => key.state === state);
-  return lastIn("current") ?? lastIn("ending") ?? client.keys[0];
+  return lastIn("current") ?? lastIn("expiring") ?? client.keys[0];
 }
 
 function isOldKey(client, key) {
-  return key !== newestKey(client) || key.state === "ended";
+  return key !== newestKey(client) || key.state === "expired";
 }
 
 /** The addresses that have not moved to the newest key, as `{ key, address, at }`. */
@@ -48,7 +48,7 @@ function oldKeyUses(client) {
 function isLeftBehind(client, key, sighting) {
   if (!isOldKey(client, key)) return false;
   const seenAt = Date.parse(sighting.at);
-  if (key.state === "ended") {
+  if (key.state === "expired") {
     // A revoked key has no date, so there is no telling whether it was seen afterwards.
     const isAfterEnd = Boolean(key.until) && seenAt > Date.parse(key.until);
     if (!isAfterEnd || now() - seenAt > DAY_MS) return false;
@@ -63,7 +63,7 @@ function sightingWithNewKey(client, oldKey, { address }) {
 }
 
 function keyEnd(key) {
-  if (key.state === "ended") {
+  if (key.state === "expired") {
     return key.until ? t(`ended ${clock(key.until)}`, `已于 ${clock(key.until)} 失效`) : null;
   }
   if (!key.until) return null;
@@ -85,10 +85,10 @@ function keyNameCell(key) {
 }
 
 function keyBadge(client, key) {
-  if (key.state === "ended") return badge("", t("Ended", "已失效"));
-  if (!isOldKey(client, key)) return badge("well", t("Current", "当前密钥"));
+  if (key.state === "expired") return badge("", t("Ended", "已失效"));
+  if (!isOldKey(client, key)) return badge("healthy", t("Current", "当前密钥"));
   const isInUse = sightingsOf(key).some(sighting => isLeftBehind(client, key, sighting));
-  return isInUse ? badge("attention", t("Old key in use", "旧密钥仍在使用")) : badge("", t("Old key", "旧密钥"));
+  return isInUse ? badge("warning", t("Old key in use", "旧密钥仍在使用")) : badge("", t("Old key", "旧密钥"));
 }
 
 function sightingList(client, key) {
@@ -102,8 +102,8 @@ function sightingList(client, key) {
 function sightingBadge(client, key, sighting) {
   if (!isOldKey(client, key)) return null;
   const hasNewKey = Boolean(sightingWithNewKey(client, key, sighting));
-  if (!isLeftBehind(client, key, sighting)) return hasNewKey && badge("well", t("Moved to the new key", "已换用新密钥"));
-  if (key.state === "ended") return badge("bad", t("Still trying", "仍在尝试"));
-  if (hasNewKey) return badge("attention", t("Used both keys lately", "新旧密钥近期都在用"));
-  return badge("attention", t("Not moved yet", "尚未更换"));
+  if (!isLeftBehind(client, key, sighting)) return hasNewKey && badge("healthy", t("Moved to the new key", "已换用新密钥"));
+  if (key.state === "expired") return badge("critical", t("Still trying", "仍在尝试"));
+  if (hasNewKey) return badge("warning", t("Used both keys lately", "新旧密钥近期都在用"));
+  return badge("warning", t("Not moved yet", "尚未更换"));
 }

@@ -36,7 +36,7 @@ function loginView() {
     // Password managers file a password under a user name.
     element("input", { name: "username", autocomplete: "username", value: "wxkeeper", hidden: true }),
     element("div.field", element("label", { for: "key" }, t("Key", "密钥")), keyInput, small(prose(hint))),
-    element("div", { id: "login-notes", role: "alert" }, login.message && notice("bad", prose(login.message))),
+    element("div", { id: "login-notes", role: "alert" }, login.message && notice("critical", prose(login.message))),
     element("button.primary", { type: "submit" }, t("Log in", "登录")),
   );
   return element("main.login", { key: "login" }, element("div.view-header", brand(), languageButton()), form);

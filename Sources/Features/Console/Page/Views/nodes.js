@@ -30,12 +30,12 @@ function nodeBadge(node) {
   if (status.stale && node.name !== status.node.name) return badge("", t("Unknown", "未知"));
   if (status.nodes_missing.includes(node)) {
     const silence = duration(node.last_seen_ms / 1000);
-    return badge("bad", t(`Gone for ${silence}`, `已失联 ${silence}`));
+    return badge("critical", t(`Gone for ${silence}`, `已失联 ${silence}`));
   }
-  if (node.wechat === "unfit") return badge("attention", t("WeChat calls fail", "调用微信失败"));
-  if (node.clients_differ) return badge("attention", t("Clients differ", "客户端配置不一致"));
-  if (node.apps_differ) return badge("attention", t("Apps differ", "应用配置不一致"));
-  return badge("well", t("Online", "在线"));
+  if (node.wechat === "unhealthy") return badge("warning", t("WeChat calls fail", "调用微信失败"));
+  if (node.clients_differ) return badge("warning", t("Clients differ", "客户端配置不一致"));
+  if (node.apps_differ) return badge("warning", t("Apps differ", "应用配置不一致"));
+  return badge("healthy", t("Online", "在线"));
 }
 
 function alarmsCard() {
@@ -51,9 +51,9 @@ function webhookState() {
       "在配置文件里设置 alarms.webhook，即可把告警发到企业微信、钉钉或飞书群。",
     )];
   }
-  const failure = status.concerns.find(concern => concern.code === "webhook-failing");
-  if (failure) return [badge("bad", t("Failing", "发送失败")), " ", prose(failure.summary)];
-  return [badge("well", t("On", "已开启")), " ", t("Alarms go to the webhook.", "告警会发送到配置的 webhook。")];
+  const failure = status.problems.find(concern => concern.code === "webhook-failing");
+  if (failure) return [badge("critical", t("Failing", "发送失败")), " ", prose(failure.summary)];
+  return [badge("healthy", t("On", "已开启")), " ", t("Alarms go to the webhook.", "告警会发送到配置的 webhook。")];
 }
 
 function showStepDown() {
@@ -71,10 +71,10 @@ function showStepDown() {
 
 function showAlarmTest() {
   async function submit() {
-    const { node, answer } = await request("POST", "operate/alarm-test", {});
+    const { node, response } = await request("POST", "operate/alarm-test", {});
     const text = t(
-      `The webhook answered ${node} with: ${answer}. Check that the message has arrived.`,
-      `webhook 对节点 ${node} 的响应：${answer}。请到群里确认是否收到。`,
+      `The webhook answered ${node} with: ${response}. Check that the message has arrived.`,
+      `webhook 对节点 ${node} 的响应：${response}。请到群里确认是否收到。`,
     );
     showOutcome(t("The test alarm is sent", "测试告警已发送"), text);
   }

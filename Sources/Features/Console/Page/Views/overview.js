@@ -41,14 +41,14 @@ function tile(target, title, value, note, tone = "") {
 }
 
 function tokenTile() {
-  const { seconds_left: left, apps, apps_ill: unhealthy } = status.counters;
+  const { seconds_left: left, apps, unhealthy_apps: unhealthy } = status.counters;
   const title = t("Next token expires in", "token 最短剩余时间");
   if (apps === 0) return tile(href("apps"), title, "–", t("No apps yet", "还没有应用"));
   const note = t(
     `${number(apps - unhealthy)} of ${number(apps)} tokens healthy`,
     `共 ${apps} 个应用，${apps - unhealthy} 个 token 正常`,
   );
-  if (!left) return tile(href("apps"), title, t("No token", "无 token"), note, "bad");
+  if (!left) return tile(href("apps"), title, t("No token", "无 token"), note, "critical");
   return tile(href("apps"), title, duration(left), note);
 }
 
@@ -58,7 +58,7 @@ function nodesTile() {
   const value = status.stale ? "–" : `${online} / ${online + missing}`;
   const leader = t(`Leader: ${status.leader}`, `leader：${status.leader}`);
   const note = status.leader ? leader : t("No known leader", "leader 未知");
-  return tile(href("nodes"), t("Nodes online", "在线节点"), value, note, missing ? "attention" : "");
+  return tile(href("nodes"), t("Nodes online", "在线节点"), value, note, missing ? "warning" : "");
 }
 
 function trafficTiles(hours) {
@@ -73,7 +73,7 @@ function trafficTiles(hours) {
   const failedNote = t("Calls and reads", "含调用和读取");
   return [
     tile(href("calls"), callsTitle, number(calls), t(`and ${reads} reads`, `另有 ${reads} 次读取`)),
-    tile(failedCalls, failedTitle, number(failed), failedNote, failed ? "bad" : ""),
+    tile(failedCalls, failedTitle, number(failed), failedNote, failed ? "critical" : ""),
   ];
 }
 
