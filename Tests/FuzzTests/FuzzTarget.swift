@@ -13,7 +13,7 @@ import WeChatAPI
 @testable import KeeperStore
 @testable import RedisClient
 
-/// A parser of outside input, which must not crash, hang or run out of memory on any bytes.
+/// A parser of untrusted input, which must never crash, hang or run out of memory.
 enum FuzzTarget: String, CaseIterable {
     case parameters
     case gatewayTarget = "gateway-target"
@@ -56,7 +56,7 @@ enum FuzzTarget: String, CaseIterable {
     private func parseGatewayTarget(_ input: [UInt8]) -> Bool {
         let pathBytes = input.prefix { $0 != UInt8(ascii: "?") }
         let path = WeChatPath(String(utf8: pathBytes))
-        precondition(WeChatPath(path.text).pattern == path.pattern, "WeChat gets another path than we checked")
+        precondition(WeChatPath(path.text).pattern == path.pattern, "the sent path differs from the checked one")
 
         let fields = QueryField.all(in: String(utf8: input.dropFirst(pathBytes.count + 1))) ?? []
         for field in fields {

@@ -1,9 +1,9 @@
 #if FUZZING
     import FoundationEssentials
 
-    /// Hands the target in `FUZZ_TARGET` to libFuzzer, after writing its seeds to the folder in `FUZZ_CORPUS`.
+    /// Writes the seeds of `FUZZ_TARGET` to the `FUZZ_CORPUS` folder, and runs libFuzzer on that target.
     ///
-    /// All arguments are libFuzzer's. Without a target, it lists the targets.
+    /// All arguments are passed to libFuzzer. If no target is set, this lists the targets.
     @main enum Fuzzer {
         static let environment = ProcessInfo.processInfo.environment
         static let target = environment["FUZZ_TARGET"].flatMap(FuzzTarget.init)

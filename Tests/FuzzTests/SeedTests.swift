@@ -2,9 +2,9 @@
     import Testing
 
     struct SeedTests {
-        /// From a seed that is rejected, the fuzzer would explore little more than the error handling.
+        /// Starting from a rejected seed, the fuzzer would explore little beyond the error handling.
         @Test(arguments: FuzzTarget.allCases)
-        func everySeedIsAccepted(target: FuzzTarget) {
+        func `every seed is accepted`(target: FuzzTarget) {
             for seed in target.seeds {
                 #expect(target.run(Array(seed.utf8)), "\(seed)")
             }

@@ -8,7 +8,7 @@ import Testing
 @testable import ServerFixtures
 
 @Suite struct OpenAPITests {
-    /// The gateway answers these, so they have no route.
+    /// The gateway handles these paths, so they have no route.
     private let loginPaths = ["/sns/jscode2session", "/sns/oauth2/access_token"]
 
     @Test func `the OpenAPI document matches the route table`() async throws {

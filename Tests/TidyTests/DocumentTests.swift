@@ -14,7 +14,7 @@ struct DocumentTests {
         pages = try ["README.md"] + Repository.files(in: "docs", endingIn: ".md")
     }
 
-    @Test func everyLinkHasATarget() throws {
+    @Test func `every link has a target`() throws {
         for page in pages {
             for link in try links(on: page) {
                 #expect(try targetExists(link), "\(page) links to \(link)")
@@ -22,14 +22,14 @@ struct DocumentTests {
         }
     }
 
-    @Test func everyPageIsLinkedTo() throws {
+    @Test func `every page is linked to`() throws {
         let linked = try pages.flatMap(links)
         let unlinked = Set(pages).subtracting(linked)
         #expect(unlinked.isEmpty)
     }
 
     /// The sentences may differ freely, but not the headings, examples and table rows.
-    @Test func aUserPageHasAChineseTwinWithTheSameOutline() throws {
+    @Test func `every user page has a Chinese translation with the same outline`() throws {
         for name in userPageNames {
             let english = name == "README.md" ? name : "docs/\(name)"
             #expect(try outline(of: english) == outline(of: "docs/zh/\(name)"), "\(name)")
@@ -37,7 +37,7 @@ struct DocumentTests {
     }
 
     @Test(arguments: ["Sources", "deploy", ".github"])
-    func pagesThatCodeMentionsExist(folder: String) throws {
+    func `every page that the code mentions exists`(folder: String) throws {
         for file in try Repository.files(in: folder) {
             let mentions = try Repository.text(of: file).captures(of: #"(?<![/\w])(docs/[\w/-]+\.md(?:#[\w-]+)?)"#)
             for link in mentions {
@@ -46,7 +46,7 @@ struct DocumentTests {
         }
     }
 
-    @Test func deploymentFilesThatAreMentionedExist() throws {
+    @Test func `every deployment file that is mentioned exists`() throws {
         let folders = [".ci", ".github", "deploy", "Sources", "Tests"]
         let files = try pages + ["Makefile", "Package.swift"] + folders.flatMap { try Repository.files(in: $0) }
 
@@ -63,7 +63,7 @@ struct DocumentTests {
         Set(pages.map(\.fileName)).subtracting(Self.pagesWithoutTwin)
     }
 
-    /// How each heading, code fence and table row of a page begins.
+    /// The markers of a page's headings, code fences and table rows.
     private func outline(of page: String) throws -> [String] {
         try Repository.text(of: page).captures(of: #"^(##+ |```\w*|\|)"#)
     }

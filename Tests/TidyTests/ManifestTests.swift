@@ -1,8 +1,8 @@
 import Testing
 
-/// `Package.swift` is the drawing of the project.
+/// Checks that `Package.swift` describes the real dependencies between modules.
 ///
-/// SwiftPM alone would not keep it true, because it lets a module import whatever happens to be built already.
+/// SwiftPM does not enforce this, because it lets a module import anything that happens to be built already.
 struct ManifestTests {
     /// These come with the toolchain, so no target lists them.
     private static let toolchainModules: Set = [
@@ -16,60 +16,60 @@ struct ManifestTests {
     }
 
     @Test(arguments: ["Sources", "Tests"])
-    func everySwiftFileBelongsToATarget(folder: String) throws {
+    func `every Swift file belongs to a target`(folder: String) throws {
         for file in try Repository.files(in: folder, endingIn: ".swift") {
             let hasTarget = targets.contains { file.hasPrefix($0.folder + "/") }
             #expect(hasTarget, "\(file) belongs to no target")
         }
     }
 
-    @Test func aTargetListsEveryModuleThatItImports() throws {
+    @Test func `a target lists every module that it imports`() throws {
         for target in targets {
             let unlisted = try target.imports().subtracting(Self.toolchainModules).subtracting(target.dependencies)
             #expect(unlisted.isEmpty, "\(target.name) imports modules that it does not list")
         }
     }
 
-    @Test func aTargetImportsEveryModuleThatItLists() throws {
+    @Test func `a target imports every module that it lists`() throws {
         for target in targets {
             let unused = try target.dependencies.subtracting(target.imports())
             #expect(unused.isEmpty, "\(target.name) lists modules that it does not import")
         }
     }
 
-    @Test func aTargetUsesOnlyTargetsThatComeBeforeIt() {
+    @Test func `a target uses only targets that come before it`() {
         for (index, target) in targets.enumerated() {
             expectNoDependency(of: target, on: Array(targets[index...]))
         }
     }
 
-    @Test func librariesUseOnlyOtherLibraries() {
+    @Test func `libraries use only other libraries`() {
         for library in targets where library.isLibrary {
             expectNoDependency(of: library, on: targets.filter { !$0.isLibrary })
         }
     }
 
-    @Test func theClusterUsesNoFeature() {
+    @Test func `cluster modules do not depend on features`() {
         for target in targets where target.isCluster {
             expectNoDependency(of: target, on: targets.filter(\.isFeature))
         }
     }
 
-    @Test func thePlatformUsesNoFeatureAndOfTheClusterOnlyTheCore() {
+    @Test func `platform modules depend on no feature and on no cluster module but the core`() {
         let forbidden = targets.filter { $0.isFeature || ($0.isCluster && $0.name != "KeeperCore") }
         for target in targets where target.isPlatform {
             expectNoDependency(of: target, on: forbidden)
         }
     }
 
-    @Test func theProductDoesNotUseTheLaboratory() {
+    @Test func `the product does not depend on the lab`() {
         for target in targets where !target.isLaboratory && !target.isTest {
             expectNoDependency(of: target, on: targets.filter(\.isLaboratory))
         }
     }
 
-    /// Without Foundation, Dispatch and Glibc, the core has no way to reach the outside.
-    @Test func theCoreImportsOnlyBasics() async throws {
+    /// Without Foundation, Dispatch and Glibc, the core cannot do any I/O.
+    @Test func `the core imports only Basics`() async throws {
         let core = try await Target.named("KeeperCore")
         #expect(try core.imports().isSubset(of: ["Basics"]))
     }

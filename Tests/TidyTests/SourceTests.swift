@@ -10,29 +10,29 @@ struct SourceTests {
 
     /// The standard library offers clocks without an import.
     @Test(arguments: deterministicModules)
-    func timeComesFromOutside(module: String) async throws {
+    func `deterministic modules do not read the system clock`(module: String) async throws {
         let folder = try await Target.named(module).folder
         try forbid("ContinuousClock|SuspendingClock", in: folder)
     }
 
     @Test(arguments: deterministicModules)
-    func randomnessComesFromOutside(module: String) async throws {
+    func `deterministic modules use only seeded randomness`(module: String) async throws {
         let folder = try await Target.named(module).folder
         try forbid("SystemRandomNumberGenerator", in: folder)
         try forbid(#"\.(random|randomElement|shuffle|shuffled)\((?!.*using:)"#, in: folder)
     }
 
-    @Test func theCoreIsSynchronous() async throws {
+    @Test func `the core is synchronous`() async throws {
         let core = try await Target.named("KeeperCore")
         try forbid(#"\b(Task|async|await)\b"#, in: core.folder)
     }
 
     @Test(arguments: impureNames)
-    func theCoreUsesOnlyThePurePartsOfBasics(impureName: String) async throws {
+    func `the core uses only the pure parts of Basics`(impureName: String) async throws {
         let core = try await Target.named("KeeperCore")
         let basics = try await Target.named("Basics")
 
-        // After a renaming, the old name would be forbidden in vain.
+        // Make sure that the name still exists, or a rename would silently disable this check.
         let declarations = try lines(matching: #"(enum|struct|class|func) \#(impureName)\b"#, in: basics.folder)
         try #require(!declarations.isEmpty, "\(impureName) no longer exists; update the list")
 
@@ -43,12 +43,12 @@ struct SourceTests {
     ///
     /// ClusterLab has other ways to run a program.
     @Test(arguments: ["Sources", "Tests"])
-    func foundationsProcessIsNotUsed(folder: String) throws {
+    func `Foundation's Process is not used`(folder: String) throws {
         try forbid(#"\bProcess\(\)"#, in: folder)
     }
 
     /// Nothing here is a library product, so `package` is the widest access that a declaration needs.
-    @Test func nothingIsDeclaredPublic() throws {
+    @Test func `nothing is declared public`() throws {
         try forbid(#"^\s*(@\w+ |final |static |nonisolated )*(public|open) (?!import )"#, in: "Sources")
     }
 
@@ -58,7 +58,7 @@ struct SourceTests {
         }
     }
 
-    /// The lines of Swift code that match, each after the path of its file.
+    /// The matching lines of Swift code, each prefixed with its file's path.
     ///
     /// Comment lines do not count.
     private func lines(matching pattern: String, in folder: String) throws -> [String] {

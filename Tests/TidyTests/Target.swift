@@ -9,7 +9,7 @@ struct Target {
 
     let name: String
     let folder: String
-    /// The names of the modules that the target lists, be they other targets or products of packages.
+    /// The names of the targets and package products that this target depends on.
     let dependencies: Set<String>
 
     var isLibrary: Bool { folder.hasPrefix("Sources/Libraries/") }

@@ -5,7 +5,7 @@ import Testing
 @testable import ClusterSimulation
 @testable import KeeperCore
 
-/// The nodes' configurations are not the same, or one has changed.
+/// The configuration differs between nodes, or changes on one of them.
 struct DifferenceTests {
     private static let changesOfAccount: [@Sendable (inout App) -> Void] = [
         { $0.corporation = "another" },
@@ -15,7 +15,7 @@ struct DifferenceTests {
     ]
 
     @Test(arguments: 0..<2)
-    func aLeaderWithAnOldSecretHandsOverToTheNodeWithTheNewOne(updatedFollower: Int) {
+    func `a leader with an old secret hands over to the node with the new one`(updatedFollower: Int) {
         let cluster = SimulatedCluster([.stable])
         let followers = cluster.running.filter { !$0.isLeader }
         let updated = followers[updatedFollower]
@@ -28,7 +28,7 @@ struct DifferenceTests {
         #expect(cluster.serves(.stable))
     }
 
-    @Test func theHandoverAlsoFollowsALaterUpdate() {
+    @Test func `the leader hands over when a follower gets the new secret later`() {
         let cluster = SimulatedCluster([.stable])
         cluster.resetSecret(updating: nil)
         #expect(cluster.reportCurrentToken(.stable) == .refused(errcode: 40125))
@@ -38,7 +38,7 @@ struct DifferenceTests {
         #expect(cluster.time { cluster.serves(.stable) } < 3)
     }
 
-    @Test func theLeaseDoesNotCircleWhenEverySecretIsWrong() {
+    @Test func `handovers stop when every node has a wrong secret`() {
         let cluster = SimulatedCluster([.stable])
         cluster.resetSecret(updating: cluster.follower)
         cluster.world.weChat.rejection = Rejection(errcode: 40125, .stop)
@@ -48,7 +48,7 @@ struct DifferenceTests {
         #expect(cluster.alarms.contains(.stopped))
     }
 
-    @Test func aHandoverThatWorkedIsNotUsedUp() {
+    @Test func `a successful handover can be repeated`() {
         let cluster = SimulatedCluster([.stable])
         let updated = cluster.follower
         for _ in 1...3 {
@@ -61,7 +61,7 @@ struct DifferenceTests {
         }
     }
 
-    @Test func aSecretThatIsCorrectedGetsAnotherTurn() {
+    @Test func `a node is offered the lease again after its secret is corrected`() {
         let cluster = SimulatedCluster([.stable])
         cluster.resetSecret(updating: cluster.follower, to: "typo")
         cluster.world.weChat.rejection = Rejection(errcode: 40125, .stop)
@@ -76,21 +76,21 @@ struct DifferenceTests {
         #expect(cluster.time { cluster.serves(.stable) } < 3)
     }
 
-    @Test func aRejectionDuringAnOutageLeadsToAHandoverAfterIt() {
+    @Test func `a rejection during an outage leads to a handover after it`() {
         let cluster = SimulatedCluster([.stable])
         let updated = cluster.follower
         cluster.resetSecret(updating: updated)
         cluster.world.redis.isAway = true
         cluster.run(for: 100)
 
-        // The updated node returns late, so that the same node as before leads again.
+        // Reconnect the updated node late, so that the previous leader gets the lease again.
         updated.cutFromRedisUntil = cluster.world.now + 0.5
         cluster.world.redis.isAway = false
         #expect(cluster.time { cluster.serves(.stable) } < 10)
     }
 
     @Test(arguments: changesOfAccount)
-    func nothingOfThePreviousAccountIsServed(change: @Sendable (inout App) -> Void) {
+    func `the old token and ticket are not served after the account changes`(change: @Sendable (inout App) -> Void) {
         let ticket = CredentialSpec.wecom.withTicket(.jsapi)
         let cluster = SimulatedCluster([.wecom, ticket])
         cluster.world.weChat.rejection = Rejection(errcode: 40013, .stop)
@@ -109,7 +109,7 @@ struct DifferenceTests {
         #expect(cluster.probes == 0)
     }
 
-    @Test func aDifferenceFromSeveralPeersIsOneAlarmAndManyAreCounted() {
+    @Test func `a difference raises one alarm for all peers, and excess differences are summarized`() {
         let node = NodeName("a")
         let peers = [NodeName("b"), NodeName("c")]
         let ours = inventory(of: (1...8).map { .client("client\($0)") })
@@ -131,7 +131,7 @@ struct DifferenceTests {
 }
 
 extension SimulatedCluster {
-    /// Ends the stable token, and has WeChat refuse the secret of all nodes except the updated one.
+    /// Revokes the stable token, and makes WeChat reject the secret of every node except `updated`.
     fileprivate func resetSecret(updating updated: SimulatedNode?, to newSecret: String = "new") {
         world.weChat.revoke(.stable)
         for node in running {

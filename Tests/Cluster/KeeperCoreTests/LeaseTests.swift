@@ -4,7 +4,7 @@ import Testing
 @testable import KeeperCore
 
 struct LeaseTests {
-    @Test func aLostMachineIsReplacedWithinTheTTLAndHalfASecond() {
+    @Test func `a crashed leader is replaced within the TTL plus half a second`() {
         let cluster = SimulatedCluster()
         cluster.leader.kill()
 
@@ -17,7 +17,7 @@ struct LeaseTests {
         #expect(cluster.alarms == [.nodeMissing])
     }
 
-    @Test func aLeavingLeaderHandsOverAtOnceAndFinishesItsCall() {
+    @Test func `a leader that shuts down hands over immediately and finishes its call`() {
         let cluster = SimulatedCluster()
         let old = cluster.leader
         old.forceRefresh()
@@ -33,14 +33,14 @@ struct LeaseTests {
         #expect(cluster.alarms.isEmpty)
     }
 
-    @Test func aLeaderThatStepsDownInVainLeadsAgainSoon() {
+    @Test func `a leader that steps down retakes the lease if no other node does`() {
         let cluster = SimulatedCluster(schedules: [Schedule(ttl: .seconds(300))])
         cluster.leader.deliver(.stepDown)
         #expect((2...4).contains(cluster.time { cluster.takeovers == 1 }))
     }
 
     @Test(arguments: [true, false])
-    func aLeaderLostDuringACallCostsOneRepairEvenIfItReturns(isFrozen: Bool) {
+    func `losing the leader during a call costs one extra rotation, even if it returns`(isFrozen: Bool) {
         let cluster = SimulatedCluster()
         let world = cluster.world
         let old = cluster.leader
@@ -61,7 +61,7 @@ struct LeaseTests {
         #expect(cluster.isHealthy)
     }
 
-    @Test func aForcedRefreshIsNotRepeatedWhenTheLeaseMovesDuringItsCall() {
+    @Test func `a forced refresh is not repeated when the lease moves during its call`() {
         let cluster = SimulatedCluster()
         let old = cluster.leader
         cluster.world.weChat.rejection = Rejection(errcode: 40125, .stop)
@@ -73,21 +73,21 @@ struct LeaseTests {
         #expect(cluster.calls.count == 1)
     }
 
-    @Test func anEvictedLeaseStaysWithItsHolder() {
+    @Test func `the leader keeps the lease when Redis evicts it`() {
         let cluster = SimulatedCluster()
         cluster.run(for: 60, every: 0.9) { cluster.world.redis.wipe() }
         #expect(cluster.takeovers == 0)
         #expect(cluster.calls.isEmpty)
     }
 
-    @Test func aForgedBeatDoesNotRenewADeadNodesLease() {
+    @Test func `a forged heartbeat does not renew a dead node's lease`() {
         let cluster = SimulatedCluster()
         cluster.leader.kill()
         cluster.run(for: 30, every: 1) { cluster.world.redis.master.lease.heartbeat.beat += 1 }
         #expect(cluster.takeovers == 1)
     }
 
-    @Test func nodesWithDifferentLeasesLeaveEachOtherAlone() {
+    @Test func `nodes with different TTLs do not steal the lease from each other`() {
         let cluster = SimulatedCluster(schedules: [Schedule(ttl: .seconds(300)), Schedule(ttl: .seconds(2))])
         let patient = cluster.world.nodes[0]
         let impatient = cluster.world.nodes[1]
@@ -99,7 +99,7 @@ struct LeaseTests {
     }
 
     @Test(arguments: [FetchFailure.addressRejected, .timeout])
-    func aLeaderThatWeChatDoesNotServeGivesWay(obstacle: FetchFailure) {
+    func `a leader that cannot fetch from WeChat steps down`(obstacle: FetchFailure) {
         let cluster = SimulatedCluster()
         let first = cluster.token()
         cluster.leader.obstacle = obstacle
@@ -109,7 +109,7 @@ struct LeaseTests {
         #expect(cluster.takeovers == 1)
     }
 
-    @Test func theLeaseDoesNotCircleWhenWeChatRefusesEveryNode() {
+    @Test func `handovers stop when WeChat rejects every node`() {
         let cluster = SimulatedCluster(settles: false)
         for node in cluster.world.nodes {
             node.obstacle = .addressRejected
@@ -120,7 +120,7 @@ struct LeaseTests {
         #expect(cluster.alarms.contains(.failing))
     }
 
-    @Test func aNodeWithOtherAppsStaysReady() {
+    @Test func `a node whose apps differ from the leader's stays ready`() {
         let cluster = SimulatedCluster()
         let node = cluster.follower
         node.credentials = [.classic, .stable]

@@ -4,14 +4,14 @@ import Testing
 @testable import ClusterSimulation
 @testable import KeeperCore
 
-/// Redis is away for a long time.
+/// Redis is unavailable for a long time.
 struct OutageTests {
     private static let renewable: [CredentialSpec] = [.stable, .wecom]
 
-    // MARK: Who fetches
+    // MARK: Fetching during an outage
 
-    /// A whole day takes minutes without optimisation, so an ordinary run stops after three lifetimes of a token.
-    @Test func forADayOnlyTheLastLeaderFetchesAndEveryNodeServes() {
+    /// Simulating a full day takes minutes in a debug build, so by default this stops after three token lifetimes.
+    @Test func `only the last leader fetches, and every node keeps serving`() {
         let renewals = isLongRun ? 12.0 : 3.0
         let cluster = SimulatedCluster([.classic, .stable, .stableTicket, .wecom])
         let leader = cluster.startOutage()
@@ -35,7 +35,7 @@ struct OutageTests {
     }
 
     @Test(arguments: renewable)
-    func aReportGoesToTheLastLeader(spec: CredentialSpec) {
+    func `a report is forwarded to the last leader`(spec: CredentialSpec) {
         let cluster = SimulatedCluster([spec])
         let leader = cluster.startOutage()
         let other = cluster.node(otherThan: leader)
@@ -48,7 +48,7 @@ struct OutageTests {
     }
 
     @Test(arguments: [true, false])
-    func aNodeFetchesForItselfAfterThreeSecondsWithoutAnAnswer(isFrozen: Bool) {
+    func `a node fetches by itself if the last leader does not respond in three seconds`(isFrozen: Bool) {
         let cluster = SimulatedCluster([.stable])
         let leader = cluster.startOutage()
         let other = cluster.node(otherThan: leader)
@@ -64,7 +64,7 @@ struct OutageTests {
         #expect((2.98...3.6).contains(cluster.world.now - start))
     }
 
-    @Test func aNodeStopsFetchingWhenTheLastLeaderAnswersAgain() {
+    @Test func `a node stops fetching when the last leader responds again`() {
         let cluster = SimulatedCluster([.stable])
         let leader = cluster.startOutage()
         leader.frozenUntil = cluster.world.now + 200
@@ -76,7 +76,7 @@ struct OutageTests {
         #expect(cluster.calls[callsBefore...].allSatisfy { $0.node == leader.name })
     }
 
-    @Test func aNodeFetchesAtOnceIfTheLastLeaderCannotReachWeChat() {
+    @Test func `a node fetches immediately if the last leader cannot reach WeChat`() {
         let cluster = SimulatedCluster([.stable])
         let leader = cluster.startOutage()
         leader.obstacle = .timeout
@@ -87,9 +87,9 @@ struct OutageTests {
         #expect(cluster.world.now - start < 1)
     }
 
-    /// The phases cover one period of the watch.
+    /// The phases span one watch interval.
     @Test(arguments: 0..<6)
-    func theOthersWatchWhileTheLastLeaderCannotReachWeChat(phase: Int) {
+    func `other nodes watch the token while the last leader cannot reach WeChat`(phase: Int) {
         let cluster = SimulatedCluster([.stable])
         let leader = cluster.startOutage()
         let other = cluster.node(otherThan: leader)
@@ -100,7 +100,7 @@ struct OutageTests {
         #expect(cluster.time { other.serves(.stable) } < 65)
     }
 
-    @Test func aRejectionCountsAsAnAnswer() {
+    @Test func `other nodes do not fetch when WeChat rejects the last leader's call`() {
         let cluster = SimulatedCluster([.stable])
         let leader = cluster.startOutage()
         let other = cluster.node(otherThan: leader)
@@ -118,7 +118,7 @@ struct OutageTests {
         #expect(cluster.time { cluster.serves(.stable) } < 135)
     }
 
-    @Test func aNodeThatStartsDuringTheOutageServesAllButClassicTokens() {
+    @Test func `a node that starts during the outage serves all but classic tokens`() {
         let cluster = SimulatedCluster([.classic, .stable, .stableTicket, .wecom])
         let node = cluster.node(otherThan: cluster.startOutage())
         node.restart()
@@ -132,9 +132,9 @@ struct OutageTests {
         #expect(cluster.time { node.health.isReady } < 150)
     }
 
-    /// WeCom's token ends at an age of 7200 s, and its successor cannot be fetched any sooner.
+    /// A WeCom token expires after 7200 s, and the next one cannot be fetched any earlier.
     @Test(arguments: [7195, 7199, 7199.6, 7200.1])
-    func losingTheLastLeaderAsATokenEndsCostsNoRead(tokenAge: Double) throws {
+    func `no read fails if the last leader crashes as a token expires`(tokenAge: Double) throws {
         let cluster = SimulatedCluster([.wecom])
         let leader = cluster.startOutage()
         let token = try #require(cluster.world.weChat.newest(.wecom))
@@ -148,7 +148,7 @@ struct OutageTests {
         #expect(cluster.serves(.wecom))
     }
 
-    @Test func aLastLeaderThatCannotReachWeChatGetsEverythingFromItsPeers() {
+    @Test func `a last leader that cannot reach WeChat gets everything from its peers`() {
         let specs: [CredentialSpec] = [.stable, .stableTicket, .wecom]
         let cluster = SimulatedCluster(specs)
         let leader = cluster.startOutage()
@@ -161,10 +161,10 @@ struct OutageTests {
         #expect(gaps == 0)
     }
 
-    // MARK: The end of an outage
+    // MARK: Recovery
 
     @Test(arguments: renewable)
-    func theLeaderFetchesAgainWhenRedisReturns(spec: CredentialSpec) {
+    func `the leader fetches again when Redis recovers`(spec: CredentialSpec) {
         let cluster = SimulatedCluster([spec])
         let leader = cluster.startOutage()
         cluster.world.weChat.revoke(spec.id)
@@ -180,7 +180,7 @@ struct OutageTests {
         #expect(stored?.token == cluster.world.weChat.newest(spec.id))
     }
 
-    @Test func followersKeepAskingALeaderThatCannotFetchAgain() {
+    @Test func `followers get the token from the leader if its fetch after the outage fails`() {
         let cluster = SimulatedCluster([.stable])
         let leader = cluster.startOutage()
         cluster.world.weChat.revoke(.stable)
@@ -195,7 +195,7 @@ struct OutageTests {
         #expect(cluster.time { cluster.running.allSatisfy { $0.health.unhealthyAppCount == 1 } } < 61)
     }
 
-    @Test func aLeaderThatMissedARepairLearnsOfItFromTheOthers() {
+    @Test func `a leader that missed a token replacement learns of it from its peers`() {
         let cluster = SimulatedCluster([.stable], schedules: Array(repeating: Schedule(watch: .zero), count: 3))
         let other = cluster.follower
         other.cutOffUntil = cluster.world.now + 20
@@ -210,7 +210,7 @@ struct OutageTests {
 
     // MARK: Rotating calls
 
-    @Test func aForcedRefreshThatTheOutageInterruptsLeavesNoDoubt() {
+    @Test func `an interrupted forced refresh does not leave the token in doubt`() {
         let cluster = SimulatedCluster([.stable])
         cluster.world.weChat.isMute = true
         cluster.leader.forceRefresh(.stable)
@@ -225,7 +225,7 @@ struct OutageTests {
         }
     }
 
-    @Test func rotatingCallsWaitAndTheAlarmSaysHowLongClassicTokensLast() throws {
+    @Test func `rotations are suspended, and an alarm says when classic tokens expire`() throws {
         let cluster = SimulatedCluster([.classic, .stable])
         let leader = cluster.startOutage()
         #expect(cluster.ask(.forced, .stable) == .noLeader)
@@ -239,7 +239,7 @@ struct OutageTests {
         #expect(alarms == [.classicExpiring(.classic, timeLeft: expiry - node.now)])
     }
 
-    @Test func aReportStopsANodeFromVouchingForADeadClassicToken() {
+    @Test func `a dead classic token is served with a one-second expiry once it is reported`() {
         let cluster = SimulatedCluster()
         let node = cluster.node(otherThan: cluster.startOutage())
         cluster.world.weChat.revoke(.classic)
@@ -248,7 +248,7 @@ struct OutageTests {
         #expect(node.expiresIn(.classic) == 1)
     }
 
-    @Test func aNodeThatIsCutOffFromAllOthersLeavesServiceWhenItsClassicTokenDies() {
+    @Test func `an isolated node stops being ready when its classic token dies`() {
         let cluster = SimulatedCluster([.classic, .stable])
         let node = cluster.follower
         node.cutOffUntil = .infinity
@@ -259,7 +259,7 @@ struct OutageTests {
     }
 
     @Test(arguments: [true, false])
-    func aDeadClassicTokenTakesNoNodeOutOfService(losesLeader: Bool) {
+    func `nodes stay ready when a classic token dies during an outage`(losesLeader: Bool) {
         let cluster = SimulatedCluster([.classic, .stable])
         let leader = cluster.startOutage()
         if losesLeader {
@@ -271,7 +271,7 @@ struct OutageTests {
         #expect(cluster.running.allSatisfy { $0.read(.classic) == nil })
     }
 
-    @Test func aNodeThatAloneHasLostRedisGetsClassicTokensFromItsPeers() {
+    @Test func `a node that is cut off from Redis gets classic tokens from its peers`() {
         let cluster = SimulatedCluster()
         cluster.leader.cutFromRedisUntil = .infinity
         cluster.run(for: 9000, every: 1) { #expect(cluster.serves()) }
@@ -283,7 +283,7 @@ extension SimulatedCluster {
     /// The nodes that have asked WeChat for a credential.
     fileprivate var fetchers: Set<NodeName> { Set(calls.map(\.node)) }
 
-    /// Takes Redis away, waits for the lease to end, and returns the node that led last.
+    /// Makes Redis unavailable, waits for the lease to expire, and returns the last leader.
     @discardableResult
     fileprivate func startOutage() -> SimulatedNode {
         let last = leader
@@ -294,7 +294,7 @@ extension SimulatedCluster {
 
     fileprivate func node(otherThan other: SimulatedNode) -> SimulatedNode { running.first { $0 !== other } ?? other }
 
-    /// Reports to `node` the token that it serves itself.
+    /// Reports the token that `node` is serving back to that node.
     fileprivate func reportOwnToken(_ id: CredentialID, at node: SimulatedNode) -> Gist? {
         ask(.report(node.token(id)), id, at: node)
     }

@@ -3,9 +3,9 @@ import Testing
 @testable import ClusterSimulation
 @testable import KeeperCore
 
-/// A simulated cluster with production settings, in which only what a test does goes wrong.
+/// A simulated cluster with production settings, and no faults except those that a test injects.
 ///
-/// All times are in seconds. The world's own promises are checked in every test too.
+/// All times are in seconds. The simulation's invariants are checked at the end of every test.
 final class SimulatedCluster {
     struct Call {
         var time: Double
@@ -21,14 +21,14 @@ final class SimulatedCluster {
     private(set) var takeovers = 0
     private(set) var notices: [Notice] = []
 
-    /// Starts one node for each schedule; with `settles`, they all serve and have come to rest when this returns.
+    /// Starts one node per schedule and, if `settles` is true, runs until all of them are serving and idle.
     init(
         _ credentials: [CredentialSpec] = [.classic],
         schedules: [Schedule] = [Schedule(), Schedule(), Schedule()],
         settles: Bool = true
     ) {
         world = World(seed: 1, credentials: credentials, schedules: schedules, life: 7200)
-        // Tests edit records and revoke tokens behind the world's back.
+        // Tests edit records and revoke tokens directly, which would trip this invariant.
         world.expects.marksOnLostTokens = false
         if settles {
             world.settle(within: 10)
@@ -52,7 +52,7 @@ final class SimulatedCluster {
         }
     }
 
-    // MARK: Looking
+    // MARK: Inspecting the cluster
 
     var leader: SimulatedNode { world.leader ?? world.nodes[0] }
     var follower: SimulatedNode { running.first { !$0.isLeader } ?? world.nodes[0] }
@@ -71,15 +71,15 @@ final class SimulatedCluster {
         set { world.redis.master.records[.classic] = newValue }
     }
 
-    /// What the leader serves.
+    /// The fingerprint of the token that the leader serves.
     func token(_ id: CredentialID = .classic) -> Fingerprint { leader.token(id) }
 
     /// Whether every running node serves a credential that WeChat accepts.
     func serves(_ id: CredentialID = .classic) -> Bool { running.allSatisfy { $0.serves(id) } }
 
-    // MARK: Letting time pass
+    // MARK: Advancing time
 
-    /// The time until the condition holds; infinite if it does not within ten minutes.
+    /// Runs until the condition is true and returns the elapsed time, or infinity after ten minutes.
     func time(until condition: () -> Bool) -> Double {
         let start = world.now
         while !condition() {
@@ -104,9 +104,9 @@ final class SimulatedCluster {
         }
     }
 
-    // MARK: Asking
+    // MARK: Sending requests
 
-    /// Asks a node, by default a follower, and waits for its answer; nil if none comes.
+    /// Sends a refresh request to a node (a follower by default) and returns its response, or nil on timeout.
     func ask(_ reason: RefreshRequest.Reason, _ id: CredentialID = .classic, at node: SimulatedNode? = nil) -> Gist? {
         var gist: Gist?
         let asked = node ?? follower
@@ -127,7 +127,7 @@ final class SimulatedCluster {
 enum Gist: Equatable {
     case refreshed
     case stillValid
-    /// The token that the node had all along.
+    /// The token that the node already had.
     case current
     case refused(errcode: Int?)
     case tooSoon, unreachable, noLeader, timedOut, tooManyWaiting, unknownApp, lacksParentToken, nothingToOffer
@@ -157,10 +157,10 @@ extension SimulatedNode {
     /// The tokens and tickets that are not healthy, by id.
     var unhealthy: [CredentialStatus] { snapshot.status(at: now).credentials.filter { !$0.isHealthy } }
 
-    /// What callers are promised; zero if they get an error.
+    /// The `expires_in` that clients receive, or zero if they get an error.
     func expiresIn(_ id: CredentialID) -> Int64 { read(id)?.expiresIn ?? 0 }
 
-    /// Does not wait for the answer.
+    /// Requests a forced refresh without waiting for the response.
     func forceRefresh(_ id: CredentialID = .classic) {
         ask(RefreshRequest(credentialID: id, reason: .forced))
     }

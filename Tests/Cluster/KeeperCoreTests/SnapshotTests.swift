@@ -5,9 +5,9 @@ import Testing
 @testable import ClusterSimulation
 @testable import KeeperCore
 
-/// What any node, and not only the leader, can tell its callers.
+/// The state that every node, including a follower, exposes to clients.
 struct SnapshotTests {
-    @Test func aFollowerKnowsWhenTheLeaderTriesAgain() throws {
+    @Test func `a follower knows when the leader will retry`() throws {
         let cluster = SimulatedCluster([.stable], settles: false)
         cluster.world.weChat.rejection = Rejection(errcode: 45009, .pause(for: .seconds(3600)))
         cluster.run(for: 100)
@@ -16,7 +16,7 @@ struct SnapshotTests {
         #expect((.seconds(3495) ... .seconds(3505)).contains(nextAttempt))
     }
 
-    @Test func aFollowerKnowsWhoseAddressWasRejected() {
+    @Test func `a follower knows which node's address was rejected`() {
         let cluster = SimulatedCluster([.stable], settles: false)
         for node in cluster.world.nodes {
             node.obstacle = .addressRejected
@@ -27,7 +27,7 @@ struct SnapshotTests {
         #expect(failure?.weChatError?.node == cluster.leader.name)
     }
 
-    @Test func aMissingTicketIsExplainedByTheFailureOfItsToken() {
+    @Test func `a missing ticket is explained by the failure of its token`() {
         let cluster = SimulatedCluster([.stable, .stableTicket], settles: false)
         cluster.world.weChat.rejection = Rejection(errcode: 40125, .stop)
         cluster.run(for: 5)
@@ -40,7 +40,7 @@ struct SnapshotTests {
         #expect(failure.errcode == 40125)
     }
 
-    @Test func aChangeOfLeaderDoesNotServeATokenBeforeTheStoreHasIt() {
+    @Test func `a new token is not served before it is stored, even if the leader steps down`() {
         let cluster = SimulatedCluster()
         let old = cluster.token()
         var servedDuringWrite: Fingerprint?
@@ -59,7 +59,7 @@ struct SnapshotTests {
         #expect(cluster.token() != old)
     }
 
-    @Test func aChangeOfAccountWithdrawsTheTokenEvenDuringAWrite() {
+    @Test func `a change of account withdraws the token even during a write`() {
         let cluster = SimulatedCluster()
         var moved = App(id: CredentialID.classic.app, secret: Secret("secret"), tokenType: .classic)
         moved.baseURL = "https://elsewhere"
@@ -79,7 +79,7 @@ struct SnapshotTests {
         #expect(servesDuringWrite == false)
     }
 
-    @Test func aReplacedTokenBelongsToItsAppUntilTheOverlapEnds() {
+    @Test func `a replaced token belongs to its app until the overlap ends`() {
         let cluster = SimulatedCluster()
         let node = cluster.follower
         let old = cluster.token()
@@ -92,7 +92,7 @@ struct SnapshotTests {
         #expect(node.snapshot.owner(of: old, overlap: node.schedule.overlap, at: node.now) == nil)
     }
 
-    @Test func fetchingTheSameTokenAgainDoesNotBringBackThePreviousOne() throws {
+    @Test func `fetching the same token again does not bring back the previous one`() throws {
         let cluster = SimulatedCluster([.stable])
         let node = cluster.follower
         let old = cluster.token(.stable)
@@ -107,13 +107,13 @@ struct SnapshotTests {
         #expect(node.snapshot.owner(of: old, overlap: node.schedule.overlap, at: node.now) == nil)
     }
 
-    @Test func aDifferenceInAnotherAppDoesNotExplainAMissingToken() {
+    @Test func `a difference in another app does not explain a missing token`() {
         let cluster = SimulatedCluster([.stable])
         let reading = readMissingToken(in: cluster, differences: [.onlyHere(.app(AppID("another")))])
         #expect(reading == .missing(nil, retryAfter: .seconds(1)))
     }
 
-    @Test func aDifferenceInItsOwnAppExplainsAMissingTokenHoweverManyOthersDiffer() {
+    @Test func `a difference in an app explains its missing token, even if many other apps differ`() {
         let cluster = SimulatedCluster([.stable])
         let own = Difference.Kind.onlyHere(.app(CredentialID.stable.app))
         let others = (1...8).map { Difference.Kind.onlyHere(.app(AppID("another\($0)"))) }
@@ -123,14 +123,14 @@ struct SnapshotTests {
         #expect(reading == .missing(.alarm(alarm), retryAfter: .seconds(1)))
     }
 
-    @Test func rotationsAreForgottenAfterADayWithoutAny() {
+    @Test func `the rotation count resets after a day without rotations`() {
         let cluster = SimulatedCluster()
         let node = cluster.follower
         #expect(node.snapshot.status(at: node.now).credentials[0].rotationsToday == 1)
         #expect(node.snapshot.status(at: node.now + Schedule.day).credentials[0].rotationsToday == 0)
     }
 
-    @Test func theTokenThatANodeFindsAtItsStartIsNoRotation() {
+    @Test func `a token that a node finds at startup does not count as a rotation`() {
         let cluster = SimulatedCluster()
         let node = cluster.follower
         node.restart()
@@ -140,7 +140,7 @@ struct SnapshotTests {
         #expect(node.snapshot.status(at: node.now).credentials[0].rotationsToday == 0)
     }
 
-    @Test func aWeComTokenInItsGracePeriodIsHealthyInTheListAndInTheCount() throws {
+    @Test func `a WeCom token in its grace period is healthy in the list and in the count`() throws {
         let cluster = SimulatedCluster([.wecom])
         let node = cluster.follower
         let credential = try #require(node.snapshot.credentials[.wecom]?.credential)
@@ -150,7 +150,7 @@ struct SnapshotTests {
         #expect(status.health.unhealthyAppCount == 0)
     }
 
-    /// What a follower would answer if it had no stable token, and differed from the leader in these ways.
+    /// Reads the stable token from a follower that lacks it and has the given differences from the leader.
     private func readMissingToken(in cluster: SimulatedCluster, differences: [Difference.Kind]) -> TokenReading {
         let node = cluster.follower
         var snapshot = node.snapshot

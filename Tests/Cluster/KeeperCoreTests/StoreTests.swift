@@ -3,11 +3,11 @@ import Testing
 @testable import ClusterSimulation
 @testable import KeeperCore
 
-/// Redis is lost, or somebody else writes to it.
+/// Redis fails, loses data, or is modified by a third party.
 struct StoreTests {
-    // MARK: Losing it
+    // MARK: Failures and data loss
 
-    @Test func followersRestoreWhatANewLeaderNeverKnew() {
+    @Test func `followers restore a token that both Redis and the leader have lost`() {
         let cluster = SimulatedCluster()
         let node = cluster.leader
         let token = cluster.token()
@@ -21,7 +21,7 @@ struct StoreTests {
         #expect(cluster.calls.isEmpty)
     }
 
-    @Test func aDeadTokenFromABackupIsCaughtWhenNoNodeKnowsBetter() {
+    @Test func `a dead token restored from a backup is detected and replaced`() {
         let cluster = SimulatedCluster(schedules: [Schedule(watch: .zero)])
         let node = cluster.leader
         let backup = cluster.world.redis.master
@@ -34,7 +34,7 @@ struct StoreTests {
         #expect(cluster.time { cluster.serves() } < 7)
     }
 
-    @Test func anIsolatedNodeIsReadyUntilItsTokenDies() {
+    @Test func `an isolated node is ready until its token dies`() {
         let cluster = SimulatedCluster()
         let node = cluster.follower
         node.cutOffUntil = .infinity
@@ -49,7 +49,7 @@ struct StoreTests {
         #expect(cluster.time { node.health.isReady } < 2)
     }
 
-    @Test func aStoreTooSlowForAnnouncementsRaisesAnAlarm() {
+    @Test func `a store that is too slow to record a call raises an alarm`() {
         let cluster = SimulatedCluster()
         cluster.world.redis.replicaLag = 1
 
@@ -58,7 +58,7 @@ struct StoreTests {
         #expect(cluster.alarms == [.failing])
     }
 
-    @Test func withoutAReplicaNobodyRotatesAndTheOperatorIsTold() {
+    @Test func `a master without a replica blocks rotations and raises an alarm`() {
         let cluster = SimulatedCluster()
         cluster.world.redis.oldMaster = cluster.world.redis.master
         cluster.world.redis.oldMastersClients = cluster.running.map(\.name)
@@ -68,9 +68,9 @@ struct StoreTests {
         #expect(cluster.alarms == [.failing])
     }
 
-    // MARK: Forgery
+    // MARK: Forged records
 
-    @Test func aTokenInDoubtIsPromisedOnlyForTheOverlap() {
+    @Test func `a token in doubt expires within the overlap`() {
         let cluster = SimulatedCluster()
         cluster.world.weChat.rejection = Rejection(errcode: 45009, .stop)
         cluster.record?.isInDoubt = true
@@ -82,7 +82,7 @@ struct StoreTests {
         #expect(cluster.follower.read(.classic)?.isStale == true)
     }
 
-    @Test func forgedDoubtCannotUseUpTheQuotaEvenIfTheLeaseMoves() {
+    @Test func `a forged in-doubt flag cannot exhaust the quota, even if the leader changes`() {
         let cluster = SimulatedCluster()
         cluster.run(for: 14_000, every: 7) {
             cluster.record?.isInDoubt = true
@@ -100,7 +100,7 @@ struct StoreTests {
         #expect(cluster.ask(.forced) == .refreshed)
     }
 
-    @Test func aRecordThatIsPutBackDuringACallLosesNoRotation() {
+    @Test func `rolling back the record during a call does not lose the new token`() {
         let cluster = SimulatedCluster()
         let oldRecord = cluster.record
         cluster.leader.forceRefresh()
@@ -111,13 +111,13 @@ struct StoreTests {
     }
 
     @Test(arguments: [.zero, Schedule.day])
-    func aForgedWindowIsBelievedOnlyWithinBounds(window: Duration) {
+    func `a forged call window is clamped`(window: Duration) {
         let cluster = SimulatedCluster()
         cluster.record?.call = OpenCall(id: 1, window: window)
         #expect((5.8...70).contains(cluster.time { !cluster.calls.isEmpty }))
     }
 
-    @Test func aForgedRecordIsReplacedWithAnAlarm() {
+    @Test func `a forged record is replaced and raises an alarm`() {
         let cluster = SimulatedCluster()
         let version = cluster.record?.version
         cluster.record?.credential = nil
@@ -129,9 +129,9 @@ struct StoreTests {
         #expect(Set(cluster.alarms) == [.foreignWriting])
     }
 
-    // MARK: Its clock
+    // MARK: Clock jumps
 
-    @Test func aTokenReadWhileRedisClockWasAheadIsNotLost() {
+    @Test func `a token that was read while the Redis clock was ahead is not lost`() {
         let cluster = SimulatedCluster()
         // Otherwise the leader would notice the jump, and store the token again.
         cluster.leader.frozenUntil = cluster.world.now + 1
@@ -144,7 +144,7 @@ struct StoreTests {
     }
 
     @Test(arguments: [-10_000.0, 10_000])
-    func aJumpOfRedisClockMovesNoExpiry(jump: Double) {
+    func `a jump of the Redis clock does not change a token's expiry`(jump: Double) {
         let cluster = SimulatedCluster()
         cluster.run(for: 200)
         cluster.world.redis.clockOffset += jump

@@ -5,7 +5,7 @@ import Testing
 struct TimerQueueTests {
     private let ids = (100..<200).map { CredentialID(AppID("wx\($0)")) }
 
-    @Test func timersFireByTimeAndThenByIDHoweverOftenTheyWereMoved() {
+    @Test func `rescheduled timers fire in order of time and then id`() {
         var random = SplitMix64(seed: 1)
         var queue = TimerQueue()
         var times: [CredentialID: Instant] = [:]
@@ -26,7 +26,7 @@ struct TimerQueueTests {
         #expect(drain(&queue, at: .seconds(30)) == expected)
     }
 
-    @Test func anUrgentTimerFiresBeforeOverdueOnes() {
+    @Test func `an urgent timer fires before overdue ones`() {
         var queue = TimerQueue()
         queue.set(ids[0], to: .seconds(-100))
         queue.setUrgent(ids[1])

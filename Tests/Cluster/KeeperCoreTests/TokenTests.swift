@@ -10,7 +10,7 @@ struct TokenTests {
     // MARK: Renewals
 
     @Test(arguments: tokens)
-    func tokensAreRenewedWithoutAGap(spec: CredentialSpec) {
+    func `tokens are renewed without a gap`(spec: CredentialSpec) {
         let cluster = SimulatedCluster([spec], schedules: [Schedule(watch: .zero)])
         var gaps = 0
         var deadTime = 0.0
@@ -19,7 +19,7 @@ struct TokenTests {
             if !cluster.serves(spec.id) { deadTime += 0.1 }
         }
 
-        // WeCom has no new token until the old one is dead, and has to be polled for it.
+        // WeCom issues a new token only after the old one expires, so the leader has to poll.
         let maxDeadTime = spec == .wecom ? 3.0 : 0
         let maxCalls = spec == .wecom ? 50 : 6
         #expect(gaps == 0)
@@ -27,7 +27,7 @@ struct TokenTests {
         #expect((2...maxCalls).contains(cluster.calls.count))
     }
 
-    @Test func aTicketIsTrustedForTwoHoursOnlyAfterItWasSeenToChange() {
+    @Test func `a ticket gets its full lifetime only after the node has seen it change`() {
         let cluster = SimulatedCluster([.classic, .ticket])
         cluster.run(for: 7000, every: 50) {
             #expect((250...600).contains(cluster.follower.expiresIn(.ticket)))
@@ -38,7 +38,7 @@ struct TokenTests {
         #expect(cluster.serves(.ticket))
     }
 
-    @Test func manyAppsStartSixtyFourAtATimeAndCallersGoFirst() {
+    @Test func `startup fetches 64 tokens at a time, and client requests take priority`() {
         let specs = (1000..<2000).map { CredentialSpec.token(of: "wx\($0)", .stable) }
         let cluster = SimulatedCluster(specs, settles: false)
         cluster.runUntil { cluster.calls.count >= 64 }
@@ -56,7 +56,7 @@ struct TokenTests {
     // MARK: Reports
 
     @Test(arguments: tokens)
-    func manyReportsCostOneProbeAndOneCall(spec: CredentialSpec) {
+    func `many reports cost one probe and one call`(spec: CredentialSpec) {
         let cluster = SimulatedCluster([spec])
         let dead = cluster.token(spec.id)
         cluster.world.weChat.revoke(spec.id)
@@ -77,7 +77,7 @@ struct TokenTests {
         #expect(cluster.calls.count == 1)
     }
 
-    @Test func reportsOfALivingTokenCostOneProbeInTwoSeconds() {
+    @Test func `reports of a valid token trigger at most one probe every two seconds`() {
         let cluster = SimulatedCluster()
         let end = cluster.world.now + 20
         while cluster.world.now < end {
@@ -87,7 +87,7 @@ struct TokenTests {
         #expect(cluster.calls.isEmpty)
     }
 
-    @Test func aReportFollowsTheLeaseAwayFromAFrozenLeader() {
+    @Test func `a report sent to a frozen leader is retried on the new leader`() {
         let cluster = SimulatedCluster()
         cluster.leader.frozenUntil = cluster.world.now + 60
 
@@ -100,7 +100,7 @@ struct TokenTests {
         #expect(answers == [.stillValid, .stillValid])
     }
 
-    @Test func whenWeChatRefusesToCheckOnlyAnOldTokenIsReplaced() {
+    @Test func `if WeChat rejects probes, a reported token is replaced only when it is old`() {
         let cluster = SimulatedCluster()
         cluster.world.weChat.refusesProbes = true
         #expect(cluster.reportCurrentToken() == .unreachable)
@@ -114,7 +114,7 @@ struct TokenTests {
     // MARK: The watch
 
     @Test(arguments: tokens)
-    func aTokenThatDiesUnreportedIsReplacedWithOneAlarm(spec: CredentialSpec) {
+    func `an unreported dead token is replaced and raises one alarm`(spec: CredentialSpec) {
         let cluster = SimulatedCluster([spec])
         cluster.world.weChat.revoke(spec.id)
 
@@ -123,14 +123,14 @@ struct TokenTests {
         #expect(cluster.running.map { $0.snapshot.credentials[spec.id]?.earlyDeaths } == [1, 1, 1])
     }
 
-    @Test func aForeignForcedRefreshIsNoticedBeforeOurTokenDies() {
+    @Test func `an external forced refresh is detected before our token dies`() {
         let cluster = SimulatedCluster([.stable])
         cluster.world.inject(.foreignFetch, at: cluster.leader, credential: .stable)
         cluster.run(for: 400, every: 1) { #expect(cluster.serves(.stable)) }
         #expect(cluster.alarms == [.externalRotation])
     }
 
-    @Test func aWatchThatWeChatRefusesFindsAnotherWayOrSaysSo() {
+    @Test func `if WeChat rejects probes, the watch fetches instead or raises an alarm`() {
         let cluster = SimulatedCluster([.classic, .wecom])
         cluster.world.weChat.refusesProbes = true
         cluster.run(for: 130)
@@ -140,7 +140,7 @@ struct TokenTests {
         #expect(cluster.time { cluster.serves(.wecom) } < 61)
     }
 
-    @Test func oneLostProbeCostsAWeComAppOneFetch() {
+    @Test func `one lost probe costs a WeCom app one fetch`() {
         let cluster = SimulatedCluster([.wecom])
         let leader = cluster.leader
         leader.obstacle = .timeout
@@ -155,7 +155,7 @@ struct TokenTests {
 
     // MARK: Forced refreshes
 
-    @Test func aForcedRefreshAsksWeChatAtOnceButNotTwice() {
+    @Test func `a forced refresh skips the backoff but is rate limited`() {
         let cluster = SimulatedCluster()
         cluster.world.weChat.rejection = Rejection(errcode: 89503, .slowly)
         #expect(cluster.ask(.forced) == .refused(errcode: 89503))
@@ -166,7 +166,7 @@ struct TokenTests {
         #expect(cluster.calls.count == 2)
     }
 
-    @Test func aRefusedForcedRefreshDoesNotHoldUpTheRenewal() throws {
+    @Test func `a rejected forced refresh does not delay the renewal`() throws {
         let cluster = SimulatedCluster([.stable])
         cluster.run(for: 6000)
         cluster.world.weChat.rejection = Rejection(errcode: 45009, .pause(for: .seconds(3600)))
@@ -182,7 +182,7 @@ struct TokenTests {
 
     // MARK: Repairs
 
-    @Test func lostAnswersDoNotUseUpTheQuota() {
+    @Test func `lost responses do not exhaust the quota`() {
         let cluster = SimulatedCluster()
         cluster.world.weChat.isMute = true
         #expect(cluster.ask(.forced) == .unreachable)
@@ -193,7 +193,7 @@ struct TokenTests {
         #expect(rotationsPerDay < 2000)
     }
 
-    @Test func whileARepairHasToWaitNoNodeVouchesForTheToken() throws {
+    @Test func `a dead token is served with a short expiry while its replacement is rate limited`() throws {
         let cluster = SimulatedCluster()
         cluster.world.weChat.revoke(.classic)
         #expect(cluster.reportCurrentToken() == .refreshed)
@@ -207,7 +207,7 @@ struct TokenTests {
     }
 
     @Test(arguments: tokens)
-    func whileARepairFailsNoNodeVouchesForTheToken(spec: CredentialSpec) {
+    func `a dead token is served with a one-second expiry while fetches fail`(spec: CredentialSpec) {
         let cluster = SimulatedCluster([spec])
         cluster.world.weChat.revoke(spec.id)
         cluster.world.weChat.rejection = Rejection(errcode: -1, .backOff)
@@ -218,7 +218,7 @@ struct TokenTests {
         #expect(cluster.alarms.contains(.noToken))
         #expect(cluster.follower.unhealthy.map(\.left) == [.zero])
 
-        // The verdict outlives its leader, even if the next one cannot check it.
+        // The token stays marked as dead after a failover, even if the new leader cannot probe it.
         cluster.world.weChat.refusesProbes = true
         cluster.leader.deliver(.stepDown)
         cluster.run(for: 1)
@@ -228,7 +228,7 @@ struct TokenTests {
         #expect(cluster.time { cluster.follower.expiresIn(spec.id) > 7000 } < 5)
     }
 
-    @Test func forgedCallsCanBlockARepairButNotHideTheDeadToken() {
+    @Test func `forged calls can block a repair but not hide the dead token`() {
         let cluster = SimulatedCluster()
         cluster.world.weChat.revoke(.classic)
         cluster.run(for: 100, every: 1) {
@@ -240,7 +240,7 @@ struct TokenTests {
 
     // MARK: Reloads
 
-    @Test func aWeComSecretForAnotherApplicationBringsItsTokenAndTicket() {
+    @Test func `changing a WeCom secret fetches a new token and ticket`() {
         let specs = [.wecom, CredentialSpec.wecom.withTicket(.agent)]
         let cluster = SimulatedCluster(specs)
         var apps = specs.apps
@@ -258,7 +258,7 @@ struct TokenTests {
         #expect(cluster.calls.count == 2)
     }
 
-    @Test func aWrongSecretIsTriedAgainOnlyAfterAReload() {
+    @Test func `a wrong secret is retried only after a reload`() {
         let cluster = SimulatedCluster([.stable], settles: false)
         cluster.world.weChat.rejection = Rejection(errcode: 40125, .stop)
         cluster.run(for: 600)
@@ -270,7 +270,7 @@ struct TokenTests {
         #expect(cluster.time { cluster.serves(.stable) } < 1)
     }
 
-    @Test func aReloadDuringARefusedCallEarnsAnotherAttempt() {
+    @Test func `a reload during a rejected call triggers a retry`() {
         let cluster = SimulatedCluster([.stable], settles: false)
         cluster.world.weChat.rejection = Rejection(errcode: 40125, .stop)
         cluster.runUntil { !cluster.calls.isEmpty }
@@ -281,7 +281,7 @@ struct TokenTests {
         #expect(cluster.time { cluster.serves(.stable) } < 2)
     }
 
-    @Test func anAppThatIsRemovedDuringItsCallStillStoresTheResult() {
+    @Test func `an app that is removed during its call still stores the result`() {
         let cluster = SimulatedCluster([.classic, .stable])
         cluster.leader.forceRefresh()
         cluster.runUntil { !cluster.calls.isEmpty }

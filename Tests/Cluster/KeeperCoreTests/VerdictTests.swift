@@ -4,7 +4,7 @@ import Testing
 @testable import KeeperCore
 
 struct VerdictTests {
-    @Test func aProbeThatFoundTheTokenDeadNeverAnswersThatItWorks() throws {
+    @Test func `a token that a probe found dead is never reported as valid`() throws {
         let cluster = SimulatedCluster()
         let credential = try #require(cluster.leader.read(.classic)?.credential)
         var context = NodeContext(
@@ -23,7 +23,7 @@ struct VerdictTests {
         keeper.demand.hasReport = true
         keeper.probe(&context)
         keeper.probed(.dead(errcode: 40001), &context)
-        // The node follows for a moment, and reads a record that knows nothing of the death.
+        // The node briefly becomes a follower, and reads a record in which the token is not marked as dead.
         keeper.liveness.takeLeadersVerdict(isDead: false)
 
         let report = RefreshRequest(credentialID: .classic, reason: .report(credential.fingerprint))

@@ -26,7 +26,7 @@ import Testing
 
     // MARK: What this version writes
 
-    @Test func aMemberKeepsItsFormat() throws {
+    @Test func `a member keeps its format`() throws {
         let member = """
             {"address": "http://a", "appsDigest": 4, "callWindow": \(Self.second), "hasProvisional": true,
              "incarnation": 2, "inventoryDigest": "dd", "name": "a", "problems": ["c"], "reachesWeChat": false,
@@ -36,7 +36,7 @@ import Testing
         try expectRoundTrip(of: Member.self, member)
     }
 
-    @Test func aConcernKeepsItsFormat() throws {
+    @Test func `a concern keeps its format`() throws {
         let problem = """
             {"credentialIDs": ["wx1"],
              "message": {"advice": {"chinese": "做", "english": "do"}, "code": "c", "errcode": 1, "severity": "warning",
@@ -45,7 +45,7 @@ import Testing
         try expectRoundTrip(of: ClusterProblem.self, problem)
     }
 
-    @Test func aRecordKeepsItsFormat() throws {
+    @Test func `a record keeps its format`() throws {
         try expectRoundTrip(of: Record.self, record(failure: Self.failure))
     }
 
@@ -58,7 +58,7 @@ import Testing
         #"{"inventory": {}}"#,
         #"{"inventoryDigest": {}}"#,
     ])
-    func aRequestToAPeerKeepsItsFormat(question: String) throws {
+    func `a peer request keeps its format`(question: String) throws {
         let request = #"{"nonce": 1, "question": \#(question), "recipient": 2, "time": {"nanoseconds": 3}}"#
         try expectRoundTrip(of: PeerRequest.self, request)
     }
@@ -80,7 +80,7 @@ import Testing
         #"{"wrongTime": {"now": {"nanoseconds": 1}}}"#,
         #"{"wrongRecipient": {}}"#,
     ])
-    func aReplyOfAPeerKeepsItsFormat(reply: String) throws {
+    func `a peer response keeps its format`(reply: String) throws {
         try expectRoundTrip(of: PeerRequest.Reply.self, reply)
     }
 
@@ -94,7 +94,7 @@ import Testing
         #"{"changed": {"_0": {"revokedClient": {"_0": "shop"}}, "by": "ops"}}"#,
         #"{"mayHaveChanged": {"_0": {"addedApp": {"_0": "wx1"}}, "by": "ops"}}"#,
     ])
-    func aHistoryEntryKeepsItsFormat(event: String) throws {
+    func `a history entry keeps its format`(event: String) throws {
         let entry = """
             {"app": "wx1", "atMs": 1, "client": "ops", "epoch": 3, "errcode": 40001, "event": \(event),
              "fingerprint": "ff", "node": "a", "tookMs": 2}
@@ -104,7 +104,7 @@ import Testing
 
     // MARK: What a later version may write
 
-    @Test func aRecordKeepsItsTokenIfItsFailureIsUnknown() throws {
+    @Test func `a record with an unknown failure reason still decodes its token`() throws {
         let failure = #"{"contact": "met", "isTokenDead": false, "reason": {"unheardOf": {}}}"#
         let record = try decode(Record.self, record(failure: failure))
         #expect(record.credential?.token == Token("t"))

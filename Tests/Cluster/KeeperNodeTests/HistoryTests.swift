@@ -7,7 +7,7 @@ import WeChatSimulator
 @testable import NodeFixtures
 
 @Suite(.timeLimit(.minutes(3))) struct HistoryTests {
-    @Test func repeatedFailureEntersTheHistoryOnce() async throws {
+    @Test func `a repeated failure is recorded once`() async throws {
         try await TestCluster.run { cluster in
             cluster.weChat.arm(.init(.error(-1), times: 2))
             let node = try await cluster.start()
@@ -19,7 +19,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func historyWaitsForTheStoreAndShowsNothingTwice() async throws {
+    @Test func `entries are written exactly once after a store outage`() async throws {
         try await TestCluster.run { cluster in
             let node = try await cluster.start()
             try await node.waitForHistory { $0.terms.count == 1 && $0.rotations.count == 1 }
@@ -36,7 +36,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func historyOfOneAppIncludesItsTicketsAndIsCached() async throws {
+    @Test func `an app's history includes its tickets and is cached`() async throws {
         try await TestCluster.run { cluster in
             let node = try await cluster.start(apps: [makeApp(tickets: [.jsapi]), makeApp(blog)])
             try await node.waitForHistory { $0.rotations.count == 3 }
@@ -50,7 +50,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func callerWhoHangsUpIsReleasedAndSpoilsTheReadForNobody() async throws {
+    @Test func `cancelling one caller does not fail a shared read for the others`() async throws {
         try await TestCluster.run { cluster in
             let node = try await cluster.start()
             node.store.update { $0.holdsHistoryReads = true }
@@ -66,7 +66,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func nodeThatHasStoppedDoesNotReadTheStore() async throws {
+    @Test func `a stopped node does not read the store`() async throws {
         try await TestCluster.run { cluster in
             let node = try await cluster.start()
             await node.stop()

@@ -9,7 +9,7 @@ import Testing
 
 @Suite struct InventoryTests {
     /// Nodes of different versions compare these hashes, so renaming a case in Swift must not change them.
-    @Test func mirrorsAreHashedInFixedWords() {
+    @Test func `mirrors are hashed with stable names`() {
         let keyring = Keyring(Secret("cluster-secret"))
         var app = makeApp()
         app.mirrors = [MirrorKey("a", .token), MirrorKey("b", .quotedToken), MirrorKey("c", .end(lessSeconds: 120))]
@@ -24,7 +24,7 @@ import Testing
     }
 
     /// If this fails, add the new property to the facts in `Inventory+Configuration.swift`, and then count it here.
-    @Test func noPropertyOfAnAppOrAClientIsForgotten() {
+    @Test func `the inventory covers every property of an app and a client`() {
         let client = Client(defaultKey: Secret("key"))
 
         #expect(Mirror(reflecting: makeApp()).children.count == 12)

@@ -7,7 +7,7 @@ import Testing
 
 @Suite struct MeasurementsTests {
     @Test(arguments: [nil, RefreshResponse.noLeader, .timedOut, .tooManyWaiting])
-    func forwardThatTheLeaderDidNotDecideHasFailed(answer: RefreshResponse?) {
+    func `a forwarded request that the leader did not handle counts as failed`(answer: RefreshResponse?) {
         let leader = Member(name: NodeName("a"), incarnation: 1, address: "http://a")
         let request = RefreshRequest(app: shop, reason: .report(Fingerprint("old")))
         let forward = Forward(request: request, node: leader, sentAt: .origin)

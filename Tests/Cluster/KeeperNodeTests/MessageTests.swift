@@ -15,14 +15,14 @@ import WeChatAPI
         return FetchFailure(refusedWith: error)
     }
 
-    @Test func `a refusal from WeChat ends with its errcode and rid`() {
+    @Test func `a WeChat error ends with its errcode and rid`() {
         let message = quotaExhausted.message
 
         #expect(message.text(in: .english).hasSuffix("used up (errcode 45009, rid 6500aaaa-1111bbbb-2222cccc)"))
         #expect(message.text(in: .chinese).hasSuffix("已用完（errcode 45009, rid 6500aaaa-1111bbbb-2222cccc）"))
     }
 
-    @Test func `a message takes the advice and the errcode of its cause`() {
+    @Test func `a message inherits the advice and the errcode of its cause`() {
         let message = ClusterAlarm.noToken(CredentialID(shop), quotaExhausted).message
 
         #expect(message.code == "no-token")
@@ -37,7 +37,7 @@ import WeChatAPI
         #expect(message.advice()?.hasPrefix("getting one takes a few seconds") == true)
     }
 
-    @Test func `advice about Redis says that renewal has stopped only where it has`() {
+    @Test func `a Redis error mentions stopped renewals only if it affects them`() {
         let rejection = StoreRejection.redis(.noPermission).message
 
         #expect(rejection.sentence().contains("not renewed"))

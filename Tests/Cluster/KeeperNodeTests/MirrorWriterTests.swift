@@ -6,7 +6,7 @@ import Testing
 @testable import NodeFixtures
 
 @Suite(.timeLimit(.minutes(3))) struct MirrorWriterTests {
-    @Test func leaderRepeatsAWriteThatFailed() async throws {
+    @Test func `the leader retries a failed write`() async throws {
         try await TestCluster.run { cluster in
             let node = try await cluster.start(apps: [makeApp(mirror: "key")])
             try await node.waitForMirror("key", toHold: node.waitForCredential().token)
@@ -18,7 +18,7 @@ import Testing
         }
     }
 
-    @Test func followerWritesNoMirrorUntilItLeads() async throws {
+    @Test func `a follower writes no mirrors until it becomes the leader`() async throws {
         try await TestCluster.run { cluster in
             let leader = try await cluster.start("a", apps: [makeApp(mirror: "key")])
             try await leader.waitForCredential()
@@ -34,7 +34,7 @@ import Testing
         }
     }
 
-    @Test func keyThatAReloadAddsIsWritten() async throws {
+    @Test func `a key added by a reload is written`() async throws {
         try await TestCluster.run { cluster in
             let node = try await cluster.start(apps: [makeApp(mirror: "old")])
             let token = try await node.waitForCredential().token
@@ -45,7 +45,7 @@ import Testing
         }
     }
 
-    @Test func mirrorLostInAnOutageIsWrittenAgain() async throws {
+    @Test func `a mirror lost in an outage is written again`() async throws {
         try await TestCluster.run { cluster in
             let node = try await cluster.start(apps: [makeApp(mirror: "key")])
             let token = try await node.waitForCredential().token

@@ -11,7 +11,7 @@ import WeChatSimulator
 @Suite(.timeLimit(.minutes(3))) struct NodeServiceTests {
     // MARK: Reading
 
-    @Test func servesTokensAndTickets() async throws {
+    @Test func `a node serves tokens and tickets`() async throws {
         try await TestCluster.run { cluster in
             let node = try await cluster.start(apps: [makeApp(tickets: [.jsapi])])
 
@@ -26,7 +26,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func newTokenIsReadableWhenTheAnswerArrives() async throws {
+    @Test func `a new token is readable by the time the refresh returns`() async throws {
         try await TestCluster.run { cluster in
             let node = try await cluster.start()
 
@@ -37,7 +37,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func previousTokenHasNoOwnerAfterTheOverlap() async throws {
+    @Test func `the previous token has no owner after the overlap`() async throws {
         try await TestCluster.run { cluster in
             let node = try await cluster.start(overlap: .seconds(1))
 
@@ -48,7 +48,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func questionsNeedNoTurnOfTheLoop() async throws {
+    @Test func `reads do not depend on the node's loop`() async throws {
         try await TestCluster.run { cluster in
             let node = try await cluster.start()
             try await node.waitForCredential()
@@ -62,7 +62,7 @@ import WeChatSimulator
 
     // MARK: Reloading
 
-    @Test func everyNodeExplainsAWrongSecretUntilAReloadMendsIt() async throws {
+    @Test func `every node reports a wrong secret until a reload fixes it`() async throws {
         try await TestCluster.run { cluster in
             let wrongApp = makeApp(secret: "wrong", tickets: [.jsapi])
             let nodes = try await [cluster.start("a", apps: [wrongApp]), cluster.start("b", apps: [wrongApp])]
@@ -84,7 +84,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func configureTakesEffectBeforeItReturns() async throws {
+    @Test func `a reload takes effect before it returns`() async throws {
         try await TestCluster.run { cluster in
             let node = try await cluster.start()
             let old = try await node.waitForCredential()
@@ -97,12 +97,12 @@ import WeChatSimulator
         }
     }
 
-    @Test func callPlannedForOneAccountIsNotMadeForAnother() async throws {
+    @Test func `a call planned for one account is not made for another`() async throws {
         try await TestCluster.run { cluster in
             let app = App(id: shop, secret: Secret(appSecret), tokenType: .classic)
             var movedApp = app
             movedApp.baseURL = cluster.weChat.url
-            // A new store allows no classic fetch for the length of a call.
+            // A new store blocks classic fetches for one call window, so keep the timeout short.
             let node = try await cluster.start(apps: [app], callTimeout: .seconds(2), isStoreDown: true)
 
             node.store.update { store in
@@ -119,7 +119,7 @@ import WeChatSimulator
 
     // MARK: Starting and stopping
 
-    @Test func waitsForTheFirstReadButNotForever() async throws {
+    @Test func `startup waits for the first read of the store, up to a timeout`() async throws {
         try await TestCluster.run { cluster in
             let token = try await cluster.start("a").waitForCredential().token
             let node = try await cluster.start("b", isStoreDown: true)
@@ -134,13 +134,13 @@ import WeChatSimulator
     }
 
     @Test(arguments: [true, false])
-    func callerIsReleasedByHangingUpOrByShutdown(hangsUp: Bool) async throws {
+    func `a pending report returns on cancellation or shutdown`(hangsUp: Bool) async throws {
         try await TestCluster.run { cluster in
             cluster.weChat.arm(.init(.hang))
             let node = try await cluster.start()
             try await eventually("the call") { !cluster.weChat.calls.isEmpty }
             let caller = Task { await node.report() }
-            // A request that is answered at once gives the first one time to reach the loop.
+            // This request returns immediately, which gives the first one time to reach the loop.
             _ = await node.report(of: blog)
 
             if hangsUp {
@@ -149,14 +149,14 @@ import WeChatSimulator
                 await node.stop()
             }
 
-            // The core's own answer, ten seconds later, would be `timedOut`.
+            // The core itself would respond with `timedOut` after ten seconds.
             #expect(await caller.value == .noLeader)
             await node.stop()
             #expect(await node.report() == .noLeader)
         }
     }
 
-    @Test func leaveWaitsForTheOpenCallAndKeepsServing() async throws {
+    @Test func `a draining node finishes its open call and keeps serving`() async throws {
         try await TestCluster.run { cluster in
             cluster.weChat.arm(.init(.delay, delayAfter: .milliseconds(500)))
             let node = try await cluster.start()
@@ -172,7 +172,7 @@ import WeChatSimulator
 
     // MARK: The lease
 
-    @Test func stepDownNeedsTheLeaseAndAPeer() async throws {
+    @Test func `stepping down requires the lease and a peer`() async throws {
         try await TestCluster.run { cluster in
             let leader = try await cluster.start("a")
             try await leader.waitForCredential()
@@ -187,13 +187,13 @@ import WeChatSimulator
         }
     }
 
-    @Test func floodOfHintsIsTakenOneAtATime() async throws {
+    @Test func `a flood of hints does not starve requests`() async throws {
         try await TestCluster.run { cluster in
             let (hints, publisher) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1000))
             let node = try await cluster.start(hints: hints)
             try await node.waitForCredential()
 
-            // On the loop's own thread, the flood and the requests take turns with it whatever the machine's load.
+            // Run on the loop's thread, so that the interleaving does not depend on the machine's load.
             let hintsTaken = await withTaskExecutorPreference(node.service.thread) { @concurrent in
                 for _ in 0..<1000 {
                     publisher.yield()

@@ -8,7 +8,7 @@ import Testing
 @testable import Storage
 
 @Suite(.timeLimit(.minutes(3))) struct PeerResponderTests {
-    /// Another node, which asks for a refresh of an app that the recipient does not keep.
+    /// A peer that requests a refresh of an app that the recipient does not have.
     private struct Sender {
         let responder: PeerResponder
         var keyring: Keyring
@@ -24,7 +24,7 @@ import Testing
             )
         }
 
-        /// The encrypted reply.
+        /// Sends the request and returns the encrypted response.
         ///
         /// The purpose and the contexts are spelled out, because nodes of different versions must agree on them.
         func send() async -> [UInt8]? {
@@ -37,7 +37,7 @@ import Testing
         }
     }
 
-    @Test func requestIsAcceptedOnce() async throws {
+    @Test func `a replayed request is ignored`() async throws {
         try await TestCluster.run { cluster in
             let sender = Sender(to: try await cluster.start())
 
@@ -46,7 +46,7 @@ import Testing
         }
     }
 
-    @Test func followerDoesNotPassAStepDownOnAgain() async throws {
+    @Test func `a follower does not forward a step-down a second time`() async throws {
         try await TestCluster.run { cluster in
             let leader = try await cluster.start("a")
             try await leader.waitForCredential()
@@ -65,7 +65,7 @@ import Testing
         }
     }
 
-    @Test func requestForAnotherProcessIsOnlyToldSo() async throws {
+    @Test func `a request for another incarnation is rejected`() async throws {
         try await TestCluster.run { cluster in
             var sender = Sender(to: try await cluster.start())
             sender.request.recipient -= 1
@@ -74,7 +74,7 @@ import Testing
         }
     }
 
-    @Test func requestFromAnotherClusterWithTheSameSecretIsIgnored() async throws {
+    @Test func `a request from another cluster with the same secret is ignored`() async throws {
         try await TestCluster.run { cluster in
             var sender = Sender(to: try await cluster.start())
             sender.keyring = Keyring(cluster.secret).derived(for: "peers another")
@@ -83,7 +83,7 @@ import Testing
         }
     }
 
-    @Test func oldRequestIsOnlyToldTheTime() async throws {
+    @Test func `an expired request is rejected with the current time`() async throws {
         try await TestCluster.run { cluster in
             var sender = Sender(to: try await cluster.start())
             sender.request.time = sender.request.time - .seconds(61)

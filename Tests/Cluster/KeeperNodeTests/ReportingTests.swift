@@ -7,9 +7,9 @@ import WeChatSimulator
 
 @testable import NodeFixtures
 
-/// What a node tells people through the log, the history, its alarms and the webhook.
+/// How a node reports events in the log, the history, its alarms and the webhook.
 @Suite(.timeLimit(.minutes(3))) struct ReportingTests {
-    @Test func earlyDeathIsReportedEverywhereWithoutSecretsOrRedis() async throws {
+    @Test func `a revoked token is reported everywhere without mentioning secrets or Redis`() async throws {
         try await TestCluster.run { cluster in
             let node = try await cluster.start()
 
@@ -33,7 +33,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func addressRefusedInTheGatewayReachesTheRobotInChinese() async throws {
+    @Test func `an address rejection in the gateway reaches the webhook in Chinese`() async throws {
         try await TestCluster.run { cluster in
             // WeChat's own message endpoint takes the same body as a WeCom robot.
             cluster.weChat.rotateExternally(blog.rawValue)
@@ -47,7 +47,7 @@ import WeChatSimulator
             node.service.noteAddressRejection(FetchFailure(refusedWith: error), app: shop)
 
             try await eventually("the message") { !cluster.weChat.messages.isEmpty }
-            // The title names the node too, so only what follows it counts.
+            // Skip the title, which also contains the node's name.
             let text = cluster.weChat.messages.keys.joined().drop { $0 != "【" }
             for part in ["【告警】商城 (wxshop)", "n7", "203.0.113.9", "处理方法", "白名单"] {
                 #expect(text.contains(part))
@@ -58,7 +58,7 @@ import WeChatSimulator
         }
     }
 
-    @Test func alarmWithoutANoticeIsLoggedOnce() async throws {
+    @Test func `an alarm without a notice is logged once`() async throws {
         try await TestCluster.run { cluster in
             let leader = try await cluster.start("a")
             try await leader.waitForCredential()

@@ -15,7 +15,7 @@ import Testing
 
     // MARK: Settings
 
-    @Test mutating func `a patch keeps what it leaves out, and null resets a setting`() throws {
+    @Test mutating func `a patch keeps omitted settings, and null resets a setting`() throws {
         let key = try bench.makeKey(
             .putClient("shop", #"{"apps":["wxfile"],"from":["10.0.0.0/8"],"limits":{"reads":"5/s"}}"#)
         )
@@ -30,7 +30,7 @@ import Testing
         #expect(change.summary == .editedClient("shop", keys: ["from", "limits"]))
     }
 
-    @Test mutating func `a wrong change gets every mistake at once, and changes nothing`() throws {
+    @Test mutating func `an invalid change reports all its errors and changes nothing`() throws {
         let json = #"{"apps":["wxnone"],"can":["read","reed"],"form":[],"id":"other","key":"my-very-own-key-0123"}"#
 
         let mistakes = bench.mistakes(in: try .putClient("shop", json))
@@ -49,7 +49,7 @@ import Testing
         (#"{"secret":"\#(appSecret)","publish":["seed"]}"#, "publish[0]"),
         (#"{"secret":"\#(appSecret)","kind":"\#(hostileMarks)"}"#, "kind"),
     ])
-    mutating func `an app cannot reach beyond itself`(json: String, key: String) throws {
+    mutating func `an app cannot refer to resources that it does not own`(json: String, key: String) throws {
         let mistakes = bench.mistakes(in: try .putApp("wxnew", json))
 
         #expect(mistakes.first?.keyPath == key)
@@ -64,14 +64,14 @@ import Testing
     }
 
     @Test(arguments: ["..", fileKey])
-    mutating func `an id is neither a key nor something that a browser drops`(id: String) throws {
+    mutating func `an id cannot be a key or a dot segment`(id: String) throws {
         let mistakes = bench.mistakes(in: try .putClient(id))
 
         #expect(mistakes.map(\.keyPath) == ["id"])
         #expect(!"\(mistakes)".contains(fileKey))
     }
 
-    @Test mutating func `a variable is only text`() throws {
+    @Test mutating func `variables are not expanded`() throws {
         try bench.make(.putApp("wxnew", #"{"secret":"\#(appSecret)","name":"${HOME}"}"#))
 
         #expect(bench.directory.app(id: "wxnew")?.name == "${HOME}")
@@ -85,11 +85,11 @@ import Testing
         #expect(bench.outcome(of: try .putClient("shop", #"{"can":["call"]}"#)) == "accepted")
     }
 
-    @Test mutating func `the client default never has the right admin`() throws {
+    @Test mutating func `the default client cannot have the admin permission`() throws {
         #expect(bench.mistakes(in: try .putClient("default", #"{"can":["admin"]}"#)).map(\.keyPath) == ["can"])
     }
 
-    @Test mutating func `what comes from the file is changed there`() throws {
+    @Test mutating func `apps and clients defined in the file cannot be edited`() throws {
         for request in [
             try .putClient("filed"), .rotate("filed"), try .putApp("wxfile"), ChangeRequest.removeApp("wxfile"),
         ] {
@@ -108,7 +108,7 @@ import Testing
 
     // MARK: Keys
 
-    @Test mutating func `an old key works for its grace, which a later rotation does not prolong`() throws {
+    @Test mutating func `an old key works for its grace period, which a later rotation does not extend`() throws {
         let first = try bench.makeKey(.putClient("shop"))
         let second = try bench.makeKey(.rotate("shop", grace: .seconds(60)))
         bench.now += 59
@@ -120,7 +120,7 @@ import Testing
         #expect([first, second, third].map(bench.works) == [false, true, true])
     }
 
-    @Test mutating func `a rotation without grace ends all old keys, even too many`() throws {
+    @Test mutating func `a rotation without a grace period revokes all old keys, even at the key limit`() throws {
         var keys = [try bench.makeKey(.putClient("shop"))]
         while keys.count < ChangePlanner.maxKeysPerClient {
             keys.append(try bench.makeKey(.rotate("shop")))
@@ -134,7 +134,7 @@ import Testing
         #expect(!keys.contains(where: bench.works))
     }
 
-    @Test mutating func `a revoked key from the file stays dead under another name, and a new key works`() throws {
+    @Test mutating func `a revoked key from the file stays revoked under another id, and a new key works`() throws {
         try bench.make(.revoke("filed"))
         #expect(!bench.works(fileKey))
 
@@ -148,7 +148,7 @@ import Testing
         #expect(bench.works("a-new-key-for-the-file"))
     }
 
-    @Test mutating func `the last admin goes only by force`() throws {
+    @Test mutating func `locking out the last admin requires force`() throws {
         #expect(bench.outcome(of: .revoke("root")) == "lastAdmin")
         let key = try bench.makeKey(.putClient("deputy", #"{"can":["admin"]}"#))
         #expect(bench.outcome(of: .revoke("root")) == "accepted")
@@ -167,7 +167,7 @@ import Testing
         ChangeRequest.revoke("thief"), .rotate("thief", grace: .zero),
         try .putClient("thief", #"{"apps":"all","can":["read"]}"#),
     ])
-    mutating func `a request under way ends with the power of its key`(remedy: ChangeRequest) throws {
+    mutating func `a pending request is rejected once its key loses access`(remedy: ChangeRequest) throws {
         let key = try bench.makeKey(.putClient("thief", #"{"can":["admin"]}"#))
         let request = ChangeRequest(.putClient("backdoor", try settings(#"{"can":["admin"]}"#)), by: "thief", key: key)
 
@@ -178,7 +178,7 @@ import Testing
 
     // MARK: Merging
 
-    @Test mutating func `histories that have forked converge in any order, and revive no key`() throws {
+    @Test mutating func `diverged histories converge in any order without restoring a revoked key`() throws {
         var entries = try bench.make(.putApp("wxnew")).entries
         let added = try bench.make(.putClient("shop"))
         var other = bench
@@ -211,7 +211,7 @@ import Testing
         #expect(bench.directory.client(id: "shop") == nil)
     }
 
-    @Test mutating func `the file wins where both have a name, and that is reported`() throws {
+    @Test mutating func `the file wins a name conflict, and the conflict is reported`() throws {
         try bench.make(.putApp("wxnew"))
         let file = try makeConfiguration(moreApps: "{ appid: wxnew, name: filed, secret: { value: \(appSecret) } }")
         #expect(bench.registry.newConflicts(with: file) == [.app(AppID("wxnew"))])
@@ -223,7 +223,7 @@ import Testing
         #expect(bench.registry.newConflicts(with: file).isEmpty)
     }
 
-    @Test mutating func `an app does not overwrite a mirror that the file has gained`() throws {
+    @Test mutating func `an app does not overwrite a mirror that was later added to the file`() throws {
         let file = bench.registry.file
         var withoutMirrors = file.configuration
         withoutMirrors.apps[0].mirrors = []
@@ -236,9 +236,9 @@ import Testing
         #expect(bench.registry.failures == [.conflict(.app(AppID("wxnew")))])
     }
 
-    // MARK: The stored form; never edit these samples
+    // MARK: Storage format (never edit these samples)
 
-    @Test mutating func `entries as they were first written are still understood`() throws {
+    @Test mutating func `entries in the original format still decode`() throws {
         let header = #""author":"root","changedAt":1,"version":{"counter":1000,"id":7}"#
         let digest = Crypto.sha256("old".utf8).hex
         let samples = [

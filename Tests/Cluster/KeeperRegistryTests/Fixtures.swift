@@ -97,7 +97,7 @@ struct Bench {
         }
     }
 
-    /// The name of the refusal's case, or `accepted`.
+    /// Applies the request and returns the name of the rejection's case, or `accepted`.
     mutating func outcome(of request: ChangeRequest) -> String {
         do {
             try make(request)

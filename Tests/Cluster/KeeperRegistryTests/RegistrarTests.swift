@@ -11,7 +11,7 @@ import Testing
 private let secret = Secret("the-secret-of-the-cluster-in-this-test")
 private let logKey = "wxkeeper:{test}:registry"
 
-/// Registrars that share a real Redis; each runs only when the test says so.
+/// A real Redis, against which a test starts and stops registrars.
 private struct Site {
     let redis: RedisServer
     let sandbox: Sandbox
@@ -61,7 +61,7 @@ extension Registrar.State {
 }
 
 @Suite struct RegistrarTests {
-    @Test func `a node has every change when it starts, and Redis sees none in the clear`() async throws {
+    @Test func `a node loads every change at startup, and Redis stores none in plaintext`() async throws {
         try await Site.with { site in
             try await site.run("a") { try await $0.commit(.putApp("wxnew")) }
 
@@ -75,7 +75,7 @@ extension Registrar.State {
         }
     }
 
-    @Test func `a node that misses a deadline while it connects still starts with every change`() async throws {
+    @Test func `a node loads every change at startup even if its first connection times out`() async throws {
         try await Site.with { site in
             try await site.run("a") { try await $0.commit(.revoke("filed")) }
             try await site.redis.run("CLIENT", "PAUSE", "1500")
@@ -84,7 +84,7 @@ extension Registrar.State {
         }
     }
 
-    @Test func `an older Redis revives no key, and gets the revocation back`() async throws {
+    @Test func `a revocation survives a Redis rollback and is written back`() async throws {
         try await Site.with { site in
             try await site.run("a") { registrar in
                 let key = try #require(try await registrar.commit(.putClient("shop")).change.key).reveal()
@@ -101,7 +101,7 @@ extension Registrar.State {
         }
     }
 
-    @Test func `one holder that returns is enough after Redis was emptied`() async throws {
+    @Test func `one node's local copy restores the log after Redis is flushed`() async throws {
         try await Site.with { site in
             try await site.run("a") { try await $0.commit(.revoke("filed")) }
             try await site.redis.run("FLUSHALL")
@@ -115,7 +115,7 @@ extension Registrar.State {
         }
     }
 
-    @Test func `a node that has missed a change does not build on what it had`() async throws {
+    @Test func `a node that missed a change catches up before it commits`() async throws {
         try await Site.with { site in
             try await site.run("a") { holder in
                 _ = try await holder.commit(.putClient("shop"))
@@ -130,7 +130,7 @@ extension Registrar.State {
         }
     }
 
-    @Test func `two nodes that change one client at once lose neither change`() async throws {
+    @Test func `concurrent changes to one client on two nodes are all kept`() async throws {
         try await Site.with { site in
             try await site.run("a") { first in
                 try await site.run("b") { second in
@@ -146,7 +146,7 @@ extension Registrar.State {
         }
     }
 
-    @Test func `whoever can write to Redis adds no client, and stops no change`() async throws {
+    @Test func `an attacker who can write to Redis cannot add a client or block a change`() async throws {
         try await Site.with { site in
             let stranger = Secret("the-secret-of-a-stranger")
             try await site.run("stranger", secret: stranger) { try await $0.commit(.putClient("intruder")) }
@@ -159,7 +159,7 @@ extension Registrar.State {
         }
     }
 
-    @Test func `a key of another type in Redis is replaced`() async throws {
+    @Test func `a Redis key of the wrong type is replaced`() async throws {
         try await Site.with { site in
             try await site.run("a") { registrar in
                 _ = try await registrar.commit(.putClient("shop"))
@@ -170,7 +170,7 @@ extension Registrar.State {
         }
     }
 
-    @Test func `the log is written afresh when most of it is superseded`() async throws {
+    @Test func `the log is compacted when most of it is superseded`() async throws {
         try await Site.with { site in
             try await site.run("a") { registrar in
                 _ = try await registrar.commit(.putClient("shop"))
@@ -184,7 +184,7 @@ extension Registrar.State {
         }
     }
 
-    @Test func `without Redis a node starts from its copy, and refuses changes`() async throws {
+    @Test func `without Redis, a node starts from its local copy and rejects changes`() async throws {
         try await Site.with { site in
             try await site.run("a") { try await $0.commit(.putClient("shop")) }
             await site.redis.stop()
@@ -197,7 +197,7 @@ extension Registrar.State {
         }
     }
 
-    @Test func `a change that a full Redis refuses is known not to be made`() async throws {
+    @Test func `a change fails with a definite error when Redis is out of memory`() async throws {
         try await Site.with { site in
             try await site.run("a") { registrar in
                 try await site.redis.run("CONFIG", "SET", "maxmemory", "1")
@@ -211,7 +211,7 @@ extension Registrar.State {
         }
     }
 
-    @Test func `without a writable folder a node follows changes, and makes none`() async throws {
+    @Test func `without a writable folder, a node applies changes but cannot commit any`() async throws {
         try await Site.with { site in
             try await site.run("a") { try await $0.commit(.putClient("shop")) }
             let file = try site.sandbox.write("", to: "file")
@@ -224,7 +224,7 @@ extension Registrar.State {
         }
     }
 
-    @Test func `a new secret needs the previous one once, for the copy and for Redis`() async throws {
+    @Test func `rotating the secret needs the previous one only once, for the local copy and for Redis`() async throws {
         try await Site.with { site in
             let next = Secret("the-next-secret-of-the-cluster")
             try await site.run("a") { try await $0.commit(.putClient("shop")) }
@@ -240,7 +240,7 @@ extension Registrar.State {
         }
     }
 
-    @Test func `a copy follows its node into a cluster of another name only with the previous secret`() async throws {
+    @Test func `reading the local copy after renaming the cluster requires the previous secret`() async throws {
         try await Site.with { site in
             try await site.run("a") { try await $0.commit(.putClient("shop")) }
 
@@ -255,7 +255,7 @@ extension Registrar.State {
         }
     }
 
-    @Test func `a node that leaves its cluster does not silently forget its copy`() async throws {
+    @Test func `a node that leaves its cluster does not silently discard its local copy`() async throws {
         try await Site.with { site in
             try await site.run("a") { try await $0.commit(.revoke("filed")) }
 
@@ -265,7 +265,7 @@ extension Registrar.State {
         }
     }
 
-    @Test func `a single node takes its entries into a cluster`() async throws {
+    @Test func `a single node keeps its entries when it joins a cluster`() async throws {
         try await Site.with { site in
             try site.sandbox.write(secret.reveal(), to: "secret")
             let store = try FileStore(folder: site.sandbox.path, logger: LogBook().logger)
@@ -274,7 +274,7 @@ extension Registrar.State {
             try await copy.write(bench.make(.putClient("shop")).entries.map(\.json))
 
             await store.close()
-            // The guide has the node's own secret moved away, to become the cluster's.
+            // The guide tells the operator to move the node's secret file and use it as the cluster secret.
             try await ProcessResult(running: "rm", [site.sandbox.path + "/secret"]).checked()
             try await site.run("a", folder: site.sandbox.path)
 

@@ -7,10 +7,10 @@ import Testing
 @testable import StoreFixtures
 
 extension StoreTests {
-    /// What every store does alike.
+    /// Behaviour that all stores have in common.
     @Suite struct Conformance {
         @Test(.enabled(if: Backend.hasValkey, "valkey-server is not on PATH, so no test covers Valkey"))
-        func valkeyTakesPart() async throws {
+        func `the Valkey backend runs a real Valkey server`() async throws {
             try await withRedisServer(program: Backend.valkey.rawValue) { server in
                 let version = try await inspect(server.endpoint).version
                 #expect(version?.contains("Valkey") == true)
@@ -18,7 +18,7 @@ extension StoreTests {
         }
 
         @Test(arguments: Backend.all)
-        func randomWalkMatchesMemoryStore(backend: Backend) async throws {
+        func `random commands get the same replies as from the in-memory store`(backend: Backend) async throws {
             // The file store waits for the disk in most steps.
             let stepCount = backend == .file ? 100 : 800
 
@@ -42,7 +42,7 @@ extension StoreTests {
         }
 
         @Test(arguments: Backend.all)
-        func changesComeInPagesWithoutGaps(backend: Backend) async throws {
+        func `changes are paginated without gaps`(backend: Backend) async throws {
             try await backend.with { store in
                 let ids = (0..<200).map { CredentialID(parsing: "wx\($0)") }
                 try await withThrowingDiscardingTaskGroup { group in
@@ -63,10 +63,10 @@ extension StoreTests {
         }
 
         @Test(arguments: Backend.all)
-        func takeoverWriteAndReleaseEachSendAHint(backend: Backend) async throws {
+        func `a takeover, a write and a release each send a hint`(backend: Backend) async throws {
             try await backend.with { store in
                 if backend != .file {
-                    try #require(await store.nextHint(), "the subscription begins with one")
+                    try #require(await store.nextHint(), "subscribing sends an initial hint")
                 }
 
                 try await store.tick()
@@ -81,7 +81,7 @@ extension StoreTests {
         }
 
         @Test(arguments: Backend.all)
-        func historyKeepsTheNewestEntriesOfEachList(backend: Backend) async throws {
+        func `history keeps the newest entries of each list`(backend: Backend) async throws {
             try await backend.with { store in
                 let largest = [UInt8](repeating: UInt8(ascii: "\n"), count: HistoryList.maxEntryBytes)
                 let tooLarge = largest + [0]
@@ -98,7 +98,7 @@ extension StoreTests {
         }
 
         @Test(arguments: Backend.all)
-        func largestTokenFits(backend: Backend) async throws {
+        func `a token of the maximum size can be stored`(backend: Backend) async throws {
             try await backend.with { store in
                 // JSON needs two bytes for each quotation mark.
                 let largest = credential(version: 1, token: String(repeating: "\"", count: 8192))
@@ -111,7 +111,7 @@ extension StoreTests {
     }
 }
 
-/// Random commands whose conditions hold more often than not.
+/// Generates random commands, most of which satisfy their preconditions.
 private struct Walk {
     /// The values from which one step builds its command.
     private struct Choices {
@@ -128,7 +128,7 @@ private struct Walk {
         case tick, release, begin, store, finish, put
     }
 
-    /// The store that says what the reply should be.
+    /// The reference implementation that provides the expected replies.
     var model = MemoryStore(server: 0)
     /// The cursor of the last tick's reply.
     var cursor: UInt64 = 0
@@ -161,11 +161,11 @@ private struct Walk {
     }
 
     private mutating func choose(for step: Int) -> Choices {
-        // The walk moves on to a new app now and then, so that it keeps meeting records that are missing.
+        // Switch to a new app periodically, so that missing records are covered too.
         let id = CredentialID(parsing: "wx\(step / 30)" + pick("", "#jsapi"))
         let record = model.records[id]
 
-        // Lua would round or misprint these numbers if the scripts were careless.
+        // Lua easily rounds these numbers or prints them in scientific notation.
         let newCallID: OpenCall.ID = pick(1, 1 << 52, (1 << 52) - 1, 1_000_000_000_000_000)
         let claimedCallID = pick(record?.call?.id ?? newCallID, newCallID)
         let version: UInt64 = pick(1, 1_800_000_000_000, 1_800_000_000_001)

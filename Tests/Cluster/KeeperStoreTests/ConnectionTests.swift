@@ -9,9 +9,9 @@ import Testing
 @testable import StoreFixtures
 
 extension StoreTests {
-    /// Connections that fail, end or lead somewhere else.
+    /// Connection failures, reconnects and DNS changes.
     @Suite struct Connection {
-        @Test func lateCommandEndsItsConnectionAndIsNotRepeated() async throws {
+        @Test func `a command that times out closes its connection and is not retried`() async throws {
             try await withRedis { store, server in
                 try await store.tick()
                 let connection = try await store.mainLink.connection()
@@ -28,7 +28,7 @@ extension StoreTests {
             }
         }
 
-        @Test func nothingIsSentAfterTheDeadline() async throws {
+        @Test func `nothing is sent after the deadline`() async throws {
             try await withRedis { store, _ in
                 let tick = try await store.tick()
 
@@ -38,7 +38,7 @@ extension StoreTests {
             }
         }
 
-        @Test func missingServerIsNamed() async {
+        @Test func `a connection error includes the server's address`() async {
             let failure = ConnectionFailure.server(address: "127.0.0.1:1", cause: .unreachable(.refused))
             await #expect(throws: StoreError.unreachable(failure)) {
                 try await inspect(RedisEndpoint(host: "127.0.0.1", port: 1))
@@ -46,7 +46,7 @@ extension StoreTests {
         }
 
         @Test(arguments: [RedisReply.null, .array([.integer(.max)]), .array([.integer(1)])])
-        func replyThatNoScriptGivesIsRefused(reply: RedisReply) throws {
+        func `a malformed script reply is rejected`(reply: RedisReply) throws {
             let scripts = Scripts(cluster: "test", keyring: Keyring(secret))
 
             let error = try #require(throws: RedisError.self) {
@@ -56,7 +56,7 @@ extension StoreTests {
             #expect(StoreError(error) == refused(.unexpectedReply))
         }
 
-        @Test func hintsResumeAfterTheSubscriptionWasKilled() async throws {
+        @Test func `hints resume after the subscription was killed`() async throws {
             try await withRedis { store, server in
                 try #require(await store.nextHint())
 
@@ -66,7 +66,7 @@ extension StoreTests {
             }
         }
 
-        @Test func deniedSubscriptionIsLoggedAgainWhenItComesBack() async throws {
+        @Test func `a denied subscription is logged again when the error recurs`() async throws {
             let log = LogBook()
             let withoutSubscribe = ["--user", "default", "on", "nopass", "~*", "&*", "+@all", "-subscribe"]
 
@@ -82,7 +82,7 @@ extension StoreTests {
             }
         }
 
-        @Test func nameIsFollowedOnlyWhenItDropsOurAddress() async throws {
+        @Test func `the store reconnects only when DNS no longer returns its current address`() async throws {
             try await Sandbox.with { sandbox in
                 let oldServer = try await RedisServer(in: sandbox)
                 let samePortElsewhere = ["--port", "\(oldServer.port)", "--bind", "127.0.0.2"]
@@ -111,7 +111,7 @@ extension StoreTests {
     }
 }
 
-/// Answers every lookup with the same addresses, and fails if it has none.
+/// A fake resolver that returns the same addresses for every lookup, and throws if it has none.
 private final class NameServer: Sendable {
     private struct NoAnswer: Error {}
 
@@ -130,7 +130,7 @@ private final class NameServer: Sendable {
         }
     }
 
-    /// Changes the answer and waits for the second lookup, by which time the store has acted on the first.
+    /// Sets the addresses and waits for two lookups, by which time the store has acted on the first.
     func answer(_ addresses: [String]) async throws {
         state.withLock { $0 = State(addresses: addresses) }
         try await eventually("the name is looked up again") { state.withLock { $0.lookupCount >= 2 } }

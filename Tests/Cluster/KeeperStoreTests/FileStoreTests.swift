@@ -11,7 +11,7 @@ extension StoreTests {
         private let log = LogBook()
         private var files: FileManager { .default }
 
-        @Test func recordsAndHistoryAreOnDiskByTheReplyButTheLeaseIsNot() async throws {
+        @Test func `records and history survive a crash, but the lease does not`() async throws {
             try await withFileStore { store, folder in
                 try await store.put()
                 await store.append([1], to: .terms, before: .soon)
@@ -29,7 +29,7 @@ extension StoreTests {
             }
         }
 
-        @Test func fileIsPrivateAndSealed() async throws {
+        @Test func `the state file is private and encrypted`() async throws {
             try await withFileStore { store, folder in
                 try await store.put()
 
@@ -42,7 +42,7 @@ extension StoreTests {
             }
         }
 
-        @Test func secondStoreIsLockedOutUntilTheFirstCloses() async throws {
+        @Test func `a second store is locked out until the first closes`() async throws {
             try await withFileStore { store, folder in
                 try await store.put()
                 #expect(throws: StoreError.rejected(.file(.locked, path: folder))) { try open(folder) }
@@ -54,7 +54,7 @@ extension StoreTests {
             }
         }
 
-        @Test func damagedFileCountsAsEmpty() async throws {
+        @Test func `a corrupt file is treated as empty`() async throws {
             try await withFileStore { store, folder in
                 try await store.put()
                 await store.close()
@@ -68,7 +68,7 @@ extension StoreTests {
             }
         }
 
-        @Test func unreadableFileIsAnError() async throws {
+        @Test func `an unreadable file is an error`() async throws {
             try await Sandbox.with { sandbox in
                 let path = sandbox.path + "/state"
                 try files.createDirectory(atPath: path, withIntermediateDirectories: false)
@@ -77,9 +77,9 @@ extension StoreTests {
             }
         }
 
-        @Test func failedWriteIsRefusedAndChangesNothing() async throws {
+        @Test func `a failed write throws and changes nothing`() async throws {
             try await withFileStore { store, folder in
-                // A folder in the place of the draft makes every write fail.
+                // A directory at the temporary file's path makes every write fail.
                 let draft = folder + "/state.new"
                 try files.createDirectory(atPath: draft, withIntermediateDirectories: false)
 

@@ -9,7 +9,7 @@ import Testing
 @testable import StoreFixtures
 
 extension StoreTests {
-    /// Somebody without the cluster's secret reads and writes Redis.
+    /// An attacker can read and write Redis, but does not have the cluster secret.
     @Suite struct HostileData {
         private static let junkValues = [
             "", "nan", "inf", "-1", "-0", "1.5", "1e300", "0x10", " 7", "007", "281474976710656", "4503599627370497",
@@ -24,7 +24,7 @@ extension StoreTests {
         ]
 
         @Test(arguments: Backend.servers)
-        func junkInAnyFieldIsOverwritten(backend: Backend) async throws {
+        func `junk in any field is overwritten`(backend: Backend) async throws {
             try await withRedis(program: backend.rawValue) { store, server in
                 for (hash, fields) in Self.fieldsOfHashes {
                     for field in fields {
@@ -37,7 +37,7 @@ extension StoreTests {
             }
         }
 
-        @Test func keysOfTheWrongTypeAreReplaced() async throws {
+        @Test func `keys of the wrong type are replaced`() async throws {
             try await withRedis { store, server in
                 for name in ["lease", "nodes", "changes", "tok:wxshop", "history:terms", "history:rotations"] {
                     try await server.send("SET", key(name), "junk")
@@ -50,7 +50,7 @@ extension StoreTests {
         }
 
         @Test(arguments: Backend.servers)
-        func absurdScoresNeitherHideNorRepeatChanges(backend: Backend) async throws {
+        func `invalid scores neither hide nor repeat changes`(backend: Backend) async throws {
             try await withRedis(program: backend.rawValue) { store, server in
                 for score in ["inf", "-inf", "-5", "0.5", "1e300", "9007199254740992"] {
                     try await server.send("FLUSHALL")
@@ -65,7 +65,7 @@ extension StoreTests {
             }
         }
 
-        @Test func oversizedDataIsDeleted() async throws {
+        @Test func `oversized data is deleted`() async throws {
             try await withRedis { store, server in
                 let now = try await store.tick().time.sinceOrigin.milliseconds
                 let manyNodes = (0..<1000).flatMap { ["n\($0)", "\(now) x"] }
@@ -82,7 +82,7 @@ extension StoreTests {
             }
         }
 
-        @Test func nothingOpensWithoutTheSecret() async throws {
+        @Test func `nothing can be decrypted without the secret`() async throws {
             try await withRedis { store, server in
                 try await writeEveryKindOfValue(to: store)
 
@@ -106,7 +106,7 @@ extension StoreTests {
             }
         }
 
-        @Test func sealedTokenDoesNotOpenInAnotherCluster() async throws {
+        @Test func `a token cannot be decrypted in another cluster`() async throws {
             try await withRedis { store, server in
                 try await store.put(credential(version: 7))
                 let sealed = try await server.send("HGET", key("tok:wxshop"), "token").text
@@ -117,11 +117,11 @@ extension StoreTests {
             }
         }
 
-        @Test func sealedValuesDoNotOpenElsewhere() async throws {
+        @Test func `a value cannot be decrypted after it is moved`() async throws {
             try await withRedis { store, server in
                 try await writeEveryKindOfValue(to: store)
 
-                // Each value gets another app, list, version, holder or name than it was sealed for.
+                // Give each value a different app, list, version, holder or name from the one it was encrypted for.
                 try await server.send("COPY", key("tok:wxshop"), key("tok:other"))
                 try await server.send("COPY", key("history:terms"), key("history:rotations"))
                 try await server.send("HSET", key("tok:wxshop"), "version", "8")
@@ -150,12 +150,12 @@ extension StoreTests {
         private func command(writing junk: String, to field: String, of hash: String) -> RedisCommand {
             // A node's entry is a time, a space and its description.
             let value = hash == "nodes" ? junk + " x" : junk
-            // A window counts only for an open call.
+            // The window is read only if there is an open call.
             let openCall = field == "window" ? ["call", "5"] : []
             return ["HSET", key(hash), field, value] + openCall
         }
 
-        /// Takes the lease and writes the record as a node would: by comparing with what it was shown.
+        /// Takes the lease and writes the record as a node would, with a compare-and-set on what it last read.
         private func expectRecovery(of store: RedisStore, from damage: Comment) async throws {
             let seen = try await store.tick { tick in
                 tick.expired = nil

@@ -8,10 +8,10 @@ import Testing
 @testable import StoreFixtures
 
 extension StoreTests {
-    /// The plain copies of tokens that other programs read from Redis.
+    /// The plaintext copies of tokens that other programs read from Redis.
     @Suite struct Mirrors {
         @Test(arguments: Backend.servers)
-        func mirrorsAreWrittenOnlyWhereTheyAreDamaged(backend: Backend) async throws {
+        func `only missing or modified mirrors are rewritten`(backend: Backend) async throws {
             // The store compares 200 keys at a time, so these make three batches.
             let keys = (0..<450).map { MirrorKey("m\($0)", .token) } + [MirrorKey("end", .end(lessSeconds: 120))]
             let expiry = ContinuousClock.now + .seconds(600)
@@ -38,7 +38,7 @@ extension StoreTests {
             }
         }
 
-        @Test func mirrorsExpireWithTheTokenAndSurviveADeniedKey() async throws {
+        @Test func `mirrors expire with the token, and a denied key does not block the others`() async throws {
             try await withRedis { store, server in
                 try await server.send(line: "ACL SETUSER default resetkeys ~m:*")
                 let keys = [
@@ -64,7 +64,7 @@ extension StoreTests {
             }
         }
 
-        /// Mirrors a token, and returns the number of `SET` commands that Redis has seen meanwhile.
+        /// Mirrors a token and returns the number of `SET` commands that this took.
         private func writeCount(
             mirroring keys: [MirrorKey],
             until expiry: ContinuousClock.Instant,

@@ -9,9 +9,9 @@ import Testing
 @testable import StoreFixtures
 
 extension StoreTests {
-    /// The errors that Redis answers with.
+    /// Error replies from Redis.
     @Suite struct Rejections {
-        /// A command that makes Redis refuse ticks, and the one that undoes it.
+        /// A command that makes Redis reject ticks, and the command that undoes it.
         private struct Fault {
             let reason: StoreRejection.RedisReason
             let cause: String
@@ -41,7 +41,7 @@ extension StoreTests {
         ]
 
         @Test(arguments: Backend.servers)
-        func rejectionsAreNamedAndPass(backend: Backend) async throws {
+        func `the store reports why Redis rejects a command, and recovers afterwards`(backend: Backend) async throws {
             try await withRedis(program: backend.rawValue) { store, server in
                 for fault in Self.faults {
                     try await server.send(line: fault.cause)
@@ -54,13 +54,13 @@ extension StoreTests {
             }
         }
 
-        @Test func missingPasswordIsNamed() async throws {
+        @Test func `a missing password is reported`() async throws {
             try await withRedisServer(["--requirepass", "x"]) { server in
                 _ = await #expect(throws: refused(.passwordRequired)) { try await inspect(server.endpoint) }
             }
         }
 
-        @Test func needlessPasswordIsNamed() async throws {
+        @Test func `a password for a server that has none is reported`() async throws {
             try await withRedisServer { server in
                 var endpoint = server.endpoint
                 endpoint.password = Secret("x")
@@ -68,7 +68,7 @@ extension StoreTests {
             }
         }
 
-        @Test func unknownDatabaseIsNamed() async throws {
+        @Test func `an unknown database is reported`() async throws {
             try await withRedisServer { server in
                 var endpoint = server.endpoint
                 endpoint.database = 99
@@ -77,12 +77,12 @@ extension StoreTests {
         }
 
         @Test(arguments: reasonsByErrorText)
-        func errorTextsBecomeOurOwnWords(text: String, reason: StoreRejection.RedisReason) {
+        func `error messages map to known reasons`(text: String, reason: StoreRejection.RedisReason) {
             #expect(StoreRejection(redisError: text, script: nil) == .redis(reason))
         }
 
         @Test(arguments: Backend.servers)
-        func nodeNamesTheCommandThatAScriptMayNotCall(backend: Backend) async throws {
+        func `the error names the command that a script cannot call`(backend: Backend) async throws {
             try await withRedis(["--rename-command", "TIME", "HIDDEN"], program: backend.rawValue) { store, _ in
                 _ = await #expect(throws: refused(.commandUnavailable, command: "TIME")) { try await store.tick() }
             }

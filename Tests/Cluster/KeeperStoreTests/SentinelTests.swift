@@ -9,7 +9,7 @@ import Testing
 
 extension StoreTests {
     @Suite struct Sentinel {
-        @Test func beginWaitsForAReplicaWithoutDelayingTicks() async throws {
+        @Test func `begin waits for a replica without delaying ticks`() async throws {
             try await SentinelSet.with { set in
                 let master = set.servers[0]
                 let replica = set.servers[1]
@@ -28,7 +28,7 @@ extension StoreTests {
                     let outcomes = try await waitingCalls
                     #expect(outcomes == [true])
 
-                    // If the replica stays away, they say so.
+                    // If the replica stays frozen, the calls are reported as not replicated.
                     replica.freeze()
                     #expect(try await beginManyCalls(named: "c", in: store, within: .seconds(2)) == [false])
                     await replica.stop()
@@ -36,7 +36,7 @@ extension StoreTests {
             }
         }
 
-        @Test func failoverIsFollowedWhileTheOldMasterAnswersAndASentinelIsDown() async throws {
+        @Test func `the store follows a failover while the old master is up and a sentinel is down`() async throws {
             try await SentinelSet.with { set in
                 var endpoints: [RedisEndpoint] = []
                 for sentinel in set.sentinels {
@@ -73,7 +73,7 @@ extension StoreTests {
             .sentinel(master: SentinelSet.name, sentinels: sentinels, server: RedisEndpoint(host: ""))
         }
 
-        /// Opens as many calls at once as a node ever does, and returns the values of `isReplicated` that occurred.
+        /// Begins the maximum number of concurrent calls, and returns their distinct `isReplicated` values.
         private func beginManyCalls(
             named prefix: String,
             in store: RedisStore,

@@ -10,9 +10,9 @@ import Testing
 @testable import StoreFixtures
 
 extension StoreTests {
-    /// Redis as people configure and change it.
+    /// Redis configurations and administrative commands that occur in production.
     @Suite struct Server {
-        @Test func flushedScriptIsSentAgainAndRunsOnce() async throws {
+        @Test func `a flushed script is reloaded and runs once`() async throws {
             try await withRedis { store, server in
                 try await store.tick()
 
@@ -23,7 +23,7 @@ extension StoreTests {
             }
         }
 
-        @Test func beginNoticesAFailoverOnTheSameConnection() async throws {
+        @Test func `begin detects a failover on the same connection`() async throws {
             try await withRedis { store, server in
                 let before = try await store.tick()
 
@@ -35,7 +35,7 @@ extension StoreTests {
         }
 
         @Test(arguments: [false, true])
-        func reconnectionCountsAsAnotherServerOnlyWithoutInfo(isRestricted: Bool) async throws {
+        func `a reconnect counts as a new server only if INFO is unavailable`(isRestricted: Bool) async throws {
             let renamed = isRestricted ? ["INFO", "CONFIG", "CLIENT", "SCRIPT", "PUBLISH", "SUBSCRIBE"] : []
             let arguments = renamed.flatMap { ["--rename-command", $0, "HIDDEN" + $0] }
 
@@ -56,14 +56,14 @@ extension StoreTests {
             }
         }
 
-        @Test func documentedUserMayCallEveryCommandOfTheScripts() throws {
+        @Test func `the documented ACL allows every command that the scripts call`() throws {
             let acl = try documentedACL(of: "keeper")
             for match in ScriptCall.script.source.matches(of: #/redis\.p?call\('(?<command>\w+)'/#) {
                 #expect(acl.contains("+" + match.command.lowercased()))
             }
         }
 
-        @Test func documentedUserWorksUntilItReconnectsAfterAPasswordChange() async throws {
+        @Test func `the documented user keeps working after a password change until it reconnects`() async throws {
             try await withRedisServer { server in
                 try await server.send(documentedACL(of: "keeper"))
                 var endpoint = server.endpoint
@@ -87,7 +87,7 @@ extension StoreTests {
             }
         }
 
-        @Test func evictionThatCanHitOurKeysIsLoggedOnce() async throws {
+        @Test func `a policy that can evict our keys is logged once`() async throws {
             let log = LogBook()
             try await withRedis(["--maxmemory-policy", "volatile-ttl"], log: log) { store, server in
                 #expect(try await inspect(server.endpoint).warnings.isEmpty)
@@ -104,7 +104,7 @@ extension StoreTests {
             }
         }
 
-        @Test func inspectionFindsATokenAndLeavesNothingBehind() async throws {
+        @Test func `an inspection finds a token and leaves no keys behind`() async throws {
             try await withRedis { store, server in
                 try await store.put()
 

@@ -15,7 +15,7 @@ extension StoreTests {
     /// `rediss://` against a real server.
     @Suite struct TLS {
         @Test(arguments: ["localhost", "127.0.0.1"])
-        func serverIsVerifiedByNameOrAddress(host: String) async throws {
+        func `the server is verified by host name or IP address`(host: String) async throws {
             try await TLSServer.run(for: "DNS:localhost,IP:127.0.0.1") { server in
                 let endpoint = RedisEndpoint(host: host, port: server.port, tls: server.trusted)
                 try await withStore(.address(endpoint)) { store in
@@ -25,20 +25,20 @@ extension StoreTests {
         }
 
         @Test(arguments: ["redis_1", "redis.example.", "REDIS.example", "a.pool.example"])
-        func unusualNamesAreAccepted(host: String) async throws {
+        func `unusual names are accepted`(host: String) async throws {
             try await TLSServer.run(for: "DNS:redis_1,DNS:redis.example,DNS:*.pool.example") { server in
                 #expect(await server.complaint(host: host, using: server.trusted) == nil)
             }
         }
 
-        /// The first case matters because whoever controls DNS could point a name at an address of their own.
+        /// The first case matters because an attacker who controls DNS could point the name at their own address.
         @Test(arguments: [
             ("localhost", "DNS:redis.example,IP:127.0.0.1,IP:::1"),
             ("127.0.0.1", "DNS:redis.example,IP:127.0.0.2"),
             ("redis.pool.example", "DNS:r*.pool.example"),
             (".pool.example", "DNS:redis.pool.example"),
         ])
-        func certificateForAnotherHostIsExplained(host: String, names: String) async throws {
+        func `a certificate for another host is reported`(host: String, names: String) async throws {
             try await TLSServer.run(for: names) { server in
                 let complaint = try #require(await server.complaint(host: host, using: server.trusted))
                 #expect(complaint.contains("for another name or address"))
@@ -46,7 +46,7 @@ extension StoreTests {
             }
         }
 
-        @Test func expiredCertificateIsExplained() async throws {
+        @Test func `an expired certificate is reported`() async throws {
             try await TLSServer.run(isExpired: true) { server in
                 let complaint = try #require(await server.complaint(using: server.trusted))
                 #expect(complaint.contains("its certificate has expired"))
@@ -54,21 +54,21 @@ extension StoreTests {
             }
         }
 
-        @Test func authorityThatTheSystemDoesNotKnowIsExplained() async throws {
+        @Test func `an unknown CA is reported`() async throws {
             try await TLSServer.run { server in
                 let complaint = try #require(await server.complaint(using: TLSClientSettings()))
                 #expect(complaint.contains("unknown authority"))
             }
         }
 
-        @Test func oldVersionIsExplained() async throws {
+        @Test func `an outdated TLS version is reported`() async throws {
             try await TLSServer.run(protocols: "TLSv1.1") { server in
                 let complaint = try #require(await server.complaint(using: server.trusted))
                 #expect(complaint.contains("does not offer TLS 1.2"))
             }
         }
 
-        @Test func renewedAuthoritiesApplyToTheNextConnection() async throws {
+        @Test func `reloaded CA certificates apply to the next connection`() async throws {
             try await TLSServer.run { server in
                 let endpoint = RedisEndpoint(host: "127.0.0.1", port: server.port, tls: TLSClientSettings())
                 try await withStore(.address(endpoint)) { store in
@@ -86,14 +86,14 @@ extension StoreTests {
         }
 
         @Test(arguments: ["TLSv1.2", "TLSv1.3"])
-        func missingClientCertificateIsExplained(version: String) async throws {
+        func `a missing client certificate is reported`(version: String) async throws {
             try await TLSServer.run(wantsClientCertificate: true, protocols: version) { server in
                 let complaint = try #require(await server.complaint(using: server.trusted))
                 #expect(complaint.contains("client certificate is missing"))
             }
         }
 
-        @Test func clientCertificateIsPresented() async throws {
+        @Test func `the client certificate is presented`() async throws {
             try await TLSServer.run(wantsClientCertificate: true) { server in
                 var settings = server.trusted
                 settings.identity = server.identity
@@ -101,7 +101,7 @@ extension StoreTests {
             }
         }
 
-        @Test func sentinelsAreVerifiedAndGetRenewedAuthoritiesToo() async throws {
+        @Test func `sentinels are verified too, and use reloaded CA certificates`() async throws {
             try await TLSServer.run { server in
                 let sentinel = try await server.startSentinel(masterName: "main")
                 let login = RedisEndpoint(host: "", tls: TLSClientSettings())
@@ -120,7 +120,7 @@ extension StoreTests {
     }
 }
 
-/// A Redis whose certificate is its own authority.
+/// A Redis server with a self-signed certificate.
 private struct TLSServer {
     let port: Int
     let identity: TLSIdentity
@@ -156,7 +156,7 @@ private struct TLSServer {
         }
     }
 
-    /// Starts a sentinel that has the server's certificate and names its TLS port.
+    /// Starts a sentinel that uses the server's certificate and monitors its TLS port.
     func startSentinel(masterName: String) async throws -> RedisEndpoint {
         let sentinelPort = try sandbox.port()
         _ = try await RedisServer(
@@ -167,7 +167,7 @@ private struct TLSServer {
         return RedisEndpoint(host: "127.0.0.1", port: sentinelPort)
     }
 
-    /// Connects to 127.0.0.1 under the name `host`, and returns what an operator would read; nil if all went well.
+    /// Connects to 127.0.0.1 as `host`, and returns the error message, or nil on success.
     func complaint(host: String = "127.0.0.1", using settings: TLSClientSettings) async -> String? {
         let endpoint = RedisEndpoint(host: host, port: port)
         do {

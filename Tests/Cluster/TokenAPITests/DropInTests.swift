@@ -5,7 +5,7 @@ import Testing
 
 /// WeChat's own paths for tokens and tickets, as SDKs use them.
 @Suite struct DropInTests {
-    /// What an SDK or a hand-written program asks, with the exact answer: Go and C# refuse `"3600"` and `3600.0`.
+    /// A request and its response, which must match exactly because Go and C# reject `"3600"` and `3600.0`.
     private struct Question {
         let methodAndTarget: String
         let body: String?
@@ -95,7 +95,7 @@ import Testing
         Mistake(40_125, "\(login)&appid=wxK&secret=shop-key"),
         Mistake(40_125, "\(login)&appid=wx1&secret=watcher-key"),
         Mistake(40_125, "\(login)&appid=wx1&secret=\(TestConfiguration.appSecret)"),
-        // Swift's == takes the Kelvin sign for a K.
+        // Swift's == treats the Kelvin sign as equal to K.
         Mistake(40_013, "\(login)&appid=wx%E2%84%AA&secret=admin-key"),
         Mistake(43_001, "PUT /cgi-bin/token", body: ""),
         Mistake(41_002, "POST /cgi-bin/token", body: "&=&type&a=%E5%95%ZZ%"),
@@ -126,7 +126,7 @@ import Testing
     }
 
     @Test(arguments: headersBySDK.keys.sorted())
-    func `an SDK gets what it parses, and WeChat's errcode for a wrong secret`(sdk: String) async throws {
+    func `an SDK gets WeChat's response format, and its errcode for a wrong secret`(sdk: String) async throws {
         let headers = try #require(Self.headersBySDK[sdk])
         try await TestServer.with { node in
             for question in Self.questions {
@@ -136,7 +136,7 @@ import Testing
                 #expect(reply.body == question.answer, label)
                 #expect(reply.header("Content-Type")?.hasPrefix("application/json") == true, label)
 
-                // The wrong secrets are as long as the right ones, so that Content-Length stays true.
+                // The wrong secrets have the same length as the real ones, so Content-Length stays correct.
                 let withWrongSecret = request.replacing("-key", with: "-kez").replacing("token-", with: "other-")
                 let rejection = try await node.send(withWrongSecret)
                 #expect(rejection.status == 200, label)
@@ -146,7 +146,7 @@ import Testing
         }
     }
 
-    @Test func `a mistake gets WeChat's errcode`() async throws {
+    @Test func `an invalid request gets WeChat's errcode`() async throws {
         try await TestServer.with { node in
             for mistake in Self.mistakes {
                 let reply = try await node.send(mistake.request)
@@ -156,7 +156,7 @@ import Testing
         }
     }
 
-    @Test func `the AppSecret opens an app whose drop-in allows it`() async throws {
+    @Test func `the AppSecret is accepted as a key if the app allows it`() async throws {
         try await TestServer.with { node in
             let reply = try await node.send(http("\(Self.login)&appid=wxK&secret=\(TestConfiguration.appSecret)"))
             #expect(reply.status == 200)
@@ -164,7 +164,7 @@ import Testing
         }
     }
 
-    @Test func `an old ticket claims half an hour, but a token its true life`() async throws {
+    @Test func `an old ticket reports half an hour left, but a token reports its real expiry`() async throws {
         let tickets = [
             "/cgi-bin/ticket/getticket?type=jsapi&access_token=token-wx1",
             "/cgi-bin/get_jsapi_ticket?access_token=token-hr",
@@ -180,7 +180,7 @@ import Testing
         }
     }
 
-    @Test func `force_refresh is a report, and needs the right to send one`() async throws {
+    @Test func `force_refresh is treated as a report and requires the refresh permission`() async throws {
         let reader = TestConfiguration.client("reader", "apps: all, can: [read]")
         try await TestServer.with(TestConfiguration.standard + reader) { node throws in
             #expect(try await node.send(forcedRefresh(by: "reader")).errcode == 48_001)

@@ -7,7 +7,7 @@ import Testing
 
 @Suite struct HealthTests {
     @Test(arguments: ["/livez", "/readyz", "/leader", "/health"])
-    func `a health check needs no key, and names no app or address`(path: String) async throws {
+    func `a health check needs no key and reveals no app or address`(path: String) async throws {
         try await TestServer.with { node in
             node.failFetch(of: "wx1", losingToken: true)
             let reply = try await node.get(path)
@@ -36,7 +36,7 @@ import Testing
         }
     }
 
-    @Test func `health checks at the same moment share one answer`() async throws {
+    @Test func `simultaneous health checks share one response`() async throws {
         try await TestServer.with { node throws in
             #expect(try await node.get("/readyz").status == 200)
 

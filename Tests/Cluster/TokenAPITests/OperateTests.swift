@@ -11,7 +11,7 @@ import Testing
         var leader: String?
     }
 
-    @Test func `a forced refresh needs the right, is recorded, and shows the token only to a reader`() async throws {
+    @Test func `a forced refresh needs permission, is recorded, and shows the token only to readers`() async throws {
         let body = #"{"appid":"wx1"}"#
         let operatorOnly = TestConfiguration.client("ops", "apps: [wx1], can: [operate]")
         try await TestServer.with(TestConfiguration.standard + operatorOnly) { node in
@@ -28,7 +28,7 @@ import Testing
         }
     }
 
-    @Test func `a test alarm needs the right and a webhook`() async throws {
+    @Test func `a test alarm requires permission and a webhook`() async throws {
         try await TestServer.with { node in
             #expect(try await node.post("/operate/alarm-test", key: "watcher-key").status == 403)
 
@@ -38,7 +38,7 @@ import Testing
         }
     }
 
-    @Test func `a step-down says who leads`() async throws {
+    @Test func `a step-down returns the new leader or an error`() async throws {
         let other = Member(name: NodeName("b"), incarnation: 2, address: "http://b:2130")
         let handover = StepDownOutcome.handedOver(to: NodeName("c"), 8, gap: .zero)
         let cases = [

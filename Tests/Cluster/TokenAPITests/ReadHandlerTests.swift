@@ -6,7 +6,7 @@ import TokenAPI
 @testable import KeeperServer
 @testable import ServerFixtures
 
-/// The usual forms of a read are answered on the event loop, and exactly as the router answers the other forms.
+/// Common reads are served on the event loop, and must get the same responses as from the router.
 @Suite struct ReadHandlerTests {
     private static let clients = [
         TestConfiguration.client("bot", "apps: [wx1], can: [call]"),
@@ -97,7 +97,7 @@ import TokenAPI
     }
 
     @Test(arguments: ["/token", "//token/"])
-    func `a read and a refusal are each counted once`(path: String) async throws {
+    func `a read and a rejection are each counted once`(path: String) async throws {
         try await TestServer.with { node in
             _ = try await node.get(path, key: "shop-key")
             _ = try await node.get(path, key: "guess")
@@ -111,7 +111,7 @@ import TokenAPI
         return String(target.prefix { $0 != "?" })
     }
 
-    /// Nil if the request goes to the router.
+    /// Returns the event loop's response, or nil if the request goes to the router.
     private func replyWithoutRouter(to request: String, at node: TestServer) throws -> Reply? {
         try EmbeddedConnection.with(node.server) { caller in
             caller.send(request)
@@ -120,7 +120,7 @@ import TokenAPI
     }
 }
 
-/// What two responses must have in common even if a second passes between them.
+/// Masks the time-dependent parts of a response, so that two responses can be compared.
 extension Reply {
     fileprivate var timelessHeaders: [String] {
         let masked = headers.map { header in
@@ -131,7 +131,7 @@ extension Reply {
         return masked.sorted()
     }
 
-    /// A pass holds the time at which it expires.
+    /// A pass contains its expiry time.
     fileprivate var timelessBody: String {
         body.replacing(/wxp_\w+/, with: "PASS")
     }

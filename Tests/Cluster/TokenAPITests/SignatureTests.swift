@@ -24,7 +24,7 @@ import Testing
         }
     }
 
-    /// The first five are what aiohttp makes of the page.
+    /// The first five cases are how aiohttp encodes the URL.
     @Test(arguments: [
         ("url=https://shop.example/a?b%3D1", "/a?b=1"),
         ("url=https://shop.example/a?b%3D1%26c%3D/d&type=jsapi", "/a?b=1&c=/d"),
@@ -35,7 +35,7 @@ import Testing
         ("url=https://shop.example/a?b=1", "/a?b=1"),
         ("url=https://shop.example/a?off=50%", "/a?off=50%"),
     ])
-    func `a page is signed however much of it is encoded`(query: String, path: String) async throws {
+    func `a partly encoded URL is signed correctly`(query: String, path: String) async throws {
         try await TestServer.with { node in
             let reply = try await node.get("/jssdk/config?\(query)", key: "shop-key")
             let expected = try signature(of: "https://shop.example\(path)", ticket: "token-wx1#jsapi", in: reply)
@@ -43,7 +43,7 @@ import Testing
         }
     }
 
-    @Test func `no signature is good for a foreign page`() async throws {
+    @Test func `a URL outside the app's domains is not signed`() async throws {
         let statusByURL = [
             "https://SHOP.example/p?id=1&url=%2Fcart": 200,
             "https://evil.example/shop.example": 403,
@@ -64,7 +64,7 @@ import Testing
         }
     }
 
-    /// What WeChat computes for a page, with the nonce and the time from our reply.
+    /// The signature that WeChat computes for a URL, using the nonce and timestamp from our response.
     private func signature(of url: String, ticket: String, in reply: Reply) throws -> String {
         let nonce = try #require(reply["nonceStr"], "\(reply.body)")
         let timestamp = try #require(reply["timestamp"])

@@ -7,7 +7,7 @@ import WeChatAPI
 @testable import KeeperCore
 @testable import ServerFixtures
 
-/// Reads and reports on our own paths.
+/// Reads and reports through the native API.
 @Suite struct TokenTests {
     struct FailedRefresh: Sendable {
         let answer: RefreshResponse
@@ -29,7 +29,7 @@ import WeChatAPI
     }
 
     @Test(arguments: ["plain", #"q"uo\te"#], ["/token?appid=wx1", "//token/?appid=wx%31"])
-    func `a token comes as JSON, with the node and the epoch, and is not to be cached`(
+    func `a token is returned as uncacheable JSON with node and epoch headers`(
         token: String,
         target: String
     ) async throws {
@@ -43,14 +43,14 @@ import WeChatAPI
         }
     }
 
-    @Test func `a ticket comes as a token does`() async throws {
+    @Test func `a ticket has the same response format as a token`() async throws {
         try await TestServer.with { node in
             let reply = try await node.get("/ticket?type=jsapi", key: "shop-key")
             #expect(reply.body == #"{"appid":"wx1","ticket":"token-wx1#jsapi","expires_in":3600}"#)
         }
     }
 
-    @Test func `a connection sees every change at once`() async throws {
+    @Test func `a keep-alive connection sees every change immediately`() async throws {
         try await TestServer.with { node in
             let connection = try await node.connect()
             #expect(try await connection.ask(Requests.read)["access_token"] == "token-wx1")
@@ -64,7 +64,7 @@ import WeChatAPI
         }
     }
 
-    @Test func `a missing token comes with its reason and the time of the next try`() async throws {
+    @Test func `the error for a missing token includes the cause and the retry time`() async throws {
         let cause = FetchFailure(refusedWith: WeChatError(.other, errcode: 40_125))
         try await TestServer.with { node in
             node.provider.changeCredential("wx1") { state in
@@ -106,7 +106,7 @@ import WeChatAPI
         }
     }
 
-    @Test func `a report of a token that WeChat still accepts is told so`() async throws {
+    @Test func `reporting a token that WeChat accepts returns still_valid`() async throws {
         try await TestServer.with { node in
             node.provider.answerThatTokenIsStillValid(of: "wx1")
             let reply = try await node.report("x")
@@ -114,7 +114,7 @@ import WeChatAPI
         }
     }
 
-    @Test func `a failed refresh says why, and when to try again`() async throws {
+    @Test func `a failed refresh returns the cause and a Retry-After header`() async throws {
         let rejection = FetchFailure(refusedWith: WeChatError(.other, errcode: 40_164))
         let cases = [
             FailedRefresh(
@@ -145,7 +145,7 @@ import WeChatAPI
         }
     }
 
-    @Test func `a mistake is named`() async throws {
+    @Test func `an invalid request gets an error that says how to fix it`() async throws {
         let sign = "GET /jssdk/config?url=https://shop.example"
         let report = "POST /token/refresh"
         let mistakes = [

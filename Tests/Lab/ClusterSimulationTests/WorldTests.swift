@@ -4,18 +4,18 @@ import Testing
 
 struct WorldTests {
     @Test(arguments: Trial.Kind.allCases)
-    func worldsKeepEveryPromise(kind: Trial.Kind) {
+    func `random simulations violate no invariant`(kind: Trial.Kind) {
         var rotations = 0
         for seed in UInt64(1)...200 {
             let outcome = Trial(kind).run(seed: seed)
             #expect(outcome.violation == nil, "seed \(seed)")
             rotations += outcome.rotations
         }
-        #expect(rotations > 600, "idle worlds prove nothing")
+        #expect(rotations > 600, "too few rotations to exercise the invariants")
     }
 
     @Test(arguments: Rule.allCases)
-    func callsOverlapWithoutAnyOneRule(rule: Rule) {
+    func `calls overlap if any one rule is disabled`(rule: Rule) {
         let trial = Trial(.ordinary, without: rule)
         let findsOverlap = (UInt64(1)...5000).contains { seed in
             let violation = trial.run(seed: seed).violation
@@ -25,11 +25,11 @@ struct WorldTests {
     }
 
     @Test(arguments: [77_791, 109_174, 143_081])
-    func theAnswerToAForcedRefreshTakesNoNodeBackToAnOlderToken(seed: UInt64) {
+    func `the response to a forced refresh never reverts a node to an older token`(seed: UInt64) {
         #expect(Trial(.harsh).run(seed: seed).violation == nil)
     }
 
-    @Test func aSeedAlwaysGivesTheSameWorld() {
+    @Test func `the same seed always produces the same trace`() {
         let first = trace(seed: 7)
         let second = trace(seed: 7)
         #expect(first.count > 100)

@@ -15,7 +15,7 @@ final class SimulatorCoreTests {
 
     // MARK: Tokens and tickets
 
-    @Test func aClassicTokenSurvivesOneSuccessorForFiveMinutesButNotTwo() {
+    @Test func `a classic token survives one rotation for five minutes, but not a second rotation`() {
         let first = fetchClassicToken()
         let second = fetchClassicToken()
         let third = fetchClassicToken()
@@ -32,7 +32,7 @@ final class SimulatorCoreTests {
         #expect(errcode(using: third) == "42001")
     }
 
-    @Test func aStableTokenChangesOnlyInItsLastFiveMinutes() throws {
+    @Test func `a stable token changes only in its last five minutes`() throws {
         let first = try #require(requestStableToken()["access_token"])
         fetchClassicToken()
         fetchClassicToken()
@@ -45,7 +45,7 @@ final class SimulatorCoreTests {
         #expect(errcode(using: first) == "0")
     }
 
-    @Test func aPathsQuotaEndsOnlyThatPathAndOnlyForTheDay() throws {
+    @Test func `a quota applies to one path and resets daily`() throws {
         var app = shop
         app.callsPerDay = ["/cgi-bin/get_api_domain_ip": 1]
         wechat.apps.put(app)
@@ -61,7 +61,7 @@ final class SimulatorCoreTests {
         #expect(errcode(using: fetchClassicToken()) == "0")
     }
 
-    @Test func aUserWhoHasLeftGetsNoMessage() {
+    @Test func `a message to an unsubscribed user is rejected`() {
         var app = shop
         app.unsubscribedUsers = ["gone"]
         wechat.apps.put(app)
@@ -72,7 +72,7 @@ final class SimulatorCoreTests {
         #expect(send(target, body: #"{"touser":"here"}"#)["errcode"] == "0")
     }
 
-    @Test func forcingWorksEveryThirtySecondsAndTwentyTimesADay() {
+    @Test func `forced refreshes are limited to one in 30 seconds and 20 a day`() {
         for _ in 1...20 {
             #expect(requestStableToken(force: true)["expires_in"] == "7200")
             now = now + .seconds(29)
@@ -85,7 +85,7 @@ final class SimulatorCoreTests {
         #expect(requestStableToken(force: true)["errcode"] == nil)
     }
 
-    @Test func aTicketClaimsItsFullLifeEveryTime() {
+    @Test func `a ticket always reports its full lifetime`() {
         let first = requestTicket()
         #expect(first["expires_in"] == "7200")
 
@@ -96,7 +96,7 @@ final class SimulatorCoreTests {
         #expect(requestTicket()["ticket"] != first["ticket"])
     }
 
-    @Test func weComAppsHaveTheirOwnTokens() {
+    @Test func `WeCom apps have their own tokens`() {
         let deskToken = fetchWeComToken(of: desk)
         let doorToken = fetchWeComToken(of: door)
         #expect(deskToken != doorToken)
@@ -107,7 +107,7 @@ final class SimulatorCoreTests {
         #expect(errcode(using: doorToken) == "0")
     }
 
-    @Test func weComAppsShareTheCorporationsTicketButNotTheirAgentTickets() {
+    @Test func `WeCom apps share the corporation's ticket but not their agent tickets`() {
         let tokens = [desk, door, desk].map(fetchWeComToken)
 
         let corporationTickets = tokens.compactMap { send("/cgi-bin/get_jsapi_ticket?access_token=\($0)")["ticket"] }
@@ -130,11 +130,11 @@ final class SimulatorCoreTests {
         ("gettoken?corpid=corp&corpsecret=x", "40001"),
         ("menu/get", "41001"),
     ])
-    func mistakesGetWeChatsErrcodes(path: String, errcode: String) {
+    func `invalid requests get WeChat's errcodes`(path: String, errcode: String) {
         #expect(send("/cgi-bin/" + path)["errcode"] == errcode)
     }
 
-    @Test func anUnlistedAddressIsRefusedAndNamed() throws {
+    @Test func `an address outside the allow list is rejected and quoted in the error`() throws {
         let token = fetchClassicToken()
         for var app in apps {
             app.allowList = ["10.0.0.0/8"]
@@ -147,7 +147,7 @@ final class SimulatorCoreTests {
         #expect(errcode(using: fetchWeComToken(of: desk)) == "60020")
     }
 
-    @Test func aFaultStrikesOnlyMatchingCallsAndOnlySoOften() {
+    @Test func `a fault affects only matching calls, up to its count`() {
         wechat.faults.arm(SimulatedFault(.error(1), app: "desk"))
         wechat.faults.arm(SimulatedFault(.error(2), node: "b"))
         wechat.faults.arm(SimulatedFault(.error(-1), endpoint: .token, times: 2))
@@ -161,14 +161,14 @@ final class SimulatorCoreTests {
 
     // MARK: The log
 
-    @Test func onlyAcceptedMessagesAreCounted() {
+    @Test func `only accepted messages are counted`() {
         for token in [fetchClassicToken(), fetchWeComToken(of: desk), "dead"] {
             send("/cgi-bin/message/send?access_token=" + token, body: #"{"text":{"content":"你好"}}"#)
         }
         #expect(wechat.messages == ["你好": 2])
     }
 
-    @Test func anAbandonedRotationOverlapsOthersUntilItTakesEffect() {
+    @Test func `an abandoned rotation overlaps others until it takes effect`() {
         let request = SimulatedRequest("GET", classicPath)
         let slowCall = wechat.arrive(request, at: .origin)
         wechat.finish(slowCall.sequence, as: .abandoned, at: .seconds(1))
@@ -187,7 +187,7 @@ final class SimulatorCoreTests {
         #expect(overlaps.map(\.second.sequence) == [2, 4])
     }
 
-    @Test func aRotationIsNeedlessOnlyIfTheTokenWasYoungAndAlive() {
+    @Test func `a rotation is unnecessary only if the token was recent and valid`() {
         fetchClassicToken()
         fetchClassicToken()
         wechat.issuer.revoke([.classic], of: shop)
@@ -200,7 +200,7 @@ final class SimulatorCoreTests {
 
     // MARK: Logins
 
-    @Test func aCodeIsGoodOnceForFiveMinutesAndOneApp() {
+    @Test func `a login code is valid once, for five minutes and for one app`() {
         let code = issueCode()
         let lateCode = issueCode()
         let foreignCode = issueCode(for: "other")
@@ -216,7 +216,7 @@ final class SimulatorCoreTests {
     }
 
     @Test(arguments: [(true, "40164"), (false, "0")])
-    func theAllowListMayOrMayNotGuardLogins(isGuarded: Bool, expectedErrcode: String) {
+    func `the allow list applies to logins only if configured`(isGuarded: Bool, expectedErrcode: String) {
         var app = shop
         app.allowList = ["10.0.0.1"]
         app.allowListGuardsLogin = isGuarded
@@ -225,7 +225,7 @@ final class SimulatorCoreTests {
         #expect(errcode(loggingInWith: issueCode()) == expectedErrcode)
     }
 
-    @Test func aUsersTokenIsNoAppsTokenAndCanBeRenewed() throws {
+    @Test func `a user token can be refreshed but not used as an app token`() throws {
         let code = issueCode()
         let grant = send("/sns/oauth2/access_token?appid=shop&secret=s&grant_type=authorization_code&code=\(code)")
         let token = try #require(grant["access_token"])
@@ -242,7 +242,7 @@ final class SimulatorCoreTests {
 
     // MARK: Helpers
 
-    /// Makes a whole call at `now`, and returns the fields of the reply.
+    /// Runs a call to completion at `now`, and returns the fields of the response.
     @discardableResult
     private func send(_ target: String, body: String = "") -> [String: String] {
         var request = SimulatedRequest(body.isEmpty ? "GET" : "POST", target)

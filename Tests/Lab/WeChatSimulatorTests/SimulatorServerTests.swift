@@ -6,7 +6,7 @@ import WeChatSimulator
 @Suite(.timeLimit(.minutes(3)))
 struct SimulatorServerTests {
     @Test(arguments: [(SimulatedFault.Kind.resetBefore, false), (.resetAfter, true), (.truncated, true)])
-    func aBrokenConnectionMayHideAnIssuedToken(kind: SimulatedFault.Kind, issuesToken: Bool) async throws {
+    func `a broken connection may hide an issued token`(kind: SimulatedFault.Kind, issuesToken: Bool) async throws {
         try await SimulatorServer.run(apps: apps) { wechat in
             wechat.arm(SimulatedFault(kind))
 
@@ -16,7 +16,7 @@ struct SimulatorServerTests {
         }
     }
 
-    @Test func aCallWithALostAnswerEndsWhenItsCallerLeaves() async throws {
+    @Test func `a call whose response is lost ends when the client disconnects`() async throws {
         try await SimulatorServer.run(apps: apps) { wechat in
             wechat.arm(SimulatedFault(.lostAnswer, times: 1))
             let firstCaller = Task { try await wechat.get(classicPath) }
@@ -35,7 +35,7 @@ struct SimulatorServerTests {
         }
     }
 
-    @Test func mediaArrivesIntactBothWays() async throws {
+    @Test func `media arrives intact both ways`() async throws {
         try await SimulatorServer.run(apps: apps) { wechat in
             try await wechat.get(classicPath)
             let token = try #require(wechat.token(of: "shop"))
@@ -48,7 +48,7 @@ struct SimulatorServerTests {
         }
     }
 
-    @Test func aNewConnectionCostsAnotherRoundTrip() async throws {
+    @Test func `a new connection costs another round trip`() async throws {
         try await SimulatorServer.run(apps: apps, latency: .milliseconds(200)) { wechat in
             let start = ContinuousClock.now
             try await wechat.get(classicPath)
@@ -58,7 +58,7 @@ struct SimulatorServerTests {
         }
     }
 
-    @Test func itIsControlledOverHTTP() async throws {
+    @Test func `the simulator can be controlled over HTTP`() async throws {
         try await SimulatorServer.run(apps: []) { wechat in
             try await wechat.post("/simulator/apps", #"{"appid":"shop","secret":"s","classic_per_day":1}"#.utf8)
             try await wechat.post("/simulator/fault", #"{"fault":"error","errcode":-1,"times":1}"#.utf8)
@@ -75,7 +75,7 @@ struct SimulatorServerTests {
     }
 
     @Test(arguments: ["[", "{}", #"{"fault":"x"}"#, #"{"fault":"hang","time":1}"#, #"{"fault":"hang","times":0}"#])
-    func aMalformedFaultIsRefused(body: String) async throws {
+    func `a malformed fault is rejected`(body: String) async throws {
         try await SimulatorServer.run(apps: []) { wechat in
             let response = try await wechat.post("/simulator/fault", body.utf8)
             #expect(response.status == 400)

@@ -4,7 +4,7 @@ import Testing
 
 struct AddressTests {
     @Test(arguments: ["2001:db8::1", "10.0.0.1"])
-    func `an address prints as it is written`(text: String) {
+    func `an address round-trips through its description`(text: String) {
         #expect(IPAddress(text)?.description == text)
     }
 
@@ -21,7 +21,7 @@ struct AddressTests {
     }
 
     @Test(arguments: ["", "10.1.2.3/16", "10.0.0.0/33", "10.0.0", "1.1.1.1\0", "::/-1"])
-    func `a malformed network is refused`(text: String) {
+    func `a malformed network is rejected`(text: String) {
         #expect(Network(text) == nil)
     }
 
@@ -29,12 +29,12 @@ struct AddressTests {
         "10.1.0.0/16": "10.1.0.0/16", "::ffff:10.1.0.0/112": "10.1.0.0/16", "10.0.0.1": "10.0.0.1/32",
         "0.0.0.0/0": "0.0.0.0/0", "FC00::/7": "fc00::/7",
     ])
-    func `a network prints in one notation, however it is written`(text: String, expected: String) throws {
+    func `a network prints in canonical form`(text: String, expected: String) throws {
         let network = try #require(Network(text))
         #expect("\(network)" == expected)
     }
 
-    @Test func `a URL encodes what is appended, and prints without its query`() throws {
+    @Test func `a URL percent-encodes appended components and prints without its query`() throws {
         let url = try HTTPURL("https://[::1]/a/").appending(path: "/b?", query: [("secret", "x&y 中")])
         #expect(url.text == "https://[::1]/a/b%3F?secret=x%26y%20%E4%B8%AD")
         #expect("\(url)" == "https://[::1]/a/b%3F")
@@ -46,11 +46,11 @@ struct AddressTests {
     }
 
     @Test(arguments: ["ftp://a", "http://", "http://a@b", "http://a\\b", "http://a:0", "http://a/#b", "http://::1"])
-    func `a URL that libcurl might read differently is refused`(text: String) {
+    func `a URL that libcurl might parse differently is rejected`(text: String) {
         #expect(throws: HTTPURL.Invalid.self) { try HTTPURL(text) }
     }
 
-    @Test func `a host's address outlives a silent name server, but not a denial`() async throws {
+    @Test func `a cached address survives a DNS timeout, but not an unknown-host error`() async throws {
         let answers = Mutex<[HostNames.Answer]>([.success(["10.0.0.1"]), .failure(.noAnswer), .failure(.unknown)])
         let names = HostNames { _ in answers.withLock { $0.removeFirst() } }
 

@@ -13,7 +13,7 @@ struct CryptoTests {
         #expect(code.hex == "5bdcc146bf60754e6a042426089575c75a003f089d2739839dec58b964ec3843")
     }
 
-    @Test func `HMAC takes an empty key, whatever key came before`() {
+    @Test func `HMAC with an empty key does not reuse the previous key`() {
         _ = Crypto.hmac([], key: "another key".utf8)
         #expect(Crypto.hmac([], key: []).hex == "b613679a0814d9ec772f95d778c35fc5ff1697c493715653c6c712144292c5ad")
     }
@@ -25,7 +25,7 @@ struct CryptoTests {
         #expect(key != Crypto.deriveKey(from: secret, purpose: "pass"))
     }
 
-    @Test func `AES-GCM opens test case 14 of its specification`() throws {
+    @Test func `AES-GCM decrypts test case 14 of its specification`() throws {
         let key = [UInt8](repeating: 0, count: 32)
         let nonce = [UInt8](repeating: 0, count: 12)
         let ciphertext = try #require([UInt8](hex: "cea7403d4d606b6e074ec5d3baf39d18"))
@@ -36,7 +36,7 @@ struct CryptoTests {
     }
 
     @Test(arguments: ["", "a token"])
-    func `an encrypted value decrypts only unchanged, with its key and context`(text: String) {
+    func `decryption requires the unmodified ciphertext, its key and its context`(text: String) {
         let key = Crypto.randomBytes(32)
         let encrypted = Crypto.encrypt(text.utf8, key: key, context: "a")
 
@@ -57,7 +57,7 @@ struct CryptoTests {
         #expect(Crypto.encrypt(text.utf8, key: key, context: "a") != Crypto.encrypt(text.utf8, key: key, context: "a"))
     }
 
-    @Test func `secrets are equal only if every byte and the length are`() {
+    @Test func `secrets are equal only if their length and all bytes match`() {
         let secret = Crypto.randomBytes(32)
         #expect(Crypto.isEqual(secret, secret))
         for index in secret.indices {

@@ -4,19 +4,19 @@ import Testing
 struct JSONTests {
     private let object = #" {"a":{"b":"}\""}, "\u0062" : "x\n", "c":null, "d":-1} "#.utf8
 
-    @Test func `members come from the top level only`() throws {
+    @Test func `only top-level fields are returned`() throws {
         let fields = try #require(JSON.fields(object))
         #expect(fields.map(\.name) == ["a", "b", "d"])
         #expect(fields.map(\.value) == [#"{"b":"}\""}"#, "x\n", "-1"])
     }
 
-    @Test func `an object that is cut off anywhere is refused`() {
+    @Test func `a truncated object is rejected`() {
         for count in 0..<object.count - 1 {
             #expect(JSON.fields(object.prefix(count)) == nil)
         }
     }
 
-    @Test func `a mistake just past the last byte is an error and no crash`() {
+    @Test func `a syntax error at the end of the input throws instead of crashing`() {
         let brackets = repeatElement(UInt8(ascii: "["), count: 513)
         #expect(throws: DecodingError.self) { try JSON.decode([Int].self, from: brackets) }
     }

@@ -19,7 +19,7 @@ struct TextTests {
         #expect(Suggestion.closest(to: "secret", among: known) == nil)
     }
 
-    @Test func `only ASCII letters are compared without their case`() {
+    @Test func `case-insensitive comparison applies only to ASCII letters`() {
         let kelvinSign = "\u{212A}"
         #expect("Keep-Alive".equalsIgnoringCase("keep-ALIVE"))
         #expect(!"keep".equalsIgnoringCase("keeper"))
@@ -30,7 +30,7 @@ struct TextTests {
 
     @Test func `text is ASCII only if every byte is`() {
         #expect("wx1".isASCII)
-        // Swift need not have marked a part of other text as ASCII, so here the bytes must decide.
+        // A slice of a non-ASCII string may not have Swift's ASCII flag set, so this exercises the byte scan.
         #expect("中wx1".dropFirst().description.isASCII)
         #expect(!"wx1\u{301}".isASCII)
     }

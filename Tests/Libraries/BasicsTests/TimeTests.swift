@@ -6,7 +6,7 @@ struct TimeTests {
     private let date = Date(timeIntervalSince1970: 1_700_000_000.25)
 
     @Test(arguments: ["0s", "375ms", "1.5s", "90s", "5m", "2h"])
-    func `a duration prints as it is written`(text: String) {
+    func `a duration round-trips through its text`(text: String) {
         #expect(Duration(text: text)?.text == text)
     }
 
@@ -21,12 +21,12 @@ struct TimeTests {
     }
 
     @Test(arguments: [0, 28_800, -12_600])
-    func `a printed time reads back in any zone`(utcOffset: Int) {
+    func `a timestamp round-trips in any time zone`(utcOffset: Int) {
         #expect(Date(rfc3339: date.rfc3339(utcOffset: utcOffset)) == date)
     }
 
     @Test(arguments: ["2023-02-30T00:00:00Z", "2023-11-15T06:13:20", ""])
-    func `a time needs a zone and a day that exists`(text: String) {
+    func `a timestamp needs a time zone and a valid date`(text: String) {
         #expect(Date(rfc3339: text) == nil)
     }
 }

@@ -9,7 +9,7 @@ private let apps = [SimulatedApp(id: "wx1", secret: "secret")]
 private let closedPort = "http://127.0.0.1:1"
 private var farDeadline: ContinuousClock.Instant { .now + .seconds(60) }
 
-/// Returns a request that the simulator answers with status 200.
+/// Returns a request that gets status 200 from the simulator.
 private func makeRequest(to baseURL: String) throws -> CurlRequest {
     CurlRequest(try HTTPURL(baseURL + "/cgi-bin/token?grant_type=client_credential&appid=wx1&secret=secret"))
 }
@@ -17,7 +17,7 @@ private func makeRequest(to baseURL: String) throws -> CurlRequest {
 struct CurlClientTests {
     private let client = CurlClient()
 
-    @Test func `a header cannot start another line`() async throws {
+    @Test func `a header that contains a line break is rejected`() async throws {
         let request = CurlRequest(try HTTPURL(closedPort), headers: ["A": "b\r\nC: d"])
         let error = await #expect(throws: CurlError.self) { try await client.send(request, before: farDeadline) }
         #expect(error?.cause == .request)
@@ -30,7 +30,7 @@ struct CurlClientTests {
         #expect(error?.wasSent == false)
     }
 
-    @Test func `a request is not sent again when its kept connection dies`() async throws {
+    @Test func `a request is not retried when its keep-alive connection is reset`() async throws {
         try await SimulatorServer.run(apps: apps) { server in
             let client = CurlClient(usesKeepAlive: true)
             let request = try makeRequest(to: server.url)
@@ -44,7 +44,7 @@ struct CurlClientTests {
         }
     }
 
-    @Test func `a silent server is given up after the idle timeout`() async throws {
+    @Test func `a request to an unresponsive server fails after the idle timeout`() async throws {
         try await SimulatorServer.run(apps: apps) { server in
             server.arm(SimulatedFault(.hang))
             var request = try makeRequest(to: server.url)
@@ -57,7 +57,7 @@ struct CurlClientTests {
 
     /// libcurl 7.88 drops a timer that is due less than a millisecond after another one has fired.
     @Test(arguments: 290...300)
-    func `the deadline holds when the connect timeout ends just before it`(connectMilliseconds: Int) async throws {
+    func `the deadline fires even just after the connect timeout`(connectMilliseconds: Int) async throws {
         try await SimulatorServer.run(apps: apps) { server in
             server.arm(SimulatedFault(.hang))
             var request = try makeRequest(to: server.url)
@@ -71,7 +71,7 @@ struct CurlClientTests {
         }
     }
 
-    @Test func `a request beyond the limit is refused until a stream is released`() async throws {
+    @Test func `a request over the limit is rejected until a stream is released`() async throws {
         try await SimulatorServer.run(apps: apps) { server in
             let client = CurlClient(limit: 1)
             let request = try makeRequest(to: server.url)
@@ -91,7 +91,7 @@ struct CurlClientTests {
         }
     }
 
-    @Test func `an idle connection makes room for a new one at the limit`() async throws {
+    @Test func `an idle connection is closed to make room at the limit`() async throws {
         func isConnected(to server: SimulatorServer) async throws -> Bool {
             // Each line has the local address, the remote one and the state, where 01 means established.
             let port = String(server.port, radix: 16, uppercase: true)
@@ -101,7 +101,7 @@ struct CurlClientTests {
             try await SimulatorServer.run(apps: apps) { second in
                 let client = CurlClient(limit: 1, usesKeepAlive: true)
                 _ = try await client.send(makeRequest(to: first.url), before: farDeadline)
-                try await eventually("it is kept") { try await isConnected(to: first) }
+                try await eventually("the connection is kept alive") { try await isConnected(to: first) }
 
                 second.arm(SimulatedFault(.hang))
                 let stream = try await client.open(makeRequest(to: second.url), before: farDeadline)
@@ -112,7 +112,7 @@ struct CurlClientTests {
         }
     }
 
-    @Test func `a stream that has been read to its end no longer counts towards the limit`() async throws {
+    @Test func `a fully read stream no longer counts towards the limit`() async throws {
         try await SimulatorServer.run(apps: apps) { server in
             let client = CurlClient(limit: 1)
             let request = try makeRequest(to: server.url)
@@ -130,7 +130,7 @@ struct CurlClientTests {
 
     @Test func `a proxy in the environment is ignored`() async {
         await #expect(processExitsWith: .success) {
-            // SAFETY: This runs in a process of its own, where no other thread reads the environment yet.
+            // SAFETY: This runs in a separate process, where no other thread reads the environment yet.
             unsafe setenv("http_proxy", closedPort, 1)
             let response = try await SimulatorServer.run(apps: apps) { server in
                 try await CurlClient.shared.send(makeRequest(to: server.url), before: farDeadline)

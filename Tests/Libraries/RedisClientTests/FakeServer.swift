@@ -2,9 +2,9 @@ import NIOCore
 import NIOPosix
 import RedisClient
 
-/// Runs `body` with a server that accepts the login and then sends one answer for each request.
+/// Runs `body` with a server that accepts the handshake and then sends one canned reply per request.
 ///
-/// Every connection gets the answers from the start.
+/// Each connection starts from the first reply.
 func withFakeServer(_ answers: [String], _ body: (RedisEndpoint) async throws -> Void) async throws {
     let bootstrap = ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton).childChannelInitializer { channel in
         channel.eventLoop.makeCompletedFuture {

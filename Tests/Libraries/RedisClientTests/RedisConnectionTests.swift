@@ -5,9 +5,9 @@ import Testing
 struct RedisConnectionTests {
     private let connector = RedisConnector(tls: nil)
 
-    @Test func commandWithLittleTimeLeftKeepsTheConnectionAndItsReplyIsDropped() async throws {
+    @Test func `missing a short deadline keeps the connection open and discards the late reply`() async throws {
         try await withFakeServer(["", "+late\r\n+next\r\n"]) { endpoint in
-            // A busy machine may stall for so long that the connection is closed after all, hence the attempts.
+            // Retry, because a busy machine may stall long enough for the connection to be closed anyway.
             try await eventually("the next command gets its own reply") {
                 let connection = try await connector.connect(to: endpoint)
                 _ = try? await connection.send(["FIRST"], before: .now + .milliseconds(20))
@@ -19,7 +19,7 @@ struct RedisConnectionTests {
     }
 
     @Test(arguments: ["HTTP/1.1 400 Bad Request\r\n", "*2147483647\r\n", "+one\r\n+two\r\n"])
-    func garbageEndsTheConnectionBeforeTheDeadline(answer: String) async throws {
+    func `an invalid reply closes the connection before the deadline`(answer: String) async throws {
         try await withFakeServer([answer]) { endpoint in
             let connection = try await connector.connect(to: endpoint)
             let deadline = ContinuousClock.now + .seconds(20)
@@ -31,7 +31,7 @@ struct RedisConnectionTests {
         }
     }
 
-    @Test func printingAnErrorDoesNotShowWhatRedisQuotes() async throws {
+    @Test func `an error's description omits the arguments that Redis echoes`() async throws {
         try await withFakeServer(["-ERR unknown command, with args beginning with: 'hunter2'\r\n"]) { endpoint in
             let connection = try await connector.connect(to: endpoint)
 

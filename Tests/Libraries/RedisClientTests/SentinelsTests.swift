@@ -3,7 +3,7 @@ import Testing
 @testable import RedisClient
 
 struct SentinelsTests {
-    @Test func sentinelThatIsBehindDoesNotLeadBackToTheOldMaster() async throws {
+    @Test func `a stale sentinel does not redirect to the old master`() async throws {
         let answers = [
             answer(master: "old", epoch: 1),
             answer(master: "new", epoch: 2),

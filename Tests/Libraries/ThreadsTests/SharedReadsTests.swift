@@ -2,7 +2,7 @@ import Testing
 import Threads
 
 @Suite(.timeLimit(.minutes(1))) struct SharedReadsTests {
-    @Test func `a fresh result is shared for its key, unless the caller insists`() async {
+    @Test func `a fresh result is shared per key, unless the caller forces a new read`() async {
         let reads = SharedReads<String, Int>(lifetime: .seconds(3600))
         _ = await reads.value(for: "a") { 1 }
 

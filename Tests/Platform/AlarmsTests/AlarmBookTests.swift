@@ -6,7 +6,7 @@ import Testing
 @testable import Localization
 @testable import NodeFixtures
 
-/// The book is tested directly, because its promises span hours.
+/// Tests `AlarmBook` directly, because its behaviour spans hours.
 @Suite struct AlarmBookTests {
     private let noToken = ClusterAlarm.noToken(shopToken, nil)
     private let stopped = ClusterAlarm.stopped(
@@ -17,31 +17,31 @@ import Testing
 
     // MARK: Raising and clearing
 
-    @Test func raisesAfterAMinuteRemindsHourlyAndClearsOnce() {
+    @Test func `an alarm is raised after a minute, repeated hourly and cleared once`() {
         let sent = messages(until: 9000) { second in second <= 4000 ? [noToken] : [] }
 
         #expect(sent == ["60 raised no-token", "3660 ongoing no-token", "4060 cleared no-token"])
     }
 
-    @Test func ignoresWhatPassesWithinAMinute() {
+    @Test func `an alarm that clears within a minute is not sent`() {
         let sent = messages { second in second % 100 < 50 ? [noToken] : [] }
 
         #expect(sent.isEmpty)
     }
 
-    @Test func raisesWhatFlickers() {
+    @Test func `a flapping alarm is raised once`() {
         let sent = messages { second in second.isMultiple(of: 10) ? [noToken] : [] }
 
         #expect(sent == ["60 raised no-token"])
     }
 
-    @Test func aTokenThatWillNotComeIsReportedAtOnce() {
+    @Test func `a permanent fetch failure is sent immediately`() {
         let sent = messages { _ in [stopped, noToken] }
 
         #expect(sent == ["0 raised no-token", "0 raised credentials-rejected"])
     }
 
-    @Test func anUrgentAlarmIsSentAtOnceAndThenAtItsOwnInterval() {
+    @Test func `an urgent alarm is sent immediately and repeats at its own interval`() {
         var expiring = makeAlarm("expiring", isUrgent: true)
         expiring.reminderInterval = Schedule.day
 
@@ -50,21 +50,21 @@ import Testing
         #expect(sent == ["0 raised expiring", "86400 ongoing expiring"])
     }
 
-    // MARK: What is news
+    // MARK: Deduplication
 
-    @Test func aBusyWeChatIsNoNewsAboutAStoppedApp() {
+    @Test func `a transient failure raises no new alarm for a stopped app`() {
         let sent = messages { second in second % 200 < 100 ? [stopped] : [busy] }
 
         #expect(sent == ["0 raised credentials-rejected"])
     }
 
-    @Test func aFailureThatNeedsAnotherRemedyIsNews() {
+    @Test func `a failure that needs a different fix raises a new alarm`() {
         let sent = messages(about: busy, replacedBy: stopped)
 
         #expect(sent == ["60 raised renewal-failing", "100 raised credentials-rejected"])
     }
 
-    @Test func eachMissingNodeIsAnAlarmOfItsOwn() {
+    @Test func `each missing node raises a separate alarm`() {
         let first = ClusterAlarm.nodeMissing(NodeName("b"), silence: .seconds(10))
         let another = ClusterAlarm.nodeMissing(NodeName("c"), silence: .seconds(10))
 
@@ -73,7 +73,7 @@ import Testing
         #expect(sent == ["60 raised node-missing", "160 raised node-missing"])
     }
 
-    @Test func aRejectionFromRedisIsNewsForAnotherReasonButNotForAnotherCommand() {
+    @Test func `a Redis rejection is raised again for a new reason, but not for a new command`() {
         let first = ClusterAlarm.storeRefuses(.redis(.noPermission, command: "HSET"))
         let otherCommand = ClusterAlarm.storeRefuses(.redis(.noPermission, command: "ZADD"))
         let otherReason = ClusterAlarm.storeRefuses(.redis(.outOfMemory))
@@ -85,7 +85,7 @@ import Testing
         #expect(afterOtherReason == ["60 raised redis-rejecting", "100 raised redis-rejecting"])
     }
 
-    @Test func anAlarmThatTurnsIntoAnotherIsNewsAndNoAllClear() {
+    @Test func `an alarm that escalates is raised again without being cleared`() {
         let expiring = makeAlarm("expiring", isUrgent: true)
         var expired = makeAlarm("expired", isUrgent: true)
         expired.subject = expiring.subject
@@ -96,9 +96,9 @@ import Testing
         #expect(sent == ["0 raised expiring", "100 raised expired"])
     }
 
-    // MARK: What a node cannot see, or has handed over
+    // MARK: Handovers and masked alarms
 
-    @Test func formerLeaderSendsOnlyTheAllClear() {
+    @Test func `a former leader only clears the alarms that it raised`() {
         let neverRaised = ClusterAlarm.noToken(CredentialID(blog), nil)
 
         let sent = messages(until: 5000, following: 30..<5000) { second in
@@ -108,39 +108,39 @@ import Testing
         #expect(sent == ["0 raised credentials-rejected", "4060 cleared credentials-rejected"])
     }
 
-    @Test func leaderThatReturnsDoesNotRaiseItsAlarmAgain() {
+    @Test func `a re-elected leader does not raise its alarm again`() {
         let sent = messages(following: 100..<300) { _ in [stopped] }
 
         #expect(sent == ["0 raised credentials-rejected"])
     }
 
-    @Test func losingTheStoreDoesNotClearTheAlarmAboutTheLeader() {
+    @Test func `losing the store does not clear the alarm about the leader`() {
         let sent = messages(about: .noLeader, replacedBy: .storeUnreachable(cause: nil))
 
         #expect(sent == ["60 raised no-leader", "160 raised redis-unreachable"])
     }
 
-    @Test func losingTheTokenDoesNotClearTheAlarmAboutItsTicket() {
+    @Test func `losing the token does not clear the alarm about its ticket`() {
         let sent = messages(about: .noToken(shopTicket, nil), replacedBy: noToken)
 
         #expect(sent == ["60 raised no-token", "160 raised no-token"])
     }
 
-    // MARK: Pacing
+    // MARK: Retries and throttling
 
-    @Test func repeatsAMessageThatFailed() {
+    @Test func `a failed message is retried`() {
         let sent = messages(failingBefore: 10) { _ in [stopped] }
 
         #expect(sent == ["0 raised credentials-rejected", "30 raised credentials-rejected"])
     }
 
-    @Test func clearsAnAlarmWhoseFailedMessageMayHaveArrived() {
+    @Test func `an alarm is cleared even if its message failed, since it may have arrived`() {
         let sent = messages(failingBefore: 10) { second in second == 0 ? [stopped] : [] }
 
         #expect(sent == ["0 raised credentials-rejected", "60 cleared credentials-rejected"])
     }
 
-    @Test func floodIsGroupedSlowsDownAndHidesNoOtherKind() {
+    @Test func `a flood of alarms is grouped and throttled without hiding other kinds`() {
         let flood = (0..<80).map { number in
             let app = AppID("wx\(number)")
             var error = WeChatError(.busy, errcode: -1, app: app)
@@ -164,7 +164,7 @@ import Testing
         Alarm(Message(code: kind, severity: .warning, summary: Localized(verbatim: kind)), isUrgent: isUrgent)
     }
 
-    /// Asks a book every five seconds, and returns "SECOND STATE KIND" for each report that it wants to send.
+    /// Polls an `AlarmBook` every five seconds, and returns "SECOND STATE KIND" for each report that is due.
     /// - Parameters:
     ///   - end: The second at which to stop.
     ///   - following: The seconds in which another node leads, and so owns the alarms.
@@ -202,7 +202,7 @@ import Testing
         return messages
     }
 
-    /// The messages if one alarm gives way to another after 100 seconds.
+    /// The messages sent when one alarm replaces another after 100 seconds.
     private func messages(about first: ClusterAlarm, replacedBy next: ClusterAlarm) -> [String] {
         messages { second in second < 100 ? [first] : [next] }
     }

@@ -11,14 +11,14 @@ import Testing
 @testable import Localization
 @testable import NodeFixtures
 
-/// Alarms as robots get them.
+/// Formatting, signing and delivery of webhook messages.
 ///
 /// The expected signatures come from Python's `hmac`.
 @Suite struct WebhookTests {
     private let oneAlarm = AlarmFormatter.Batch(reports: [makeReport()])
     private let signingTime = Date(timeIntervalSince1970: 1_700_000_000)
 
-    @Test func messageFitsARobotAndSaysWhenItIsOver() throws {
+    @Test func `a message fits the size limit and marks cleared alarms`() throws {
         let formatter = try makeWebhook("language: zh").formatter
         let due = [makeReport(.cleared)] + Array(repeating: makeReport(appCount: 50), count: 20)
 
@@ -33,7 +33,7 @@ import Testing
     }
 
     @Test(arguments: zip([1, 2], ["wxkeeper refresh wx1", "wxkeeper refresh APPID"]))
-    func adviceNamesAnAppOnlyIfItIsTheOnlyOne(appCount: Int, command: String) throws {
+    func `advice names the app only if a single app is affected`(appCount: Int, command: String) throws {
         let formatter = try makeWebhook("language: en").formatter
         let alarms = appIDs(count: appCount).map { app in
             let error = WeChatError(.quotaExhausted, errcode: 45009, app: app)
@@ -46,7 +46,7 @@ import Testing
         #expect(formatter.text(of: formatter.batch(from: due)).contains(command))
     }
 
-    @Test func failedCallIsNotToldBesideTheMissingTokenThatItCauses() throws {
+    @Test func `a failed fetch is not listed next to the missing token that it causes`() throws {
         let formatter = try makeWebhook("language: en").formatter
         let failure = FetchFailure(refusedWith: WeChatError(.wrongSecret, errcode: 40125))
         let alarms: [ClusterAlarm] = [.stopped(shopToken, failure), .noToken(shopToken, failure)]
@@ -58,7 +58,7 @@ import Testing
         #expect(!text.contains("cannot renew"))
     }
 
-    @Test func failureToConnectIsExplainedWithoutTheRobotsKey() async throws {
+    @Test func `a connection error does not reveal the webhook's key`() async throws {
         try await Sandbox.with { sandbox in
             let closedPort = try sandbox.port()
             let webhook = try makeWebhook("format: json", url: "http://127.0.0.1:\(closedPort)/hook/key1?key=key2")
@@ -71,7 +71,7 @@ import Testing
         }
     }
 
-    @Test func onlyWeComRobotsAreReachedThroughTheProxy() async throws {
+    @Test func `only WeCom webhooks use the proxy`() async throws {
         try await Sandbox.with { sandbox in
             let proxyPort = try sandbox.port()
             let closedPort = try sandbox.port()
@@ -93,7 +93,7 @@ import Testing
         }
     }
 
-    @Test func dingTalkMessageIsSignedInTheQuery() throws {
+    @Test func `a DingTalk message is signed in the query`() throws {
         let webhook = try makeWebhook("format: dingtalk, secret: { value: SEC1 }")
 
         let request = webhook.request(for: oneAlarm, at: signingTime)
@@ -102,7 +102,7 @@ import Testing
         #expect(request.url.query == "key=1&timestamp=1700000000000&sign=\(signature)")
     }
 
-    @Test func feishuMessageIsSignedInTheBody() throws {
+    @Test func `a Feishu message is signed in the body`() throws {
         let webhook = try makeWebhook("format: feishu, secret: { value: SEC1 }")
 
         let request = webhook.request(for: oneAlarm, at: signingTime)
@@ -111,7 +111,7 @@ import Testing
         #expect(String(utf8: request.body).hasPrefix(#"{"timestamp":"1700000000","sign":"\#(signature)","#))
     }
 
-    @Test func combiningMarksInAWebhooksReplyDoNotHideItsErrcode() throws {
+    @Test func `combining marks in a webhook's response do not hide its errcode`() throws {
         let webhook = try makeWebhook("format: wecom")
         let reply = #"{"a\#(hostileMarks)":1,"errcode":93000}"#
 
@@ -119,14 +119,14 @@ import Testing
     }
 
     @Test(arguments: zip(["feishu", "json", "dingtalk"], ["code", "code", "errcode"]))
-    func errorUnderStatus200IsAFailure(format: String, field: String) throws {
+    func `an error in a 200 response counts as a failure`(format: String, field: String) throws {
         let webhook = try makeWebhook("format: \(format)")
 
         #expect(!webhook.delivery(status: 200, body: Array(#"{"\#(field)":19021}"#.utf8)).isDelivered)
         #expect(webhook.delivery(status: 200, body: Array(#"{"\#(field)":0}"#.utf8)).isDelivered)
     }
 
-    @Test func robotsReasonIsQuotedWithoutKeysOrHint() throws {
+    @Test func `a webhook's error is quoted without its keys or hint`() throws {
         let url = "https://robot.example/webhook/0a1b2c3d4e?access_token=5f6a7b8c9d"
         let webhook = try makeWebhook("format: dingtalk, secret: { value: SEC112233 }", url: url)
         let reply = #"{"errcode":310000,"errmsg":"bad webhook 0a1b2c3d4e 5f6a7b8 SEC112233, hint: [17]"}"#
@@ -137,13 +137,13 @@ import Testing
     }
 
     @Test(arguments: zip(["wecom", "dingtalk", "feishu", "json"], ["状态页：", "状态页：", "状态页：", "Status page: "]))
-    func robotsReadChineseAndEveryMessageLinksToTheNode(format: String, label: String) throws {
+    func `chat formats default to Chinese, and all link to the console`(format: String, label: String) throws {
         let formatter = try makeWebhook("format: \(format)").formatter
 
         #expect(formatter.text(of: oneAlarm).hasSuffix(label + "http://127.0.0.1:2130/"))
     }
 
-    @Test func linkToTheConfiguredPageSurvivesTheCut() throws {
+    @Test func `the configured console link survives truncation`() throws {
         let formatter = try makeWebhook("format: json, page: 'https://ops.example/wxkeeper'").formatter
         let tooLong = AlarmFormatter.Batch(reports: Array(repeating: makeReport(appCount: 50), count: 50))
 
@@ -154,7 +154,7 @@ import Testing
         #expect(document.page == "https://ops.example/wxkeeper/")
     }
 
-    @Test func nodeThatDoesNotKnowItsAddressLinksToNothing() throws {
+    @Test func `a node that does not know its address omits the link`() throws {
         let yaml = "node: { listen: '0.0.0.0:2130' }\nalarms: { webhook: { value: 'https://robot.example/' } }"
         let configuration = try makeConfiguration(yaml)
         let webhook = try #require(Webhook(configuration, directory: CurrentDirectory(Directory(configuration))))
@@ -162,13 +162,13 @@ import Testing
         #expect(!webhook.formatter.text(of: oneAlarm).contains("http"))
     }
 
-    @Test func aListOfLongNamesKeepsEveryName() {
+    @Test func `a list of long names keeps every name`() {
         let names = (1...5).map { String(repeating: "商城", count: 15) + "\($0)" }
 
         #expect(Localized.appList(names, total: 5).text(in: .chinese) == names.joined(separator: "、"))
     }
 
-    @Test func programsCanTellATestFromAnAlarm() throws {
+    @Test func `the JSON format distinguishes a test from a real alarm`() throws {
         let formatter = try makeWebhook("format: json").formatter
 
         #expect(formatter.document(of: .test).test == true)
@@ -176,7 +176,7 @@ import Testing
     }
 }
 
-/// A webhook whose section `alarms` has these settings besides the URL.
+/// Creates a webhook from an `alarms` section with the given URL and settings.
 private func makeWebhook(
     _ settings: String,
     url: String = "https://robot.example/x?key=1",

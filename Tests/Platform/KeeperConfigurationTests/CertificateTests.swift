@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 @Suite struct CertificateTests {
-    /// A folder with `ca.pem` and `leaf.pem`, which that authority has issued.
+    /// A folder with a CA certificate, `ca.pem`, and a certificate that it issued, `leaf.pem`.
     private struct Files {
         let sandbox: Sandbox
         let authority: Certificate
@@ -27,13 +27,13 @@ import Testing
         "node: { tls: { certificate: \(name).pem, key: \(key).pem.key }, \(keys) }\n"
     }
 
-    /// A `cluster` section that trusts `NAME.pem`, and shows it to Redis too.
+    /// A `cluster` section that uses `NAME.pem` as both the CA and the client certificate for Redis.
     private func secureCluster(certificate name: String) -> String {
         let files = "{ ca: \(name).pem, certificate: \(name).pem, key: \(name).pem.key }"
         return "cluster: { redis: 'rediss://localhost', secret: { env: S }, redis-tls: \(files) }\n"
     }
 
-    @Test func aCertificateWithoutItsChainIsAWarning() async throws {
+    @Test func `a certificate without its chain is a warning`() async throws {
         try await withFiles { files in
             let configuration = try read(node(serving: "leaf"), in: files.folder)
 
@@ -41,7 +41,7 @@ import Testing
         }
     }
 
-    @Test func aCertificateWithItsChainIsAccepted() async throws {
+    @Test func `a certificate with its chain is accepted`() async throws {
         try await withFiles { files in
             let chain = try readFile(files.leaf.path) + readFile(files.authority.path)
             _ = try files.sandbox.write(chain, to: "full.pem")
@@ -52,7 +52,7 @@ import Testing
         }
     }
 
-    @Test func aCertificateFromThePeersAuthorityNeedsNoChain() async throws {
+    @Test func `a certificate issued by peers-ca needs no chain`() async throws {
         try await withFiles { files in
             let configuration = try read(node(serving: "leaf", "peers-ca: ca.pem"), in: files.folder)
 
@@ -60,7 +60,7 @@ import Testing
         }
     }
 
-    @Test func aCertificateThatExpiresSoonIsAWarning() async throws {
+    @Test func `a certificate that expires soon is a warning`() async throws {
         try await withFiles { files in
             _ = try await Certificate.make(in: files.sandbox, as: "old", days: 3)
 
@@ -70,13 +70,13 @@ import Testing
         }
     }
 
-    @Test func theKeyOfAnotherCertificateIsAMistake() async throws {
+    @Test func `a key that does not match the certificate is an error`() async throws {
         try await withFiles { files in
             expectOne(mistakes(node(serving: "ca", key: "leaf"), in: files.folder), saying: "another certificate")
         }
     }
 
-    @Test func aChainThatIsCutOffIsAMistake() async throws {
+    @Test func `a truncated chain is an error`() async throws {
         try await withFiles { files in
             let chain = try readFile(files.leaf.path) + readFile(files.authority.path)
             _ = try files.sandbox.write(String(chain.dropLast(40)), to: "cut.pem")
@@ -85,7 +85,7 @@ import Testing
         }
     }
 
-    @Test func aKeyWithAPasswordIsAMistake() async throws {
+    @Test func `a password-protected key is an error`() async throws {
         try await withFiles { files in
             let lockedKey = "\(files.folder)/locked.pem.key"
             let arguments = ["pkey", "-in", files.leaf.keyPath, "-aes128", "-passout", "pass:1234", "-out", lockedKey]
@@ -95,7 +95,7 @@ import Testing
         }
     }
 
-    @Test func aRelativePathStartsAtTheConfiguration() async throws {
+    @Test func `a relative path is resolved against the configuration's folder`() async throws {
         try await withFiles { files in
             let configuration = try read("wechat: { ca: ca.pem }", in: files.folder)
 
@@ -103,7 +103,7 @@ import Testing
         }
     }
 
-    @Test func aPrivateKeyIsNeverPrinted() async throws {
+    @Test func `a private key is never printed`() async throws {
         try await withFiles { files in
             let keyLine = try readFile(files.leaf.keyPath).split(separator: "\n")[1]
             let settings = try read(node(serving: "leaf"), in: files.folder).node
@@ -116,7 +116,7 @@ import Testing
         }
     }
 
-    @Test func thePathsOfCertificatesKeepTheirLinks() async throws {
+    @Test func `symlinks in certificate paths are not resolved`() async throws {
         try await withFiles { files in
             let link = "\(files.folder)/link.pem"
             try FileManager.default.createSymbolicLink(atPath: link, withDestinationPath: files.leaf.path)
@@ -129,7 +129,7 @@ import Testing
         }
     }
 
-    @Test func certificatesAreReplacedWithoutARestart() async throws {
+    @Test func `certificates are replaced without a restart`() async throws {
         try await withFiles { files in
             let before = try read(node(serving: "ca", key: "ca") + secureCluster(certificate: "ca"), in: files.folder)
             let after = try read(node(serving: "leaf") + secureCluster(certificate: "leaf"), in: files.folder)
@@ -138,7 +138,7 @@ import Testing
         }
     }
 
-    @Test func turningTLSOnForRedisNeedsARestart() throws {
+    @Test func `turning TLS on for Redis needs a restart`() throws {
         let before = try read(cluster("redis://h"))
         let after = try read(cluster("rediss://h"))
 

@@ -22,35 +22,35 @@ import Testing
         bot = try read(yaml).clients[0]
     }
 
-    @Test func aKeyIsKeptAsItsDigest() {
+    @Test func `a key is stored as its digest`() {
         #expect(bot.keys.map(\.digest) == [Crypto.sha256(secret.utf8), otherDigest])
     }
 
-    @Test func aKeyExpiresAtTheEndOfItsLastDay() {
+    @Test func `a key expires at the end of its last day`() {
         #expect(bot.keys.map(\.expiry) == [172_800, nil])
     }
 
-    @Test func aClientUsesOnlyItsApps() {
+    @Test func `a client can use only its listed apps`() {
         #expect(bot.mayUse(AppID("wx1")))
         #expect(!bot.mayUse(AppID("wx2")))
     }
 
-    @Test func listedRightsReplaceTheDefaultOnes() {
+    @Test func `listed permissions replace the defaults`() {
         #expect(!bot.can(.read))
     }
 
-    @Test func aClientCallsOnlyItsPaths() {
+    @Test func `a client can call only its listed paths`() {
         #expect(bot.mayCall(path: "/cgi-bin/message/send"))
         #expect(!bot.mayCall(path: "/cgi-bin/menu/create"))
     }
 
-    @Test func aClientConnectsOnlyFromItsNetworks() {
+    @Test func `a client can connect only from its listed networks`() {
         #expect(bot.mayConnect(from: IPAddress("10.1.2.3")))
         #expect(!bot.mayConnect(from: IPAddress("10.2.0.1")))
         #expect(!bot.mayConnect(from: nil))
     }
 
-    @Test func aLimitAppliesOnlyToItsOwnKindOfRequest() {
+    @Test func `a limit applies only to its own kind of request`() {
         #expect(bot.limits.calls == 5)
         #expect(bot.limits.reads == nil)
     }

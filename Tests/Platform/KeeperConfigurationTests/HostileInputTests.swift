@@ -2,7 +2,7 @@ import KeeperConfiguration
 import Localization
 import Testing
 
-/// No input crashes or stalls the reader, or gets into a message where it could do harm.
+/// No input can crash or hang the reader, or leak unsafe text into an error message.
 @Suite struct HostileInputTests {
     private static let nested = String(repeating: "{a: ", count: 60) + "b" + String(repeating: "}", count: 60)
     private static let keysOfKeys = String(repeating: "? ", count: 60) + "a\n"
@@ -16,19 +16,19 @@ import Testing
         "cluster:\n\tredis: x\n  name: \"",
         "cluster:\n00\tredis: x\ncluster:\n00\tredis: x",
 
-        // These expand or nest without end.
+        // These expand or nest excessively.
         "a: &a [x, x]\nb: &b [*a, *a]\nc: &c [*b, *b]\ncluster: *c",
         "apps: " + String(repeating: "[", count: 100_000),
         String(repeating: "- ", count: 100_000),
         "node: { id: '\(String(repeating: "${S}", count: 100_000))' }",
 
-        // These have keys that are not words.
+        // These have keys that are not scalars.
         "? [a, b]\n: 1",
         keysOfKeys + keysOfKeys,
         "{ ? \(nested) , ? \(nested) }",
         "\(nested): 1\n\(nested): 1",
 
-        // These have control characters, or numbers and addresses at the edge.
+        // These have control characters, or extreme numbers and addresses.
         #"cluster: { name: "a\u001b[2Jb\n", redis: "redis://h\r\nX: y", "\e\n": 1 }"#,
         "cluster: { lease: { ttl: 99999999999999999999s } }",
         "wechat: { overlap: -1s, watch: 1e400s, timeout: 0.0000000001ms }",
@@ -38,7 +38,7 @@ import Testing
 
     /// The argument is an index, because a test's arguments are printed in full.
     @Test(arguments: inputs.indices)
-    func hostileInputGetsShortPrintableErrors(index: Int) {
+    func `hostile input gets short printable errors`(index: Int) {
         let found = mistakes(Self.inputs[index])
 
         #expect(!found.isEmpty)
@@ -51,7 +51,7 @@ import Testing
     }
 
     @Test(arguments: ["k7/Qz+pL9dX/x2Vb8sR/NmT4rWc1Yh==", "JBSWY3DPEHPK3PXPJBSWY3DP"])
-    func aMisplacedSecretIsNeverShown(secret: String) throws {
+    func `a misplaced secret is never shown`(secret: String) throws {
         let values = [
             "'\(secret)'",
             "['\(secret)']",

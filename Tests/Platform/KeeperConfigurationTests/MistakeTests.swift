@@ -2,9 +2,9 @@ import KeeperConfiguration
 import Localization
 import Testing
 
-/// What the operator is told about a wrong configuration.
+/// Error messages for invalid configurations.
 @Suite struct MistakeTests {
-    @Test func everyMistakeIsReportedWithItsLine() throws {
+    @Test func `every error is reported with its line number`() throws {
         let yaml = """
             apps:
               - appid: wx2
@@ -25,11 +25,11 @@ import Testing
         #expect(found[5].source == "WXKEEPER_LISTEN")
     }
 
-    @Test func anEmptyClusterIsNotASingleNode() {
+    @Test func `an empty cluster section does not fall back to a single node`() {
         #expect(mistakes("cluster:").map(\.keyPath) == ["cluster.redis", "cluster.secret"])
     }
 
-    @Test func anEmptyTLSSectionIsNotPlainHTTP() {
+    @Test func `an empty TLS section does not fall back to plain HTTP`() {
         #expect(mistakes("node: { tls: }").map(\.keyPath).contains("node.tls.certificate"))
     }
 
@@ -46,7 +46,7 @@ import Testing
         ("wechat: { ca: /dev/null }", "without a certificate"),
         ("alarms: { webhook: { value: 'https://h' }, secret: { env: S } }", "dingtalk"),
     ])
-    func aMistakeInASectionIsNamedOnce(yaml: String, explanation: String) {
+    func `an error in a section is reported once`(yaml: String, explanation: String) {
         expectOne(mistakes(yaml), saying: explanation)
     }
 
@@ -69,7 +69,7 @@ import Testing
         ("apps: [{ appid: wx1 }, { appid: wx1, secret: { env: S } }]", "same as in apps[0].appid"),
         ("apps: [{ appid: wx\u{212A}, secret: { env: S } }]", "letters"),
     ])
-    func aMistakeInAnAppIsNamedOnce(yaml: String, explanation: String) {
+    func `an error in an app is reported once`(yaml: String, explanation: String) {
         expectOne(mistakes(yaml), saying: explanation)
     }
 
@@ -79,7 +79,7 @@ import Testing
         ("{ env: S, file: f }", "exactly one"),
         ("{ file: /dev/zero }", "too large"),
     ])
-    func aMistakeInASecretIsNamedOnce(secret: String, explanation: String) {
+    func `an error in a secret is reported once`(secret: String, explanation: String) {
         expectOne(mistakes("apps: [{ appid: wx2, secret: \(secret) }]"), saying: explanation)
     }
 
@@ -93,7 +93,7 @@ import Testing
         ("clients: [{ id: a, key: { env: S }, apps: [wx0123456789abcdef] }]", "wx0123456789abcdef"),
         ("clients: [{ id: a, key: { env: S, until: 2027-02-30 }, apps: all }]", "a date"),
     ])
-    func aMistakeInAClientIsNamedOnce(yaml: String, explanation: String) {
+    func `an error in a client is reported once`(yaml: String, explanation: String) {
         expectOne(mistakes(yaml), saying: explanation)
     }
 
@@ -109,7 +109,7 @@ import Testing
         (app("js-domains: "), "1 to 100"),
         ("clients: [{ id: a, key: { env: S, until: }, apps: all }]", "a date"),
     ])
-    func aBlankValueDoesNotLiftARestriction(yaml: String, explanation: String) {
+    func `a blank value does not lift a restriction`(yaml: String, explanation: String) {
         expectOne(mistakes(yaml), saying: explanation)
     }
 
@@ -121,7 +121,7 @@ import Testing
         ("node:\n  id:\u{A0}a", "U+00A0"),
         ("node:\n  id: a\u{200B}", "U+200B"),
     ])
-    func fullWidthAndInvisibleCharactersAreNamed(yaml: String, character: String) {
+    func `full-width and invisible characters are reported`(yaml: String, character: String) {
         let found = mistakes(yaml).filter { $0.description.contains("full-width") }
 
         expectOne(found, saying: character)

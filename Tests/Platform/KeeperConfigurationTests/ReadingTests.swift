@@ -7,7 +7,7 @@ import RedisClient
 import TestSupport
 import Testing
 
-/// What a valid configuration turns into.
+/// Parsing of valid configurations.
 @Suite struct ReadingTests {
     // MARK: The sections
 
@@ -24,7 +24,7 @@ import Testing
         return try read(yaml, ["P": "a@&"])
     }
 
-    @Test func clusterAndNodeAreRead() throws {
+    @Test func `the cluster and node sections are read`() throws {
         let configuration = try readEverySection()
 
         #expect(configuration.warnings.isEmpty)
@@ -33,14 +33,14 @@ import Testing
         #expect(configuration.schedule == Schedule(ttl: .milliseconds(4500), watch: .zero))
     }
 
-    @Test func theWayToWeChatIsRead() throws {
+    @Test func `the wechat section is read`() throws {
         let wechat = try readEverySection().wechat
 
         #expect(wechat.proxy == Secret("http://u:a%40%26@p:3128"))
         #expect(wechat.wecomURL.text == "https://localhost:9")
     }
 
-    @Test func aRobotsKeyInThePathIsNeverPrinted() throws {
+    @Test func `a key in the webhook's path is never printed`() throws {
         let yaml = """
             alarms: { webhook: { value: 'https://h/hook/robot-key' } }
             apps: [{ appid: wx1, secret: { env: S } }]
@@ -50,7 +50,7 @@ import Testing
         #expect(!String(reflecting: configuration).contains("robot-key"))
     }
 
-    @Test func alarmsAreRead() throws {
+    @Test func `alarms are read`() throws {
         let alarms = try #require(readEverySection().alarms)
 
         #expect(alarms.webhook.text == "https://h/?k=a%40%26")
@@ -59,7 +59,7 @@ import Testing
         #expect(alarms.language == .chinese)
     }
 
-    @Test func appsAreRead() throws {
+    @Test func `apps are read`() throws {
         let apps = try readEverySection().apps
 
         #expect(apps.map(\.tokenType) == [.classic, .wecom])
@@ -70,7 +70,7 @@ import Testing
         #expect(apps[1].tickets == [.agent])
     }
 
-    @Test func printingAConfigurationShowsNoSecret() throws {
+    @Test func `printing a configuration shows no secret`() throws {
         let printed = "\(try readEverySection())"
 
         #expect(!printed.contains(secret))
@@ -84,7 +84,7 @@ import Testing
         ("http://192.168.0.9:81", 1),
         ("http://[fd00::1]", 1),
     ])
-    func anAppMayHaveItsOwnServerAndPlainHTTPIsAWarning(url: String, warningCount: Int) throws {
+    func `an app can override the base URL, with a warning for plain HTTP`(url: String, warningCount: Int) throws {
         let configuration = try read(app("base-url: '\(url)/'"))
 
         #expect(configuration.apps[0].baseURL == url)
@@ -98,13 +98,13 @@ import Testing
         ("alarms: { webhook: { value: 'http://far/' } }", "use https://"),
         (cluster("redis://far"), "cannot reach"),
     ])
-    func riskySettingsAreWarnings(yaml: String, warning: String) throws {
+    func `risky settings are warnings`(yaml: String, warning: String) throws {
         expectOne(try read(yaml).warnings, saying: warning)
     }
 
     // MARK: Files
 
-    @Test func filesFromWindowsAreReadAndPublicOnesReported() async throws {
+    @Test func `a BOM and CRLFs are accepted, and a world-readable secret file is reported`() async throws {
         try await Sandbox.with { sandbox in
             let key = try sandbox.write("\u{FEFF}\(secret)\r\n", to: "key")
             try FileManager.default.setAttributes([.posixPermissions: 0o644], ofItemAtPath: key)
@@ -123,7 +123,7 @@ import Testing
         (cluster("redis://:${S}@localhost"), false),
         (cluster("redis://localhost"), false),
     ])
-    func aPasswordInAURLOfAPublicFileIsReported(yaml: String, isReported: Bool) async throws {
+    func `a URL with a password in a world-readable file is reported`(yaml: String, isReported: Bool) async throws {
         try await Sandbox.with { sandbox in
             let file = try sandbox.write(yaml, to: "a.yaml")
             try FileManager.default.setAttributes([.posixPermissions: 0o644], ofItemAtPath: file)
@@ -136,7 +136,7 @@ import Testing
 
     // MARK: Membership
 
-    @Test func membershipReadsNeitherAppsNorSecrets() async throws {
+    @Test func `membership reads neither apps nor secrets`() async throws {
         try await Sandbox.with { sandbox in
             let yaml = cluster("redis://h") + "node: { id: a, tls: 1 }\napps:\n- [broken"
             let file = try sandbox.write(yaml, to: "a.yaml")
@@ -148,20 +148,20 @@ import Testing
         }
     }
 
-    @Test func aSingleNodeHasNoMembership() throws {
+    @Test func `a single node has no membership`() throws {
         #expect(try Configuration.membership(file: nil, environment: [:]) == nil)
     }
 
     // MARK: Reloading
 
-    @Test func clientsChangeWithoutARestart() throws {
+    @Test func `clients change without a restart`() throws {
         let before = try read(cluster("redis://:a@h"))
         let after = try read(cluster("redis://:a@h") + client(""))
 
         #expect(before.sectionsNeedingRestart(for: after).isEmpty)
     }
 
-    @Test func theOtherSectionsNeedARestart() throws {
+    @Test func `the other sections need a restart`() throws {
         let before = try read(cluster("redis://:a@h"))
         let after = try read(cluster("redis://:b@h") + "node: { drain: 1s }\nwechat: { watch: 2s }")
 
@@ -169,7 +169,7 @@ import Testing
     }
 
     /// If this fails for a new key, compare it in `Configuration+Reload.swift`, and then count it here.
-    @Test func aReloadForgetsNoSectionAndNoKeyOfTheSchedule() throws {
+    @Test func `a reload compares every section and every key of the schedule`() throws {
         let configuration = try read("")
 
         #expect(Mirror(reflecting: configuration).children.count == 8)

@@ -13,14 +13,14 @@ import Testing
         ("redis://u:a%2Fb@c@h", RedisEndpoint(host: "h", user: "u", password: Secret("a/b@c"))),
         ("redis://:${P}@${H}", RedisEndpoint(host: "h", port: 7, password: Secret("/#?%41@ ${S}"))),
     ])
-    func aURLNamesOneServer(url: String, expected: RedisEndpoint) throws {
+    func `a URL parses into an endpoint`(url: String, expected: RedisEndpoint) throws {
         let route = try read(cluster(url), ["P": "/#?%41@ ${S}", "H": "h:7"]).cluster?.redis
 
         guard case .address(let endpoint) = route else { throw LabError("not one server") }
         #expect(endpoint == expected)
     }
 
-    @Test func sentinelsHaveTheirOwnLogin() throws {
+    @Test func `sentinels have their own credentials`() throws {
         let yaml = cluster("rediss+sentinel://:p@a,b:1/main/2", "sentinel: { password: { value: q } }")
 
         let route = try read(yaml).cluster?.redis
@@ -48,7 +48,7 @@ import Testing
         ("redis://", "bad host"),
         ("h:6379", "no redis://"),
     ])
-    func aWrongURLIsExplained(url: String, explanation: String) {
+    func `an invalid URL gets a specific error`(url: String, explanation: String) {
         expectOne(mistakes(cluster(url)), saying: explanation)
     }
 }

@@ -3,12 +3,12 @@ import Testing
 
 @testable import KeeperConfiguration
 
-/// The documents say what the reader does.
+/// The documentation matches the configuration reader.
 @Suite struct ReferenceTests {
     /// The reference explains these once, not under each secret.
     private static let keysOfASecret = ["file", "env", "value", "sha256"]
 
-    @Test func theReferenceListsEveryKeyThatIsRead() throws {
+    @Test func `the reference lists every key that is read`() throws {
         let documented = try documentedKeys()
 
         let undocumented = try keysThatAreRead().filter { key in
@@ -19,14 +19,14 @@ import Testing
         #expect(undocumented.isEmpty, "add these to docs/keys.md")
     }
 
-    @Test func everyKeyInTheReferenceIsRead() throws {
+    @Test func `every key in the reference is read`() throws {
         let unread = try Set(documentedKeys()).subtracting(keysThatAreRead())
 
         #expect(unread.isEmpty)
     }
 
     @Test(arguments: ["docs", "docs/zh"], ["admin", "callbacks", "configuration", "gateway", "install", "operating"])
-    func examplesLackOnlyTheirSecrets(folder: String, page: String) throws {
+    func `the examples are valid apart from their missing secrets`(folder: String, page: String) throws {
         let blocks = try readFile("\(repositoryPath)/\(folder)/\(page).md").split(separator: "```")
 
         for block in blocks where block.hasPrefix("yaml\n") {
@@ -39,7 +39,7 @@ import Testing
         }
     }
 
-    /// Setting each documented key in turn leads the reader into every section.
+    /// Sets each documented key in turn, so that the reader visits every section.
     private func keysThatAreRead() throws -> Set<String> {
         var keys: Set<String> = []
         for documentedKey in try documentedKeys() {

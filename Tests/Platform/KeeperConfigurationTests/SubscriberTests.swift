@@ -21,7 +21,7 @@ import Testing
         return try JSON.decode(from: #"{"secret":"the-secret-of-the-app","callback":\#(callback)}"#.utf8)
     }
 
-    @Test func aSubscriberHasTheAppsKeysUnlessItHasItsOwn() throws {
+    @Test func `a subscriber inherits the app's keys unless it has its own`() throws {
         let text = yaml("{ id: a, url: 'http://a' }, { id: b, client: b, token: { value: BBBBB }, mode: plain }")
         let subscribers = Directory(try Configuration(yaml: text)).subscribers
 
@@ -38,7 +38,7 @@ import Testing
         ("{ id: a, client: a }, { id: b, client: a }", "[1].client"),
         ("{ id: a, url: 'http://a', replies: true }, { id: b, url: 'http://b', replies: only }", "[1].replies"),
     ])
-    func aMistakeIsNamed(subscribers: String, place: String) {
+    func `an error is reported with its key path`(subscribers: String, place: String) {
         #expect(mistakes(yaml(subscribers)).map(\.keyPath) == ["apps[0].callback.subscribers" + place])
     }
 
@@ -48,7 +48,7 @@ import Testing
         ("http://10.0.0.1/", "subscriber-networks: [203.0.113.0/24]", false),
         ("http://203.0.113.7/", "subscriber-networks: [203.0.113.0/24]", true),
     ])
-    func theAPITakesOnlyAddressesInTheSubscriberNetworks(url: String, node: String, isAllowed: Bool) throws {
+    func `the API accepts only addresses in subscriber-networks`(url: String, node: String, isAllowed: Bool) throws {
         let directory = Directory(try Configuration(yaml: yaml("", node: node)))
         let settings = try setting(subscribers: #"{"id":"a","url":"\#(url)"}"#)
 
@@ -56,7 +56,7 @@ import Testing
         #expect(isAccepted == isAllowed)
     }
 
-    @Test func aBareNameKeepsASubscriberWithItsSecrets() throws {
+    @Test func `a patch that lists only a subscriber's id keeps it and its secrets`() throws {
         let before = try setting(subscribers: #"{"id":"a","client":"a","token":"BBBBB"},{"id":"b","client":"b"}"#)
         let after = before.patched(with: try setting(subscribers: #""a",{"id":"c","client":"c"}"#))
 

@@ -20,7 +20,7 @@ func read(
     return try Configuration(yaml: yaml, environment: environment, folder: folder)
 }
 
-/// The mistakes that `read` finds; none for a valid configuration.
+/// The errors that `read` finds, or an empty array for a valid configuration.
 func mistakes(_ yaml: String, _ variables: [String: String] = [:], in folder: String = ".") -> [Problem] {
     do {
         _ = try read(yaml, variables, in: folder)

@@ -5,7 +5,7 @@ import Testing
 
 /// The `WXKEEPER_…` variables, with a file and without one.
 @Suite struct VariableTests {
-    @Test func twoVariablesMakeASingleNode() throws {
+    @Test func `two variables are enough to configure a single node`() throws {
         let configuration = try Configuration(file: nil, environment: oneApp)
 
         #expect(configuration.cluster == nil)
@@ -20,7 +20,7 @@ import Testing
         ("XDG_STATE_HOME", "/x", "/x/wxkeeper"),
         ("STATE_DIRECTORY", "/var/lib/w:/other", "/var/lib/w"),
     ])
-    func theStateFolderFollowsTheSystemsVariables(name: String, value: String, state: String) throws {
+    func `the state folder follows the standard variables`(name: String, value: String, state: String) throws {
         var environment = oneApp
         environment[name] = value
 
@@ -30,19 +30,19 @@ import Testing
         #expect(configuration.warnings.isEmpty)
     }
 
-    @Test func aNodeWithAnAdminKeyNeedsNoApp() throws {
+    @Test func `a node with an admin key needs no app`() throws {
         let configuration = try Configuration(file: nil, environment: ["WXKEEPER_ADMIN_KEY": secret])
 
         #expect(configuration.apps.isEmpty)
     }
 
-    @Test func withoutAnyConfigurationTheVariablesAreNamed() {
+    @Test func `the error for an empty configuration names the required variables`() {
         let error = #expect(throws: ConfigurationError.self) { try Configuration(file: nil, environment: [:]) }
 
         #expect(error?.problems.map(\.source) == ["WXKEEPER_APPID", "WXKEEPER_APPSECRET"])
     }
 
-    @Test func variablesOverrideTheFile() throws {
+    @Test func `variables override the file`() throws {
         let yaml = """
             node: { id: a }
             apps: [{ appid: wx0, secret: { env: S } }, { appid: wx1, secret: { file: missing } }]
@@ -57,13 +57,13 @@ import Testing
         #expect(configuration.clients.map(\.permissions) == [[.observe]])
     }
 
-    @Test func aClientKeyAddsTheDefaultClient() throws {
+    @Test func `a client key adds the default client`() throws {
         let configuration = try read("", ["WXKEEPER_CLIENT_KEY": secret])
 
         #expect(configuration.clients == [Client(defaultKey: Secret(secret))])
     }
 
-    @Test func aVariableIsUnknownUnlessTheFileOrKubernetesUsesIt() throws {
+    @Test func `an unknown variable is a warning unless the file or Kubernetes uses it`() throws {
         let variables = ["WXKEEPER_REDIS_URL": "x", "WXKEEPER_SERVICE_HOST": "x", "WXKEEPER_MINE": "x"]
 
         let configuration = try read("node: { id: '${WXKEEPER_MINE}' }", variables)

@@ -2,7 +2,7 @@ import Localization
 import Testing
 
 @Suite struct LocalizedTests {
-    @Test func `a nested phrase appears in the language around it`() {
+    @Test func `a nested phrase uses the language of the outer one`() {
         let inner = Localized(en: "no answer", zh: "响应超时")
         let outer = Localized(en: "failed: \(inner)", zh: "失败：\(inner)")
 
@@ -24,26 +24,26 @@ import Testing
         #expect(phrase.text(in: .chinese) == chinese)
     }
 
-    @Test func `a string is cut after 300 bytes`() {
+    @Test func `an interpolated string is truncated to 300 bytes`() {
         let long = String(repeating: "x", count: 999)
 
         #expect(Localized(en: "[\(long)]", zh: "").text(in: .english) == "[\(long.prefix(300))]")
     }
 
-    @Test func `a string cannot start a new line or turn the text around`() {
+    @Test func `an interpolated string cannot inject line breaks or bidi overrides`() {
         let hostile = "a\nb\u{202E}<商城>"
 
         #expect(Localized(en: "\(hostile)", zh: "").text(in: .english) == "a b <商城>")
     }
 
-    @Test func `verbatim text stays whole`() {
+    @Test func `verbatim text is not truncated`() {
         let lines = String(repeating: "line\n", count: 100)
 
         #expect(Localized(en: "\(verbatim: lines)", zh: "").text(in: .english) == lines)
     }
 
     @Test(arguments: [("SET", "denied (SET)"), (nil, "denied")])
-    func `an optional value takes its punctuation with it`(command: String?, expected: String) {
+    func `a nil value omits its prefix and suffix`(command: String?, expected: String) {
         let phrase = Localized(en: "denied\(optional: command, prefix: " (", suffix: ")")", zh: "")
 
         #expect(phrase.text(in: .english) == expected)

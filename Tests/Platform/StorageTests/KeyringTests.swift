@@ -7,7 +7,7 @@ import Testing
     private let new = Keyring(Secret("new")).derived(for: "a")
     private let both = Keyring(Secret("new"), secondary: [Secret("old")]).derived(for: "a")
 
-    @Test func `purposes share no key`() {
+    @Test func `each purpose derives a different key`() {
         let other = Keyring(Secret("new")).derived(for: "b")
 
         #expect(other.decrypt(new.encrypt([1], context: "c"), context: "c") == nil)

@@ -53,7 +53,7 @@ private var later: ContinuousClock.Instant { .now + .seconds(60) }
         .body(#"{"access_token":"a","expires_in":0}"#),
         .body(#"{"errcode":-1,"access_token":"a","expires_in":7200}"#),
     ])
-    func `a call without a clear answer is unknown, and not sent again`(fault: SimulatedFault.Kind) async throws {
+    func `an ambiguous response is an unknown outcome and is not retried`(fault: SimulatedFault.Kind) async throws {
         try await SimulatorServer.run(apps: apps) { wechat in
             let api = try makeAPI(wechat.url, fallbacks: [wechat.url])
             wechat.arm(SimulatedFault(fault, endpoint: .token))
@@ -65,7 +65,7 @@ private var later: ContinuousClock.Instant { .now + .seconds(60) }
 
     // MARK: Deadlines and cancellation
 
-    @Test func `nothing leaves after the deadline`() async throws {
+    @Test func `nothing is sent after the deadline`() async throws {
         try await SimulatorServer.run(apps: apps) { wechat in
             let api = try makeAPI(wechat.url)
 
@@ -74,17 +74,17 @@ private var later: ContinuousClock.Instant { .now + .seconds(60) }
         }
     }
 
-    @Test func `the deadline ends a call that hangs`() async throws {
+    @Test func `a call that hangs times out at the deadline`() async throws {
         try await SimulatorServer.run(apps: apps) { wechat in
             let api = try makeAPI(wechat.url)
             wechat.arm(SimulatedFault(.hang, endpoint: .token))
 
-            // On a busy machine, the deadline may pass before the request has left.
+            // On a busy machine, the deadline may pass before the request is sent.
             #expect(await api.rotate(before: .now + .milliseconds(200)) != .issued)
         }
     }
 
-    @Test func `a call that is cancelled after it has left is unknown`() async throws {
+    @Test func `a call that is cancelled after it was sent has an unknown outcome`() async throws {
         try await SimulatorServer.run(apps: apps) { wechat in
             let api = try makeAPI(wechat.url)
             wechat.arm(SimulatedFault(.hang, endpoint: .token))
@@ -99,7 +99,7 @@ private var later: ContinuousClock.Instant { .now + .seconds(60) }
 
     // MARK: The route
 
-    @Test func `another domain is tried at once if nothing was sent, and next time after an error page`() async throws {
+    @Test func `a fallback is used immediately if nothing was sent, and on the next call after a 502`() async throws {
         try await SimulatorServer.run(apps: apps) { first in
             try await SimulatorServer.run(apps: apps) { second in
                 let api = try makeAPI(closedPort, fallbacks: [first.url, second.url])
@@ -142,28 +142,28 @@ private var later: ContinuousClock.Instant { .now + .seconds(60) }
         #expect(!outcome.contains("hunter22"))
     }
 
-    // MARK: Refusals
+    // MARK: Rejections
 
     @Test(arguments: [(40164, Rejection.Reaction.slowly), (40013, .stop), (-1, .backOff)])
-    func `a refusal says when to retry`(errcode: Int, reaction: Rejection.Reaction) async throws {
+    func `the errcode determines the retry policy`(errcode: Int, reaction: Rejection.Reaction) async throws {
         #expect(try await rejection(errcode: errcode, errmsg: "").reaction == reaction)
     }
 
-    @Test func `a refusal names the address that WeChat saw`() async throws {
+    @Test func `a rejection includes the address that WeChat saw`() async throws {
         let errmsg = "invalid ip 203.0.113.7 ipv6 ::ffff:203.0.113.7, not in whitelist"
         let text = try await rejection(errcode: 40164, errmsg: errmsg).failure.message.text()
 
         #expect(text.hasPrefix("the IP address 203.0.113.7 "))
     }
 
-    @Test func `a refusal quotes the errcode and the request id`() async throws {
+    @Test func `a rejection includes the errcode and the request id`() async throws {
         let errmsg = "invalid appsecret, rid: 6500aaaa-1111bbbb-2222cccc"
         let text = try await rejection(errcode: 40125, errmsg: errmsg).failure.message.text()
 
         #expect(text.contains("40125, rid 6500aaaa-1111bbbb-2222cccc"))
     }
 
-    @Test func `an unknown errcode comes with WeChat's words, but not with the secret`() async throws {
+    @Test func `an unknown errcode quotes WeChat's errmsg with the secret redacted`() async throws {
         let text = try await rejection(errcode: 12345, errmsg: "bad \(secret)").failure.message.text()
 
         #expect(text.contains("bad <redacted>"))
@@ -207,7 +207,7 @@ private var later: ContinuousClock.Instant { .now + .seconds(60) }
         }
     }
 
-    /// What becomes of a request for a token that WeChat answers with this error.
+    /// Fetches a token from a WeChat that responds with this error, and returns the rejection.
     private func rejection(errcode: Int, errmsg: String) async throws -> Rejection {
         try await SimulatorServer.run(apps: apps) { wechat in
             wechat.arm(SimulatedFault(.body(#"{"errcode":\#(errcode),"errmsg":"\#(errmsg)"}"#), endpoint: .token))
@@ -225,7 +225,7 @@ private var later: ContinuousClock.Instant { .now + .seconds(60) }
     }
 }
 
-/// A `CallOutcome` without what varies from call to call.
+/// A `CallOutcome` without the values that vary between calls.
 private enum Rotation: Equatable {
     case issued
     case refused

@@ -9,7 +9,7 @@ import TestSupport
 @testable import HTTPServer
 @testable import KeeperServer
 
-/// The server's pipeline for one connection, with the test in the place of the socket, the clock and the router.
+/// The server's pipeline for one connection, where the test controls the socket, the clock and the router.
 final class EmbeddedConnection {
     let channel = EmbeddedChannel()
     let socket = FakeSocket()
@@ -58,7 +58,7 @@ final class EmbeddedConnection {
         channel.embeddedEventLoop.advanceTime(by: time)
     }
 
-    // MARK: As the caller
+    // MARK: Client side
 
     /// Delivers the text in one read.
     func send(_ text: String) {
@@ -73,12 +73,12 @@ final class EmbeddedConnection {
         channel.read()
     }
 
-    /// The next response that has left, if there is one.
+    /// Removes and returns the next response that was written, if any.
     func takeReply(hasBody: Bool = true) -> Reply? {
         Reply.take(from: &socket.output, hasBody: hasBody)
     }
 
-    // MARK: As the router
+    // MARK: Router side
 
     /// Writes a whole response.
     func respond(_ body: String = "{}") {
@@ -103,7 +103,7 @@ final class EmbeddedConnection {
         channel.writeAndFlush(part, promise: nil)
     }
 
-    // MARK: As NIO
+    // MARK: Channel events
 
     func fire(_ event: some Sendable) {
         channel.pipeline.fireUserInboundEventTriggered(event)
@@ -116,7 +116,7 @@ final class EmbeddedConnection {
 }
 
 extension EmbeddedConnection {
-    /// Notes what reaches the router.
+    /// Records the requests that reach the router.
     final class FakeRouter: ChannelInboundHandler {
         typealias InboundIn = HTTPServerRequestPart
 

@@ -5,7 +5,7 @@ import Storage
 import TestSupport
 
 extension EventBroker {
-    /// A broker that can store nothing.
+    /// Creates a broker with no working storage.
     convenience init(directory: CurrentDirectory) {
         self.init(
             directory: directory,

@@ -12,24 +12,24 @@ import TestSupport
 
 @testable import KeeperCore
 
-/// A leader whose clock stands still; each credential starts as `token-ID`, with an hour left.
+/// A leader with a manual clock, whose credentials start as `token-ID` with an hour left.
 final class FakeNode: NodeAPI {
     struct State {
         var snapshot: Snapshot
         var now = Instant.seconds(100)
-        /// What `refresh` answers; if nil, it appends `-new` to a token that is still current.
+        /// The result of `refresh`, or nil to have it append `-new` to a token that is still current.
         var refreshAnswer: RefreshResponse?
         /// While this is true, `refresh` does not return.
         var isHoldingRefreshes = false
         var refreshRequests: [RefreshRequest] = []
         var stepDownOutcome = StepDownOutcome.noPeer
-        /// What another node answers when it is asked to step down; nil if it does not answer.
+        /// The leader's response to a forwarded step-down, or nil to simulate a timeout.
         var leadersOutcome: StepDownOutcome?
         var history = History()
         /// The clients that have forced a refresh.
         var operators: [String] = []
         var addressRejections: [AppID: FetchFailure] = [:]
-        /// The event loop on whose thread `state` was last read; nil for any other thread.
+        /// The event loop that last read `state`, or nil if it was read from another thread.
         var readersEventLoop: (any EventLoop)?
     }
 
@@ -102,7 +102,7 @@ final class FakeNode: NodeAPI {
         }
     }
 
-    /// Puts so many apps without a token in the place of the configured ones.
+    /// Replaces the configured apps with `count` apps that have no token.
     func replaceApps(count: Int) {
         let credentials = (0..<count).map { number in
             let id = CredentialID(AppID("app\(number)"))
@@ -111,7 +111,7 @@ final class FakeNode: NodeAPI {
         with { $0.snapshot = Snapshot(node: $0.snapshot.node, credentials: credentials) }
     }
 
-    /// From now on, every report is answered with the app's current token, which WeChat is said to accept.
+    /// Makes every later report return the app's current token, marked as still valid.
     func answerThatTokenIsStillValid(of id: String) {
         with { state in
             guard let credential = state.snapshot.credentials[CredentialID(parsing: id)]?.credential else { return }
@@ -133,7 +133,7 @@ final class FakeNode: NodeAPI {
         try await eventually("a refresh is requested") { !refreshRequests.isEmpty }
     }
 
-    // MARK: Provider
+    // MARK: NodeAPI
 
     var now: Instant { with { $0.now } }
     var snapshot: Snapshot { with { $0.snapshot } }

@@ -1,6 +1,6 @@
 import NIOCore
 
-/// What an `EmbeddedChannel` lacks of a socket: it can be full, close one side only, and tell whether it should read.
+/// Adds socket behaviour that `EmbeddedChannel` lacks: backpressure, half-closure and tracking of read requests.
 final class FakeSocket: ChannelOutboundHandler {
     typealias OutboundIn = ByteBuffer
 
@@ -9,10 +9,10 @@ final class FakeSocket: ChannelOutboundHandler {
         let promise: EventLoopPromise<Void>?
     }
 
-    /// What has left.
+    /// The bytes that have been sent.
     var output: ArraySlice<UInt8> = []
     var wantsInput = false
-    /// While this is true, nothing leaves.
+    /// While this is true, writes stay pending.
     var isFull = false {
         didSet { sendPendingWrites() }
     }

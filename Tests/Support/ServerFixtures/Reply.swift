@@ -7,9 +7,9 @@ struct Reply: Sendable {
     let headers: [String]
     var body = ""
 
-    /// Removes the first response from `bytes`; nil while it is incomplete.
+    /// Removes and returns the first response in `bytes`, or returns nil if it is incomplete.
     ///
-    /// A response without a `Content-Length` is taken to have no body.
+    /// A response without a `Content-Length` is assumed to have no body.
     static func take(from bytes: inout ArraySlice<UInt8>, hasBody: Bool = true) -> Reply? {
         guard let emptyLine = bytes.firstRange(of: Array("\r\n\r\n".utf8)) else { return nil }
         let head = bytes[..<emptyLine.lowerBound]

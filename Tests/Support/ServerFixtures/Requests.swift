@@ -1,6 +1,6 @@
 import FoundationEssentials
 
-/// The text of a request that begins with this method and target; a body gets its `Content-Length`.
+/// Builds a raw HTTP request, adding `Content-Length` if there is a body.
 func http(_ methodAndTarget: String, key: String? = nil, _ headers: [String] = [], body: String? = nil) -> String {
     var lines = ["\(methodAndTarget) HTTP/1.1", "Host: keeper"] + headers
     if let key {
@@ -12,7 +12,7 @@ func http(_ methodAndTarget: String, key: String? = nil, _ headers: [String] = [
     return lines.joined(separator: "\r\n") + "\r\n\r\n" + (body ?? "")
 }
 
-/// One chunk of a body; an empty one ends the body.
+/// Encodes one chunk of a body, or the final chunk if `data` is empty.
 func chunk(_ data: String) -> String {
     "\(String(data.utf8.count, radix: 16))\r\n\(data)\r\n"
 }
@@ -23,9 +23,9 @@ func basicAuthorization(_ user: String, _ password: String) -> String {
 
 /// Requests that many tests send.
 enum Requests {
-    /// The event loop answers it.
+    /// A request that is served on the event loop.
     static let read = http("GET /token", key: "shop-key")
-    /// The router answers it, once the provider has.
+    /// A request that goes through the router and waits for the node.
     static let report = http("POST /token/refresh", key: "shop-key", body: #"{"access_token":"old"}"#)
     static let chunked = "Transfer-Encoding: chunked"
 }

@@ -2,18 +2,18 @@ import NIOCore
 import NIOPosix
 import Synchronization
 
-/// A server in WeChat's place that answers each request with raw text, and then closes the connection.
+/// A fake WeChat server that responds to each request with raw text, and then closes the connection.
 final class ScriptedWeChat: ChannelInboundHandler, Sendable {
     typealias InboundIn = ByteBuffer
     typealias Script = @Sendable (_ target: String) -> String
 
-    /// Answers every call with an empty object.
+    /// Responds to every call with an empty object.
     static let success: Script = { _ in "HTTP/1.1 200 OK\r\n\r\n{}" }
 
     private let script: Script
     private let receivedTargets = Mutex<[String]>([])
     private let received = Mutex("")
-    /// While there is one, responses wait for it.
+    /// If set, responses are held until this promise completes.
     private let gate = Mutex<EventLoopPromise<Void>?>(nil)
 
     init(_ script: @escaping Script) {
@@ -47,7 +47,7 @@ final class ScriptedWeChat: ChannelInboundHandler, Sendable {
         gate.withLock { $0 }?.succeed()
     }
 
-    /// Takes every read with two spaces for the start of a request, so the tests' bodies must have none.
+    /// Treats any read that contains two spaces as a new request, so request bodies must not contain spaces.
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         let text = String(buffer: Self.unwrapInboundIn(data))
         received.withLock { $0 += text }

@@ -21,7 +21,7 @@ enum TestConfiguration {
 
         """
 
-    /// The same, with a node that trusts no proxy at the tests' own address.
+    /// Like `apps`, but the node does not trust 127.0.0.1 as a proxy.
     static let appsWithoutTrustedProxy = apps.replacing("127.0.0.1", with: "10.0.0.2")
 
     /// The apps and the usual clients; more clients may follow.
@@ -33,7 +33,7 @@ enum TestConfiguration {
         client("watcher", "apps: all, can: [observe]"),
     ].joined()
 
-    /// An address of WeChat at which nothing listens.
+    /// A `wechat` section that points to a closed port.
     static let unreachableWeChat = "wechat: { base-url: 'http://127.0.0.1:1' }"
 
     static func standard(with certificate: Certificate) -> String {

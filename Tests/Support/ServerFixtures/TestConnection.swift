@@ -6,14 +6,14 @@ import NIOSSL
 import Synchronization
 import TestSupport
 
-/// A caller's end of a real connection, which closes when it is dropped.
+/// The client side of a real connection, which closes on deinit.
 final class TestConnection: Sendable {
     enum Manner {
         /// Reads everything, and closes when the server does.
         case usual
-        /// Goes on sending after the server has closed its side, and has little room in the kernel for that.
+        /// Keeps sending after the server half-closes, with a small send buffer.
         case uploading
-        /// Reads nothing unless it is told to, and has little room in the kernel for responses.
+        /// Reads only on demand, with a small receive buffer.
         case notReading
     }
 
@@ -21,7 +21,7 @@ final class TestConnection: Sendable {
     private let inbox = Inbox()
 
     /// - Parameters:
-    ///   - certificate: the path of the server's; nil for plain HTTP.
+    ///   - certificate: the path of the server's certificate, or nil for plain HTTP.
     ///   - address: one of the loopback addresses.
     init(port: Int, trusting certificate: String?, manner: Manner = .usual, from address: String? = nil) async throws {
         var bootstrap = ClientBootstrap(group: .singletonMultiThreadedEventLoopGroup).connectTimeout(.seconds(60))
@@ -61,16 +61,16 @@ final class TestConnection: Sendable {
     }
 
     var isOpen: Bool { channel.isActive }
-    /// Whether the connection has failed, rather than ended in the usual way.
+    /// Whether the connection ended with an error instead of closing cleanly.
     var hasFailed: Bool { inbox.hasFailed.load(ordering: .relaxed) }
-    /// What has been received, and not been returned as a `Reply`.
+    /// The received text that has not yet been returned as a `Reply`.
     var unreadText: String { inbox.bytes.withLock { String(utf8: $0) } }
 
     func write(_ text: String) {
         channel.writeAndFlush(ByteBuffer(string: text), promise: nil)
     }
 
-    /// Returns when the kernel has taken all of it; throws if the pipe breaks.
+    /// Waits until all of the text is written to the socket, and throws on a broken pipe.
     func writeAll(_ text: String) async throws {
         try await channel.writeAndFlush(ByteBuffer(string: text))
     }
@@ -82,7 +82,7 @@ final class TestConnection: Sendable {
         return first.status == 100 ? try await reply() : first
     }
 
-    /// The next response; throws if the connection ends first.
+    /// Returns the next response, or throws if the connection closes first.
     func reply(hasBody: Bool = true) async throws -> Reply {
         guard let reply = try await replyUnlessClosed(hasBody: hasBody) else {
             throw LabError("the connection ended without a response")
@@ -90,11 +90,11 @@ final class TestConnection: Sendable {
         return reply
     }
 
-    /// The next response; nil if the connection ends first.
+    /// Returns the next response, or nil if the connection closes first.
     func replyUnlessClosed(hasBody: Bool = true) async throws -> Reply? {
         var reply: Reply?
         try await eventually("a response arrives", every: .milliseconds(2)) {
-            // This comes first, or the last bytes could arrive between the two looks.
+            // Check this before the buffer, or we could miss bytes that arrive just before the close.
             let wasClosed = !isOpen
             reply = inbox.bytes.withLock { Reply.take(from: &$0, hasBody: hasBody) }
             return reply != nil || wasClosed

@@ -10,7 +10,7 @@ extension TestServer {
         return try JSON.decode(from: reply.body.utf8, snakeCase: true)
     }
 
-    /// Pretends that WeChat has refused the last fetch of a credential for this node's address.
+    /// Simulates a fetch that failed because WeChat rejected this node's address.
     func failFetch(of id: String, losingToken: Bool, address: String = "203.0.113.7") {
         var error = WeChatError(.addressRejected, errcode: 40_164, app: AppID(id))
         error.address = Excerpt(address)

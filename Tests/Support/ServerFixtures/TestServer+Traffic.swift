@@ -30,7 +30,7 @@ extension TestServer {
         }
     }
 
-    /// Waits until the call log has at least that many calls, and returns it.
+    /// Waits until the call log has at least `count` calls, and returns it.
     func calls(atLeast count: Int, _ query: String = "", headers: [String] = []) async throws -> CallsDocument {
         var document: CallsDocument?
         try await eventually("the log has \(count) calls", every: .milliseconds(200)) {
@@ -42,7 +42,7 @@ extension TestServer {
         return document!
     }
 
-    /// Waits until today's usage has at least that many requests, and returns it.
+    /// Waits until today's usage has at least `count` requests, and returns it.
     func usage(atLeast count: Int, _ query: String = "") async throws -> UsageDocument {
         var document: UsageDocument?
         try await eventually("the usage has \(count) requests", every: .milliseconds(200)) {

@@ -12,7 +12,7 @@ import WeChatSimulator
 @testable import HTTPServer
 @testable import KeeperServer
 
-/// Nodes with something in WeChat's place; `clients` are added to the standard ones.
+/// Servers with a fake WeChat upstream, where `clients` are added to the standard clients.
 extension TestServer {
     /// The simulator knows `wx1` and `wxK`, but not the node's tokens.
     static func withSimulator(
@@ -27,7 +27,7 @@ extension TestServer {
         }
     }
 
-    /// Like `withSimulator`, but the node has a token of `wx1` that the simulator accepts; fetching it is one call.
+    /// Like `withSimulator`, but first makes one call to give the node a valid token for `wx1`.
     static func withSimulatorAndToken(_ body: (TestServer, SimulatorServer) async throws -> Void) async throws {
         try await withSimulator(clients: TestConfiguration.gatewayClients) { node, wechat in
             let configuration = node.server.resources.directory.value.configuration
@@ -52,7 +52,7 @@ extension TestServer {
         }
     }
 
-    /// WeChat as a server that sends `response` on every new connection, and never reads or closes.
+    /// Runs `body` with an upstream that sends `response` on every new connection, and never reads or closes.
     static func withDeafWeChat(
         sending response: String,
         fallback: String = "http://127.0.0.1:1",
@@ -75,7 +75,7 @@ extension TestServer {
         try await with(yaml(clients: TestConfiguration.gatewayClients, wechat: urls), limits: limits, body)
     }
 
-    /// WeChat as a real web server with TLS, which answers `reached PATH QUERY` with the path as it understands it.
+    /// Runs `body` with nginx as a TLS upstream, which responds with `reached PATH QUERY` using the normalized path.
     static func withNginx(keepAlive: String, _ body: (TestServer, _ nginxPort: Int) async throws -> Void) async throws {
         try await Sandbox.with { sandbox in
             let port = try sandbox.port()
@@ -117,7 +117,7 @@ extension TestServer {
     }
 }
 
-/// Calls of the client `bot`.
+/// Gateway calls made as the client `bot`.
 extension TestServer {
     static let messageTarget = "/cgi-bin/message/custom/send?access_token=bot-key"
 
@@ -135,7 +135,7 @@ extension TestServer {
         CurlRequest(try HTTPURL(url + target), headers: ["Authorization": "Bearer bot-key"])
     }
 
-    /// Returns the body of the response, in which the simulator puts the hash of the file.
+    /// Uploads a file and returns the response body, which contains the file's hash.
     func upload(_ file: [UInt8], isChunked: Bool) async throws -> String {
         var request = try curlRequest("/cgi-bin/media/upload?type=file&sha256=1")
         request.method = "POST"

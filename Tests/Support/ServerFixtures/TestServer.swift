@@ -52,7 +52,7 @@ struct TestServer: Sendable {
         try await withThrowingTaskGroup { group in
             group.addTask { try await services.run() }
             guard let port = await ports.stream.first(where: { _ in true }) else {
-                // This throws the reason why the server did not start.
+                // Rethrow the error that kept the server from starting.
                 return try await group.waitForAll()
             }
             try await body(TestServer(server: server, provider: provider, log: log, port: port, services: services))
@@ -119,7 +119,7 @@ struct TestServer: Sendable {
 }
 
 extension ConnectionLimits {
-    /// The usual limits, with room for only so many connections.
+    /// The default limits, with at most `count` connections.
     static func connections(_ count: Int) -> ConnectionLimits {
         var limits = ConnectionLimits()
         limits.count = count

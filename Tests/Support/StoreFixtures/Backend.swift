@@ -2,7 +2,7 @@ import Foundation
 import KeeperStore
 import TestSupport
 
-/// A kind of store; the raw value of a server is the name of its program.
+/// A store implementation, whose raw value is the server's executable if it has one.
 enum Backend: String {
     case file
     case redis = "redis-server"

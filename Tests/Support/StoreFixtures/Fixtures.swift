@@ -3,7 +3,7 @@ import Testing
 
 @testable import KeeperCore
 
-/// The suites take turns, because all stores of a process share one thread and have one second to connect.
+/// These suites run serially, because all stores in a process share one thread and have a one-second connect timeout.
 @Suite(.serialized) enum StoreTests {}
 
 let secret = Secret("cluster-secret-0123456789")
@@ -42,6 +42,6 @@ func refused(_ reason: StoreRejection.RedisReason, command: String? = nil) -> St
 }
 
 extension ContinuousClock.Instant {
-    /// A deadline that only a fault reaches.
+    /// A deadline generous enough to expire only on a real failure.
     static var soon: Self { .now + .seconds(20) }
 }

@@ -30,7 +30,7 @@ func withStore(
     }
 }
 
-/// Runs `body` with a store on a server of its own.
+/// Runs `body` with a store backed by a new Redis server.
 func withRedis(
     _ arguments: [String] = [],
     program: String = "redis-server",
@@ -74,7 +74,7 @@ extension RedisStore {
 extension RedisServer {
     var endpoint: RedisEndpoint { RedisEndpoint(host: "127.0.0.1", port: port) }
 
-    /// Sends a command as somebody else, on a connection of its own.
+    /// Sends a command on a new connection, bypassing the store.
     @discardableResult
     func send(_ command: RedisCommand) async throws -> RedisReply {
         let connection = try await RedisConnector(tls: nil).connect(to: endpoint)

@@ -52,7 +52,7 @@ extension Store {
         return try await perform(.begin(begin), before: deadline)
     }
 
-    /// Whether a hint is waiting, or comes soon.
+    /// Waits for the next hint, and returns false on timeout.
     func nextHint() async -> Bool {
         await withTaskGroup(of: Bool.self) { group in
             group.addTask { await hints.contains { true } }

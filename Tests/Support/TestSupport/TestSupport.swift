@@ -1,12 +1,12 @@
 @_exported public import ClusterLab
 import FoundationEssentials
 
-/// Whether `WXKEEPER_LONG` asks for the tests that take minutes.
+/// Whether `WXKEEPER_LONG` is set, which enables the tests that take minutes.
 package let isLongRun = ProcessInfo.processInfo.environment["WXKEEPER_LONG"] != nil
 
-/// Whether `WXKEEPER_BENCHMARK` asks for the suites that limit time, CPU or memory, as `make bench` does.
+/// Whether `WXKEEPER_BENCHMARK` is set, which enables the suites that limit time, CPU or memory.
 ///
-/// It finds them by name, so end such a suite's name in `ScaleTests`, `SpeedTests` or `CostTests`.
+/// `make bench` selects these suites by name, which must end in `ScaleTests`, `SpeedTests` or `CostTests`.
 package let isBenchmarkRun = ProcessInfo.processInfo.environment["WXKEEPER_BENCHMARK"] != nil
 
 /// Whether nginx is installed, which the demo does not need.
@@ -32,7 +32,7 @@ package func canUnshare() async -> Bool {
     return result?.ending == .exited(0)
 }
 
-/// Runs `body` with a server of its own, started with the given command-line arguments.
+/// Runs `body` with a new Redis server, started with the given command-line arguments.
 package func withRedisServer<Value>(
     _ arguments: [String] = [],
     program: String = "redis-server",

@@ -3,17 +3,17 @@ import KeeperStore
 import Synchronization
 import Threads
 
-/// One node's way to the shared store; it records what passes, and fails on demand.
+/// Wraps the shared store for one node, recording its commands and injecting failures.
 final class SpyStore: Store {
     struct State {
         var isDown = false
-        /// The next append is carried out, but times out all the same.
+        /// Makes the next append time out after it has been applied.
         var failsNextAppend = false
         var failsNextMirror = false
         /// Reads of the history do not return while this is set.
         var holdsHistoryReads = false
         var historyReads = 0
-        /// Runs when the node has announced a call, before the store hears of it.
+        /// Runs just before a `begin` command reaches the store.
         var onAnnouncement: (@Sendable () async -> Void)?
         /// The results of announced calls.
         var storedCredentials: [Credential] = []

@@ -55,7 +55,7 @@ final class TestCluster {
         let sections = "node: { id: \(name) }\nwechat: { base-url: '\(weChat.url)' }\n"
         var configuration = try makeConfiguration(sections + yaml)
         configuration.apps = apps
-        // The lease and the calls last so long that a slow machine does not make them time out.
+        // Use a long TTL and call timeout, so that neither expires on a slow machine.
         configuration.schedule = Schedule(ttl: .seconds(60), callTimeout: callTimeout, overlap: overlap)
 
         let spy = SpyStore(store, hints: hints)

@@ -23,7 +23,7 @@ struct TestNode {
     var status: NodeStatus { service.snapshot.status(at: service.now) }
     var alarmKinds: [ClusterAlarm.Kind] { service.diagnosis.alarms.compactMap { ClusterAlarm.Kind(rawValue: $0.kind) } }
 
-    /// What the node serves right now.
+    /// The credential that the node currently serves.
     func credential(_ id: CredentialID = shopToken) -> Credential? {
         guard case .token(let reading) = service.read(id) else { return nil }
         return reading.credential
@@ -41,7 +41,7 @@ struct TestNode {
         return try await service.history(of: nil, limit: 50)
     }
 
-    /// Revokes the token and reports it until the node has another; a recent verdict may answer the first reports.
+    /// Revokes the token and reports it until it is replaced, since early reports may hit a cached probe result.
     func replaceToken(at weChat: SimulatorServer) async throws -> Replacement {
         let old = try await waitForCredential()
         weChat.revoke(shop.rawValue)

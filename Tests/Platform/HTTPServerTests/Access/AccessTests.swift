@@ -7,7 +7,7 @@ import Testing
 @testable import KeeperServer
 @testable import ServerFixtures
 
-/// Keys, rights and addresses on our own paths.
+/// Authentication, permissions and address restrictions on the native API.
 @Suite struct AccessTests {
     private struct Attempt {
         let status: Int
@@ -22,7 +22,7 @@ import Testing
     private let operatorLogin = basicAuthorization("admin", "admin-key")
     private let refreshBody = #"{"appid":"wx1"}"#
 
-    @Test func `each request on a connection is judged by its own key`() async throws {
+    @Test func `each request on a connection is authorized separately`() async throws {
         let attempts = [
             Attempt(401, "/token?appid=wx1", key: nil),
             Attempt(401, "/token?appid=wx1", key: "shop-kez"),
@@ -36,7 +36,7 @@ import Testing
             Attempt(400, "/token", key: "admin-key"),
             Attempt(404, "/token?appid=none", key: "admin-key"),
             Attempt(404, "/token?appid=wx1%23jsapi", key: "admin-key"),
-            // Swift's == takes the Kelvin sign for a K.
+            // Swift's == treats the Kelvin sign as equal to K.
             Attempt(404, "/token?appid=wx%E2%84%AA", key: "admin-key"),
             Attempt(200, "/token?appid=wxK", key: "admin-key"),
             Attempt(404, "//status", key: "admin-key"),
@@ -59,7 +59,7 @@ import Testing
         }
     }
 
-    @Test func `Basic needs the name of the key's own client`() async throws {
+    @Test func `Basic authentication requires the client's id as the user name`() async throws {
         try await TestServer.with { node in
             let accepted = try await node.get("/token", headers: [basicAuthorization("shop", "shop-key")])
             #expect(accepted.status == 200)
@@ -73,7 +73,7 @@ import Testing
     @Test(arguments: [
         "Sec-Fetch-Site: same-site", "Origin: null", "Origin: http://évil", "Referer: http://evil/keeper",
     ])
-    func `another site can link to the page, but not use the browser's password`(mark: String) async throws {
+    func `a cross-site request can open the console but not use cached credentials`(mark: String) async throws {
         let headers = [operatorLogin, mark]
         try await TestServer.with { node throws in
             #expect(try await node.get("/", headers: headers).status == 200)
@@ -83,7 +83,7 @@ import Testing
     }
 
     @Test(arguments: [("Origin: http://keeper", 200), ("Content-Type: text/plain", 403)])
-    func `our own page can operate, but not a form that hides where it is`(header: String, status: Int) async throws {
+    func `a same-origin POST is allowed, but not a form without an origin`(header: String, status: Int) async throws {
         try await TestServer.with { node in
             let reply = try await node.post("/operate/refresh", refreshBody, headers: [operatorLogin, header])
             #expect(reply.status == status)
@@ -91,7 +91,7 @@ import Testing
     }
 
     @Test(arguments: [true, false])
-    func `a client's from believes only trusted proxies`(isProxyTrusted: Bool) async throws {
+    func `X-Forwarded-For is honoured only from trusted proxies`(isProxyTrusted: Bool) async throws {
         let isNearByHops = [
             "10.1.2.3": true,
             "10.9.9.9, 10.1.2.3:4711, 127.0.0.1": true,

@@ -21,14 +21,14 @@ import Testing
         #expect(admittedCount(of: .calls, after: .zero) == 1000, "by default, calls have no limit")
     }
 
-    @Test func `after its burst a client gets its rate, and saves up no more than another burst`() {
+    @Test func `the allowance refills at the configured rate, up to the burst size`() {
         _ = admittedCount(of: .reads, after: .zero)
         #expect(limiter.tryToAdmit(client, .reads, at: start) == .refused(retryAfter: .milliseconds(100)))
         #expect(admittedCount(of: .reads, after: .milliseconds(300)) == 3)
         #expect(admittedCount(of: .reads, after: .seconds(3600)) == 10)
     }
 
-    @Test func `the limit on reads counts every way to a token`() async throws {
+    @Test func `the read limit applies to every token endpoint`() async throws {
         let form = "grant_type=client_credential&appid=wx1&secret=slow-key"
         let json = #"{"grant_type":"client_credential","appid":"wx1","secret":"slow-key"}"#
         let ownRequests = [
@@ -56,7 +56,7 @@ import Testing
         }
     }
 
-    /// How many of 1000 requests at one moment are admitted.
+    /// Returns how many of 1000 simultaneous requests are admitted.
     private func admittedCount(of kind: RateLimiter.Kind, after time: Duration) -> Int {
         (0..<1000).count { _ in limiter.tryToAdmit(client, kind, at: start + time) == .admitted }
     }

@@ -22,7 +22,7 @@ import Testing
         ("/sns/jscode2session", form + "&js_code=c", 40001),
         ("/cgi-bin/message/custom/send?access_token=bot-key", "{}", 40001),
     ])
-    func `a body that arrives after the revocation achieves nothing`(
+    func `a request is rejected if its key is revoked before the body arrives`(
         target: String,
         body: String,
         errcode: Int
@@ -33,7 +33,7 @@ import Testing
             node.changeClients { $0.keys = [] }
             let reply = try await connection.ask(chunk(body) + chunk(""))
 
-            // On a busy machine the revocation may precede the router, and an unknown `secret` has its own errcode.
+            // On a busy machine the key may be revoked before routing, and an unknown `secret` gets 40125.
             #expect([errcode, 40125].contains(reply.errcode))
             #expect(node.provider.refreshRequests.isEmpty)
             #expect(wechat.targets.isEmpty)
@@ -41,7 +41,7 @@ import Testing
     }
 
     @Test(arguments: ["rights", "apps", "from"])
-    func `a permission that is withdrawn before the body arrives no longer counts`(setting: String) async throws {
+    func `a request is rejected if it loses access before the body arrives`(setting: String) async throws {
         try await TestServer.withScriptedWeChat(clients: Self.clients) { node, _ in
             let connection = try await node.begin("/token/refresh")
 
@@ -60,7 +60,7 @@ import Testing
         }
     }
 
-    @Test func `a change that takes nothing away does not disturb a request`() async throws {
+    @Test func `widening a client's access does not affect a request in flight`() async throws {
         try await TestServer.withScriptedWeChat(clients: Self.clients) { node, _ in
             let connection = try await node.begin("/token/refresh")
 
@@ -85,13 +85,13 @@ import Testing
 }
 
 extension TestServer {
-    /// Sends the head of a POST, and returns when the router has had its turn at it.
+    /// Sends the head of a POST, and waits until the router has seen it.
     fileprivate func begin(_ target: String) async throws -> TestConnection {
         let connection = try await connect()
         let headers = [Requests.chunked, "Content-Type: application/json", "Expect: 100-continue"]
         connection.write(http("POST \(target)", key: "late-key", headers))
         try #require(await connection.reply().status == 100)
-        // The invitation may come from the event loop, before the router has seen the head.
+        // The event loop may send 100 Continue before the router has seen the head.
         _ = try await get("/livez")
         return connection
     }

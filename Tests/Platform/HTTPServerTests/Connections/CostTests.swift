@@ -6,14 +6,14 @@ import Testing
 
 @testable import ServerFixtures
 
-/// No shape of request lets a caller without a key buy much more CPU per byte than a stream of wrong keys does.
+/// No unauthenticated request costs much more CPU per byte than a stream of requests with wrong keys.
 @Suite(.enabled(if: isBenchmarkRun)) struct CostTests {
     private static let maxCostRatio = 9.0
     /// Swift must reorder these two combining marks whenever it compares them.
     private static let marks = "\u{301}\u{316}"
     private static let login = "POST /cgi-bin/token"
 
-    /// It runs in a process of its own, so that other tests add nothing to the CPU time.
+    /// Runs in a separate process, so that other tests do not add to the CPU time.
     @Test func `hostile requests cost about as much per byte as plain ones`() async {
         await #expect(processExitsWith: .success) {
             try await TestServer.with { node in
@@ -23,7 +23,7 @@ import Testing
     }
 
     private static func checkCosts(at node: TestServer) async throws {
-        // The first request pays for what is set up lazily.
+        // Warm up, since the first request triggers lazy initialization.
         _ = try await node.get("/token")
         let wrongKeys = String(repeating: http("GET /token", key: fill(64, with: "k")), count: 50)
         let costOfWrongKeys = try await cost(of: wrongKeys, at: node)
@@ -37,7 +37,7 @@ import Testing
             }
             let limit = maxCostRatio * baseline
 
-            // Noise only ever adds time, so one cheap run is proof enough.
+            // Noise can only add time, so one run under the limit is enough.
             var lowestCost = Double.infinity
             for _ in 0..<10 where lowestCost > limit {
                 lowestCost = min(lowestCost, try await cost(of: request, at: node))

@@ -8,9 +8,9 @@ import Testing
 @testable import KeeperServer
 @testable import ServerFixtures
 
-/// Whose connections are closed when there are too many.
+/// Which connections are closed at the connection limit.
 @Suite struct EvictionTests {
-    @Test func `calls in flight are never evicted and arrive once, while refused uploads pile up`() async throws {
+    @Test func `calls in flight are neither evicted nor repeated while rejected uploads pile up`() async throws {
         try await TestServer.withScriptedWeChat(limits: .connections(8)) { node, wechat in
             wechat.holdResponses()
             let calls = try await node.connect(times: 6)
@@ -37,9 +37,9 @@ import Testing
         }
     }
 
-    @Test func `others are served although one client and a flood of bare connects take all room`() async throws {
+    @Test func `other clients are served while one client and a connection flood fill the table`() async throws {
         try await TestServer.with(limits: .connections(32)) { node in
-            // These two are the oldest, and so the first that a simpler rule would close.
+            // These two are the oldest, so a plain LRU policy would close them first.
             let modestClient = try await node.connect()
             #expect(try await modestClient.ask(Requests.read).status == 200)
             let strangerFromElsewhere = try await node.connect(from: "127.0.0.2")
@@ -63,7 +63,7 @@ import Testing
     }
 
     @Test(arguments: ["", "GET /", http("POST /cgi-bin/token", ["Content-Length: 4000"])])
-    func `strangers make room for a client`(unfinishedRequest: String) async throws {
+    func `unauthenticated connections are evicted before a client's`(unfinishedRequest: String) async throws {
         try await TestServer.with(limits: .connections(16)) { node in
             let client = try await node.connect()
             #expect(try await client.ask(Requests.read).status == 200)
@@ -74,14 +74,14 @@ import Testing
                 stranger.write(unfinishedRequest)
                 strangers.append(stranger)
             }
-            try await eventually("strangers are evicted") { strangers.count(where: \.isOpen) < 16 }
+            try await eventually("the flood is evicted") { strangers.count(where: \.isOpen) < 16 }
 
             #expect(try await client.ask(Requests.read).status == 200)
             #expect(try await node.get("/livez").status == 200)
         }
     }
 
-    @Test func `a client's new connection takes the place of its oldest`() async throws {
+    @Test func `a client's new connection evicts its oldest`() async throws {
         try await TestServer.with(limits: .connections(4)) { node in
             var connections: [TestConnection] = []
             for _ in 0..<20 {
@@ -93,7 +93,7 @@ import Testing
         }
     }
 
-    @Test func `among strangers with one connection each, the newest stay`() throws {
+    @Test func `the oldest unauthenticated connections are evicted if each address has one`() throws {
         let loop = EmbeddedEventLoop()
         let table = ConnectionTable(limit: 16)
         var channels: [EmbeddedChannel] = []
@@ -112,7 +112,7 @@ import Testing
     }
 
     @Test(arguments: [(65_536, 128), (1024, 26), (16, 1)])
-    func `one turn accepts a sixteenth of the limit, and at most 128`(descriptors: Int, accepted: Int) {
+    func `an accept batch is a sixteenth of the limit, and at most 128`(descriptors: Int, accepted: Int) {
         #expect(ConnectionLimits(ResourceBudget(descriptors: descriptors)).acceptsPerTurn == accepted)
     }
 
@@ -142,7 +142,7 @@ import Testing
         }
     }
 
-    @Test func `a call that was answered before the end of its upload gives up its slot and its protection`() throws {
+    @Test func `an early response to an upload releases its slot and allows eviction`() throws {
         let slots = Slots(total: 1, perHolder: 1)
         try EmbeddedConnection.with { caller in
             caller.send(http("POST /cgi-bin/media/upload", ["Content-Length: 1000000"]))

@@ -5,11 +5,11 @@ import Testing
 
 @testable import ServerFixtures
 
-/// What reaches the router of a request, and the caller of a response.
+/// HTTP message framing between the client and the router.
 @Suite struct FramingTests {
     private let chunkedUpload = http("POST /cgi-bin/media/upload", [Requests.chunked])
 
-    @Test func `an offer to upgrade, as Java makes it, is answered and told to use a new connection`() throws {
+    @Test func `a request with Java's h2c upgrade is served, and the connection is closed`() throws {
         try EmbeddedConnection.with { caller in
             let offer = ["Connection: Upgrade, HTTP2-Settings", "Upgrade: h2c", "HTTP2-Settings: AAEAAEAA"]
             caller.send(http("GET /token", key: "shop-key", offer))
@@ -21,9 +21,9 @@ import Testing
         }
     }
 
-    /// With an offer to upgrade, the decoder ends a request at its head unless it knows the framing of the body.
+    /// The decoder ends an upgrade request at its head unless it recognizes the framing of the body.
     @Test(arguments: [[], ["Connection: upgrade", "Upgrade: h2c"]])
-    func `however the framing is spelled, the router gets the whole body or no complete request`(
+    func `no variant of a framing header gives the router a complete request with a partial body`(
         offer: [String]
     ) throws {
         let encodings = [
@@ -63,7 +63,7 @@ import Testing
         return headers
     }
 
-    @Test func `raw Chinese is escaped in the target and kept in the body, wherever a read ends`() throws {
+    @Test func `raw Chinese is escaped in the target and kept in the body, wherever the input is split`() throws {
         let request = Array(http("POST /cgi-bin/echo?name=商城", body: "你好\n世界").utf8)
         try EmbeddedConnection.with { caller in
             for split in 1..<request.count {
@@ -77,7 +77,7 @@ import Testing
         }
     }
 
-    @Test func `chunks of line ends reach the router unchanged, and once for each read`() throws {
+    @Test func `chunks of CRLFs reach the router unchanged, coalesced per read`() throws {
         try EmbeddedConnection.with { caller in
             caller.send(chunkedUpload)
             for _ in 0..<10 {
@@ -88,11 +88,11 @@ import Testing
         }
     }
 
-    @Test func `the rest of a refused upload is read, and not even decoded`() throws {
+    @Test func `the rest of a rejected upload is discarded without being decoded`() throws {
         try EmbeddedConnection.with { caller in
             caller.send(chunkedUpload)
             caller.respond()
-            // The decoder would fail on the first, and take the second for a reason to close.
+            // If these were decoded, the first would fail and the second would close the connection.
             caller.send("no chunk\r\n")
             caller.send(chunk("\r\n"))
 
@@ -102,7 +102,7 @@ import Testing
         }
     }
 
-    @Test func `a body that the caller breaks off reaches the router as an error`() throws {
+    @Test func `a truncated body reaches the router as an error`() throws {
         try EmbeddedConnection.with { caller in
             caller.send(chunkedUpload + chunk("half"))
             caller.fire(ChannelEvent.inputClosed)
@@ -112,7 +112,7 @@ import Testing
         }
     }
 
-    @Test func `the router's late response to a request that has been refused is dropped`() throws {
+    @Test func `the router's late response to a rejected request is dropped`() throws {
         try EmbeddedConnection.with { caller in
             caller.send(chunkedUpload + "no chunk\r\n")
             caller.respond()
@@ -122,7 +122,7 @@ import Testing
         }
     }
 
-    @Test func `a response to HEAD is followed by nothing, even if its length is unknown`() throws {
+    @Test func `a response to HEAD has no body, even if its length is unknown`() throws {
         try EmbeddedConnection.with { caller in
             caller.send(http("HEAD /cgi-bin/media/get"))
             caller.beginResponse()
@@ -135,7 +135,7 @@ import Testing
     }
 
     @Test(arguments: [(10, 100), (1_000_000, 401)])
-    func `only a small body is invited without a key`(length: Int, status: Int) async throws {
+    func `without a key, only a small body gets 100 Continue`(length: Int, status: Int) async throws {
         try await TestServer.with { node in
             let connection = try await node.connect()
             connection.write(http("POST /token/refresh", ["Expect: 100-Continue", "Content-Length: \(length)"]))
@@ -143,7 +143,7 @@ import Testing
         }
     }
 
-    @Test func `the gateway invites a large upload of a client, and refuses a stranger's unseen`() async throws {
+    @Test func `the gateway sends 100 Continue for a large upload only if the key is valid`() async throws {
         let file = String(repeating: "x", count: 300_000)
         let upload = "POST /cgi-bin/media/upload?type=file&sha256=1&access_token="
         let headers = ["Expect: 100-continue", "Content-Length: \(file.utf8.count)"]
@@ -160,7 +160,7 @@ import Testing
     }
 
     @Test(arguments: [true, false])
-    func `an HTTP 1.0 caller gets a download without chunks, and sees if it breaks off`(isWhole: Bool) async throws {
+    func `an HTTP 1.0 client gets an unchunked download and can detect truncation`(isWhole: Bool) async throws {
         let file = String(repeating: "x", count: 1 << 20)
         let response = "HTTP/1.1 200 OK\r\n\(Requests.chunked)\r\n\r\n" + chunk(file) + (isWhole ? chunk("") : "")
         try await TestServer.withScriptedWeChat(answering: { _ in response }) { node, _ in

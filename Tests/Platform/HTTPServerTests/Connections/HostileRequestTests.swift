@@ -4,7 +4,7 @@ import Testing
 
 @testable import ServerFixtures
 
-/// Odd and hostile requests on real sockets: none may be taken for two, or swallow the one behind it.
+/// Request smuggling over real sockets: no request may be parsed as two, or consume the next one.
 @Suite struct HostileRequestTests {
     private struct Sample {
         let request: String
@@ -44,7 +44,7 @@ import Testing
     ]
 
     private static let endingTheConnection: [Sample] = [
-        // The request says that it is the last.
+        // The request ends keep-alive.
         Sample(200, http(login, upgrade, body: Requests.read)),
         Sample(200, http("GET /token", key: "shop-key", upgrade)),
         Sample(200, read(with: "Proxy-Connection: upgrade", "Upgrade: h2c")),
@@ -68,13 +68,13 @@ import Testing
         Sample(400, read(with: "X: \0")),
         Sample(400, http("OPTIONS *")),
 
-        // The length of the body is in doubt.
+        // The body length is ambiguous.
         Sample(400, http(login, ["Content-Length: 6"], body: "hello")),
         Sample(400, http(login, [Requests.chunked], body: "0\r\n\r\n")),
         Sample(400, chunkedLogin + "zz\r\n"),
         Sample(400, chunkedLogin + "0\n\n"),
 
-        // We do not support it.
+        // The request uses an unsupported feature.
         Sample(501, read(with: "Transfer-Encoding: gzip, chunked")),
         Sample(501, http(login, ["Transfer-Encoding: gzip, chunked"])),
         Sample(501, http("CONNECT n:443")),
@@ -82,7 +82,7 @@ import Testing
         Sample(505, Requests.read.replacing("\r\n", with: "\n")),
         Sample(505, Requests.read.replacing("1.1", with: "2.0")),
 
-        // It is too large.
+        // The request is too large.
         Sample(400, chunkedLogin + String(repeating: chunk("a"), count: 300)),
         Sample(431, chunkedLogin + String(repeating: chunkWithExtension("a", long), count: 4) + chunk("")),
         Sample(414, http("GET /\(long)")),
@@ -96,7 +96,7 @@ import Testing
     }
 
     @Test(arguments: [3, 100_000])
-    func `an odd request ends where HTTP says, in pieces of any size`(pieceSize: Int) async throws {
+    func `an unusual request is framed correctly, however it is fragmented`(pieceSize: Int) async throws {
         try await TestServer.with { node in
             for sample in Self.keepingTheConnection {
                 let connection = try await node.connect()
@@ -115,7 +115,7 @@ import Testing
         }
     }
 
-    @Test func `nothing is served behind a request that is the last or breaks the rules`() async throws {
+    @Test func `nothing is served after a final or invalid request`() async throws {
         try await TestServer.with { node in
             for sample in Self.endingTheConnection {
                 let connection = try await node.connect()
@@ -127,7 +127,7 @@ import Testing
         }
     }
 
-    @Test func `a request behind a slow one ends the connection after the first response`() async throws {
+    @Test func `pipelining behind a slow request closes the connection after the first response`() async throws {
         try await TestServer.with { node in
             node.provider.holdRefreshes()
             let connection = try await node.connect()
@@ -148,7 +148,7 @@ import Testing
         ("\r\n\r\n\0\r\nQUIT\n!", "PROXY protocol"),
         ("\u{16}\u{3}\u{1}", "use http://"),
     ])
-    func `the wrong protocol gets one line in the log`(start: String, advice: String) async throws {
+    func `a wrong protocol is logged once`(start: String, advice: String) async throws {
         try await TestServer.with { node in
             for _ in 0..<3 {
                 let connection = try await node.connect()

@@ -9,7 +9,7 @@ import Testing
 @testable import ServerFixtures
 
 @Suite struct ShutdownTests {
-    @Test func `a draining node tells callers to connect again`() async throws {
+    @Test func `a draining node disables keep-alive`() async throws {
         try await TestServer.with { node in
             node.provider.with { $0.snapshot.node.isDraining = true }
             let reply = try await node.send(Requests.read)
@@ -46,14 +46,14 @@ import Testing
         }
     }
 
-    @Test func `a new connection that stays silent holds up a shutdown for one second`() throws {
+    @Test func `a silent new connection delays shutdown by one second`() throws {
         try EmbeddedConnection.with { caller in
             caller.fire(ChannelShouldQuiesceEvent())
             caller.expectToClose(after: .seconds(1))
         }
     }
 
-    @Test func `a refused upload does not hold up a shutdown`() throws {
+    @Test func `a rejected upload does not delay shutdown`() throws {
         try EmbeddedConnection.with { caller in
             caller.send(http("POST /cgi-bin/media/upload", ["Content-Length: 1000000"]))
             caller.respond()
@@ -62,14 +62,14 @@ import Testing
         }
     }
 
-    @Test func `a call that is still being sent outlasts strangers, and delays a shutdown`() async throws {
+    @Test func `a call that is still uploading survives eviction and delays shutdown`() async throws {
         let response = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}"
         try await TestServer.withDeafWeChat(sending: response, limits: .connections(4)) { node in
             let call = try await node.connect()
             call.write(http("POST \(TestServer.messageTarget)", ["Content-Length: 2"]))
             try await eventually("the call begins") { node.server.gateway.callsInFlight == 1 }
             let strangers = try await node.connect(times: 10)
-            try await eventually("strangers are evicted") { strangers.count(where: \.isOpen) < 4 }
+            try await eventually("the flood is evicted") { strangers.count(where: \.isOpen) < 4 }
 
             let callsLeftAtShutdown = Task {
                 try await node.server.gateway.waitForCalls()

@@ -32,12 +32,12 @@ import TokenAPI
     }
 
     @Test(arguments: LargeResponse.allCases)
-    func `an unread response holds its slot until it has left`(response: LargeResponse) async throws {
+    func `an unread response holds its slot until it is fully written`(response: LargeResponse) async throws {
         // The transfer timeout would free the slot too.
         var limits = ConnectionLimits()
         limits.transfer = .seconds(3600)
         try await withUnread(response, limits: limits) { node, connection in
-            // The router has finished by now; if that freed the slot, this pause would let it show.
+            // The router has finished by now. Pause to catch a slot that is wrongly released at this point.
             try await Task.sleep(for: .milliseconds(200))
             #expect(response.takenSlots(at: node) == 1)
 
@@ -59,7 +59,7 @@ import TokenAPI
         }
     }
 
-    @Test func `a caller that never reads stops being answered, and is closed`() async throws {
+    @Test func `a client that never reads gets no further responses and is disconnected`() async throws {
         var limits = ConnectionLimits()
         limits.transfer = .milliseconds(300)
         try await TestServer.with(limits: limits) { node in
@@ -89,7 +89,7 @@ import TokenAPI
     }
 
     @Test(arguments: [Requests.read, Requests.report])
-    func `what is pipelined behind an unread response is read and dropped`(request: String) throws {
+    func `requests pipelined behind an unread response are discarded`(request: String) throws {
         try EmbeddedConnection.with { caller in
             caller.socket.isFull = true
             caller.send(request)
@@ -109,7 +109,7 @@ import TokenAPI
     }
 
     @Test(arguments: TestServer.Transport.allCases, ["keep-alive", "close"])
-    func `a refused upload can be sent to its end, and then finds its errcode`(
+    func `a client can finish sending a rejected upload and then read the errcode`(
         transport: TestServer.Transport,
         connectionHeader: String
     ) async throws {
@@ -126,17 +126,17 @@ import TokenAPI
         }
     }
 
-    @Test func `a malformed upload can be sent to its end, although the router answers it too`() async throws {
+    @Test func `a client can finish sending a malformed upload that the router also rejects`() async throws {
         try await TestServer.with { node in
             let connection = try await node.connect(as: .uploading)
             let reply = try await connection.ask(http("POST /token/refresh", [Requests.chunked]) + "no chunk\r\n")
             #expect(reply.status == 400)
-            try await eventually("the router refuses it") { node.server.resources.log.rejectionCounts[401] == 1 }
+            try await eventually("the router rejects it") { node.server.resources.log.rejectionCounts[401] == 1 }
             try await connection.writeAll(String(repeating: "x", count: 2 << 20))
         }
     }
 
-    /// Runs `body` once the first bytes of a response have arrived at a caller that reads no more.
+    /// Runs `body` once a client has received the start of a response and stopped reading.
     private func withUnread(
         _ response: LargeResponse,
         limits: ConnectionLimits,

@@ -11,7 +11,7 @@ import Testing
 
 @Suite struct TLSTests {
     @Test(arguments: ["", "\u{16}\u{3}\u{1}\u{2}\0"])
-    func `a handshake that stalls gets as much time as a head`(start: String) async throws {
+    func `a stalled handshake times out like a request head`(start: String) async throws {
         try await withCertificate { certificate in
             try EmbeddedConnection.with(TestConfiguration.standard(with: certificate)) { caller in
                 if !start.isEmpty {
@@ -25,7 +25,7 @@ import Testing
         }
     }
 
-    @Test func `a ClientHello in two records, 50 ms apart, is answered`() async throws {
+    @Test func `a ClientHello split into two records 50 ms apart is accepted`() async throws {
         try await withTLSClient { caller, client in
             // A record is a type and a version in three bytes, a length in two, and then its content.
             let record = Array(buffer: try #require(try client.readOutbound(as: ByteBuffer.self)))
@@ -41,7 +41,7 @@ import Testing
         }
     }
 
-    @Test func `after the handshake a connection may be idle as long as any other`() async throws {
+    @Test func `the normal idle timeout applies after the handshake`() async throws {
         try await withTLSClient { caller, client in
             _ = try caller.exchangeBytes(with: client)
             caller.wait(.seconds(619))
@@ -63,7 +63,7 @@ import Testing
         }
     }
 
-    @Test func `a large handshake is cut off`() async throws {
+    @Test func `an oversized handshake closes the connection`() async throws {
         let startOfHelloWith128KB = "\u{16}\u{3}\u{1}\0\u{4}\u{1}\u{2}\0\0"
         try await withCertificate { certificate in
             try EmbeddedConnection.with(TestConfiguration.standard(with: certificate)) { caller in
@@ -75,7 +75,7 @@ import Testing
     }
 
     @Test(arguments: [true, false])
-    func `a caller that closes its side still gets its response`(sendsCloseNotify: Bool) async throws {
+    func `a client that half-closes still gets its response`(sendsCloseNotify: Bool) async throws {
         try await TestServer.with(over: .tls) { node in
             node.provider.holdRefreshes()
             let connection = try await node.connect()
@@ -91,7 +91,7 @@ import Testing
                     behindTLS.close(mode: .output, promise: nil)
                 }.get()
             }
-            // The server should notice before the response is ready.
+            // Give the server time to see the half-close before the response is ready.
             try await Task.sleep(for: .milliseconds(200))
             node.provider.releaseRefreshes()
 
@@ -115,7 +115,7 @@ import Testing
         }
     }
 
-    @Test func `plain HTTP gets no response, and advice in the log`() async throws {
+    @Test func `plain HTTP gets no response and logs a hint`() async throws {
         try await TestServer.with(over: .tls) { node in
             let connection = try await TestConnection(port: node.port, trusting: nil)
             connection.write(Requests.read)
@@ -147,7 +147,7 @@ import Testing
 }
 
 extension EmbeddedConnection {
-    /// Carries bytes both ways until neither end has any left, and returns what the client has decrypted.
+    /// Pumps bytes in both directions until none are left, and returns what the client has decrypted.
     fileprivate func exchangeBytes(with client: EmbeddedChannel) throws -> String {
         while true {
             if !socket.output.isEmpty {

@@ -11,7 +11,7 @@ import Testing
     private let limits = ConnectionLimits()
     private let upload = http("POST /cgi-bin/media/upload", ["Content-Length: 1000000"])
 
-    @Test func `an idle connection outlives a load balancer's, counted from its last read`() throws {
+    @Test func `the idle timeout exceeds a load balancer's and restarts with each read`() throws {
         try EmbeddedConnection.with { caller in
             caller.wait(.seconds(619))
             caller.send(Requests.read)
@@ -20,14 +20,14 @@ import Testing
         }
     }
 
-    @Test func `a stray line end neither begins a request nor counts as use`() throws {
+    @Test func `a stray CRLF neither starts a request nor resets the idle timeout`() throws {
         try EmbeddedConnection.with { caller in
             caller.send(Requests.read + "\r\n")
             caller.expectToClose(after: limits.idle, sendingEverySecond: "\r\n")
         }
     }
 
-    @Test func `a head must arrive as a whole within its time`() throws {
+    @Test func `trickling a head does not extend its timeout`() throws {
         try EmbeddedConnection.with { caller in
             caller.send(Requests.read)
             caller.send("GET /")
@@ -35,7 +35,7 @@ import Testing
         }
     }
 
-    @Test func `a head that begins behind a read gets no more time once it goes on`() throws {
+    @Test func `trickling a pipelined head does not extend its timeout`() throws {
         try EmbeddedConnection.with { caller in
             caller.send(Requests.read + "GET /")
             caller.send("x")
@@ -43,14 +43,14 @@ import Testing
         }
     }
 
-    @Test func `a small body must arrive as a whole within its time`() throws {
+    @Test func `trickling a small body does not extend its timeout`() throws {
         try EmbeddedConnection.with { caller in
             caller.send(http("POST /cgi-bin/token", ["Content-Length: 4000"]))
             caller.expectToClose(after: limits.transfer, sendingEverySecond: "x")
         }
     }
 
-    @Test func `an upload to WeChat lasts while it moves, and ends with an error when it stalls`() throws {
+    @Test func `an upload to WeChat times out with an error only when it stalls`() throws {
         try EmbeddedConnection.with { caller in
             caller.send(upload)
             try caller.connection.keepOpen(holding: nil)
@@ -63,7 +63,7 @@ import Testing
         }
     }
 
-    @Test func `a refused upload lasts while it moves, and ends when it stalls`() throws {
+    @Test func `a rejected upload times out only when it stalls`() throws {
         try EmbeddedConnection.with { caller in
             caller.send(upload)
             caller.respond()
@@ -94,14 +94,14 @@ import Testing
         }
     }
 
-    @Test func `a request that the router never answers does not keep its connection for ever`() throws {
+    @Test func `a connection times out if the router never responds`() throws {
         try EmbeddedConnection.with { caller in
             caller.send(Requests.report)
             caller.expectToClose(after: limits.idle)
         }
     }
 
-    @Test func `a response that nobody reads ends the connection`() throws {
+    @Test func `a connection times out if its response is never read`() throws {
         try EmbeddedConnection.with { caller in
             caller.socket.isFull = true
             caller.send(Requests.read)
@@ -109,7 +109,7 @@ import Testing
         }
     }
 
-    @Test func `a download lasts while the caller reads, and ends when it stops`() throws {
+    @Test func `a download times out only when the client stops reading`() throws {
         try EmbeddedConnection.with { caller in
             caller.send(http("GET /cgi-bin/media/get"))
             try caller.connection.keepOpen(holding: nil)
@@ -124,7 +124,7 @@ import Testing
         }
     }
 
-    @Test func `a closed connection leaves nothing behind, not even a timer`() throws {
+    @Test func `a closed connection releases its handler and timers`() throws {
         weak var handler: ExchangeHandler?
         try EmbeddedConnection.with { caller in
             handler = try caller.channel.pipeline.syncOperations.handler(type: ExchangeHandler.self)
@@ -138,7 +138,7 @@ import Testing
 }
 
 extension EmbeddedConnection {
-    /// Checks that the connection is open a second before this time has passed, and closed then.
+    /// Expects the connection to be open one second before `time` has elapsed, and closed once it has.
     func expectToClose(
         after time: TimeAmount,
         sendingEverySecond text: String? = nil,
