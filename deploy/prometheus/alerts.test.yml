@@ -21,6 +21,7 @@ tests:
       - { expr: 'count(ALERTS{alertstate="firing"})', eval_time: 15m, exp_samples: [] }
 
   # Each cluster has one fault and is named after it. All begin after a minute.
+  # Only the kinds in ClusterAlarm.Kind have a series while they are 0; the others are absent (`_`) until raised.
   - name: each fault raises its alert once it has lasted long enough
     interval: 15s
     input_series:
@@ -50,24 +51,24 @@ tests:
       - { series: 'wxkeeper_alarms{job="external-rotation",kind="external-rotation"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="node-missing",kind="node-missing"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="apps-differ",kind="apps-differ"}', values: '0x3 1x60' }
-      - { series: 'wxkeeper_alarms{job="reload-failed",kind="reload-failed"}', values: '0x3 1x60' }
+      - { series: 'wxkeeper_alarms{job="reload-failed",kind="reload-failed"}', values: '_x4 1x60' }
       - { series: 'wxkeeper_alarms{job="clients-differ",kind="clients-differ"}', values: '0x3 1x60' }
-      - { series: 'wxkeeper_alarms{job="webhook-failing",kind="webhook-failing"}', values: '0x3 1x60' }
+      - { series: 'wxkeeper_alarms{job="webhook-failing",kind="webhook-failing"}', values: '_x4 1x60' }
       - { series: 'wxkeeper_alarms{job="duplicate-node-name",kind="duplicate-node-name"}', values: '0x3 1x60' }
-      - { series: 'wxkeeper_alarms{job="certificate-expiring",kind="certificate-expiring"}', values: '0x3 1x60' }
-      - { series: 'wxkeeper_alarms{job="certificate-expired",kind="certificate-expired"}', values: '0x3 1x60' }
-      - { series: 'wxkeeper_alarms{job="certificate-unusable",kind="certificate-unusable"}', values: '0x3 1x60' }
+      - { series: 'wxkeeper_alarms{job="certificate-expiring",kind="certificate-expiring"}', values: '_x4 1x60' }
+      - { series: 'wxkeeper_alarms{job="certificate-expired",kind="certificate-expired"}', values: '_x4 1x60' }
+      - { series: 'wxkeeper_alarms{job="certificate-unusable",kind="certificate-unusable"}', values: '_x4 1x60' }
       - { series: 'wxkeeper_alarms{job="address-rejected",kind="address-rejected"}', values: '0x3 1x60' }
       - { series: 'wxkeeper_alarms{job="state-file",kind="state-file"}', values: '0x3 1x60' }
-      - { series: 'wxkeeper_alarms{job="quota-exceeded",kind="quota-exceeded"}', values: '0x3 1x60' }
-      - { series: 'wxkeeper_alarms{job="calls-failing",kind="calls-failing"}', values: '0x3 1x60' }
-      - { series: 'wxkeeper_alarms{job="call-log-failing",kind="call-log-failing"}', values: '0x3 1x60' }
-      - { series: 'wxkeeper_alarms{job="events-waiting",kind="events-waiting"}', values: '0x3 1x60' }
-      - { series: 'wxkeeper_alarms{job="events-lost",kind="events-lost"}', values: '0x3 1x60' }
-      - { series: 'wxkeeper_alarms{job="inbox-filling",kind="inbox-filling"}', values: '0x3 1x60' }
-      - { series: 'wxkeeper_alarms{job="inbox-failing",kind="inbox-failing"}', values: '0x3 1x60' }
-      - { series: 'wxkeeper_alarms{job="pushes-rejected",kind="pushes-rejected"}', values: '0x3 1x60' }
-      - { series: 'wxkeeper_alarms{job="replies-failing",kind="replies-failing"}', values: '0x3 1x60' }
+      - { series: 'wxkeeper_alarms{job="quota-exceeded",kind="quota-exceeded"}', values: '_x4 1x60' }
+      - { series: 'wxkeeper_alarms{job="calls-failing",kind="calls-failing"}', values: '_x4 1x60' }
+      - { series: 'wxkeeper_alarms{job="call-log-failing",kind="call-log-failing"}', values: '_x4 1x60' }
+      - { series: 'wxkeeper_alarms{job="events-waiting",kind="events-waiting"}', values: '_x4 1x60' }
+      - { series: 'wxkeeper_alarms{job="events-lost",kind="events-lost"}', values: '_x4 1x60' }
+      - { series: 'wxkeeper_alarms{job="inbox-filling",kind="inbox-filling"}', values: '_x4 1x60' }
+      - { series: 'wxkeeper_alarms{job="inbox-failing",kind="inbox-failing"}', values: '_x4 1x60' }
+      - { series: 'wxkeeper_alarms{job="pushes-rejected",kind="pushes-rejected"}', values: '_x4 1x60' }
+      - { series: 'wxkeeper_alarms{job="replies-failing",kind="replies-failing"}', values: '_x4 1x60' }
     promql_expr_test:
       - { expr: 'count(ALERTS)', eval_time: 45s, exp_samples: [] }
       # Faults that may pass by themselves are still pending.
@@ -144,6 +145,15 @@ tests:
               summary: 'Apps whose appid or AppSecret WeChat rejects: 1'
               description: "Correct the configuration on every node and reload. Affected: wx1 (40125) "
               runbook: docs/operating.md#alarms
+
+  - name: an alert resolves when the series of its alarm disappears
+    interval: 15s
+    input_series:
+      - { series: 'wxkeeper_ready{job="w",instance="a"}', values: '1x20' }
+      - { series: 'wxkeeper_alarms{job="w",instance="a",kind="events-lost"}', values: '_x4 1x4 stale' }
+    promql_expr_test:
+      - { expr: 'count(ALERTS{alertstate="firing"})', eval_time: 2m, exp_samples: [{ value: 1 }] }
+      - { expr: 'count(ALERTS)', eval_time: 2m30s, exp_samples: [] }
 
   - name: without a leader, a token is missing only if no node has it
     interval: 15s

@@ -1,6 +1,7 @@
 # Alerting rules for Prometheus; add this file to rule_files, and scrape all nodes of a cluster in one job.
 #
 # `critical` means that callers are failing or soon will. `warning` can wait until the morning.
+# Many kinds of wxkeeper_alarms have a series only while they are raised, so test for `> 0`, never for `== 0`.
 groups:
   - name: wxkeeper
     rules:
