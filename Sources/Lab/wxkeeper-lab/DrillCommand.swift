@@ -7,10 +7,10 @@ import Localization
 struct DrillCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "drill",
-        abstract: "Rehearse failures on private clusters under load.",
+        abstract: "Run failure drills on temporary clusters under load.",
         discussion: """
-            Each run takes about 15 seconds, except for the storm. Exits with 1 if a promise is broken. \
-            See docs/drill.md.
+            Each run takes about 15 seconds, except for the storm. Exits with 1 if a guarantee is violated. See \
+            docs/drill.md.
             """
     )
 
@@ -20,10 +20,10 @@ struct DrillCommand: AsyncParsableCommand {
     @Flag(help: "List the drills.")
     var list = false
 
-    @Option(name: .customLong("repeat"), help: "How often to run each drill.")
+    @Option(name: .customLong("repeat"), help: "The number of times to run each drill.")
     var runs = 1
 
-    @Option(help: "How many runs of a drill to do at once. A busy machine distorts the times.")
+    @Option(help: "The number of runs of a drill to execute in parallel. A busy machine distorts the timings.")
     var jobs = 1
 
     @Option(help: "Reads per second. (default: 200, or 10 in a storm)")
@@ -47,10 +47,10 @@ struct DrillCommand: AsyncParsableCommand {
     @Flag(help: "Print one JSON object per drill instead of a table.")
     var json = false
 
-    @Flag(help: "Stretch the timeouts for a busy machine. Not for drills that freeze a node.")
+    @Flag(help: "Use longer timeouts on a busy machine. Not suitable for drills that freeze a node.")
     var longTimeouts = false
 
-    @OptionGroup(title: "The storm")
+    @OptionGroup(title: "Storm options")
     var storm: StormOptions
 
     func validate() throws {
@@ -69,7 +69,7 @@ struct DrillCommand: AsyncParsableCommand {
             throw ValidationError("the storm cannot be combined with other drills, --report or --with")
         }
         if !isStorm, storm.isAnyGiven {
-            throw ValidationError("--seed, --duration, --sentinel and --logs are only for `drill storm`")
+            throw ValidationError("--seed, --duration, --sentinel and --logs apply only to `drill storm`")
         }
     }
 

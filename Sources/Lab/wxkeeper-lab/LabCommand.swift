@@ -8,7 +8,7 @@ import UnixSignals
 struct LabCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "wxkeeper-lab",
-        abstract: "Try wxkeeper out, and try to break it. Nothing here calls the real WeChat.",
+        abstract: "Demos and fault injection for wxkeeper. These commands never call the real WeChat.",
         subcommands: [DemoCommand.self, SimulateCommand.self, PushCommand.self, DrillCommand.self, WorldsCommand.self]
     )
 }

@@ -6,23 +6,26 @@ import WeChatSimulator
 struct PushCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "push",
-        abstract: "Push a user's message to a callback URL as WeChat would, and print the answer.",
-        discussion: "The keys come from CALLBACK_TOKEN and CALLBACK_AES_KEY. Without the second, the push is plain."
+        abstract: "Push a user's message to a callback URL as WeChat would, and print the response.",
+        discussion: """
+            The keys are read from CALLBACK_TOKEN and CALLBACK_AES_KEY. If CALLBACK_AES_KEY is not set, the push is \
+            not encrypted.
+            """
     )
 
     @Argument(help: "The callback URL.")
     var url: String
 
-    @Argument(help: "What the user writes.")
+    @Argument(help: "The text of the message.")
     var text: String
 
-    @Option(help: "Push to a WeCom application of this corporation.")
+    @Option(help: "Push to a WeCom app with this corpid.")
     var corpid: String?
 
-    @Flag(help: "Send the push twice at once.")
+    @Flag(help: "Send the push twice concurrently.")
     var overlap = false
 
-    @Option(help: "Spoil the push.")
+    @Option(help: "Send an invalid push with this flaw.")
     var flaw: SimulatedPusher.Flaw?
 
     func run() async throws {
@@ -40,9 +43,9 @@ struct PushCommand: AsyncParsableCommand {
         switch try await SimulatedPusher(url: url, keys: keys).push(message, manner) {
         case .success: print("success")
         case .reply(let reply): print(reply)
-        case .unusableReply: throw LabError("the reply does not open")
+        case .unusableReply: throw LabError("cannot decrypt the reply")
         case .status(let status): throw LabError("HTTP \(status)")
-        case .silence: throw LabError("none of three attempts was answered within five seconds")
+        case .silence: throw LabError("all three attempts timed out after five seconds")
         }
     }
 }

@@ -7,7 +7,10 @@ struct SimulateCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "simulate",
         abstract: "Run a simulated WeChat.",
-        discussion: "Control it under /simulator/ (see docs/drill.md). It has no authentication: keep it on loopback."
+        discussion: """
+            The control API is under /simulator/ (see docs/drill.md). It has no authentication, so listen on a \
+            loopback address only.
+            """
     )
 
     @Option(help: "The address to listen on, as HOST:PORT.")
@@ -19,13 +22,13 @@ struct SimulateCommand: AsyncParsableCommand {
     @Option(help: "A WeCom app, as NAME:CORPID:SECRET. Repeat for more apps.")
     var wecomApp: [String] = []
 
-    @Option(help: "How long tokens and tickets live.")
+    @Option(help: "The lifetime of tokens and tickets.")
     var lifetime = "7200s"
 
-    @Option(help: "How long a replaced token or ticket stays usable.")
+    @Option(help: "How long a replaced token or ticket remains valid.")
     var overlap = "300s"
 
-    @Option(help: "The round-trip time. A new connection costs one more, or two with TLS.")
+    @Option(help: "The round-trip time. A new connection adds one round trip, or two with TLS.")
     var latency = "0ms"
 
     @Option(

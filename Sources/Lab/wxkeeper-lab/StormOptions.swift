@@ -9,16 +9,16 @@ struct StormOptions: ParsableArguments {
     /// Limited because overlaps are detected in the simulator's call log, which is bounded.
     private static let allowedDuration = Duration.seconds(1)...Duration.seconds(3600)
 
-    @Option(help: "Selects the faults. With --repeat, the following seeds run too. (default: random)")
+    @Option(help: "The seed that selects the faults. With --repeat, each run uses the next seed. (default: random)")
     var seed: UInt64?
 
-    @Option(help: "How long new faults keep coming, such as 90s or 10m. (default: 1m)", transform: parseDuration)
+    @Option(help: "How long to inject faults, such as 90s or 10m. (default: 1m)", transform: parseDuration)
     var duration: Duration?
 
     @Flag(help: "Run Redis under Sentinel, and add failovers.")
     var sentinel = false
 
-    @Option(help: ArgumentHelp("Save the nodes' logs there, as storm-SEED.log.", valueName: "folder"))
+    @Option(help: ArgumentHelp("The folder in which to save the nodes' logs, as storm-SEED.log.", valueName: "folder"))
     var logs: String?
 
     var isAnyGiven: Bool { seed != nil || duration != nil || sentinel || logs != nil }
@@ -33,7 +33,7 @@ struct StormOptions: ParsableArguments {
         do {
             try FileManager.default.createDirectory(atPath: logs, withIntermediateDirectories: true)
         } catch {
-            throw LabError("cannot create \(logs); give --logs a writable folder")
+            throw LabError("cannot create \(logs); set --logs to a writable folder")
         }
     }
 

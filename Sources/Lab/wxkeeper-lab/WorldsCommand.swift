@@ -5,8 +5,8 @@ import KeeperCore
 struct WorldsCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "worlds",
-        abstract: "Run the production core in simulated worlds full of faults.",
-        discussion: "Exits with 1 if a world breaks a promise, and names its seed."
+        abstract: "Run the production core in simulated worlds with random faults.",
+        discussion: "If a world violates a guarantee, prints its seed and exits with 1."
     )
 
     /// The combined results of one or more worlds.
@@ -29,7 +29,7 @@ struct WorldsCommand: AsyncParsableCommand {
     @Option(help: "The kind of world.")
     var kind = Trial.Kind.ordinary
 
-    @Option(help: ArgumentHelp("Take one rule out; worlds must then break.", valueName: "rule"))
+    @Option(help: ArgumentHelp("Disable one rule, which should make some worlds fail.", valueName: "rule"))
     var without: Rule?
 
     @Flag(help: "List the rules.")

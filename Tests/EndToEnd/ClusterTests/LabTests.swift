@@ -43,9 +43,9 @@ import WeChatSimulator
             #expect(page.contains("a dead token was"))
             #expect(page.contains("overlapping calls: 1"))
             #expect(page.contains("needless rotations: 1"))
-            #expect(page.contains("gateway calls carried out twice: 1"))
+            #expect(page.contains("gateway calls executed twice: 1"))
             #expect(page.contains("contradicts what WeChat did: 1"))
-            #expect(page.contains("refused before sending"))
+            #expect(page.contains("rejected before sending"))
             #expect(page.contains("1 次网关调用被重复执行"))
         }
     }
@@ -68,7 +68,7 @@ import WeChatSimulator
             #expect(output.contains(/campaign .*template\/send +[\d,]{3,}/))
             #expect(output.contains("10.0.3.22"))
             #expect(output.contains("echo: hello"))
-            try await demo.waitFor("has ended")
+            try await demo.waitFor("has exited")
 
             #expect(try await isAnyProcessMentioning(sandbox.path))
             await demo.kill()

@@ -66,7 +66,7 @@ package struct Cluster: Sendable {
     @discardableResult
     package func leader(after old: LabNode? = nil) async throws -> LabNode {
         var candidate = nodes[0]
-        try await eventually("a node leads", every: .milliseconds(10)) {
+        try await eventually("a leader is elected", every: .milliseconds(10)) {
             for node in nodes where node !== old {
                 candidate = node
                 if await candidate.isLeader { return true }
@@ -78,7 +78,7 @@ package struct Cluster: Sendable {
 
     package func waitUntilNoNodeLeads() async throws {
         for node in nodes {
-            try await eventually("the lease runs out", every: .milliseconds(100)) { await !node.isLeader }
+            try await eventually("the lease expires", every: .milliseconds(100)) { await !node.isLeader }
         }
     }
 

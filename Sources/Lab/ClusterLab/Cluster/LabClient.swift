@@ -75,7 +75,7 @@ package struct LabClient: Sendable {
     @discardableResult
     package func forceRefresh(_ app: String, until isDone: @Sendable () -> Bool) async throws -> CurlResponse? {
         var response: CurlResponse?
-        try await eventually("the forced refresh is carried out", every: .milliseconds(500)) {
+        try await eventually("the forced refresh completes", every: .milliseconds(500)) {
             if !isDone() {
                 response = try await forceRefresh(app)
             }

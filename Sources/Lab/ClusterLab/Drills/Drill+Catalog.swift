@@ -24,7 +24,7 @@ extension Drill {
 
     private static let stepDown = Drill(
         name: "step-down",
-        summary: Localized(en: "An operator tells the leader to hand over.", zh: "手动切换 leader。"),
+        summary: Localized(en: "An operator tells the leader to step down.", zh: "手动切换 leader。"),
         maxTakeover: .milliseconds(100)
     ) { _, recorder in
         try await recorder.unseatLeader(Localized(en: "step-down", zh: "手动切换")) { leader in
@@ -35,7 +35,7 @@ extension Drill {
     private static let killLeader = Drill(
         name: "kill-leader",
         summary: Localized(
-            en: "The leader is killed, and its lease released as under systemd.",
+            en: "The leader is killed and its lease is released, as it would be under systemd.",
             zh: "杀掉 leader，随后像 systemd 那样释放租约。"
         ),
         maxTakeover: .milliseconds(200)
@@ -48,7 +48,7 @@ extension Drill {
 
     private static let loseLeader = Drill(
         name: "lose-leader",
-        summary: Localized(en: "The leader is killed, and nobody releases its lease.", zh: "杀掉 leader，不释放租约。"),
+        summary: Localized(en: "The leader is killed without releasing its lease.", zh: "杀掉 leader，不释放租约。"),
         maxTakeover: .milliseconds(3500)
     ) { _, recorder in
         try await recorder.unseatLeader(Localized(en: "SIGKILL", zh: "被 SIGKILL 杀掉")) { leader in
@@ -59,7 +59,7 @@ extension Drill {
     private static let killLeaderInCall = Drill(
         name: "kill-leader-in-call",
         summary: Localized(
-            en: "The leader is killed while WeChat works on its call.",
+            en: "The leader is killed while WeChat is processing its call.",
             zh: "微信还在处理 leader 的请求时，杀掉 leader。"
         ),
         maxTakeover: .milliseconds(200),
@@ -73,7 +73,7 @@ extension Drill {
         async let _ = leader.http.forceRefresh(victimApp) { cluster.wechat.hasStruck }
         try await eventually("the call arrives") { cluster.wechat.hasStruck }
         try await recorder.unseatLeader(
-            Localized(en: "SIGKILL in a call, then release", zh: "请求微信途中被 SIGKILL 杀掉，随后释放租约")
+            Localized(en: "SIGKILL during a call, then release", zh: "请求微信途中被 SIGKILL 杀掉，随后释放租约")
         ) { leader in
             await leader.kill()
             try await leader.release()
@@ -83,7 +83,10 @@ extension Drill {
 
     private static let pauseLeader = Drill(
         name: "pause-leader",
-        summary: Localized(en: "The leader freezes, and wakes after it was replaced.", zh: "冻结 leader，等其他节点接管后再唤醒。"),
+        summary: Localized(
+            en: "The leader freezes and resumes after another node has taken over.",
+            zh: "冻结 leader，等其他节点接管后再唤醒。"
+        ),
         maxTakeover: .milliseconds(3500)
     ) { _, recorder in
         try await recorder.unseatLeader(Localized(en: "SIGSTOP", zh: "被 SIGSTOP 冻结")) { leader in
@@ -115,7 +118,7 @@ extension Drill {
     ) { cluster, recorder in
         try await recorder.unseatLeader(Localized(en: "cut off from WeChat", zh: "到微信的网络被切断")) { leader in
             leader.relays[.wechat]?.cut()
-            try await eventually("reports make the leader notice", every: .milliseconds(200)) {
+            try await eventually("the leader detects the outage from token reports", every: .milliseconds(200)) {
                 try await leader.http.report(cluster.wechat.token(of: victimApp), of: victimApp)
                 return await !leader.isLeader
             }
@@ -126,7 +129,7 @@ extension Drill {
 
     private static let redisDown = Drill(
         name: "redis-down",
-        summary: Localized(en: "Redis is killed, and returns with its data.", zh: "杀掉 Redis，再带着原数据重启。"),
+        summary: Localized(en: "Redis is killed and restarts with its data.", zh: "杀掉 Redis，再带着原数据重启。"),
         maxTakeover: .seconds(5)
     ) { cluster, recorder in
         try await cluster.redis.run("SAVE")
@@ -136,7 +139,7 @@ extension Drill {
     private static let redisOutage = Drill(
         name: "redis-outage",
         summary: Localized(
-            en: "Redis stays away while a stable token dies, and then the last leader too.",
+            en: "While Redis is down, a stable token is revoked and then the last leader is killed.",
             zh: "Redis 故障期间稳定版 token 失效，随后原 leader 也宕机。"
         ),
         maxTakeover: .seconds(5),
@@ -165,7 +168,7 @@ extension Drill {
 
     private static let redisEmpty = Drill(
         name: "redis-empty",
-        summary: Localized(en: "Redis is emptied.", zh: "清空 Redis。"),
+        summary: Localized(en: "Redis is flushed.", zh: "清空 Redis。"),
         maxTakeover: .seconds(5)
     ) { cluster, recorder in
         try await recorder.timeTakeover(after: Localized(verbatim: "FLUSHALL")) {
@@ -182,7 +185,7 @@ extension Drill {
     private static let redisRestore = Drill(
         name: "redis-restore",
         summary: Localized(
-            en: "Redis returns from a backup that holds a dead token.",
+            en: "Redis is restored from a backup that contains an invalid token.",
             zh: "用旧备份恢复 Redis，备份里的 token 已经失效。"
         ),
         maxTakeover: .seconds(5),
@@ -211,7 +214,7 @@ extension Drill {
             master = try await cluster.sentinel?.master() ?? master
             return master !== cluster.redis
         }
-        try await recorder.timeTakeover(after: Localized(en: "Sentinel names a new master", zh: "哨兵选出了新的主节点")) {
+        try await recorder.timeTakeover(after: Localized(en: "Sentinel announces a new master", zh: "哨兵选出了新的主节点")) {
             try await cluster.waitForHeartbeat(in: master)
         }
     }
@@ -221,7 +224,7 @@ extension Drill {
     private static let callbacks = Drill(
         name: "callbacks",
         summary: Localized(
-            en: "WeChat keeps pushing while the subscribers are away, the leader is killed and Redis fails over.",
+            en: "WeChat keeps pushing while the subscribers are down, the leader is killed and Redis fails over.",
             zh: "微信持续推送，期间订阅方下线、leader 被杀、Redis 主从切换。"
         ),
         rotations: 1,
@@ -244,7 +247,9 @@ extension Drill {
             guard count > 0 else { throw LabError("no push was acknowledged") }
             recorder.note(
                 Localized(
-                    en: "each has all \(count) acknowledged events; duplicates: \(load.duplicateCount)",
+                    en: """
+                        every subscriber received all \(count) acknowledged events (duplicates: \(load.duplicateCount))
+                        """,
                     zh: "已确认的 \(count) 个事件全部送达每个订阅方，重复 \(load.duplicateCount) 次"
                 )
             )
@@ -256,7 +261,7 @@ extension Drill {
     private static let wechatDown = Drill(
         name: "wechat-down",
         summary: Localized(
-            en: "WeChat answers \"system busy\" while a token is being renewed.",
+            en: "WeChat returns \"system busy\" while a token is being renewed.",
             zh: "刷新 token 期间，微信一直返回“系统繁忙”。"
         ),
         rotations: 1
@@ -274,7 +279,7 @@ extension Drill {
     private static let stampede = Drill(
         name: "stampede",
         summary: Localized(
-            en: "200 callers report a live token, and again once it is dead.",
+            en: "200 callers report a valid token, then report it again after it is revoked.",
             zh: "200 个调用方同时上报有效的 token，等它失效后再上报一次。"
         ),
         rotations: 1
@@ -290,7 +295,7 @@ extension Drill {
 
     private static let rollingRestart = Drill(
         name: "rolling-restart",
-        summary: Localized(en: "All nodes are restarted, one after the other.", zh: "滚动重启所有节点。")
+        summary: Localized(en: "All nodes are restarted, one at a time.", zh: "滚动重启所有节点。")
     ) { cluster, recorder in
         for node in cluster.nodes {
             recorder.note(Localized(en: "node \(node.name): restart", zh: "重启节点 \(node.name)"))
@@ -325,7 +330,7 @@ extension Cluster {
         let responses = try await (1...200).concurrentMap { _ in try await front.report(token, of: app) }
 
         for response in responses where !wechat.isAlive(response["access_token"] ?? "") {
-            throw LabError("a report got no live token: \(response.status) \(response["errmsg"] ?? "")")
+            throw LabError("a report did not return a valid token: \(response.status) \(response["errmsg"] ?? "")")
         }
     }
 }

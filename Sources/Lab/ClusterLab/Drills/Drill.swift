@@ -60,7 +60,7 @@ package struct Drill: Sendable {
                 try await fault(cluster, recorder)
                 try await cluster.recover()
                 recorder.note(
-                    Localized(en: "all nodes are ready; each is asked to force a refresh", zh: "所有节点就绪，同时向每个节点下发强制刷新")
+                    Localized(en: "all nodes are ready, and each is sent a forced refresh", zh: "所有节点就绪，同时向每个节点下发强制刷新")
                 )
                 try await forceRefreshAtEveryNode(of: cluster)
             }
@@ -83,7 +83,7 @@ package struct Drill: Sendable {
     private func forceRefreshAtEveryNode(of cluster: Cluster) async throws {
         let app = Self.witnessApp
         let old = cluster.wechat.token(of: app)
-        try await eventually("a forced refresh is carried out", every: .seconds(1)) {
+        try await eventually("a forced refresh completes", every: .seconds(1)) {
             try await cluster.nodes.concurrentMap { try await $0.http.forceRefresh(app) }
             return cluster.wechat.token(of: app) != old
         }

@@ -55,7 +55,7 @@ package struct DrillReport {
         return Localized(
             en: """
                 Three nodes behind \(balancer), with \(options.readsPerSecond) reads and \(options.callsPerSecond) \
-                gateway calls a second
+                gateway calls per second
                 """,
             zh: """
                 三个节点，负载均衡为 \(balancer)，每秒 \(options.readsPerSecond) 次读取、\
@@ -77,19 +77,19 @@ package struct DrillReport {
                 detail: Localized(en: "of \(reads)", zh: "共读取 \(reads) 次").html
             ),
             tile(
-                Localized(en: "Gateway calls done", zh: "网关调用成功"),
+                Localized(en: "Successful gateway calls", zh: "网关调用成功"),
                 figure: callsSucceeded(in: results),
                 detail: otherCalls(in: results)
             ),
             tile(
-                Localized(en: "Calls carried out twice", zh: "重复执行的调用"),
+                Localized(en: "Calls executed twice", zh: "重复执行的调用"),
                 figure: faultCount(repeatedCalls),
-                detail: Localized(en: "counted at the simulated WeChat", zh: "由模拟微信统计").html
+                detail: Localized(en: "counted by the WeChat simulator", zh: "由模拟微信统计").html
             ),
             tile(
                 Localized(en: "Slowest takeover", zh: "最长接管时间"),
                 figure: "<b>\(slowestTakeover?.millisecondsText ?? "–")</b>",
-                detail: Localized(en: "reads need no leader", zh: "读取不依赖 leader").html
+                detail: Localized(en: "reads do not depend on the leader", zh: "读取不依赖 leader").html
             ),
         ]
         return "<div id='tiles'>\(tiles.joined())</div>"
@@ -127,14 +127,14 @@ package struct DrillReport {
             case .done:
                 break
             case .notSent:
-                lines.append(Localized(en: "\(count) refused before sending", zh: "\(count) 次发出前被拒绝"))
+                lines.append(Localized(en: "\(count) rejected before sending", zh: "\(count) 次发出前被拒绝"))
             case .refusedByWeChat:
-                lines.append(Localized(en: "\(count) refused by WeChat", zh: "\(count) 次微信返回错误"))
+                lines.append(Localized(en: "\(count) rejected by WeChat", zh: "\(count) 次微信返回错误"))
             case .unanswered:
                 let delivered = results.map(\.unansweredButDone).reduce(0, +)
                 lines.append(
                     Localized(
-                        en: "\(count) without an answer, \(delivered) of them carried out",
+                        en: "\(count) without a response, \(delivered) of them executed",
                         zh: "\(count) 次无响应，其中 \(delivered) 次已执行"
                     )
                 )
@@ -148,9 +148,9 @@ package struct DrillReport {
     private var table: String {
         let columns = [
             Column(title: Localized(en: "Reads", zh: "读取"), cell: readsCell),
-            Column(title: Localized(en: "Gateway calls done", zh: "网关调用成功"), cell: callsCell),
+            Column(title: Localized(en: "Successful gateway calls", zh: "网关调用成功"), cell: callsCell),
             Column(title: Localized(en: "Dead token served", zh: "返回失效 token"), cell: tokensCell),
-            Column(title: Localized(en: "New leader", zh: "接管用时"), cell: takeoverCell),
+            Column(title: Localized(en: "Takeover time", zh: "接管用时"), cell: takeoverCell),
         ]
         let drillTitle = Localized(en: "Drill", zh: "演练")
         let headings = ([drillTitle] + columns.map(\.title)).map { "<th>\($0.html)" }
@@ -171,7 +171,7 @@ package struct DrillReport {
     }
 
     private func callsCell(_ result: DrillResult) -> String {
-        let twice = Localized(en: "\(result.repeatedCalls) carried out twice", zh: "重复执行 \(result.repeatedCalls) 次")
+        let twice = Localized(en: "\(result.repeatedCalls) executed twice", zh: "重复执行 \(result.repeatedCalls) 次")
         let others = "<small>\(otherCalls(in: [result]))</small>"
         return callsSucceeded(in: [result]) + others + remark(twice, isBad: result.repeatedCalls > 0)
     }
@@ -190,7 +190,7 @@ package struct DrillReport {
         let figure = "<b>\(takeover.millisecondsText)</b>"
         guard let limit = result.drill.maxTakeover else { return figure }
 
-        let promise = Localized(en: "promised: \(limit.millisecondsText)", zh: "时限 \(limit.millisecondsText)")
+        let promise = Localized(en: "limit: \(limit.millisecondsText)", zh: "时限 \(limit.millisecondsText)")
         return figure + remark(promise, isBad: takeover > limit)
     }
 

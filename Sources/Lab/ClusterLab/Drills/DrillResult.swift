@@ -19,7 +19,9 @@ package struct DrillResult: Sendable {
         if let maxTakeover = drill.maxTakeover {
             for takeover in takeovers where takeover > maxTakeover {
                 let time = takeover.millisecondsText
-                violations.append(Localized(en: "a new leader took \(time)", zh: "接管用了 \(time)，超过时限"))
+                violations.append(
+                    Localized(en: "the takeover took \(time), which exceeds the limit", zh: "接管用了 \(time)，超过时限")
+                )
             }
         }
         return violations
@@ -59,9 +61,10 @@ package struct DrillResult: Sendable {
 
 extension DrillResult {
     private static let columns = [
-        "drill", "result", "runs", "reads", "per s", "failed", "dead token", "calls", "no answer", "twice", "overlaps",
+        "drill", "result", "runs", "reads", "per s", "failed", "dead token", "calls", "no response", "twice",
+        "overlaps",
         "needless", "new leader",
-        "promised",
+        "limit",
     ]
     private static let nameColumnWidth = 23
 

@@ -51,7 +51,11 @@ struct DrillTimeline {
             for (sample, next) in zip(samples, samples.dropFirst()) where sample.isLeader && next.isLeader {
                 periods.append(Period(start: sample.time, end: next.time))
             }
-            return Lane(title: Localized(en: "\(node) leads", zh: "\(node) 是 leader"), style: .plain, periods: periods)
+            return Lane(
+                title: Localized(en: "\(node) is leader", zh: "\(node) 是 leader"),
+                style: .plain,
+                periods: periods
+            )
         }
     }
 
@@ -61,7 +65,7 @@ struct DrillTimeline {
         let failed = run.reads.filter(\.hasFailed).map { Period(start: $0.start, end: $0.end) }
         let dead = run.reads.filter(\.isDead).map { Period(start: $0.end, end: $0.end) }
         return [
-            Lane(title: Localized(en: "good reads", zh: "读取成功"), style: .healthy, periods: good),
+            Lane(title: Localized(en: "successful reads", zh: "读取成功"), style: .healthy, periods: good),
             Lane(title: Localized(en: "reads over 0.5 s", zh: "读取超过 0.5 秒"), style: .warning, periods: slow),
             Lane(title: Localized(en: "failed reads", zh: "读取失败"), style: .critical, periods: failed),
             Lane(title: Localized(en: "dead tokens", zh: "读到失效 token"), style: .critical, periods: dead),
@@ -70,11 +74,11 @@ struct DrillTimeline {
 
     private var gatewayLanes: [Lane] {
         [
-            callLane(Localized(en: "calls done", zh: "调用成功"), .healthy) { $0.outcome == .done },
+            callLane(Localized(en: "successful calls", zh: "调用成功"), .healthy) { $0.outcome == .done },
             callLane(Localized(en: "not sent", zh: "调用未发出"), .warning) { $0.outcome == .notSent },
             callLane(Localized(en: "WeChat's errors", zh: "微信返回错误"), .warning) { $0.outcome == .refusedByWeChat },
-            callLane(Localized(en: "no answer", zh: "调用无响应"), .warning) { $0.outcome == .unanswered },
-            callLane(Localized(en: "done twice", zh: "重复执行"), .critical, where: \.wasRepeated),
+            callLane(Localized(en: "no response", zh: "调用无响应"), .warning) { $0.outcome == .unanswered },
+            callLane(Localized(en: "executed twice", zh: "重复执行"), .critical, where: \.wasRepeated),
         ]
     }
 

@@ -132,14 +132,14 @@ package struct Recording: Sendable {
         }
         if repeatedCalls > 0 {
             violations.append(
-                Localized(en: "gateway calls carried out twice: \(repeatedCalls)", zh: "\(repeatedCalls) 次网关调用被重复执行")
+                Localized(en: "gateway calls executed twice: \(repeatedCalls)", zh: "\(repeatedCalls) 次网关调用被重复执行")
             )
         }
         let misreported = gatewayCalls.count(where: \.wasMisreported)
         if misreported > 0 {
             violations.append(
                 Localized(
-                    en: "gateway calls whose answer contradicts what WeChat did: \(misreported)",
+                    en: "gateway calls whose response contradicts what WeChat did: \(misreported)",
                     zh: "\(misreported) 次网关调用的响应与微信的实际执行结果不符"
                 )
             )

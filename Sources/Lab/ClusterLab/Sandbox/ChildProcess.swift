@@ -79,7 +79,7 @@ package final class ChildProcess: Sendable {
     /// Waits for the process to exit, and throws after `timeout`.
     @discardableResult
     package func ended(within timeout: Duration = .seconds(60)) async throws -> Ending {
-        try await eventually("the process ends:\n\(lastOutput)", within: timeout, every: .milliseconds(5)) {
+        try await eventually("the process exits:\n\(lastOutput)", within: timeout, every: .milliseconds(5)) {
             ending != nil
         }
         return await wait()

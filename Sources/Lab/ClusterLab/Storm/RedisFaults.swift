@@ -40,7 +40,7 @@ struct RedisFaults {
         case .free:
             try await setMaxMemory("0")
             try await runOnMaster("EVAL", Self.freeScript, "0")
-            return "has room again"
+            return "has free memory again"
         case .loseKey(let choice):
             return try await deleteKey(choice)
         case .killMaster:

@@ -5,7 +5,8 @@ import WeChatSimulator
 /// Runs every kind of load at once on a private cluster, under the faults of a ``StormSchedule``.
 package struct StormDrill: Sendable {
     package static let name = "storm"
-    package static let summary = "Reads, calls, pushes and changes at once, under random faults. Not part of `all`."
+    package static let summary =
+        "Concurrent reads, calls, pushes and changes under random faults. Not included in `all`."
     /// Lower than in the other drills, so that several storms of debug builds can share two cores.
     package static let defaultReadsPerSecond = 10
 

@@ -68,9 +68,9 @@ package struct StormResult: Sendable {
 
         return """
             \(figures)
-            Broken promises:
+            Violations:
             \(indented(violations))
-            Schedule of seed \(storm.seed), in seconds since \(start):
+            Schedule for seed \(storm.seed), in seconds since \(start):
             \(indented(timeline))
             """
     }
@@ -108,7 +108,7 @@ package struct StormResult: Sendable {
         var violations = errors + recorded.map { $0.text(in: .english) }
 
         for (subscriber, count) in lostEvents.sorted(by: { $0.key < $1.key }) where count > 0 {
-            violations.append("subscriber \(subscriber) never got \(count) of \(pushes) acknowledged events")
+            violations.append("subscriber \(subscriber) never received \(count) of \(pushes) acknowledged events")
         }
         violations += lostChanges.prefix(Self.maxExamples)
 

@@ -7,7 +7,7 @@ extension SimulatedNode {
         world.expect(world.now < max(deadline, frozenUntil) + 0.1, "\(name) kept a caller waiting too long")
 
         if case .token(let grant) = answer, request.reason == .report(grant.credential.fingerprint) {
-            world.expect(grant.isStillValid, "\(name) handed back a reported token unchecked")
+            world.expect(grant.isStillValid, "\(name) returned a reported token without checking it")
         }
     }
 
@@ -57,7 +57,7 @@ extension SimulatedNode {
         let slack = 0.5 + world.weChat.life * (state.id.isTicket ? 0.1 : 0.01)
         let promisedExpiry = world.now + seconds(until: credential.expiresAt)
         let trueExpiry = world.weChat.expiry(of: credential.token)
-        world.expect(promisedExpiry <= trueExpiry + slack, "\(name) promises \(state.id) for longer than it lives")
+        world.expect(promisedExpiry <= trueExpiry + slack, "\(name) overstates the lifetime of \(state.id)")
     }
 
     private func works(_ state: CredentialState) -> Bool {

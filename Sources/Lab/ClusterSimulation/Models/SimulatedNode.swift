@@ -203,7 +203,7 @@ final class SimulatedNode {
             send(forward)
         case .answer(let caller, let answer):
             let receive = callers.removeValue(forKey: caller)
-            world.expect(receive != nil, "\(name) answered a caller twice")
+            world.expect(receive != nil, "\(name) responded to a caller twice")
             receive?(answer)
         case .publish(let state):
             publish(state)

@@ -11,18 +11,23 @@ struct DemoCommand: AsyncParsableCommand {
         commandName: "demo",
         abstract: "Run a whole cluster on this machine: nodes, Redis, HAProxy and a simulated WeChat.",
         discussion: """
-            Made-up programs keep it busy, and one of them uses up a quota. Prints commands to try. A node that you \
-            kill is back after three seconds. Ctrl-C ends everything.
+            Sample programs generate traffic, and one of them uses up a quota. The demo prints commands for you to \
+            try. If you kill a node, it restarts after three seconds. Press Ctrl-C to stop everything.
             """
     )
 
     @Option(help: "The number of nodes.")
     var nodes = 3
 
-    @Option(help: "HAProxy's port. The nodes take the next ones, WeChat +10 and Redis +20. 0 picks free ports.")
+    @Option(
+        help: """
+            HAProxy's port. The nodes use the next ports, WeChat uses port + 10, and Redis uses port + 20. Specify 0 \
+            to pick free ports.
+            """
+    )
     var port = 2130
 
-    @Option(help: "How long a token lives.")
+    @Option(help: "The token lifetime.")
     var lifetime = "120s"
 
     private var language: Language { Language(environment: ProcessInfo.processInfo.environment) }
@@ -116,7 +121,7 @@ struct DemoCommand: AsyncParsableCommand {
     /// Restarts a node, and ignores a failed start because its log has the reason and the next round tries again.
     private func restart(_ node: LabNode, in sandbox: Sandbox) async throws {
         try writeProcessID(of: node, in: sandbox)
-        show(Localized(en: "Node \(node.name) has ended; restarting it in 3 s.", zh: "节点 \(node.name) 已退出，3 秒后重启。"))
+        show(Localized(en: "Node \(node.name) has exited. Restarting it in 3 s.", zh: "节点 \(node.name) 已退出，3 秒后重启。"))
         try? await node.release()
 
         try await Task.sleep(for: .seconds(3))

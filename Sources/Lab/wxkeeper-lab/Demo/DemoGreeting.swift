@@ -23,7 +23,7 @@ struct DemoGreeting: Localizable {
 
     func text(in language: Language) -> String {
         let goodbye = Localized(
-            en: "Ctrl-C ends everything. The nodes' log follows.",
+            en: "Press Ctrl-C to stop everything. The nodes' logs follow.",
             zh: "按 Ctrl-C 全部退出。以下是各节点的日志。"
         )
         let steps = [
@@ -42,9 +42,9 @@ struct DemoGreeting: Localizable {
         let nodes = cluster.nodes.map { "\($0.name) \($0.http.url)" }.joined(separator: "  ")
         return Localized(
             en: """
-                The cluster is up. Tokens live for \(lifetime), so you can watch them change.
+                The cluster is up. Tokens expire after \(lifetime), so you can watch them rotate.
 
-                  the page     \(front)
+                  console      \(front)
                   log in with  \(cluster.plan.adminKey)  (the admin key)
                   nodes        \(verbatim: nodes)
                   fake WeChat  \(cluster.wechat.url)
@@ -65,14 +65,14 @@ struct DemoGreeting: Localizable {
     private var staging: Localized {
         Localized(
             en: """
-                The red banner on the page is staged: one program has used up a daily quota, so another fails.
-                The programs and their last 24 hours are made up; what they send from now on is really sent.
-                Find out who it was on the page, or in another terminal:
+                The red banner in the console is intentional: one program has used up a daily quota, so another fails.
+                The programs and their last 24 hours are sample data, but the requests they send from now on are real.
+                Find the program responsible in the console, or from another terminal:
                 """,
             zh: """
-                页面顶部的红色告警是特意安排的：一个程序用光了当天的接口额度，连累另一个程序调用失败。
+                控制台顶部的红色告警是特意安排的：一个程序用光了当天的接口额度，导致另一个程序调用失败。
                 这些程序和过去 24 小时的数据都是虚构的，启动之后的请求则是真实发出的。
-                可以在页面上查查是谁，也可以另开一个终端试试：
+                可以在控制台里查出是哪个程序，也可以另开一个终端试试：
                 """
         )
     }
@@ -89,7 +89,7 @@ struct DemoGreeting: Localizable {
 
     private var findCulprit: Localized {
         step(
-            Localized(en: "Which calls fail, and who has used the quota up?", zh: "哪些调用失败了？额度是谁用光的？"),
+            Localized(en: "Which calls are failing, and which client used up the quota?", zh: "哪些调用失败了？额度是谁用光的？"),
             commands: """
                 wxkeeper calls --failed --limit 10
                 wxkeeper usage --appid \(app)
@@ -110,7 +110,7 @@ struct DemoGreeting: Localizable {
 
     private var addClient: Localized {
         step(
-            Localized(en: "Add a program of your own. Its key works at every node at once.", zh: "添加自己的程序，密钥立即在所有节点生效"),
+            Localized(en: "Add your own program. Its key works on every node immediately.", zh: "添加自己的程序，密钥立即在所有节点生效"),
             commands: "KEY=$(wxkeeper client add my-app --apps \(app) --can read refresh call)"
         )
     }
@@ -121,7 +121,7 @@ struct DemoGreeting: Localizable {
 
     private var reportToken: Localized {
         step(
-            Localized(en: "Let WeChat revoke it, then report it and get a new one.", zh: "让微信作废这个 token，上报后拿到新的"),
+            Localized(en: "Make WeChat revoke it, then report it and get a new one.", zh: "让微信作废这个 token，上报后拿到新的"),
             commands: #"""
                 TOKEN=$(\#(readCommand) | sed 's/.*"access_token":"\([^"]*\)".*/\1/')
                 curl -s \#(cluster.wechat.url)/simulator/revoke -d '{"appid":"\#(app)"}'; sleep 2
@@ -143,7 +143,10 @@ struct DemoGreeting: Localizable {
 
     private var writeToBot: Localized {
         step(
-            Localized(en: "Play WeChat: push a user's message, and get the bot's reply.", zh: "模拟微信推送一条用户消息，收到机器人的回复"),
+            Localized(
+                en: "Push a user's message as WeChat would, and get the bot's reply.",
+                zh: "模拟微信推送一条用户消息，收到机器人的回复"
+            ),
             commands: """
                 export CALLBACK_TOKEN=\(bot.accountKeys.token) CALLBACK_AES_KEY=\(bot.accountKeys.aesKey ?? "")
                 wxkeeper-lab push \(bot.callbackURL(in: cluster)) hello
@@ -153,7 +156,7 @@ struct DemoGreeting: Localizable {
 
     private var killLeader: Localized {
         step(
-            Localized(en: "Kill the leader. Reads go on.", zh: "杀掉 leader，读取不受影响"),
+            Localized(en: "Kill the leader. Reads are not affected.", zh: "杀掉 leader，读取不受影响"),
             commands: #"""
                 LEADER=$(curl -s \#(front)/health | sed 's/.*"leader":"\([^"]*\)".*/\1/')
                 kill -9 $(cat "\#(cluster.sandbox.path)/$LEADER.pid")
