@@ -4,7 +4,7 @@ import Localization
 struct Wxkeeper: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         abstract: Localized(
-            en: "Keeps WeChat access tokens for all your programs.",
+            en: "Manages WeChat access tokens for all your programs.",
             zh: "微信 access_token 中控服务。"
         ).translated,
         discussion: "WXKEEPER_APPID=wx… WXKEEPER_APPSECRET=… wxkeeper serve",

@@ -8,14 +8,17 @@ import Localization
 extension AppCommand {
     /// Options for a callback's keys, which are never passed as arguments because other users could see them.
     struct CallbackKeyOptions: ParsableArguments {
-        @Option(help: ArgumentHelp(en: "The file with the Token.", zh: "存放 Token 的文件。"))
+        @Option(help: ArgumentHelp(en: "The file that contains the callback Token.", zh: "存放 Token 的文件。"))
         var tokenFile: String?
 
-        @Option(help: ArgumentHelp(en: "The file with the EncodingAESKey.", zh: "存放 EncodingAESKey 的文件。"))
+        @Option(help: ArgumentHelp(en: "The file that contains the EncodingAESKey.", zh: "存放 EncodingAESKey 的文件。"))
         var aesKeyFile: String?
 
         @Option(
-            help: ArgumentHelp(en: "plain, or safe, which covers compatible mode.", zh: "plain（明文）或 safe（安全、兼容模式）。")
+            help: ArgumentHelp(
+                en: "The encryption mode: plain or safe. Use safe for compatible mode too.",
+                zh: "消息加密方式：plain（明文）或 safe（安全、兼容模式）。"
+            )
         )
         var mode: String?
 
@@ -31,7 +34,7 @@ extension AppCommand {
     struct SetCallback: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: Localized(
-                en: "Set the keys with which WeChat pushes to an app; its subscribers stay.",
+                en: "Set an app's callback keys without changing its subscribers.",
                 zh: "设置应用接收微信推送所用的密钥；订阅方保持不变。"
             ).translated
         )
@@ -57,8 +60,8 @@ extension AppCommand {
     struct Subscribe: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: Localized(
-                en: "Give a program an app's callbacks, or replace its subscription.",
-                zh: "让一个程序接收应用的回调；同名订阅方会被替换。"
+                en: "Subscribe a program to an app's callbacks, or replace its subscription.",
+                zh: "添加回调订阅方；同名订阅方会被替换。"
             ).translated
         )
 
@@ -68,13 +71,23 @@ extension AppCommand {
         @Option(help: ArgumentHelp(en: "The program's callback URL.", zh: "程序的回调 URL。", valueName: "url"))
         var to: String?
 
-        @Option(help: ArgumentHelp(en: "Or the client that fetches the events.", zh: "或者主动拉取事件的客户端。"))
+        @Option(
+            help: ArgumentHelp(
+                en: "The client that pulls the events, as an alternative to --to.",
+                zh: "主动拉取事件的客户端，与 --to 二选一。"
+            )
+        )
         var client: String?
 
-        @Option(help: ArgumentHelp(en: "true or only, if WeChat is to get its replies.", zh: "由它回复微信时填 true 或 only。"))
+        @Option(
+            help: ArgumentHelp(
+                en: "Set to true or only to forward this subscriber's replies to WeChat.",
+                zh: "需要把该订阅方的回复转给微信时，填 true 或 only。"
+            )
+        )
         var replies: String?
 
-        @Option(parsing: .upToNextOption, help: ArgumentHelp(en: "Only these types.", zh: "只接收这些类型。"))
+        @Option(parsing: .upToNextOption, help: ArgumentHelp(en: "The event types to deliver.", zh: "只接收这些类型的事件。"))
         var types: [String] = []
 
         @OptionGroup var keys: CallbackKeyOptions

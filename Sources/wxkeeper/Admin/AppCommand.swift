@@ -8,7 +8,7 @@ struct AppCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "app",
         abstract: Localized(
-            en: "List, add, change and remove apps, for the whole cluster.",
+            en: "List, add, change and remove apps across the cluster.",
             zh: "查看、添加、修改和删除应用，对整个集群生效。"
         ).translated,
         subcommands: [
@@ -18,7 +18,7 @@ struct AppCommand: ParsableCommand {
     )
 
     static let appidHelp = ArgumentHelp(
-        en: "The appid; for WeCom, a name of your choice.",
+        en: "The appid, or a name of your choice for a WeCom app.",
         zh: "AppID；企业微信应用填自己起的名称。"
     )
 
@@ -28,7 +28,7 @@ struct AppCommand: ParsableCommand {
 
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: Localized(en: "Show the apps, and where each is defined.", zh: "列出应用及其来源。").translated
+            abstract: Localized(en: "List the apps and where each is defined.", zh: "列出应用及其来源。").translated
         )
 
         @OptionGroup var node: RemoteOptions
@@ -41,7 +41,7 @@ struct AppCommand: ParsableCommand {
     struct Add: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: Localized(
-                en: "Add an app; asks for its secret, or reads it from standard input.",
+                en: "Add an app. Prompts for its secret or reads it from standard input.",
                 zh: "添加应用；AppSecret 按提示输入，或从标准输入读取。"
             ).translated
         )
@@ -63,7 +63,7 @@ struct AppCommand: ParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "set",
             abstract: Localized(
-                en: "Change an app's settings; its secret and all others stay.",
+                en: "Change an app's settings. Its secret and any omitted settings are kept.",
                 zh: "修改应用配置；AppSecret 和未指定的配置保持不变。"
             ).translated
         )
@@ -82,7 +82,7 @@ struct AppCommand: ParsableCommand {
     struct SetSecret: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: Localized(
-                en: "Replace an app's secret; asks for it, or reads it from standard input.",
+                en: "Replace an app's secret. Prompts for it or reads it from standard input.",
                 zh: "更新应用的 AppSecret；按提示输入，或从标准输入读取。"
             ).translated
         )
@@ -100,7 +100,7 @@ struct AppCommand: ParsableCommand {
 
     struct Remove: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: Localized(en: "Stop keeping an app's token.", zh: "删除应用，不再维护它的 token。").translated
+            abstract: Localized(en: "Remove an app and stop refreshing its token.", zh: "删除应用，不再维护它的 token。").translated
         )
 
         @Argument(help: appidHelp) var appid: String

@@ -4,38 +4,55 @@ import Localization
 
 /// Options for an app's settings other than its secret, which the node validates.
 struct AppOptions: ParsableArguments {
-    @Option(help: ArgumentHelp(en: "What people call it.", zh: "应用名称。"))
+    @Option(help: ArgumentHelp(en: "The app's display name.", zh: "应用名称。"))
     var name: String?
 
     @Option(
         help: ArgumentHelp(
-            en: "official-account, mini-program or wecom.",
-            zh: "official-account（公众号）、mini-program（小程序）或 wecom（企业微信）。"
+            en: "The kind of app: official-account, mini-program or wecom.",
+            zh: "应用类型：official-account（公众号）、mini-program（小程序）或 wecom（企业微信）。"
         )
     )
     var kind: String?
 
-    @Option(help: ArgumentHelp(en: "For WeCom, the corporation's id.", zh: "企业微信的企业 ID。"))
+    @Option(help: ArgumentHelp(en: "The corpid of a WeCom app.", zh: "企业微信的企业 ID。"))
     var corpid: String?
 
-    @Option(help: ArgumentHelp(en: "stable or classic.", zh: "stable（稳定版）或 classic（普通版）。"))
+    @Option(
+        help: ArgumentHelp(
+            en: "The token API to use: stable or classic.",
+            zh: "获取 token 的接口：stable（稳定版）或 classic（普通版）。"
+        )
+    )
     var api: String?
 
-    @Option(parsing: .upToNextOption, help: "jsapi, wx_card, agent_config")
+    @Option(
+        parsing: .upToNextOption,
+        help: ArgumentHelp(
+            en: "The ticket types to fetch: jsapi, wx_card, agent_config.",
+            zh: "需要维护的 ticket 类型：jsapi、wx_card、agent_config。"
+        )
+    )
     var tickets: [String] = []
 
     @Option(
         parsing: .upToNextOption,
-        help: ArgumentHelp(en: "The hosts whose pages may be signed.", zh: "允许签名的页面域名。")
+        help: ArgumentHelp(en: "The domains allowed in JS-SDK signatures.", zh: "允许签名的页面域名。")
     )
     var jsDomains: [String] = []
 
-    @Option(parsing: .upToNextOption, help: "seed, silenceper, wechatpy, wxjava-ma, wxjava-mp")
+    @Option(
+        parsing: .upToNextOption,
+        help: ArgumentHelp(
+            en: "Publish the token to Redis in these formats: seed, silenceper, wechatpy, wxjava-ma, wxjava-mp.",
+            zh: "按这些格式把 token 写入 Redis：seed、silenceper、wechatpy、wxjava-ma、wxjava-mp。"
+        )
+    )
     var publish: [String] = []
 
     @Option(
         help: ArgumentHelp(
-            en: "appsecret lets programs use the AppSecret as their key.",
+            en: "Set to appsecret to let programs use the AppSecret as their key.",
             zh: "填 appsecret 表示允许程序直接用 AppSecret 当密钥。"
         )
     )

@@ -9,14 +9,17 @@ struct ClientCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "client",
         abstract: Localized(
-            en: "List, add, change and revoke clients, for the whole cluster.",
+            en: "List, add, change and revoke clients across the cluster.",
             zh: "查看、添加、修改和吊销客户端，对整个集群生效。"
         ).translated,
         subcommands: [List.self, Add.self, Change.self, Rotate.self, Revoke.self]
     )
 
     private static let idHelp = ArgumentHelp(en: "The client's id.", zh: "客户端的 id。")
-    private static let forceHelp = ArgumentHelp(en: "Even if it is the last admin.", zh: "即使它是最后一个管理员也执行。")
+    private static let forceHelp = ArgumentHelp(
+        en: "Proceed even if this client is the last admin.",
+        zh: "即使它是最后一个管理员也执行。"
+    )
 
     private static func path(of id: String) -> String {
         "/admin/clients/\(id.percentEncoded())"
@@ -25,7 +28,7 @@ struct ClientCommand: ParsableCommand {
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: Localized(
-                en: "Show the clients, and when and from where each key was last used.",
+                en: "List the clients, with the time and address of each key's last use.",
                 zh: "列出客户端，以及每个密钥最近的使用时间和来源地址。"
             ).translated
         )
@@ -40,7 +43,7 @@ struct ClientCommand: ParsableCommand {
     struct Add: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: Localized(
-                en: "Add a client, and print its key on standard output.",
+                en: "Add a client and print its key to standard output.",
                 zh: "添加客户端，并把密钥写到标准输出。"
             ).translated
         )
@@ -62,7 +65,7 @@ struct ClientCommand: ParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "set",
             abstract: Localized(
-                en: "Change what a client may do; its keys and all other settings stay.",
+                en: "Change a client's permissions. Its keys and any omitted settings are kept.",
                 zh: "修改客户端的权限；密钥和未指定的配置保持不变。"
             ).translated
         )
@@ -83,7 +86,7 @@ struct ClientCommand: ParsableCommand {
     struct Rotate: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: Localized(
-                en: "Give a client a new key, and print it on standard output.",
+                en: "Rotate a client's key and print the new one to standard output.",
                 zh: "为客户端更换密钥，并把新密钥写到标准输出。"
             ).translated
         )
@@ -92,7 +95,7 @@ struct ClientCommand: ParsableCommand {
 
         @Option(
             help: ArgumentHelp(
-                en: "How long the old key goes on working, from 0s to 720h; by default 24h.",
+                en: "How long the old key remains valid, from 0s to 720h. (default: 24h)",
                 zh: "旧密钥的宽限期，0s 到 720h，默认 24h。"
             )
         )
@@ -116,7 +119,7 @@ struct ClientCommand: ParsableCommand {
     struct Revoke: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: Localized(
-                en: "End a client's keys and passes for good, even if it is in the file.",
+                en: "Permanently revoke a client's keys and passes, even if it is defined in the configuration file.",
                 zh: "永久吊销客户端的密钥和通行证，配置文件里的客户端也可以吊销。"
             ).translated
         )

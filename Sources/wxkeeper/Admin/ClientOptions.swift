@@ -6,15 +6,17 @@ import Localization
 struct ClientOptions: ParsableArguments {
     @Option(
         parsing: .upToNextOption,
-        help: ArgumentHelp(en: "The appids that it may use, or all.", zh: "可以访问的 appid，或 all。")
+        help: ArgumentHelp(en: "The appids the client can access, or all.", zh: "可以访问的 appid，或 all。")
     )
     var apps: [String] = []
 
     @Option(
         parsing: .upToNextOption,
         help: ArgumentHelp(
-            en:
-                "read, refresh, login, call, listen, observe, operate, admin. A new client gets read,refresh.",
+            en: """
+                The client's permissions: read, refresh, login, call, listen, observe, operate, admin. New clients \
+                default to read,refresh.
+                """,
             zh: "权限：read、refresh、login、call、listen、observe、operate、admin。新客户端默认为 read,refresh。"
         )
     )
@@ -22,20 +24,20 @@ struct ClientOptions: ParsableArguments {
 
     @Option(
         parsing: .upToNextOption,
-        help: ArgumentHelp(en: "The path prefixes that it may call.", zh: "允许调用的接口路径前缀。")
+        help: ArgumentHelp(en: "The API path prefixes the client can call.", zh: "允许调用的接口路径前缀。")
     )
     var calls: [String] = []
 
     @Option(
         parsing: .upToNextOption,
-        help: ArgumentHelp(en: "The addresses or networks that it may connect from.", zh: "允许的来源 IP 或网段。")
+        help: ArgumentHelp(en: "The addresses or networks the client can connect from.", zh: "允许的来源 IP 或网段。")
     )
     var from: [String] = []
 
     @Option(
         parsing: .upToNextOption,
         help: ArgumentHelp(
-            en: "Its rates at each node, such as reads=100/s,calls=20/s.",
+            en: "Per-node rate limits, such as reads=100/s,calls=20/s.",
             zh: "在每个节点上的限速，例如 reads=100/s,calls=20/s。"
         )
     )

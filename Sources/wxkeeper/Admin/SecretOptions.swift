@@ -6,12 +6,12 @@ import Localization
 
 /// Options for reading a new AppSecret, which is never passed as an argument because other users could see it.
 struct SecretOptions: ParsableArguments {
-    @Option(help: ArgumentHelp(en: "The file with the AppSecret.", zh: "存放 AppSecret 的文件。"))
+    @Option(help: ArgumentHelp(en: "The file that contains the AppSecret.", zh: "存放 AppSecret 的文件。"))
     var secretFile: String?
 
     @Flag(
         help: ArgumentHelp(
-            en: "Save the secret even if WeChat cannot be asked whether it is right.",
+            en: "Save the secret even if it cannot be verified with WeChat.",
             zh: "无法向微信验证 AppSecret 时也照样保存。"
         )
     )

@@ -6,7 +6,7 @@ import Localization
 struct UnsetOption: ParsableArguments {
     @Option(
         parsing: .upToNextOption,
-        help: ArgumentHelp(en: "Settings to put back to their defaults.", zh: "要恢复默认值的配置项。", valueName: "setting")
+        help: ArgumentHelp(en: "The settings to reset to their defaults.", zh: "要恢复默认值的配置项。", valueName: "setting")
     )
     var unset: [String] = []
 

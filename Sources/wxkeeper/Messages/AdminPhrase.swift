@@ -5,18 +5,18 @@ package enum AdminPhrase {
     package static func pending(nodes: [String]) -> Localized {
         let list = nodes.joined(separator: ", ")
         return Localized(
-            en: "not yet confirmed by \(list); until a node reaches Redis, the old keys and settings hold there",
+            en: "not yet confirmed by \(list); a node keeps using the old keys and settings until it reaches Redis",
             zh: "以下节点尚未确认：\(list)。它们连上 Redis 后会自动同步，在此之前仍使用旧的密钥和配置"
         )
     }
 
     package static let nothingToSet = Localized(
-        en: "nothing to change: give at least one option, see --help",
+        en: "nothing to change: specify at least one option (see --help)",
         zh: "没有要修改的内容：请至少指定一个选项，见 --help"
     )
 
     package static let limitRule = Localized(
-        en: "write NAME=RATE, such as reads=100/s",
+        en: "expected NAME=RATE, such as reads=100/s",
         zh: "格式为 名称=速率，例如 reads=100/s"
     )
 
@@ -24,7 +24,7 @@ package enum AdminPhrase {
 
     package static func addedClient(_ id: String) -> Localized {
         Localized(
-            en: "Added client \(id). Store its key now, because it is not shown again:",
+            en: "Added client \(id). Save its key now, as it will not be shown again:",
             zh: "已添加客户端 \(id)。密钥只显示这一次，请立即保存："
         )
     }
@@ -35,17 +35,17 @@ package enum AdminPhrase {
 
     /// `oldKeyEnd` is nil if the old key was revoked immediately.
     package static func rotatedKey(of id: String, oldKeyEnd: String?) -> Localized {
-        let old = oldKeyEnd.map { Localized(en: "works until \($0)", zh: "将在 \($0) 失效") }
-        let fate = old ?? Localized(en: "has ended", zh: "已失效")
+        let old = oldKeyEnd.map { Localized(en: "is valid until \($0)", zh: "将在 \($0) 失效") }
+        let fate = old ?? Localized(en: "has been revoked", zh: "已失效")
         return Localized(
-            en: "The old key of client \(id) \(fate). Store the new one now, because it is not shown again:",
+            en: "The old key of client \(id) \(fate). Save the new one now, as it will not be shown again:",
             zh: "客户端 \(id) 的旧密钥\(fate)。新密钥只显示这一次，请立即保存："
         )
     }
 
     package static func revokedClient(_ id: String) -> Localized {
         Localized(
-            en: "Revoked client \(id); its keys and passes no longer work.",
+            en: "Revoked client \(id). Its keys and passes no longer work.",
             zh: "已吊销客户端 \(id)，它的密钥和通行证均已失效。"
         )
     }
@@ -53,7 +53,7 @@ package enum AdminPhrase {
     package static let clientColumns = [
         Localized(en: "CLIENT", zh: "客户端"),
         Localized(en: "SOURCE", zh: "来源"),
-        Localized(en: "CAN", zh: "权限"),
+        Localized(en: "PERMISSIONS", zh: "权限"),
         Localized(en: "APPS", zh: "应用"),
         Localized(en: "KEY", zh: "密钥"),
         Localized(en: "LAST SEEN", zh: "最近使用"),

@@ -25,12 +25,12 @@ package enum CommandPhrase {
 
     /// Quotes Redis's reply on a separate line, after our own error message.
     package static func redisSaid(_ reply: String) -> Localized {
-        Localized(en: "\n  Redis said: \(verbatim: reply)", zh: "\n  Redis 的原始报错：\(verbatim: reply)")
+        Localized(en: "\n  Redis replied: \(verbatim: reply)", zh: "\n  Redis 的原始报错：\(verbatim: reply)")
     }
 
     package static func clusterHasOtherSecret(name: String) -> Localized {
         Localized(
-            en: "Redis already has a cluster `\(name)` with another secret.",
+            en: "Redis already has a cluster `\(name)` with a different secret.",
             zh: "Redis 里已有名为 `\(name)` 的集群，但集群密钥不同。"
         )
     }

@@ -60,7 +60,10 @@ package enum InitPhrase {
     }
 
     package static let passwordInOption = Localized(
-        en: "--redis: other users can see a password here; write it as ${NAME}, or omit --redis to be asked",
+        en: """
+            --redis: a password on the command line is visible to other users; use ${NAME}, or omit --redis to be \
+            prompted
+            """,
         zh: "--redis：命令行里的密码会被其他用户看到；请写成 ${NAME}，或去掉 --redis 按提示输入"
     )
 
@@ -75,7 +78,7 @@ package enum InitPhrase {
     )
 
     package static let joinSingleNode = Localized(
-        en: "--join: that is a single node; give it a cluster: section first",
+        en: "--join: the other node is a single node; add a cluster: section to its configuration first",
         zh: "--join：该节点是单节点，请先给它加上 cluster: 配置"
     )
 
@@ -113,7 +116,7 @@ package enum InitPhrase {
     }
 
     package static let purposeOfKeys = Localized(
-        en: "app.key is for your programs, admin.key for you:",
+        en: "Use app.key in your programs and admin.key for administration:",
         zh: "app.key 给业务程序用，admin.key 用于运维："
     )
 

@@ -28,8 +28,10 @@ extension Message {
             code: "few-descriptors",
             severity: .warning,
             summary: Localized(
-                en:
-                    "only \(count) files may be open, which allows \(connections) connections and \(calls) gateway calls",
+                en: """
+                    the open file limit is \(count), which allows only \(connections) connections and \(calls) gateway \
+                    calls
+                    """,
                 zh: "最多只能打开 \(count) 个文件，因此连接数上限降为 \(connections)，网关并发上限降为 \(calls)"
             ),
             advice: Localized(en: "raise ulimit -n to 65536", zh: "请把 ulimit -n 调到 65536")
@@ -79,7 +81,7 @@ extension Message {
             code: "needs-restart",
             severity: .warning,
             summary: Localized(
-                en: "the changes in \(sections) are not applied yet",
+                en: "the changes to \(sections) have not taken effect yet",
                 zh: "\(sections) 的修改尚未生效"
             ),
             advice: Localized(en: "restart the node", zh: "请重启节点")
@@ -116,7 +118,7 @@ extension Message {
             code: "certificate-renewed",
             severity: .info,
             summary: Localized(
-                en: "the files in \(role) have changed, and new connections use them",
+                en: "reloaded the files in \(role); new connections will use them",
                 zh: "\(role) 的文件已更新，新连接将使用新证书"
             )
         )

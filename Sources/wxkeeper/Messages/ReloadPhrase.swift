@@ -24,12 +24,12 @@ package enum ReloadPhrase {
     }
 
     package static let keepsPreviousConfiguration = Localized(
-        en: "The node keeps its previous configuration.",
+        en: "The node is still using its previous configuration.",
         zh: "节点继续使用原配置。"
     )
 
     package static let noAnswer = Localized(
-        en: "the node did not answer; its log says whether it has reloaded",
+        en: "the node did not respond; check its log to see whether it reloaded",
         zh: "节点没有响应，请查看它的日志，确认是否已重新加载"
     )
 }

@@ -10,8 +10,8 @@ package enum RemotePhrase {
     package static func unreachable(url: String, reason: String) -> Localized {
         Localized(
             en: """
-                cannot reach \(url): \(reason); start the node, or correct --url. \
-                A node with TLS needs https://, and --ca-file if its certificate is from a private authority
+                cannot reach \(url): \(reason); start the node, or correct --url. If the node uses TLS, use https://, \
+                and add --ca-file for a private CA
                 """,
             zh: "无法连接 \(url)：\(reason)；请确认节点已启动、--url 正确。节点启用了 TLS 时要用 https://，自建 CA 还要加 --ca-file"
         )
@@ -30,7 +30,7 @@ package enum RemotePhrase {
     package static let newerToken = Localized(en: "There is already a newer token", zh: "已经有更新的 token")
 
     package static func refreshResult(_ outcome: Localized, secondsLeft: Int) -> Localized {
-        Localized(en: "\(outcome); it expires in \(secondsLeft) s.", zh: "\(outcome)，\(secondsLeft) 秒后过期。")
+        Localized(en: "\(outcome). It expires in \(secondsLeft) s.", zh: "\(outcome)，\(secondsLeft) 秒后过期。")
     }
 
     package static func tookOver(node: String, milliseconds: Int) -> Localized {
@@ -44,7 +44,7 @@ package enum RemotePhrase {
 
     package static func testAlarmSent(node: String, response: String) -> Localized {
         Localized(
-            en: "Node \(node) sent a test alarm. The webhook answered: \(response)",
+            en: "Node \(node) sent a test alarm. Webhook response: \(response)",
             zh: "节点 \(node) 已发送测试告警，webhook 返回：\(response)"
         )
     }

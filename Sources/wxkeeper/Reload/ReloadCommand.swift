@@ -11,13 +11,13 @@ struct ReloadCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "reload",
         abstract: Localized(
-            en: "Have the running node read its configuration again.",
+            en: "Reload the configuration of a running node.",
             zh: "让运行中的节点重新加载配置。"
         ).translated,
         discussion: Localized(
             en: """
-                Run it on the node's machine, as root or as the node's user; it needs no key. \
-                Exits with 78 if the node finds a mistake, and 69 if no node is running.
+                Run this command on the node's machine, as root or as the node's user. No key is required. Exits with \
+                78 if the configuration is invalid, or 69 if the node is not running.
                 """,
             zh: "请在节点所在的机器上，以 root 或运行节点的用户执行，不需要密钥。退出码：78 节点发现配置有误，69 节点没有运行。"
         ).translated

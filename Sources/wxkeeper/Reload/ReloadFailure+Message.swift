@@ -9,14 +9,14 @@ extension ReloadFailure {
                 code: "reload-invalid",
                 severity: .info,
                 summary: Localized(
-                    en: "a mistake at \(place)\(optional: total, prefix: " (", suffix: " in all)")",
+                    en: "error at \(place)\(optional: total, prefix: " (", suffix: " in total)")",
                     zh: "\(place) 有误\(optional: total, prefix: "（共 ", suffix: " 处）")"
                 ),
                 advice: Localized(
                     en: """
-                        correct it and reload again; sudo systemctl reload wxkeeper or wxkeeper reload --config FILE \
-                        does that, and the node's log lists every mistake; \
-                        do not restart the node until then, because it would not start
+                        fix the error and reload again; use sudo systemctl reload wxkeeper or wxkeeper reload --config \
+                        FILE. The node's log lists all errors. Do not restart the node until they are fixed, because \
+                        it would fail to start
                         """,
                     zh: """
                         请改正后重新加载。可以执行 sudo systemctl reload wxkeeper 或 wxkeeper reload --config \
@@ -33,7 +33,7 @@ extension ReloadFailure {
                     zh: "读取文件超过 \(time)仍未完成"
                 ),
                 advice: Localized(
-                    en: "check that none of them is a pipe or on a disk that hangs, and reload again",
+                    en: "check that no file is a pipe or on an unresponsive disk, then reload again",
                     zh: "请检查配置和密钥文件是不是管道、所在磁盘是否卡住，然后重新加载"
                 )
             )
@@ -46,8 +46,7 @@ extension ReloadFailure {
                     zh: "\(item) 是在线添加的，而配置文件里出现了同名的项或相同的 publish 键"
                 ),
                 advice: Localized(
-                    en:
-                        "take it out of the file, or remove it first with wxkeeper app remove or wxkeeper client revoke",
+                    en: "remove it from the file, or run wxkeeper app remove or wxkeeper client revoke first",
                     zh: "请从配置文件中删除；或者先用 wxkeeper app remove 或 wxkeeper client revoke 删除在线添加的那一项"
                 )
             )
@@ -55,7 +54,7 @@ extension ReloadFailure {
             return Message(
                 code: "no-clients",
                 severity: .info,
-                summary: Localized(en: "the new one has no clients", zh: "新配置中没有客户端"),
+                summary: Localized(en: "the new configuration has no clients", zh: "新配置中没有客户端"),
                 advice: Localized(
                     en: "restart the node if that is intended",
                     zh: "如果确实要删除全部客户端，请重启节点"

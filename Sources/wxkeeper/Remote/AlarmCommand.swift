@@ -7,7 +7,7 @@ import Localization
 struct AlarmCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "alarm",
-        abstract: Localized(en: "Check that alarms arrive.", zh: "检查告警能否送达。").translated,
+        abstract: Localized(en: "Test alarm delivery.", zh: "检查告警能否送达。").translated,
         subcommands: [Test.self]
     )
 
@@ -20,7 +20,7 @@ struct AlarmCommand: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "test",
             abstract: Localized(
-                en: "Send a test alarm, and show what the webhook answers.",
+                en: "Send a test alarm and show the webhook's response.",
                 zh: "发送一条测试告警，并显示 webhook 的响应。"
             ).translated
         )
@@ -28,7 +28,7 @@ struct AlarmCommand: AsyncParsableCommand {
         @Option(
             name: .customLong("config"),
             help: ArgumentHelp(
-                en: "Send it from here, as this configuration says, instead of asking a running node.",
+                en: "Send the alarm directly using this configuration file, instead of through a running node.",
                 zh: "按该配置文件直接从本机发送，不经过运行中的节点。",
                 valueName: "file"
             ),

@@ -9,7 +9,7 @@ struct CallsCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "calls",
         abstract: Localized(
-            en: "Show the last calls to WeChat, and why they failed.",
+            en: "Show recent calls to WeChat and explain any failures.",
             zh: "查看最近的微信接口调用和失败原因。"
         ).translated
     )
@@ -17,7 +17,12 @@ struct CallsCommand: AsyncParsableCommand {
     /// How many calls `--follow` asks for each second.
     private static let followLimit = 500
 
-    @Argument(help: ArgumentHelp(en: "A rid, an errcode, or part of a path or name.", zh: "rid、错误码，或者路径、名称的一部分。"))
+    @Argument(
+        help: ArgumentHelp(
+            en: "Search for a rid, an errcode, or part of a path or name.",
+            zh: "按 rid、错误码，或路径、名称中的关键字搜索。"
+        )
+    )
     var search: String?
 
     @Option(help: ArgumentHelp(en: "Show only this client's calls.", zh: "只显示该客户端的调用。"))
@@ -26,16 +31,16 @@ struct CallsCommand: AsyncParsableCommand {
     @Option(help: ArgumentHelp(en: "Show only this app's calls.", zh: "只显示该应用的调用。"))
     var appid: String?
 
-    @Option(parsing: .unconditional, help: ArgumentHelp(en: "Show only this errcode.", zh: "只显示该错误码。"))
+    @Option(parsing: .unconditional, help: ArgumentHelp(en: "Show only calls with this errcode.", zh: "只显示该错误码。"))
     var errcode: Int?
 
-    @Flag(help: ArgumentHelp(en: "Show only calls that failed.", zh: "只显示失败的调用。"))
+    @Flag(help: ArgumentHelp(en: "Show only failed calls.", zh: "只显示失败的调用。"))
     var failed = false
 
-    @Option(help: ArgumentHelp(en: "How many calls, 1 to 10000.", zh: "显示条数，1 到 10000。"))
+    @Option(help: ArgumentHelp(en: "The number of calls to show, from 1 to 10000.", zh: "显示条数，1 到 10000。"))
     var limit = 20
 
-    @Flag(name: .shortAndLong, help: ArgumentHelp(en: "Go on printing new calls.", zh: "持续输出新的调用。"))
+    @Flag(name: .shortAndLong, help: ArgumentHelp(en: "Keep printing new calls as they arrive.", zh: "持续输出新的调用。"))
     var follow = false
 
     @OptionGroup var node: RemoteOptions

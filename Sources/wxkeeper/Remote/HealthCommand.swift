@@ -6,12 +6,13 @@ import Localization
 struct HealthCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "health",
-        abstract: Localized(en: "Exit with 0 if a node is ready; needs no key.", zh: "节点就绪时返回 0，不需要密钥。").translated
+        abstract: Localized(en: "Exit with 0 if a node is ready. No key is required.", zh: "节点就绪时返回 0，不需要密钥。")
+            .translated
     )
 
     @Flag(
         help: ArgumentHelp(
-            en: "Only check that it is not stuck; use this to decide on restarts.",
+            en: "Check liveness only. Use this to decide whether to restart the node.",
             zh: "只检查节点是否卡死，用于判断是否需要重启。"
         )
     )

@@ -9,17 +9,22 @@ struct HistoryCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "history",
         abstract: Localized(
-            en: "Show changes of leader, of tokens, and of apps and clients.",
+            en: "Show leader changes, token rotations, and changes to apps and clients.",
             zh: "查看 leader 切换、token 刷新以及应用和客户端的变更记录。"
         ).translated
     )
 
     private static let maxLimit = HistoryList.rotations.capacity
 
-    @Argument(help: ArgumentHelp(en: "Show only this app's tokens.", zh: "只显示该应用的 token 记录。"))
+    @Argument(help: ArgumentHelp(en: "Show only this app's token history.", zh: "只显示该应用的 token 记录。"))
     var appid: String?
 
-    @Option(help: ArgumentHelp(en: "Entries of each kind, 1 to \(maxLimit).", zh: "每类记录的条数，1 到 \(maxLimit)。"))
+    @Option(
+        help: ArgumentHelp(
+            en: "The number of entries of each kind, from 1 to \(maxLimit).",
+            zh: "每类记录的条数，1 到 \(maxLimit)。"
+        )
+    )
     var limit = 20
 
     @OptionGroup var node: RemoteOptions

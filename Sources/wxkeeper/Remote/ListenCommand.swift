@@ -11,7 +11,7 @@ struct ListenCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "listen",
         abstract: Localized(
-            en: "Fetch an app's events, and post each to a local program as WeChat would.",
+            en: "Pull an app's events and post them to a local program in WeChat's format.",
             zh: "拉取应用的事件，按微信推送的格式转发给本地程序。"
         ).translated
     )
@@ -23,7 +23,7 @@ struct ListenCommand: AsyncParsableCommand {
     /// These mean that the node rejected the key, the app or the request, so retrying is pointless.
     private static let finalStatuses = [400, 401, 403, 404]
 
-    @Argument(help: ArgumentHelp(en: "The app.", zh: "应用的 appid。")) var appid: String
+    @Argument(help: ArgumentHelp(en: "The app's appid.", zh: "应用的 appid。")) var appid: String
 
     @Option(help: ArgumentHelp(en: "The program's callback URL.", zh: "本地程序的回调 URL。", valueName: "url"))
     var to: String

@@ -20,7 +20,10 @@ struct RefreshCommand: AsyncParsableCommand {
 
     @Option(
         help: ArgumentHelp(
-            en: "Only report the token in this file (- for standard input) as refused by WeChat.",
+            en: """
+                Instead of forcing a refresh, report that WeChat rejected the token in this file (- for standard \
+                input).
+                """,
             zh: "只上报被微信拒绝的 token，从该文件读取（- 表示标准输入）。",
             valueName: "file"
         )

@@ -12,12 +12,17 @@ struct RemoteOptions: ParsableArguments {
     /// The node may have to wait for a leader, and for WeChat.
     private static let changeTimeout = Duration.seconds(70)
 
-    @Option(help: ArgumentHelp(en: "The URL of any node; also WXKEEPER_URL.", zh: "任一节点的 URL，也可以设置 WXKEEPER_URL。"))
+    @Option(
+        help: ArgumentHelp(
+            en: "The URL of any node. You can also set WXKEEPER_URL.",
+            zh: "任一节点的 URL，也可以设置 WXKEEPER_URL。"
+        )
+    )
     var url = ProcessEnvironment.value(of: "WXKEEPER_URL") ?? "http://\(NodeSettings.defaultListen)"
 
     @Option(
         help: ArgumentHelp(
-            en: "The file with the client key; or set WXKEEPER_KEY.",
+            en: "The file that contains the client key. You can also set WXKEEPER_KEY.",
             zh: "客户端密钥文件，也可以设置 WXKEEPER_KEY。"
         )
     )
@@ -146,6 +151,6 @@ struct RemoteOptions: ParsableArguments {
 
 extension ArgumentHelp {
     static var optionalAppID: ArgumentHelp {
-        ArgumentHelp(en: "Optional if the key is for one app.", zh: "密钥只对应一个应用时可以省略。")
+        ArgumentHelp(en: "The appid. Optional if the key has access to only one app.", zh: "应用的 appid，密钥只对应一个应用时可以省略。")
     }
 }

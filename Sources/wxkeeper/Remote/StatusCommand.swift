@@ -6,12 +6,12 @@ struct StatusCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "status",
         abstract: Localized(
-            en: "Show what is wrong, the nodes and the tokens.",
+            en: "Show current problems and the status of nodes and tokens.",
             zh: "查看当前故障、节点和 token 状态。"
         ).translated
     )
 
-    @Argument(help: ArgumentHelp(en: "Show only apps whose appid or name contains this.", zh: "按 AppID 或名称筛选应用。"))
+    @Argument(help: ArgumentHelp(en: "Show only apps whose appid or name contains this text.", zh: "按 AppID 或名称筛选应用。"))
     var search: String?
 
     @Flag(help: ArgumentHelp(en: "Update every second.", zh: "每秒刷新一次。"))

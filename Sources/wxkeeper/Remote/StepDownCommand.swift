@@ -9,7 +9,7 @@ struct StepDownCommand: AsyncParsableCommand {
 
     static let configuration = CommandConfiguration(
         commandName: "step-down",
-        abstract: Localized(en: "Make the leader hand over to another node.", zh: "把 leader 切换到其他节点。").translated
+        abstract: Localized(en: "Transfer leadership to another node.", zh: "把 leader 切换到其他节点。").translated
     )
 
     @OptionGroup var node: RemoteOptions

@@ -12,7 +12,12 @@ struct TicketCommand: AsyncParsableCommand {
     )
 
     @Argument(help: .optionalAppID) var appid: String?
-    @Option(help: "jsapi, wx_card, agent_config") var type = "jsapi"
+    @Option(
+        help: ArgumentHelp(
+            en: "The ticket type: jsapi, wx_card, agent_config.",
+            zh: "ticket 类型：jsapi、wx_card、agent_config。"
+        )
+    ) var type = "jsapi"
     @OptionGroup var node: RemoteOptions
 
     func run() async throws {

@@ -13,19 +13,19 @@ struct UsageCommand: AsyncParsableCommand {
 
     @Option(
         help: ArgumentHelp(
-            en: "A day in Beijing, such as 2027-01-31; default: today.",
+            en: "The date in Beijing time, such as 2027-01-31. (default: today)",
             zh: "日期（北京时间），如 2027-01-31，默认今天。"
         )
     )
     var day: String?
 
-    @Option(help: ArgumentHelp(en: "Show only this client's rows.", zh: "只显示该客户端。"))
+    @Option(help: ArgumentHelp(en: "Show only this client's usage.", zh: "只显示该客户端。"))
     var client: String?
 
-    @Option(help: ArgumentHelp(en: "Show only this app's rows.", zh: "只显示该应用。"))
+    @Option(help: ArgumentHelp(en: "Show only this app's usage.", zh: "只显示该应用。"))
     var appid: String?
 
-    @Option(help: ArgumentHelp(en: "How many rows, 1 to 10000.", zh: "显示行数，1 到 10000。"))
+    @Option(help: ArgumentHelp(en: "The number of rows to show, from 1 to 10000.", zh: "显示行数，1 到 10000。"))
     var limit = 50
 
     @OptionGroup var node: RemoteOptions

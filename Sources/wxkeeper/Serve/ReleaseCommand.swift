@@ -10,7 +10,7 @@ struct ReleaseCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "release",
         abstract: Localized(
-            en: "Give up the lease of a node that has died.",
+            en: "Release the lease held by a node that has exited.",
             zh: "释放已退出节点的租约，让其他节点立即接管。"
         ).translated
     )

@@ -17,7 +17,8 @@ struct ServeCommand: AsyncParsableCommand {
         abstract: Localized(en: "Run one node in the foreground.", zh: "在前台运行一个节点。").translated,
         discussion: Localized(
             en: """
-                SIGHUP reloads apps, clients and certificates. SIGTERM hands over and exits; a second one exits at once.
+                SIGHUP reloads apps, clients and certificates. SIGTERM transfers leadership and shuts down gracefully. \
+                A second SIGTERM exits immediately.
                 """,
             zh: "SIGHUP：重新加载应用、客户端和证书。SIGTERM：交接后退出；再发一次则立即退出。"
         ).translated
@@ -25,13 +26,13 @@ struct ServeCommand: AsyncParsableCommand {
 
     @OptionGroup var config: ConfigOption
 
-    @Option(help: ArgumentHelp(en: "Threads that serve requests, 1 to 64.", zh: "处理请求的线程数，1 到 64。"))
+    @Option(help: ArgumentHelp(en: "The number of threads that serve requests, from 1 to 64.", zh: "处理请求的线程数，1 到 64。"))
     var eventLoops = min(max(1, System.coreCount - 1), 4)
 
-    @Option(help: ArgumentHelp(en: "The format of the log on standard error.", zh: "日志格式，日志写到标准错误。"))
+    @Option(help: ArgumentHelp(en: "The log format. Logs are written to standard error.", zh: "日志格式，日志写到标准错误。"))
     var logFormat = LogFormat.text
 
-    @Option(help: ArgumentHelp(en: "The lowest level that is logged.", zh: "最低日志级别。"))
+    @Option(help: ArgumentHelp(en: "The minimum log level.", zh: "最低日志级别。"))
     var logLevel = Logger.Level.notice
 
     @Flag(help: ArgumentHelp(en: "Log a line for each call to WeChat.", zh: "每次微信接口调用都写一行日志。"))

@@ -7,9 +7,12 @@ import Localization
 struct CheckCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "check",
-        abstract: Localized(en: "Report every mistake in a configuration.", zh: "检查配置，一次列出所有错误。").translated,
+        abstract: Localized(en: "Validate a configuration and report all errors.", zh: "检查配置，一次列出所有错误。").translated,
         discussion: Localized(
-            en: "Exits with 78 for a mistake, 69 if Redis or WeChat is unreachable, and 1 if one of them refuses.",
+            en: """
+                Exits with 78 if the configuration is invalid, 69 if Redis or WeChat is unreachable, or 1 if either \
+                rejects a request.
+                """,
             zh: "退出码：78 配置有误，69 连不上 Redis 或微信，1 被 Redis 或微信拒绝。"
         ).translated
     )
@@ -20,7 +23,7 @@ struct CheckCommand: AsyncParsableCommand {
 
     @Flag(
         help: ArgumentHelp(
-            en: "Also try the port, Redis and the AppSecrets. Tokens in use stay valid.",
+            en: "Also test the port, Redis and the AppSecrets. Existing tokens remain valid.",
             zh: "同时实测端口、Redis 和 AppSecret，不影响正在使用的 token。"
         )
     )

@@ -6,7 +6,7 @@ struct ConfigOption: ParsableArguments {
     @Option(
         name: .customLong("config"),
         help: ArgumentHelp(
-            en: "The configuration file; without it, only WXKEEPER_… variables are read.",
+            en: "The configuration file. If omitted, only WXKEEPER_… environment variables are used.",
             zh: "配置文件；不指定则只读取 WXKEEPER_… 环境变量。",
             valueName: "file"
         ),

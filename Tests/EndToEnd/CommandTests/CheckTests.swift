@@ -137,7 +137,7 @@ import WeChatSimulator
 
             let errors = try await machine.run(liveCheck).errors
 
-            #expect(errors.contains("Redis said: \(reply)"))
+            #expect(errors.contains("Redis replied: \(reply)"))
             #expect(errors.contains(advice))
         }
     }
@@ -149,7 +149,7 @@ import WeChatSimulator
 
             let errors = try await machine.run(liveCheck).errors
 
-            #expect(errors.contains("Redis said: ERR unknown command"))
+            #expect(errors.contains("Redis replied: ERR unknown command"))
             #expect(!errors.contains("hunter22"))
         }
     }
@@ -166,7 +166,7 @@ import WeChatSimulator
             let result = try await machine.run(liveCheck)
 
             #expect(result.ending == .exited(78))
-            #expect(result.errors.contains("another secret"))
+            #expect(result.errors.contains("a different secret"))
             #expect(machine.wechat.calls.count(where: \.isRotating) == rotations)
             #expect(try await redis.run("KEYS", "*check*") == "")
         }

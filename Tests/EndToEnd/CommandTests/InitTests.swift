@@ -139,7 +139,7 @@ import WeChatSimulator
             try await machine.serve("wxkeeper serve --config a/wxkeeper.yaml")
 
             let withoutJoin = try await machine.run("\(initialize) b --redis \(redis.url)")
-            let hint = "Redis already has a cluster `prod` with another secret. Did you mean --join?"
+            let hint = "Redis already has a cluster `prod` with a different secret. Did you mean --join?"
             #expect(withoutJoin.errors.contains(hint))
 
             let withTakenName = try await machine.run("wxkeeper init b --join a --id a")

@@ -14,13 +14,13 @@ import Testing
 
             #expect(result.ending == .exited(0))
             #expect(result.output.hasPrefix("reloaded the configuration; apps: 1, clients: 1"))
-            #expect(result.errors.contains("the changes in node are not applied yet"))
+            #expect(result.errors.contains("the changes to node have not taken effect yet"))
         }
     }
 
     @Test(arguments: [
         ("sed -i 's/apps: all/apps: al/; s/name:/nmae:/' a.yaml", ["a.yaml:3", "a.yaml:4"]),
-        ("echo '[ {' >a.yaml", ["a.yaml:", "keeps its previous configuration"]),
+        ("echo '[ {' >a.yaml", ["a.yaml:", "still using its previous configuration"]),
         ("sed -i /^clients/d a.yaml", ["has no clients"]),
         ("rm a.yaml", ["No such file"]),
         ("echo 'alarms：{}' >>a.yaml; export LANG=zh_CN.UTF-8", ["全角", "继续使用原配置"]),

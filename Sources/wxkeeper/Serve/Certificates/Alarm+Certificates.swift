@@ -49,12 +49,15 @@ extension Alarm {
             code: "certificate-unusable",
             severity: .warning,
             summary: Localized(
-                en: "node \(node) cannot use the files in \(role), and keeps its previous certificates: \(cause)",
+                en: """
+                    node \(node) cannot load the files in \(role) and is still using its previous certificates: \
+                    \(cause)
+                    """,
                 zh: "节点 \(node) 无法加载 \(role) 的文件，继续使用原证书：\(cause)"
             ),
             advice: failure.advice,
             consequence: Localized(
-                en: "the node tries again by itself, but would not start with these files",
+                en: "the node retries automatically, but would fail to restart with these files",
                 zh: "节点会自动重试；修复之前不要重启，否则无法启动"
             )
         )
@@ -99,15 +102,15 @@ extension CertificateFailure {
             )
         case .malformed(let file):
             Localized(
-                en: "\(role).\(file.rawValue) is empty or damaged",
+                en: "\(role).\(file.rawValue) is empty or malformed",
                 zh: "\(role).\(file.rawValue) 为空或格式有误"
             )
         case .keyMismatch:
-            Localized(en: "the key belongs to another certificate", zh: "私钥与证书不匹配")
+            Localized(en: "the private key does not match the certificate", zh: "私钥与证书不匹配")
         case .unsupported:
             Localized(en: "a key or signature is weak or not supported", zh: "密钥或签名强度不足，或类型不受支持")
         case .timedOut:
-            Localized(en: "reading them does not end", zh: "读取文件超时")
+            Localized(en: "reading the files timed out", zh: "读取文件超时")
         }
     }
 
@@ -115,21 +118,21 @@ extension CertificateFailure {
         switch self {
         case .unreadable:
             Localized(
-                en: "let the node's user read the file and enter the folders above it",
+                en: "give the node's user read access to the file and its parent folders",
                 zh: "请确认文件存在，且运行节点的用户能读取该文件、进入各级上级目录"
             )
         case .malformed:
-            Localized(en: "write the file again, in PEM and without a password", zh: "请重新写入不带密码的 PEM 文件")
+            Localized(en: "save the file in PEM format without a password", zh: "请重新写入不带密码的 PEM 文件")
         case .keyMismatch:
             Localized(en: "replace both the certificate and the key", zh: "请同时替换证书和私钥")
         case .unsupported:
             Localized(
-                en: "use SHA-256 or better, and ECDSA or at least 2048 bits of RSA",
+                en: "use SHA-256 or stronger, with an ECDSA key or an RSA key of at least 2048 bits",
                 zh: "请使用 SHA-256 及以上签名，ECDSA 或 2048 位以上的 RSA"
             )
         case .timedOut:
             Localized(
-                en: "check that none of them is a pipe or on a disk that hangs",
+                en: "check that no file is a pipe or on an unresponsive disk",
                 zh: "请检查证书文件是不是管道、所在磁盘是否卡住"
             )
         }

@@ -9,11 +9,11 @@ struct InitCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "init",
         abstract: Localized(
-            en: "Write a working configuration with fresh secrets.",
+            en: "Generate a working configuration with new secrets.",
             zh: "生成可直接使用的配置文件和密钥。"
         ).translated,
         discussion: Localized(
-            en: "Asks for whatever the options leave open. Never overwrites a file.",
+            en: "Prompts for any value not given as an option. Existing files are never overwritten.",
             zh: "没有用参数指定的内容会逐项询问。不会覆盖已有文件。"
         ).translated
     )
@@ -25,7 +25,7 @@ struct InitCommand: AsyncParsableCommand {
 
     @Option(
         help: ArgumentHelp(
-            en: "Join a cluster, given a copy of another node's folder.",
+            en: "Join an existing cluster, using a copy of another node's configuration folder.",
             zh: "加入已有集群：指定从其他节点复制来的配置目录。"
         )
     )

@@ -7,7 +7,7 @@ struct InitOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            en: "The appid of the first app; for WeCom, the corpid.",
+            en: "The appid of the first app, or the corpid for WeCom.",
             zh: "第一个应用的 AppID；企业微信填企业 ID。"
         )
     )
@@ -15,38 +15,38 @@ struct InitOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            en: "official-account, mini-program or wecom; an id that begins with ww is wecom.",
+            en: "The kind of app: official-account, mini-program or wecom. An id that starts with ww implies wecom.",
             zh: "official-account（公众号）、mini-program（小程序）或 wecom（企业微信）；ww 开头的 ID 按企业微信处理。"
         )
     )
     var kind: String?
 
-    @Option(help: ArgumentHelp(en: "What people call that app.", zh: "该应用的名称。"))
+    @Option(help: ArgumentHelp(en: "The app's display name.", zh: "该应用的名称。"))
     var name: String?
 
     @Option(
         help: ArgumentHelp(
-            en: "The file with its AppSecret; - for standard input.",
+            en: "The file that contains the AppSecret (- for standard input).",
             zh: "存放 AppSecret 的文件，- 表示标准输入。"
         )
     )
     var secretFile: String?
 
-    @Option(help: ArgumentHelp(en: "The Redis URL; omit it for a single node.", zh: "Redis 的 URL，单节点不用填。"))
+    @Option(help: ArgumentHelp(en: "The Redis URL. Omit it for a single node.", zh: "Redis 的 URL，单节点不用填。"))
     var redis: String?
 
     @Option(
         help: ArgumentHelp(
-            en: "The cluster's name in Redis; by default \(defaultCluster).",
+            en: "The cluster's name in Redis. (default: \(defaultCluster))",
             zh: "集群在 Redis 中的名称，默认为 \(defaultCluster)。"
         )
     )
     var cluster: String?
 
-    @Option(help: ArgumentHelp(en: "The host:port at which others reach this node.", zh: "本节点对外的地址和端口。"))
+    @Option(help: ArgumentHelp(en: "The host:port that clients and other nodes connect to.", zh: "本节点对外的地址和端口。"))
     var listen: String?
 
-    @Option(help: ArgumentHelp(en: "This node's name; by default the host name.", zh: "节点名称，默认为主机名。"))
+    @Option(help: ArgumentHelp(en: "The name of this node. (default: the host name)", zh: "节点名称，默认为主机名。"))
     var id: String?
 
     /// Whether any option is given that makes sense only for the first node.

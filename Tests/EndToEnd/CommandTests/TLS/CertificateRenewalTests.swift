@@ -80,7 +80,7 @@ import WeChatSimulator
 
             // certbot points one link after the other at the new files.
             try await node.machine.run("ln -sf ../new.pem tls/tls.crt").checked()
-            try await node.waitUntil("/status", contains: "the key belongs to another certificate")
+            try await node.waitUntil("/status", contains: "the private key does not match the certificate")
             #expect(try await node.isShowing("old"))
             #expect(try await node.read("/metrics").contains(#"wxkeeper_alarms{kind="certificate-unusable"} 1"#))
 
@@ -94,7 +94,7 @@ import WeChatSimulator
         try await TLSNode.with { node in
             try await node.machine.holdPipe("pipe")
             try await node.machine.run("ln -sf ../pipe tls/tls.crt").checked()
-            try await node.waitUntil("/status", contains: "reading them does not end")
+            try await node.waitUntil("/status", contains: "reading the files timed out")
 
             try await node.makeCertificate("new")
             try await node.machine.mountCertificate("new")
