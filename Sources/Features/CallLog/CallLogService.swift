@@ -45,7 +45,7 @@ package struct CallLogService: Service, MetricsSource {
         let losses = traffic.recorder.losses
         metrics.add(
             "traffic_dropped_total",
-            "Requests that the call log or the usage may lack, because the store was away or full.",
+            "Requests that may be missing from the call log or usage because the store was unavailable or full.",
             by: "from",
             ["calls": losses.calls, "usage": losses.usage]
         )

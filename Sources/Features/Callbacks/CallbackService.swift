@@ -66,11 +66,16 @@ extension CallbackService: MetricsSource {
     /// Every node reports the backlog of the whole cluster, and the size of its own outbox.
     package func addMetrics(to metrics: inout MetricsText) {
         metrics.add("callbacks_total", "Requests to callback URLs.", by: "outcome", receiver.counts)
-        metrics.add("deliveries_total", "Tries to post an event to a subscriber.", by: "outcome", broker.deliveryCounts)
+        metrics.add(
+            "deliveries_total",
+            "Attempts to deliver an event to a subscriber.",
+            by: "outcome",
+            broker.deliveryCounts
+        )
 
         let overview = broker.overview
-        metrics.add("inbox_bytes", "What events and receipts take on this node's disk.", overview.disk.bytes)
-        metrics.add("inbox_limit_bytes", "The size at which events are dropped.", overview.disk.maxBytes)
+        metrics.add("inbox_bytes", "Disk space used by events and receipts on this node.", overview.disk.bytes)
+        metrics.add("inbox_limit_bytes", "Size limit at which events are dropped.", overview.disk.maxBytes)
 
         let queues = node.directory.value.subscribers.map { (id: $0.id, queue: overview.queue(of: $0.id)) }
         let largest = queues.sorted { $0.queue.backlog > $1.queue.backlog }.prefix(Self.maxSubscribers)
@@ -78,11 +83,11 @@ extension CallbackService: MetricsSource {
             largest.map { MetricsText.Sample(["app": $0.id.app.rawValue, "subscriber": $0.id.name], value($0.queue)) }
         }
         let ages = samples { queue in queue.oldest.map { Int(Date.now.timeIntervalSince($0)) } ?? 0 }
-        metrics.add("events_waiting", "Events that a subscriber has not got yet.", samples: samples(of: \.backlog))
-        metrics.add("events_oldest_age_seconds", "How long the first of them has waited.", samples: ages)
+        metrics.add("events_waiting", "Events not yet delivered to a subscriber.", samples: samples(of: \.backlog))
+        metrics.add("events_oldest_age_seconds", "Age of the oldest undelivered event.", samples: ages)
         metrics.add(
             "events_lost_total",
-            "Events dropped at the limit or for their age.",
+            "Events dropped because of the size or age limit.",
             samples: samples(of: \.lostCount)
         )
     }

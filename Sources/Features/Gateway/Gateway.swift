@@ -187,16 +187,16 @@ extension Gateway: MetricsSource {
             ]
             return MetricsText.Sample(labels, count)
         }
-        metrics.add("gateway_calls_total", "Calls passed on to WeChat, repeats included.", samples: calls)
+        metrics.add("gateway_calls_total", "Calls forwarded to WeChat, including retries.", samples: calls)
 
         // The series of the calls carry only appids, so `app_info` gives dashboards the names.
         let directory = directory.value
         let calledApps = Set(callCounts.keys.map(\.app)).sorted().compactMap(directory.app(id:))
         let apps = metrics.listsAllApps ? directory.configuration.apps : calledApps
         let names = apps.map { MetricsText.Sample(["app": $0.id.rawValue, "name": $0.name], 1) }
-        metrics.add("app_info", "Always 1; names the apps of gateway calls.", samples: names)
+        metrics.add("app_info", "Labels for the apps used in gateway calls. Always 1.", samples: names)
 
-        metrics.add("gateway_calls_in_flight", "Calls being passed on right now.", callsInFlight)
+        metrics.add("gateway_calls_in_flight", "Gateway calls currently in flight.", callsInFlight)
     }
 }
 

@@ -55,7 +55,7 @@ import WeChatSimulator
             var messages: Set<String> = []
             await stage.cluster.expectUnnoticed {
                 messages = try await stage.pushMany(150, padding: 20_000)
-                try await eventually(stage.cluster.front, shows: "pauses them for ten minutes")
+                try await eventually(stage.cluster.front, shows: "paused them for ten minutes")
                 try await stage.cluster.leader()
             }
 
@@ -68,7 +68,7 @@ import WeChatSimulator
             await stage.cluster.redis.stop()
             let messages = try await stage.pushMany(120, padding: 20_000)
             try await stage.cluster.redis.start()
-            try await eventually(stage.cluster.front, shows: "the queue of subscriber wxstable/worker in Redis is full")
+            try await eventually(stage.cluster.front, shows: "the Redis queue for subscriber wxstable/worker is full")
 
             try await stage.expectToArrive(messages)
         }
@@ -157,7 +157,7 @@ import WeChatSimulator
             let key = stage.cluster.redisKey("events:queue:\(stable)/program")
             try await eventually("the event is queued") { try await stage.cluster.redis.run("HLEN", key) == "1" }
             try await stage.cluster.redis.run("HSET", key, stage.cluster.redis.run("HKEYS", key), "nonsense")
-            try await eventually(stage.cluster.front, shows: "another cluster.secret")
+            try await eventually(stage.cluster.front, shows: "a different cluster.secret")
 
             try await stage.expectToArriveAtProgram(messages)
         }

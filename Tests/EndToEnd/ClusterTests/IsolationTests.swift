@@ -168,7 +168,7 @@ private final class Hanging: Sendable {
             )
             try await listener.ended()
 
-            #expect(listener.output.contains("a token and an aes-key of its own"))
+            #expect(listener.output.contains("its own token and aes-key"))
             #expect(try await client.get("/events?wait=10").text.contains("hello"))
         }
     }

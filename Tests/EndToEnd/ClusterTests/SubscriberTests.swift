@@ -125,7 +125,7 @@ private let hello = SimulatedPusher.text("confidential")
                 $0.timeout = .seconds(30)
             }
             #expect(try await stage.push(hello, manner) == .success)
-            try await eventually(stage.cluster.front, shows: "its reply came too late")
+            try await eventually(stage.cluster.front, shows: "the reply arrived after WeChat's timeout")
 
             try await stage.waitForDeliveries(1)
             try await stage.waitUntilProgramHasNoBacklog()
@@ -213,7 +213,7 @@ private let hello = SimulatedPusher.text("confidential")
             try await ProcessResult(running: "wxkeeper", ["reload", "--config", node.file]).checked()
 
             try await eventually(node.http, shows: #""removed":true"#, at: "/inbox")
-            try await eventually(node.http, shows: "there is no client nobody", at: "/inbox")
+            try await eventually(node.http, shows: "client nobody does not exist", at: "/inbox")
             let discarded = try await node.http.post(
                 "/operate/events/discard",
                 ["appid": stable, "subscriber": "worker"]

@@ -12,7 +12,7 @@ import WeChatSimulator
             let asProgram = try await machine.run("\(add) --key-file .local/state/wxkeeper/client.key")
             #expect(asProgram.errors.contains("lacks the admin permission"))
             try await machine.run("\(add) >shop.key").checked()
-            #expect(try await machine.run(add).errors.contains("client shop exists already"))
+            #expect(try await machine.run(add).errors.contains("client shop already exists"))
 
             await node.kill()
             try await machine.serve("\(start) wxkeeper serve")

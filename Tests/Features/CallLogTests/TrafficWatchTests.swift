@@ -118,7 +118,7 @@ import Testing
         let alarms = scene.alarms
         let message = try #require(alarms.first).message
         let expected = """
-            75 % of the calls in the last five minutes have failed, most of them to /a/send (errcode 47003); \
+            75% of calls failed in the last five minutes, mostly calls to /a/send (errcode 47003); \
             they came from crm (62, of which 62 failed), shop (31, of which 31 failed)
             """
         #expect(message.text() == expected)

@@ -80,7 +80,7 @@ import Testing
 
             #expect(Set(replies.map(\.status)) == [403])
             #expect(Set(replies.map(\.body)).count == 1)
-            for cause in ["takes none", "wrong signature", "decrypted", "another account", "timestamp", "form"] {
+            for cause in ["no callback", "invalid signature", "decrypted", "another account", "timestamp", "format"] {
                 #expect(node.log.lines.joined().contains(cause))
             }
         }

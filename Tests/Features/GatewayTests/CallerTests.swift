@@ -143,7 +143,7 @@ import Testing
         try await TestServer.withScriptedWeChat(clients: bot) { node, _ in
             let reply = try await node.get(target)
             #expect(reply.errmsg.contains("base URL"))
-            #expect(reply.errmsg.contains("asks for \(meantPath)"))
+            #expect(reply.errmsg.contains("requests \(meantPath)"))
         }
     }
 }

@@ -85,9 +85,9 @@ import WeChatSimulator
             Rejection(login() + "&appid=wxK", 48001, "repeats"),
             Rejection(login() + "&App%5FID=wxK", 48001, "repeats"),
             Rejection(login() + "&js_code=d", 48001, "repeats"),
-            Rejection(login().replacing("/sns/", with: "/SNS/"), 48001, "never passed on"),
-            Rejection(login().replacing("session?", with: "session/../x?"), 48001, "never passed on"),
-            Rejection(login().replacing("/sns/", with: "/sns/component/"), 48001, "never passed on"),
+            Rejection(login().replacing("/sns/", with: "/SNS/"), 48001, "never forwarded"),
+            Rejection(login().replacing("session?", with: "session/../x?"), 48001, "never forwarded"),
+            Rejection(login().replacing("/sns/", with: "/sns/component/"), 48001, "never forwarded"),
         ]
         try await TestServer.withSimulator(clients: clients) { node, wechat in
             for rejection in rejections {

@@ -23,7 +23,7 @@ extension Message {
         severity: .info,
         summary: Localized(en: "the body is not a JSON object", zh: "请求体不是 JSON 对象"),
         advice: Localized(
-            en: #"send the settings as in {"apps":"all","can":["read"]}"#,
+            en: #"send the settings as an object, such as {"apps":"all","can":["read"]}"#,
             zh: #"请用 JSON 提交配置，例如 {"apps":"all","can":["read"]}"#
         )
     )
@@ -35,7 +35,7 @@ extension Message {
             code: "no-such-client",
             severity: .info,
             summary: Localized(en: "there is no client with this id", zh: "没有这个客户端"),
-            advice: Localized(en: "wxkeeper client list shows the ids", zh: "可以用 wxkeeper client list 查看客户端 id")
+            advice: Localized(en: "run wxkeeper client list to see the ids", zh: "可以用 wxkeeper client list 查看客户端 id")
         )
     }
 
@@ -43,17 +43,17 @@ extension Message {
         let advice =
             switch item {
             case .app:
-                Localized(en: "change it there and reload every node", zh: "请修改配置文件，再重新加载所有节点")
+                Localized(en: "edit the file and reload every node", zh: "请修改配置文件，再重新加载所有节点")
             case .client:
                 Localized(
-                    en: "change it there and reload every node, or revoke it and add a client with another id",
+                    en: "edit the file and reload every node, or revoke the client and add it under a different id",
                     zh: "请修改配置文件，再重新加载所有节点；也可以吊销它，换一个 id 重新添加"
                 )
             }
         return Message(
             code: "defined-in-file",
             severity: .info,
-            summary: Localized(en: "\(item) comes from the configuration file", zh: "\(item) 来自配置文件"),
+            summary: Localized(en: "\(item) is defined in the configuration file", zh: "\(item) 来自配置文件"),
             advice: advice
         )
     }
@@ -62,8 +62,8 @@ extension Message {
         Message(
             code: "already-exists",
             severity: .info,
-            summary: Localized(en: "\(item) exists already", zh: "\(item) 已存在"),
-            advice: Localized(en: "change it instead, or choose another name", zh: "请直接修改它，或换一个名称")
+            summary: Localized(en: "\(item) already exists", zh: "\(item) 已存在"),
+            advice: Localized(en: "update the existing one, or choose a different name", zh: "请直接修改它，或换一个名称")
         )
     }
 
@@ -71,10 +71,10 @@ extension Message {
         code: "version-conflict",
         severity: .info,
         summary: Localized(
-            en: "it has been changed or removed since the version in If-Match",
+            en: "the entry has been changed or removed since the version in If-Match",
             zh: "该项已被他人修改或删除，与 If-Match 中的版本不一致"
         ),
-        advice: Localized(en: "read it again, and repeat your change", zh: "请重新读取后再修改")
+        advice: Localized(en: "get the current version, then retry your change", zh: "请重新读取后再修改")
     )
 
     package static func lastAdmin(_ item: Inventory.Item) -> Message {
@@ -83,7 +83,10 @@ extension Message {
             severity: .info,
             summary: Localized(en: "\(item) is the last admin", zh: "\(item) 是最后一个管理员"),
             advice: Localized(
-                en: "add another first, or insist with --force (?force=true); only the file can then bring one back",
+                en: """
+                    add another admin first, or use --force (?force=true); without an admin, you can only add one in \
+                    the configuration file
+                    """,
                 zh: "请先添加另一个管理员。确需操作请加 --force（?force=true），之后只能通过配置文件恢复管理员"
             )
         )
@@ -93,9 +96,9 @@ extension Message {
         Message(
             code: "too-many-keys",
             severity: .info,
-            summary: Localized(en: "\(item) has \(count) keys that still work", zh: "\(item) 已有 \(count) 个有效密钥"),
+            summary: Localized(en: "\(item) already has \(count) valid keys", zh: "\(item) 已有 \(count) 个有效密钥"),
             advice: Localized(
-                en: "wait until some have ended, or rotate with a grace of 0s, which ends them all",
+                en: "wait for an old key to expire, or rotate with a grace period of 0s to revoke all old keys",
                 zh: "请等旧密钥到期，或把宽限期设为 0s，让旧密钥全部立即失效"
             )
         )
@@ -106,7 +109,7 @@ extension Message {
             code: "directory-full",
             severity: .info,
             summary: Localized(en: "the limit of \(count) has been reached", zh: "数量已达上限 \(count)"),
-            advice: Localized(en: "remove those that are no longer used", zh: "请先删除不再使用的应用或客户端")
+            advice: Localized(en: "remove unused apps or clients", zh: "请先删除不再使用的应用或客户端")
         )
     }
 
@@ -123,11 +126,11 @@ extension Message {
             code: "secret-unchecked",
             severity: .info,
             summary: Localized(
-                en: "nothing was changed, because the secret could not be tried at WeChat: \(cause)",
+                en: "nothing was changed, because the secret could not be verified with WeChat: \(cause)",
                 zh: "无法向微信验证 AppSecret，未做任何修改：\(cause)"
             ),
             consequence: Localized(
-                en: "to save it untried, use --force (?force=true)",
+                en: "to save it without verification, use --force (?force=true)",
                 zh: "如需跳过验证直接保存，请加 --force（?force=true）"
             ),
             cause: cause
@@ -140,8 +143,8 @@ extension Message {
             severity: .warning,
             summary: Localized(en: "nothing was changed: \(cause)", zh: "未做任何修改：\(cause)"),
             advice: Localized(
-                en: "try again when the status page shows that this has passed",
-                zh: "请在状态页显示恢复后重试"
+                en: "try again when the console shows that the problem is resolved",
+                zh: "请在控制台显示恢复后重试"
             ),
             cause: cause
         )
@@ -151,12 +154,15 @@ extension Message {
         code: "change-unconfirmed",
         severity: .warning,
         summary: Localized(
-            en: "the change may have been made, but Redis or this node's disk has not confirmed it",
+            en: "the change may have been applied, but Redis or this node's disk has not confirmed the write",
             zh: "修改可能已经生效，但 Redis 或本节点的磁盘没有确认"
         ),
         advice: Localized(
-            en: "look at the list, and repeat it if need be; a new client that is listed needs a rotation to get a key",
-            zh: "请查看列表，未生效再重试。如果新客户端已在列表中，请更换一次密钥来获得它的密钥"
+            en: """
+                check the list, and retry if the change is missing; if a new client is already listed, rotate its key \
+                to obtain one
+                """,
+            zh: "请查看列表，未生效再重试。如果新客户端已在列表中，更换一次密钥即可拿到新密钥"
         )
     )
 
@@ -164,6 +170,6 @@ extension Message {
         code: "too-many-changes",
         severity: .info,
         summary: Localized(en: "too many changes are in progress", zh: "同时进行的修改过多"),
-        advice: Localized(en: "wait for their answers", zh: "请等待之前的请求返回")
+        advice: Localized(en: "wait for them to finish", zh: "请等待之前的请求返回")
     )
 }

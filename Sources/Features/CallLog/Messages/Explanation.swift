@@ -16,9 +16,8 @@ package enum Explanation {
         case 40_001, 40_014, 42_001:
             Localized(
                 en: """
-                    WeChat refused the token, and the call could not be repeated with a new one; look for another \
-                    program that fetches this app's tokens. If the call carried a user's token, have the user log in \
-                    again
+                    WeChat rejected the token, and the call could not be retried with a new one. Check whether another \
+                    program fetches this app's tokens. If the call used a user's token, ask the user to log in again
                     """,
                 zh: """
                     微信拒绝了 token，且没能换新后重试，请排查是否有其他程序在获取这个应用的 token。\
@@ -28,8 +27,8 @@ package enum Explanation {
         case 40_013:
             Localized(
                 en: """
-                    the appid is wrong, or is not the one that the call is for; check the appid in the request and \
-                    in the configuration
+                    the appid is invalid or does not match the account; check the appid in the request and in the \
+                    configuration
                     """,
                 zh: "appid 不正确，或者与本次调用的账号不符，请核对请求和配置里的 appid"
             )
@@ -40,53 +39,52 @@ package enum Explanation {
             )
         case 40_097:
             Localized(
-                en: "a parameter is wrong; compare the request with the documentation of this call",
+                en: "a parameter is invalid; check the request against the API's documentation",
                 zh: "参数有误，请对照该接口的文档检查请求"
             )
         case 40_125:
             Localized(
-                en: "the AppSecret is wrong, perhaps because it was reset; give wxkeeper the current one",
+                en: "the AppSecret is wrong and may have been reset; update it in wxkeeper",
                 zh: "AppSecret 不正确，可能已被重置，请在 wxkeeper 里更新"
             )
         case 40_164, 45_035, 61_004:
             Localized(
                 en: """
-                    the node's public address is not on the account's IP allow-list; add the address that the alarm \
-                    names
+                    the node's public address is not on the account's IP allow-list; add the address shown in the alarm
                     """,
                 zh: "节点的出口 IP 不在账号的 IP 白名单里，请把告警中的地址加进去"
             )
         case 41_001:
             Localized(
-                en: "the call had no access_token; check how the program builds the URL",
+                en: "access_token is missing; check how the program builds the URL",
                 zh: "请求缺少 access_token，请检查程序拼接的 URL"
             )
         case 43_001, 43_002:
             Localized(
-                en: "the call needs another HTTP method; 43001 asks for GET, and 43002 for POST",
+                en: "the HTTP method is wrong: 43001 requires GET, and 43002 requires POST",
                 zh: "请求方法不对：43001 要求用 GET，43002 要求用 POST"
             )
         case 44_002:
             Localized(
-                en: "the body of the POST was empty; check that the program sends one",
+                en: "the POST body is empty; check that the program sends one",
                 zh: "POST 请求体为空，请检查程序是否发送了请求体"
             )
         case 47_001:
             Localized(
-                en: "the body is not the JSON that this call expects; check its syntax and the types of its fields",
+                en: "the body is not the JSON that this API expects; check its syntax and field types",
                 zh: "请求体不是该接口要求的 JSON，请检查格式和字段类型"
             )
         case 48_001:
             Localized(
                 en: """
-                    the account may not use this call; check its type, its verification and its permissions in \
-                    WeChat's console
+                    the account is not authorized to use this API; check its type, verification status and permissions \
+                    in WeChat's console
                     """,
                 zh: "账号没有该接口的权限，请到微信后台确认账号类型、认证状态和接口权限"
             )
         case 48_004:
             Localized(
-                en: "WeChat has blocked this call for the account; the reason is in the notices of WeChat's console",
+                en: "WeChat has blocked this API for the account; see the notices in WeChat's console for the reason",
                 zh: "该接口已被微信封禁，原因见微信后台的通知"
             )
         case 50_002:
@@ -99,8 +97,9 @@ package enum Explanation {
         case 45_009:
             Localized(
                 en: """
-                    the quota of this path is used up; the usage shows who called most. It comes back at midnight in \
-                    Beijing or after a reset in WeChat's console; at WeCom, usually after a minute or an hour
+                    the quota for this path is used up; check the usage to see which client made the most calls. The \
+                    quota resets at midnight Beijing time, or you can reset it in WeChat's console. WeCom quotas \
+                    usually reset after a minute or an hour
                     """,
                 zh: """
                     该接口的调用额度已用完，可在用量里查看谁调用最多。北京时间零点恢复，\
@@ -110,8 +109,8 @@ package enum Explanation {
         case 45_011:
             Localized(
                 en: """
-                    too many calls in one minute, which for a login means by one user; slow down, and try again in \
-                    the next minute
+                    too many calls in one minute (counted per user for logins); reduce the rate and try again in a \
+                    minute
                     """,
                 zh: "一分钟内调用过于频繁（登录接口按单个用户计算），请降低频率，下一分钟再试"
             )
@@ -122,17 +121,14 @@ package enum Explanation {
             )
         case 45_033:
             Localized(
-                en: "too many calls to WeCom at the same time; send fewer in parallel",
+                en: "too many concurrent calls to WeCom; reduce the concurrency",
                 zh: "企业微信接口的并发数超限，请降低并发"
             )
 
         // Users and messages.
         case 40_003:
             Localized(
-                en: """
-                    the openid, or WeCom's userid, is not one of this app's; an openid from another app does not \
-                    work here
-                    """,
+                en: "the openid (userid for WeCom) does not belong to this app; openids cannot be shared between apps",
                 zh: "openid（企业微信为 userid）不属于这个应用，不同应用的 openid 不能混用"
             )
         case 40_008:
@@ -152,7 +148,7 @@ package enum Explanation {
             )
         case 44_004:
             Localized(
-                en: "the text of the message is empty; check content",
+                en: "the message text is empty; check the content field",
                 zh: "消息内容为空，请检查 content"
             )
         case 45_002:
@@ -163,16 +159,16 @@ package enum Explanation {
         case 45_015:
             Localized(
                 en: """
-                    the user has not been in touch recently enough for a customer service message; use a template or \
-                    subscribe message
+                    the time window for sending this user a customer service message has closed; use a template or \
+                    subscription message
                     """,
                 zh: "用户近期没有互动，已超出客服消息的发送时限，请改用模板消息或订阅消息"
             )
         case 45_047:
             Localized(
                 en: """
-                    the user has had as many customer service messages as WeChat allows; wait until the user writes \
-                    again
+                    the limit on customer service messages to this user has been reached; wait until the user sends \
+                    another message
                     """,
                 zh: "给该用户的客服消息条数已达上限，要等用户再次互动后才能发送"
             )
@@ -183,39 +179,42 @@ package enum Explanation {
             )
         case 48_002:
             Localized(
-                en: "the user has turned the account's messages off; at WeCom, the application may not use this call",
+                en: """
+                    the user has turned off messages from the account or, for WeCom, the app is not authorized to use \
+                    this API
+                    """,
                 zh: "用户关闭了公众号的消息接收；在企业微信里表示应用无权调用该接口"
             )
 
         // Templates and subscribe messages.
         case 40_036, 40_037:
             Localized(
-                en: "the template_id is not one of this app's; it may have been deleted, or belong to another account",
+                en: "the template_id is not valid for this app; it may have been deleted or belong to another account",
                 zh: "template_id 无效，模板可能已被删除，或者属于其他账号"
             )
         case 40_165, 41_030:
             Localized(
-                en: """
-                    the Mini Program has no such page; the page must be in the released version, and be written \
-                    without a leading slash
-                    """,
+                en: "the Mini Program has no such page; use a page from the released version, without a leading slash",
                 zh: "小程序页面路径不正确：页面必须已经发布，路径开头不要加斜杠"
             )
         case 43_101:
             Localized(
-                en: "the user has not subscribed to this message, or the subscription is used up; ask the user again",
+                en: """
+                    the user has not subscribed to this message, or the subscription is used up; ask the user to \
+                    subscribe again
+                    """,
                 zh: "用户没有订阅这条消息，或者订阅次数已用完，需要重新请求用户订阅"
             )
         case 43_108:
             Localized(
-                en: "two messages went to the same user at once; send them one after the other",
+                en: "two messages were sent to the same user concurrently; send them one at a time",
                 zh: "同时给同一个用户发送了多条消息，请改为逐条发送"
             )
         case 47_003:
             Localized(
                 en: """
-                    a value does not fit its field of the template; WeChat's errmsg names the field, whose type \
-                    limits length and characters
+                    a value is not valid for its template field; check the length and character limits for the type of \
+                    field named in WeChat's errmsg
                     """,
                 zh: "模板参数不符合字段的要求，errmsg 里有字段名，请按字段类型检查长度和字符"
             )
@@ -223,10 +222,7 @@ package enum Explanation {
         // Media and menus.
         case 40_004, 40_005, 40_113:
             Localized(
-                en: """
-                    the file's type is not allowed here; check the parameter type and the extension of the file's \
-                    name
-                    """,
+                en: "the file type is not supported; check the type parameter and the file extension",
                 zh: "文件类型不支持，请检查 type 参数和文件扩展名"
             )
         case 40_006, 40_009, 45_001:
@@ -237,8 +233,8 @@ package enum Explanation {
         case 40_007:
             Localized(
                 en: """
-                    the media_id is unknown; temporary media last three days, and belong to one account. Upload the \
-                    file again
+                    the media_id is invalid; upload the file again. Temporary media expire after three days and cannot \
+                    be shared between accounts
                     """,
                 zh: "media_id 无效：临时素材只保留 3 天，且不能跨账号使用，请重新上传"
             )
@@ -254,7 +250,7 @@ package enum Explanation {
             )
         case 46_003:
             Localized(
-                en: "the account has no menu that was made through the API; create one first",
+                en: "no menu has been created through the API for this account; create one first",
                 zh: "没有通过接口创建过菜单，请先创建"
             )
 
@@ -262,24 +258,27 @@ package enum Explanation {
         case 40_029:
             Localized(
                 en: """
-                    the code is wrong, old, or from another app; check that front end and back end use the same \
-                    appid, and get a new code
+                    the code is invalid, expired or from another app; check that the front end and back end use the \
+                    same appid, and get a new code
                     """,
                 zh: "code 无效、已过期或属于其他应用，请确认前后端的 appid 一致，并重新获取 code"
             )
         case 40_163:
             Localized(
-                en: "the code has been used before; look for a request that is sent twice",
+                en: "the code has already been used; check for duplicate requests",
                 zh: "code 已被使用过，请排查是否重复提交"
             )
         case 40_226:
             Localized(
-                en: "WeChat rates this user as risky and has blocked the login; the program can do nothing about it",
+                en: """
+                    WeChat blocked the login because it considers the user high-risk, which your program cannot \
+                    override
+                    """,
                 zh: "微信判定该用户为高风险用户，已拦截登录，程序无需处理"
             )
         case 41_008:
             Localized(
-                en: "the call had no code; check what the front end sends",
+                en: "the code is missing; check what the front end sends",
                 zh: "请求缺少 code，请检查前端传来的参数"
             )
         case 42_003:
@@ -289,37 +288,34 @@ package enum Explanation {
             )
         case 40_030, 42_002:
             Localized(
-                en: "the user's refresh_token is wrong or has expired; have the user authorize again",
+                en: "the user's refresh_token is invalid or has expired; ask the user to authorize again",
                 zh: "用户的 refresh_token 无效或已过期，请让用户重新授权"
             )
         case 87_009:
             Localized(
-                en: "the signature does not fit the user's session_key; have the user log in again",
+                en: "the signature does not match the user's session_key; ask the user to log in again",
                 zh: "签名与用户的 session_key 不符，请让用户重新登录"
             )
         case 87_014:
             Localized(
-                en: "WeChat has found risky content; do not publish it",
+                en: "WeChat flagged the content as risky; do not publish it",
                 zh: "内容含有违法违规信息，请不要发布"
             )
 
         // WeCom.
         case 40_056:
             Localized(
-                en: "the agentid is not that of this application; use the one that belongs to its secret",
+                en: "the agentid does not match this app; use the one that belongs to the app's secret",
                 zh: "agentid 不正确，请使用与该应用 secret 对应的 agentid"
             )
         case 60_011:
             Localized(
-                en: "the member, department or tag is outside what the application may see; widen its visible range",
+                en: "the member, department or tag is not visible to the app; extend the app's visible range",
                 zh: "成员、部门或标签不在应用的可见范围内，请到企业微信后台调整"
             )
         case 60_020:
             Localized(
-                en: """
-                    the node's public address is not among the application's trusted IPs; add the address that the \
-                    alarm names
-                    """,
+                en: "the node's public address is not one of the app's trusted IPs; add the address shown in the alarm",
                 zh: "节点的出口 IP 不在应用的可信 IP 里，请把告警中的地址加进去"
             )
         case 60_111:
@@ -329,10 +325,7 @@ package enum Explanation {
             )
         case 81_013:
             Localized(
-                en: """
-                    none of the recipients exists or is in the application's visible range; check touser, toparty \
-                    and totag
-                    """,
+                en: "all recipients are invalid or outside the app's visible range; check touser, toparty and totag",
                 zh: "接收人全部无效或不在应用的可见范围内，请检查 touser、toparty 和 totag"
             )
         case 84_061:

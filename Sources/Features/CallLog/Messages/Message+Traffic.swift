@@ -41,9 +41,8 @@ extension Message {
             ),
             advice: Localized(
                 en: """
-                    stop the client that calls too much, or give it limits.calls; \
-                    the quota comes back at midnight in Beijing, or when you reset it in WeChat's console, \
-                    which works ten times a month
+                    stop the client that makes too many calls, or set its limits.calls; the quota resets at midnight \
+                    Beijing time, and you can reset it in WeChat's console up to ten times a month
                     """,
                 zh: """
                     请先停掉调用过多的客户端，或者给它设置 limits.calls。\
@@ -60,14 +59,16 @@ extension Message {
             severity: .warning,
             summary: Localized(
                 en: """
-                    \(calls.path) is called faster than WeChat allows (\(calls.cause))\
+                    calls to \(calls.path) exceed WeChat's rate limit (\(calls.cause))\
                     \(optional: clients, prefix: "; most of today's calls came from ")
                     """,
                 zh: "\(calls.path) 调用频率超限（\(calls.cause)）\(optional: clients, prefix: "；今日调用最多的客户端：")"
             ),
             advice: Localized(
-                en:
-                    "slow that client down, or give it limits.calls; WeChat lifts such a block after a minute or an hour",
+                en: """
+                    reduce that client's call rate, or set its limits.calls; WeChat lifts the block after a minute or \
+                    an hour
+                    """,
                 zh: "请降低该客户端的调用频率，或者给它设置 limits.calls。限制一般在一分钟或一小时后自动解除"
             )
         ).about(calls)
@@ -81,8 +82,8 @@ extension Message {
             severity: .critical,
             summary: Localized(
                 en: """
-                    \(percent) % of the calls in the last five minutes have failed, \
-                    most of them to \(calls.path) (\(calls.cause))\(optional: clients, prefix: "; they came from ")
+                    \(percent)% of calls failed in the last five minutes, mostly calls to \(calls.path) \
+                    (\(calls.cause))\(optional: clients, prefix: "; they came from ")
                     """,
                 zh: """
                     最近 5 分钟有 \(percent)% 的调用失败，主要是 \(calls.path)（\(calls.cause)）\
@@ -91,11 +92,11 @@ extension Message {
             ),
             advice: Localized(
                 en: """
-                    look at the failed calls, on the page or with wxkeeper calls --failed --appid \(calls.app)\
-                    \(optional: explanation, prefix: "; what the error means: ")
+                    review the failed calls in the console or with wxkeeper calls --failed --appid \(calls.app)\
+                    \(optional: explanation, prefix: "; cause: ")
                     """,
                 zh: """
-                    请在状态页的调用记录里查看失败的调用，或者执行 wxkeeper calls --failed --appid \(calls.app)\
+                    请在控制台的调用记录里查看失败的调用，或者执行 wxkeeper calls --failed --appid \(calls.app)\
                     \(optional: explanation, prefix: "。错误含义：")
                     """
             )
@@ -109,7 +110,7 @@ extension Message {
             code: "call-log-failing",
             severity: .warning,
             summary: Localized(
-                en: "calls\(optional: node, prefix: " at node ") are served, but not recorded: \(cause)",
+                en: "calls\(optional: node, prefix: " on node ") are being served but not recorded: \(cause)",
                 zh: "\(optional: node, prefix: "节点 ", suffix: " 的")调用不受影响，但无法写入调用记录：\(cause)"
             ),
             cause: cause
@@ -138,7 +139,7 @@ extension Message {
             code: "bad-value",
             severity: .info,
             summary: Localized(en: "the parameter \(name) is malformed", zh: "参数 \(name) 的格式不对"),
-            advice: Localized(en: "write it like \(name)=\(example)", zh: "请按 \(name)=\(example) 的格式填写")
+            advice: Localized(en: "use the format \(name)=\(example)", zh: "请按 \(name)=\(example) 的格式填写")
         )
     }
 

@@ -15,7 +15,7 @@ package enum TrafficPhrase {
     ]
     package static let noCalls = Localized(en: "No calls found.", zh: "没有找到调用记录。")
     package static let callsSkipped = Localized(
-        en: "calls come too fast to show them all; narrow them down, for example with --failed",
+        en: "calls are arriving too fast to show them all; add a filter such as --failed",
         zh: "调用太多，部分记录没有显示；请缩小范围，例如加上 --failed"
     )
 
@@ -29,7 +29,10 @@ package enum TrafficPhrase {
 
     package static func dayTotal(day: String, calls: Int, failed: Int) -> Localized {
         Localized(
-            en: "All clients and apps on \(day) in Beijing: \(calls) calls and reads, of which \(failed) failed.",
+            en: """
+                Total for all clients and apps on \(day) (Beijing time): \(calls) calls and reads, of which \(failed) \
+                failed.
+                """,
             zh: "\(day)（北京时间）全部客户端和应用合计 \(calls) 次，失败 \(failed) 次。"
         )
     }

@@ -16,13 +16,15 @@ extension Alarm {
             severity: .warning,
             summary: Localized(
                 en: """
-                    events have waited \(age) for subscriber \(subscriber) (\(count) in all)\
+                    events for subscriber \(subscriber) have been waiting for up to \(age) (\(count) in total)\
                     \(optional: failure?.message, prefix: ": ")
                     """,
                 zh: "订阅方 \(subscriber) 积压了 \(count) 个事件，最早的已等待 \(age)\(optional: failure?.message, prefix: "：")"
             ),
             advice: Localized(
-                en: "check that its program runs, keeps up, and acknowledges what it fetches",
+                en: """
+                    check that the subscriber is running, keeps up with the load, and acknowledges the events it pulls
+                    """,
                 zh: "请确认该程序正在运行、处理速度跟得上，且拉取事件后调用了 /events/ack"
             ),
             consequence: Localized(en: "events are kept for three days", zh: "事件最多保留三天"),
@@ -37,13 +39,14 @@ extension Alarm {
             code: "events-lost",
             severity: .critical,
             summary: Localized(
-                en:
-                    "\(subscriber) has lost events (\(count)): a node reached node.inbox-size, or they waited three days",
+                en: """
+                    \(subscriber) has lost events (\(count)): a node reached node.inbox-size, or they expired after \
+                    three days
+                    """,
                 zh: "订阅方 \(subscriber) 丢失了 \(count) 个事件：积压超过了 node.inbox-size，或者等待超过三天"
             ),
             advice: Localized(
-                en:
-                    "bring its program back, or discard its backlog; node.inbox-size gives more room",
+                en: "restore the subscriber, or discard its backlog; raise node.inbox-size to allow a larger backlog",
                 zh: "请恢复该程序，或者清空它的积压；调大 node.inbox-size 可以容纳更多积压"
             )
         )
@@ -56,7 +59,10 @@ extension Alarm {
             code: "replies-failing",
             severity: .warning,
             summary: Localized(
-                en: "WeChat got no answer, because only subscriber \(subscriber) may give one: \(failure.message)",
+                en: """
+                    WeChat got no response, because only subscriber \(subscriber) is allowed to reply: \
+                    \(failure.message)
+                    """,
                 zh: "这条推送只能由订阅方 \(subscriber) 应答，但它未能回复：\(failure.message)"
             ),
             cause: failure.message
@@ -84,7 +90,7 @@ extension Alarm {
             code: "pushes-rejected",
             severity: .warning,
             summary: Localized(
-                en: "node \(node) keeps refusing pushes for \(app); most recently it \(rejection.message)",
+                en: "node \(node) keeps rejecting pushes for \(app); most recently it \(rejection.message)",
                 zh: "\(app) 的推送在节点 \(node) 上连续校验失败；最近的日志：\(rejection.message)"
             ),
             cause: rejection.message
@@ -104,7 +110,10 @@ extension Alarm {
                 zh: "同时到达的推送过多，节点 \(node) 拒绝了其中一部分"
             ),
             advice: Localized(
-                en: "look for callback.busy in its log, and block the address if it is not WeChat's or your proxy's",
+                en: """
+                    search the node's log for callback.busy, and block the address unless it belongs to WeChat or your \
+                    proxy
+                    """,
                 zh: "请在该节点的日志里查找 callback.busy；来源地址如果不属于微信或自己的反向代理，请封禁"
             )
         )
@@ -117,13 +126,13 @@ extension Alarm {
             code: "events-waiting",
             severity: .warning,
             summary: Localized(
-                en: "node \(node) is not running, and has events on its disk that Redis does not have (\(count))",
+                en: "node \(node) is not running, and its disk holds events that are not in Redis (\(count))",
                 zh: "节点 \(node) 没有在运行，它的磁盘上有 \(count) 个事件不在 Redis 里"
             ),
             advice: Localized(
                 en: """
-                    start a node with its node.state folder; if the disk is gone, let the other events arrive, \
-                    and then discard the remaining backlog
+                    start a node with its node.state folder; if the disk is lost, wait for the other events to be \
+                    delivered, then discard the remaining backlog
                     """,
                 zh: "请用它的 node.state 目录启动一个节点；如果磁盘已经损毁，等其他事件投递完，再清空剩余的积压"
             )
@@ -137,15 +146,18 @@ extension Alarm {
             code: "inbox-filling",
             severity: .warning,
             summary: Localized(
-                en: "the queue of subscriber \(subscriber) in Redis is full",
+                en: "the Redis queue for subscriber \(subscriber) is full",
                 zh: "订阅方 \(subscriber) 在 Redis 里的队列已满"
             ),
             advice: Localized(
-                en: "check that its program runs and acknowledges what it fetches, or raise cluster.redis-budget",
+                en: """
+                    check that the subscriber is running and acknowledges the events it pulls, or raise \
+                    cluster.redis-budget
+                    """,
                 zh: "请确认该程序正在运行，且拉取事件后调用了 /events/ack；也可以调大 cluster.redis-budget"
             ),
             consequence: Localized(
-                en: "its further events wait on the nodes' disks until there is room",
+                en: "new events are kept on the nodes' disks until the queue has space",
                 zh: "后续事件暂存在各节点的磁盘上，队列有空位后才能拉取"
             )
         )
@@ -173,12 +185,14 @@ extension Alarm {
             code: "inbox-failing",
             severity: .warning,
             summary: Localized(
-                en:
-                    "Redis ran out of memory, so node \(node) has emptied the event queues and pauses them for ten minutes",
+                en: """
+                    Redis ran out of memory, so node \(node) has emptied the event queues and paused them for ten \
+                    minutes
+                    """,
                 zh: "Redis 内存已满，节点 \(node) 已清空事件队列，十分钟内不再写入"
             ),
             advice: Localized(
-                en: "raise maxmemory, or lower cluster.redis-budget; restarting the node ends the pause",
+                en: "raise maxmemory, or lower cluster.redis-budget; restart the node to resume immediately",
                 zh: "请调大 maxmemory，或者调小 cluster.redis-budget；重启节点可以立即恢复写入"
             ),
             consequence: withoutQueue
@@ -192,15 +206,15 @@ extension Alarm {
             code: "inbox-filling",
             severity: .warning,
             summary: Localized(
-                en: "waiting events take \(percent) % of node.inbox-size on node \(node)",
+                en: "undelivered events use \(percent)% of node.inbox-size on node \(node)",
                 zh: "节点 \(node) 上积压的事件已占 node.inbox-size 的 \(percent)%"
             ),
             advice: Localized(
-                en: "bring back the subscriber with the largest backlog, or raise node.inbox-size",
+                en: "restore the subscriber with the largest backlog, or raise node.inbox-size",
                 zh: "请恢复积压最多的订阅方，或者调大 node.inbox-size"
             ),
             consequence: Localized(
-                en: "at the limit, that subscriber loses its oldest events",
+                en: "when the limit is reached, that subscriber's oldest events are dropped",
                 zh: "达到上限后，该订阅方最早的事件会被丢弃"
             )
         )
@@ -217,7 +231,7 @@ extension Alarm {
                 zh: "节点 \(node) 无法把事件写入磁盘：\(Message.inboxCause(error))"
             ),
             consequence: Localized(
-                en: "it acknowledges no push, and WeChat gives up on a push after three attempts",
+                en: "the node cannot acknowledge pushes, and WeChat gives up after three attempts",
                 zh: "该节点不会应答推送，而微信推送三次不成功就会放弃"
             ),
             cause: .inboxCause(error)
@@ -249,12 +263,13 @@ extension Alarm {
             code: "events-lost",
             severity: .critical,
             summary: Localized(
-                en: "outbox.sqlite on node \(node) was damaged or replaced, so events may have been lost",
+                en: "outbox.sqlite on node \(node) was corrupted or replaced, so events may have been lost",
                 zh: "节点 \(node) 的 outbox.sqlite 已损坏或被替换，可能丢失了事件"
             ),
             advice: Localized(
-                en:
-                    "check the disk; the node has salvaged the readable events, and kept the file in node.state as *.damaged",
+                en: """
+                    check the disk; the node recovered the readable events and kept the file in node.state as *.damaged
+                    """,
                 zh: "请检查磁盘；节点已恢复能读出的事件，原文件保留在 node.state 目录，后缀为 .damaged"
             )
         )
@@ -262,7 +277,7 @@ extension Alarm {
     }
 
     private static let withoutQueue = Localized(
-        en: "meanwhile its events stay on its disk, and reach only subscribers with a URL",
+        en: "until then, events stay on the node's disk and are delivered only to subscribers with a URL",
         zh: "在此期间，事件只保存在该节点的磁盘上，只有配置了 url 的订阅方能收到"
     )
 }

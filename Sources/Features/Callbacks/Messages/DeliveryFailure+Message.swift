@@ -8,51 +8,53 @@ extension DeliveryFailure {
     private var summary: Localized {
         switch self {
         case .status(let status):
-            Localized(en: "it answers with HTTP \(status)", zh: "订阅方返回 HTTP \(status)")
+            Localized(en: "the subscriber returned HTTP \(status)", zh: "订阅方返回 HTTP \(status)")
         case .hostUnknown:
-            Localized(en: "its host name does not resolve", zh: "订阅方的域名无法解析")
+            Localized(en: "cannot resolve the subscriber's host name", zh: "订阅方的域名无法解析")
         case .noConnection:
-            Localized(en: "cannot connect to it", zh: "无法连接订阅方")
+            Localized(en: "cannot connect to the subscriber", zh: "无法连接订阅方")
         case .tls:
-            Localized(en: "the TLS handshake fails", zh: "TLS 握手失败")
+            Localized(en: "the TLS handshake failed", zh: "TLS 握手失败")
         case .timedOut:
-            Localized(en: "it does not answer within 60 s", zh: "订阅方 60 秒内没有响应")
+            Localized(en: "the subscriber did not respond within 60 s", zh: "订阅方 60 秒内没有响应")
         case .broken:
-            Localized(en: "the connection breaks before its answer", zh: "订阅方还没响应，连接就断开了")
+            Localized(en: "the connection closed before the subscriber responded", zh: "订阅方还没响应，连接就断开了")
         case .unusableReply:
             Localized(
-                en: "its reply is too long, is not XML or JSON, or cannot be decrypted",
+                en: "the reply is too long, is not XML or JSON, or cannot be decrypted",
                 zh: "订阅方的回复过长、不是 XML 或 JSON，或者无法解密"
             )
         case .lateReply:
-            Localized(en: "its reply came too late for WeChat", zh: "订阅方回复太慢，微信已不再等待")
+            Localized(en: "the reply arrived after WeChat's timeout", zh: "订阅方回复太慢，微信已不再等待")
         case .lateWithoutReply:
             Localized(
-                en: "it kept a user's message until WeChat had stopped waiting, and then did not reply",
+                en: "the subscriber exceeded WeChat's timeout for a user's message and returned no reply",
                 zh: "订阅方处理用户消息超过了微信的等待时间，且没有返回回复"
             )
         case .replyToRetry:
             Localized(
-                en: "it failed the first attempt and replied to a retry, for which WeChat was not waiting",
+                en: "the first attempt failed, and WeChat was no longer waiting when the subscriber replied to a retry",
                 zh: "订阅方第一次处理失败，重试时才返回回复，此时微信已不再等待"
             )
         case .noURL:
-            Localized(en: "it no longer has a url", zh: "该订阅方已不再配置 url")
+            Localized(en: "the subscriber no longer has a url", zh: "该订阅方已不再配置 url")
         case .busy:
-            Localized(en: "too many deliveries are under way", zh: "正在进行的投递过多")
+            Localized(en: "too many deliveries are in progress", zh: "正在进行的投递过多")
         case .unreadable:
-            Localized(en: "an event was stored under another cluster.secret", zh: "有事件是用另一个 cluster.secret 保存的")
+            Localized(en: "an event was encrypted with a different cluster.secret", zh: "有事件是用另一个 cluster.secret 保存的")
         }
     }
 
     private var advice: Localized {
         switch self {
         case .status(300..<400):
-            Localized(en: "give the final URL, because redirects are not followed", zh: "投递不会跟随重定向，请填写最终的 URL")
+            Localized(en: "use the final URL, because redirects are not followed", zh: "投递不会跟随重定向，请填写最终的 URL")
         case .unusableReply:
             Localized(
-                en:
-                    "have the program answer with a message or with success, and compare its keys with the subscriber's",
+                en: """
+                    make the program respond with a message or with success, and check that its keys match the \
+                    subscriber's
+                    """,
                 zh: "请让程序只返回回复消息或 success，并确认它的 token 和 aes-key 与该订阅方的一致"
             )
         case .lateReply, .lateWithoutReply, .replyToRetry:
@@ -64,14 +66,14 @@ extension DeliveryFailure {
                 zh: "如果程序依赖微信的重试来回复，请改用 replies: only；否则请让它在 4 秒内响应，来不及的回复通过客服消息等接口发送"
             )
         case .noURL:
-            Localized(en: "fetch its events, or discard them", zh: "请拉取或丢弃它的事件")
+            Localized(en: "pull or discard the subscriber's events", zh: "请拉取或丢弃它的事件")
         case .status(400), .status(401), .status(403):
             Localized(
-                en: "give the subscriber the token and the aes-key that its program has",
+                en: "set the subscriber's token and aes-key to the values that the program uses",
                 zh: "请确认该订阅方的 token 和 aes-key 与程序里的一致"
             )
         case .status, .timedOut, .broken:
-            Localized(en: "look at the program's log, and check the subscriber's url", zh: "请查看该程序的日志，并核对订阅方的 url")
+            Localized(en: "check the program's log and the subscriber's url", zh: "请查看该程序的日志，并核对订阅方的 url")
         case .hostUnknown, .noConnection:
             Localized(
                 en: "start the program; if it is running, check that every node can reach the subscriber's url",
@@ -79,11 +81,11 @@ extension DeliveryFailure {
             )
         case .tls:
             Localized(
-                en: "give the program a certificate that the nodes' system trusts",
+                en: "use a certificate that the nodes' operating system trusts",
                 zh: "请为该程序配置节点系统信任的证书"
             )
         case .busy:
-            Localized(en: "find the subscribers that answer slowly", zh: "请排查响应慢的订阅方")
+            Localized(en: "check for slow subscribers", zh: "请排查响应慢的订阅方")
         case .unreadable:
             Localized(
                 en: "set cluster.previous-secret to the old secret, or discard the events",

@@ -9,8 +9,8 @@ extension Message {
     package static let callbackRefused = Message(
         code: "callback.rejected",
         severity: .info,
-        summary: Localized(en: "the callback was refused", zh: "回调请求被拒绝"),
-        advice: Localized(en: "if this is your account, the node's log says why", zh: "如果这是你的账号，请在节点日志里查看原因")
+        summary: Localized(en: "the callback was rejected", zh: "回调请求被拒绝"),
+        advice: Localized(en: "if this is your account, see the node's log for the reason", zh: "如果这是你的账号，请在节点日志里查看原因")
     )
 
     package static let callbacksBusy = Message(
@@ -18,7 +18,7 @@ extension Message {
         severity: .warning,
         summary: Localized(en: "too many callbacks are arriving at once", zh: "同时到达的回调过多"),
         advice: Localized(
-            en: "block the address if it is a stranger's; if it is your proxy's, add it to node.trusted-proxies",
+            en: "block the address if you do not recognize it, or add it to node.trusted-proxies if it is your proxy",
             zh: "如果来源地址不是微信的，请封禁；如果是自己的反向代理，请把它加入 node.trusted-proxies"
         )
     )
@@ -48,7 +48,7 @@ extension Message {
 
     package static func clientCannotListen(_ client: String) -> Localized {
         Localized(
-            en: "there is no client \(client) that has this app and the listen permission",
+            en: "client \(client) does not exist or lacks the listen permission for this app",
             zh: "客户端 \(client) 不存在，或者没有该应用的 listen 权限"
         )
     }
@@ -64,8 +64,8 @@ extension Message {
             ),
             advice: Localized(
                 en: """
-                    give the subscriber a token and an aes-key of its own (wxkeeper app subscribe --token-file \
-                    --aes-key-file), and set the same in the local program
+                    give the subscriber its own token and aes-key (wxkeeper app subscribe --token-file \
+                    --aes-key-file), and use the same values in the local program
                     """,
                 zh: """
                     请为该订阅方单独设置 token 和 aes-key（wxkeeper app subscribe --token-file --aes-key-file），\
@@ -80,7 +80,7 @@ extension Message {
         severity: .info,
         summary: Localized(en: "too many requests are waiting for events", zh: "同时等待事件的请求过多"),
         advice: Localized(
-            en: "keep one request open for each app, and use another key for more apps",
+            en: "keep only one request open per app, and use additional keys if you have many apps",
             zh: "每个应用保持一个请求即可，应用较多时请分用多个密钥"
         )
     )
@@ -98,7 +98,7 @@ extension Message {
         Message(
             code: "bad-acknowledgement",
             severity: .info,
-            summary: Localized(en: "the body is not a list of events", zh: "请求体不是事件 id 列表"),
+            summary: Localized(en: "the body is not a list of event ids", zh: "请求体不是事件 id 列表"),
             advice: Localized(
                 en: #"send {"appid": "…", "ids": ["…"]} with up to \#(maxCount) ids from GET /events"#,
                 zh: #"请发送 {"appid": "…", "ids": ["…"]}，id 取自 GET /events，最多 \#(maxCount) 个"#
@@ -141,7 +141,7 @@ extension Message {
             code: "callback.reply-unusable",
             severity: .warning,
             summary: Localized(
-                en: "dropped a reply of \(subscriber): \(cause)",
+                en: "dropped a reply from \(subscriber): \(cause)",
                 zh: "\(subscriber) 的回复没有转给微信：\(cause)"
             ),
             cause: cause
@@ -153,11 +153,11 @@ extension Message {
             code: "callback.left-on-disk",
             severity: .critical,
             summary: Localized(
-                en: "stopping with events on this node's disk that Redis has not taken (\(count))",
+                en: "shutting down with events on this node's disk that are not yet in Redis (\(count))",
                 zh: "节点即将退出，但磁盘上还有 \(count) 个事件没有转存到 Redis"
             ),
             advice: Localized(
-                en: "start the node again with the same node.state, or they are lost",
+                en: "restart the node with the same node.state, or these events will be lost",
                 zh: "请使用同一个 node.state 目录重新启动该节点，否则这些事件会丢失"
             )
         )
@@ -168,7 +168,7 @@ extension Message {
             code: "callback.discarded",
             severity: .info,
             summary: Localized(
-                en: "\(client) discarded the waiting events of \(subscriber) (\(count))",
+                en: "\(client) discarded the backlog of \(subscriber) (\(count))",
                 zh: "\(client) 丢弃了 \(subscriber) 积压的 \(count) 个事件"
             )
         )
@@ -177,18 +177,18 @@ extension Message {
     package static let callbackURLChecked = Message(
         code: "callback.checked",
         severity: .info,
-        summary: Localized(en: "answered WeChat's check of the callback URL", zh: "已响应微信对回调 URL 的验证")
+        summary: Localized(en: "responded to WeChat's verification of the callback URL", zh: "已响应微信对回调 URL 的验证")
     )
 
     fileprivate static let callbackForUnknownApp = Message(
         code: "callback.unknown-app",
         severity: .warning,
         summary: Localized(
-            en: "refused a callback for an app that takes none",
+            en: "rejected a callback for an app that is unknown or has no callback settings",
             zh: "拒绝了一次回调：应用不存在，或没有配置 callback"
         ),
         advice: Localized(
-            en: "end the URL with the app's appid as it is configured here, and give the app a callback section",
+            en: "check that the URL ends with the configured appid, and that the app has a callback section",
             zh: "请确认 URL 末尾是本服务里配置的 appid，并为该应用配置 callback"
         )
     )
@@ -196,7 +196,7 @@ extension Message {
     fileprivate static let callbackMalformed = Message(
         code: "callback.malformed",
         severity: .warning,
-        summary: Localized(en: "refused a callback that does not have WeChat's form", zh: "拒绝了一次回调：格式与微信的请求不符"),
+        summary: Localized(en: "rejected a callback that is not in WeChat's format", zh: "拒绝了一次回调：格式与微信的请求不符"),
         advice: Localized(
             en: "if WeChat sent it, check the app's kind, and that no proxy drops the query or changes the body",
             zh: "如果确实来自微信，请检查应用的 kind，并确认代理没有丢掉 URL 参数或改动请求体"
@@ -206,9 +206,9 @@ extension Message {
     fileprivate static let callbackSignatureWrong = Message(
         code: "callback.wrong-signature",
         severity: .warning,
-        summary: Localized(en: "refused a callback with a wrong signature", zh: "拒绝了一次回调：签名错误"),
+        summary: Localized(en: "rejected a callback with an invalid signature", zh: "拒绝了一次回调：签名错误"),
         advice: Localized(
-            en: "if WeChat sent it, make callback.token the same as the Token in its console",
+            en: "if WeChat sent it, set callback.token to the Token in WeChat's console",
             zh: "如果确实来自微信，请把 callback.token 改成与微信后台的 Token 一致"
         )
     )
@@ -217,7 +217,7 @@ extension Message {
         code: "callback.not-encrypted",
         severity: .warning,
         summary: Localized(
-            en: "refused a callback that is not encrypted, although the app has an aes-key",
+            en: "rejected an unencrypted callback because the app has an aes-key",
             zh: "拒绝了一次回调：应用配置了 aes-key，但消息未加密"
         ),
         advice: Localized(en: "choose safe mode in WeChat's console", zh: "请在微信后台把消息加密方式改为安全模式")
@@ -227,11 +227,11 @@ extension Message {
         code: "callback.no-key",
         severity: .warning,
         summary: Localized(
-            en: "refused a callback that is encrypted, although the app has mode: plain",
+            en: "rejected an encrypted callback because the app has mode: plain",
             zh: "拒绝了一次回调：消息已加密，但应用配置的是 mode: plain"
         ),
         advice: Localized(
-            en: "replace the mode with the EncodingAESKey from WeChat's console, as callback.aes-key",
+            en: "remove mode: plain, and set callback.aes-key to the EncodingAESKey in WeChat's console",
             zh: "请去掉 mode: plain，并把微信后台的 EncodingAESKey 填到 callback.aes-key"
         )
     )
@@ -240,11 +240,11 @@ extension Message {
         code: "callback.wrong-key",
         severity: .warning,
         summary: Localized(
-            en: "refused a callback that is signed correctly, but cannot be decrypted",
+            en: "rejected a callback that has a valid signature but cannot be decrypted",
             zh: "拒绝了一次回调：签名正确，但无法解密"
         ),
         advice: Localized(
-            en: "make callback.aes-key the same as the EncodingAESKey in WeChat's console",
+            en: "set callback.aes-key to the EncodingAESKey in WeChat's console",
             zh: "请把 callback.aes-key 改成与微信后台的 EncodingAESKey 一致"
         )
     )
@@ -252,7 +252,7 @@ extension Message {
     fileprivate static let callbackReceiverWrong = Message(
         code: "callback.wrong-receiver",
         severity: .warning,
-        summary: Localized(en: "refused a callback that is meant for another account", zh: "拒绝了一次回调：消息属于另一个账号"),
+        summary: Localized(en: "rejected a callback addressed to another account", zh: "拒绝了一次回调：消息属于另一个账号"),
         advice: Localized(
             en: "give each account its own URL; for WeCom, check the app's corpid",
             zh: "每个账号要使用各自的 URL；企业微信请核对应用的 corpid"
@@ -263,7 +263,7 @@ extension Message {
         code: "callback.no-receiver",
         severity: .warning,
         summary: Localized(
-            en: "refused a callback with an empty receiver: WeCom's smart robots are not supported",
+            en: "rejected a callback with an empty receiver: WeCom's smart robots are not supported",
             zh: "拒绝了一次回调：消息的接收方（ReceiveId）为空，本服务不支持企业微信智能机器人"
         ),
         advice: Localized(
@@ -276,11 +276,11 @@ extension Message {
         code: "callback.wrong-time",
         severity: .warning,
         summary: Localized(
-            en: "refused a callback whose timestamp is too old, or in the future",
+            en: "rejected a callback whose timestamp is too old or in the future",
             zh: "拒绝了一次回调：时间戳过旧或超前"
         ),
         advice: Localized(
-            en: "check this machine's clock; if that is right, somebody has sent a captured push again",
+            en: "check this machine's clock; if it is correct, a captured push is being replayed",
             zh: "请检查本机时间；如果时间准确，说明有人在重放截获的推送"
         )
     )
@@ -289,11 +289,14 @@ extension Message {
         code: "callback.reused-signature",
         severity: .warning,
         summary: Localized(
-            en: "refused a callback that has the signature of another message",
+            en: "rejected a callback that reuses the signature of another message",
             zh: "拒绝了一次回调：它冒用了另一条消息的签名"
         ),
         advice: Localized(
-            en: "somebody who has seen a push is forging others; choose safe mode in WeChat's console and here",
+            en: """
+                switch to safe mode in WeChat's console and in wxkeeper; an attacker is using a captured push to forge \
+                messages
+                """,
             zh: "有人截获了推送并在伪造消息，请把微信后台和本服务都改为安全模式"
         )
     )

@@ -17,7 +17,7 @@ extension Message {
             code: "history-unreadable",
             severity: .info,
             summary: Localized(en: "cannot read the history: \(cause)", zh: "无法读取历史记录：\(cause)"),
-            advice: Localized(en: "check the status page", zh: "请查看状态页"),
+            advice: Localized(en: "check the console", zh: "请查看控制台"),
             cause: cause
         )
     }
@@ -29,7 +29,7 @@ extension Message {
         severity: .warning,
         summary: Localized(en: "this key is unknown, revoked or expired", zh: "密钥不存在、已吊销或已过期"),
         advice: Localized(
-            en: "use the key of a client that can observe, such as the one in admin.key",
+            en: "use a key with the observe permission, such as the one in admin.key",
             zh: "请使用有 observe 权限的客户端密钥，例如 admin.key 中的密钥"
         )
     )

@@ -16,7 +16,7 @@ extension Message {
             zh: "access_token 不是本服务签发的通行证，也不是客户端密钥；微信的真实 token 在这里不能使用"
         ),
         advice: Localized(
-            en: "fetch a pass from /cgi-bin/token or /cgi-bin/gettoken with a client that can call",
+            en: "fetch a pass from /cgi-bin/token or /cgi-bin/gettoken using a client with the call permission",
             zh: "请用有 call 权限的客户端从 /cgi-bin/token 或 /cgi-bin/gettoken 获取通行证"
         )
     )
@@ -31,8 +31,8 @@ extension Message {
             ),
             advice: Localized(
                 en: """
-                    point the program's token URL at wxkeeper too, give it a client key as its secret, \
-                    add call to that client's can list, and clear the program's token cache
+                    point the program's token URL at wxkeeper too, use a client key as its secret, grant that client \
+                    the call permission, and clear the program's token cache
                     """,
                 zh: """
                     请把程序获取 token 的地址也改成 wxkeeper，secret 填客户端密钥，给该客户端加上 call 权限，\
@@ -46,7 +46,7 @@ extension Message {
         code: "gateway.bad-pass",
         severity: .info,
         summary: Localized(
-            en: "the pass cannot be verified: it is damaged, or its key or the cluster secret has changed",
+            en: "the pass cannot be verified: it is malformed, or its key or the cluster secret has changed",
             zh: "通行证校验失败：内容不完整，或者客户端密钥、集群密钥已更换"
         ),
         advice: Localized(en: "fetch a new access_token", zh: "请重新获取 access_token")
@@ -55,7 +55,7 @@ extension Message {
     package static let expiredPass = Message(
         code: "gateway.expired-pass",
         severity: .info,
-        summary: Localized(en: "the pass has expired, or its key has ended", zh: "通行证已过期，或对应的密钥已失效"),
+        summary: Localized(en: "the pass has expired, or its key is no longer valid", zh: "通行证已过期，或对应的密钥已失效"),
         advice: Localized(en: "fetch a new access_token", zh: "请重新获取 access_token")
     )
 
@@ -65,8 +65,8 @@ extension Message {
             severity: .info,
             summary: Localized(
                 en: """
-                    client \(client) used Basic authentication, which the gateway refuses where a browser may have \
-                    sent it by itself
+                    client \(client) used Basic authentication, which the gateway rejects if a browser could have sent \
+                    it automatically
                     """,
                 zh: "客户端 \(client) 使用了 Basic 认证；该请求可能是浏览器自动发出的，所以网关不接受"
             ),
@@ -81,10 +81,10 @@ extension Message {
             code: "gateway.permission-missing",
             severity: .info,
             summary: Localized(
-                en: "client \(client) may not call WeChat through wxkeeper",
+                en: "client \(client) is not allowed to call WeChat through wxkeeper",
                 zh: "客户端 \(client) 无权通过 wxkeeper 调用微信接口"
             ),
-            advice: Localized(en: "add call to its can list", zh: "请在它的 can 中加上 call")
+            advice: Localized(en: "add call to the client's permissions (can)", zh: "请在它的 can 中加上 call")
         )
     }
 
@@ -92,7 +92,7 @@ extension Message {
         Message(
             code: "gateway.appid-required",
             severity: .info,
-            summary: Localized(en: "client \(client) has several apps", zh: "客户端 \(client) 可以使用多个应用"),
+            summary: Localized(en: "client \(client) has access to several apps", zh: "客户端 \(client) 可以使用多个应用"),
             advice: Localized(en: "add from_appid=APPID to the query", zh: "请在 URL 中加上 from_appid=APPID")
         )
     }
@@ -102,7 +102,7 @@ extension Message {
             code: "gateway.other-app",
             severity: .info,
             summary: Localized(
-                en: "the pass of client \(client) is for \(app) only",
+                en: "the pass of client \(client) is only valid for \(app)",
                 zh: "客户端 \(client) 的这张通行证只能用于 \(app)"
             ),
             advice: Localized(
@@ -117,10 +117,10 @@ extension Message {
             code: "gateway.path",
             severity: .info,
             summary: Localized(
-                en: "client \(client) may not call \(path)",
+                en: "client \(client) is not allowed to call \(path)",
                 zh: "客户端 \(client) 无权调用 \(path)"
             ),
-            advice: Localized(en: "add the path to its calls list", zh: "请把这个路径加入它的 calls")
+            advice: Localized(en: "add the path to the client's calls list", zh: "请把这个路径加入它的 calls")
         )
     }
 
@@ -129,11 +129,11 @@ extension Message {
             code: "gateway.path-not-listed",
             severity: .info,
             summary: Localized(
-                en: "\(path) hands out a credential, and the calls list of client \(client) does not name it",
+                en: "\(path) returns a credential and is not explicitly in the calls list of client \(client)",
                 zh: "\(path) 会返回凭证，而客户端 \(client) 的 calls 里没有单独列出它"
             ),
             advice: Localized(
-                en: "add the whole path to that list; a prefix is not enough",
+                en: "add the full path to that list, because a prefix is not enough",
                 zh: "请把完整路径加入 calls，只写前缀不够"
             )
         )
@@ -147,9 +147,9 @@ extension Message {
             severity: .info,
             summary: Localized(
                 en: """
-                    this path (\(path)…) is never passed on\
-                    \(optional: client, prefix: ", for client ", suffix: " or any other"): \
-                    it needs a secret or token that wxkeeper does not supply
+                    this path (\(path)…) is never forwarded\
+                    \(optional: client, prefix: ", for client ", suffix: " or any other"): it requires a secret or \
+                    token that wxkeeper does not supply
                     """,
                 zh: """
                     网关不转发 \(path) 下的这个接口\(optional: client, prefix: "（客户端 ", suffix: "）")：\
@@ -166,8 +166,8 @@ extension Message {
             severity: .info,
             summary: Localized(
                 en: """
-                    \(path) is never passed on\(optional: client, prefix: ", for client ", suffix: " or any other"): \
-                    an account may reset its quotas only a few times a month
+                    \(path) is never forwarded\(optional: client, prefix: ", for client ", suffix: " or any other"): \
+                    an account can reset its quotas only a few times a month
                     """,
                 zh: """
                     网关不转发 \(path)\(optional: client, prefix: "（客户端 ", suffix: "）")：\
@@ -184,8 +184,8 @@ extension Message {
             severity: .info,
             summary: Localized(
                 en: """
-                    \(path) is never passed on\(optional: client, prefix: ", for client ", suffix: " or any other"): \
-                    its answer shows a token or ticket
+                    \(path) is never forwarded\(optional: client, prefix: ", for client ", suffix: " or any other"): \
+                    its response contains a token or ticket
                     """,
                 zh: """
                     网关不转发 \(path)\(optional: client, prefix: "（客户端 ", suffix: "）")：\
@@ -201,13 +201,13 @@ extension Message {
             code: "gateway.malformed",
             severity: .info,
             summary: Localized(
-                en: "the request\(optional: client, prefix: " of client ") was not passed on",
+                en: "the request\(optional: client, prefix: " from client ") is malformed and was not forwarded",
                 zh: "\(optional: client, prefix: "客户端 ", suffix: " 的")请求格式不符，未转发"
             ),
             advice: Localized(
                 en: """
-                    use GET or POST, spell the path as WeChat does (only letters, digits, _, - and /), \
-                    send at most 100 parameters, and access_token and from_appid at most once
+                    use GET or POST, spell the path as WeChat does (only letters, digits, _, - and /), send at most \
+                    100 parameters, and do not repeat access_token or from_appid
                     """,
                 zh: """
                     请使用 GET 或 POST，路径按微信文档书写（只能包含字母、数字、_、- 和 /），参数不超过 100 个，\
@@ -221,7 +221,7 @@ extension Message {
         code: "gateway.key-in-body",
         severity: .info,
         summary: Localized(
-            en: "the request was not passed on, because its body contains a client key or a pass",
+            en: "the request was not forwarded because its body contains a client key or a pass",
             zh: "请求体里含有客户端密钥或通行证，未转发"
         ),
         advice: Localized(
@@ -241,8 +241,8 @@ extension Message {
             ),
             advice: Localized(
                 en: """
-                    change it so that the program asks for \(path), with nothing before it; \
-                    some programs need /cgi-bin/ at the end of their base URL, and others add it themselves
+                    change it so that the program requests \(path) without a prefix; some programs need /cgi-bin/ at \
+                    the end of their base URL, and others add it themselves
                     """,
                 zh: "请修改该地址，使请求路径正好是 \(path)；有的程序要求地址以 /cgi-bin/ 结尾，有的会自己加上"
             )
@@ -268,8 +268,8 @@ extension Message {
             severity: .info,
             summary: Localized(
                 en: """
-                    a parameter was removed from a call\(optional: client, prefix: " of client "), \
-                    because it holds a key or a pass, or is named debug
+                    a parameter was removed from a call\(optional: client, prefix: " by client ") because it contains \
+                    a key or a pass, or is named debug
                     """,
                 zh: "\(optional: client, prefix: "客户端 ", suffix: " 的")请求中有参数含密钥或通行证，或名为 debug，已去掉该参数"
             )
@@ -281,11 +281,11 @@ extension Message {
             code: "gateway.no-response",
             severity: .warning,
             summary: Localized(
-                en: "the call was sent but WeChat did not answer, so it may have been done: \(detail)",
+                en: "the call was sent but WeChat did not respond, so it may have been done: \(detail)",
                 zh: "请求已发出，但微信没有响应，可能已经执行（curl 报错：\(detail)）"
             ),
             advice: Localized(
-                en: "check the result before you repeat it; if such calls need more time, raise wechat.call-timeout",
+                en: "check the result before you retry; if these calls need more time, raise wechat.call-timeout",
                 zh: "请先确认结果，再决定是否重发；如果这类请求本来就慢，请调大 wechat.call-timeout"
             )
         )
@@ -297,7 +297,8 @@ extension Message {
             severity: .warning,
             summary: Localized(
                 en: """
-                    \(folder) is almost full or not writable, so a large upload cannot be repeated if its token has died
+                    \(folder) is almost full or not writable, so a large upload cannot be retried if its token is \
+                    rejected
                     """,
                 zh: "\(folder) 空间不足或不可写，大文件上传遇到 token 失效时不能自动重试"
             ),
@@ -314,8 +315,8 @@ extension Message {
             severity: .warning,
             summary: Localized(
                 en: """
-                    the uploads in flight have filled their \(megabytes) MB on disk, \
-                    so further ones go on but cannot be repeated if their token has died
+                    uploads in progress have filled the \(megabytes) MB disk buffer, so new uploads are forwarded but \
+                    cannot be retried if their token is rejected
                     """,
                 zh: "正在上传的文件已占满 \(megabytes) MB 暂存空间，之后的上传照常转发，但遇到 token 失效时不能自动重试"
             ),

@@ -8,7 +8,7 @@ extension Message {
             code: "login.repeated",
             severity: .info,
             summary: Localized(
-                en: "a login of client \(client) repeats a parameter, and was not passed on",
+                en: "a login request from client \(client) has a duplicate parameter and was not forwarded",
                 zh: "客户端 \(client) 的登录请求里有重复的参数，未转发"
             ),
             advice: Localized(
@@ -23,12 +23,13 @@ extension Message {
             code: "login.wecom",
             severity: .info,
             summary: Localized(
-                en: "client \(client) named a WeCom application, which has no login under /sns/",
+                en: "client \(client) specified a WeCom app, which does not support login through /sns/",
                 zh: "客户端 \(client) 指定的是企业微信应用，不能通过 /sns/ 登录"
             ),
             advice: Localized(
                 en: """
-                    add call to its can list, and use /cgi-bin/auth/getuserinfo or /cgi-bin/miniprogram/jscode2session
+                    grant the client the call permission, and use /cgi-bin/auth/getuserinfo or \
+                    /cgi-bin/miniprogram/jscode2session
                     """,
                 zh: "请给它加上 call 权限，改用 /cgi-bin/auth/getuserinfo 或 /cgi-bin/miniprogram/jscode2session"
             )
@@ -41,13 +42,13 @@ extension Message {
             severity: .info,
             summary: Localized(
                 en: """
-                    WeChat or a proxy answered the login with HTTP \(status) and not with WeChat's JSON; \
-                    the code may have been used
+                    WeChat or a proxy responded to the login with HTTP \(status) instead of WeChat's JSON, so the code \
+                    may have been used
                     """,
                 zh: "登录请求收到的不是微信的正常响应（HTTP \(status)），code 可能已被使用"
             ),
             advice: Localized(
-                en: "let the user log in again; if this goes on, run wxkeeper check --live",
+                en: "ask the user to log in again; if the problem persists, run wxkeeper check --live",
                 zh: "请让用户重新登录；如果持续出现，请执行 wxkeeper check --live"
             )
         )
@@ -63,9 +64,10 @@ extension Message {
             ),
             advice: Localized(
                 en: """
-                    follow the redirect; or have it passed on: give a client the \(permission) permission and this address \
-                    in its "from" list, and list any load balancer in node.trusted-proxies; \
-                    a request that has passed two proxies may be redirected all the same, see docs/gateway.md#login
+                    follow the redirect; to have wxkeeper forward these calls instead, give a client the \(permission) \
+                    permission, add this address to its "from" list, and list any load balancer in \
+                    node.trusted-proxies. A request that passes through two proxies may still be redirected (see \
+                    docs/gateway.md#login)
                     """,
                 zh: """
                     请跟随重定向；如需由 wxkeeper 转发，请给某个客户端加上 \(permission) 权限并把该地址加入它的 from，\
@@ -80,11 +82,11 @@ extension Message {
             code: "keyless.rate-limited",
             severity: .warning,
             summary: Localized(
-                en: "\(address) sends more than \(callsPerSecond) calls a second without a key",
+                en: "\(address) is sending more than \(callsPerSecond) calls per second without a key",
                 zh: "\(address) 不带密钥的请求超过每秒 \(callsPerSecond) 次"
             ),
             advice: Localized(
-                en: "slow down, or send these calls to WeChat directly",
+                en: "reduce the rate, or send these calls directly to WeChat",
                 zh: "请降低频率，或让这些请求直接访问微信"
             )
         )

@@ -99,7 +99,7 @@ final class Upstream: Sendable {
     }
 
     private static func incompleteBody(wasSent: Bool) -> CurlError {
-        CurlError(.cancelled, "the request's body is incomplete", wasSent: wasSent)
+        CurlError(.cancelled, "the request body is incomplete", wasSent: wasSent)
     }
 
     private func failure(of call: Call, after error: CurlError) -> APIError {
