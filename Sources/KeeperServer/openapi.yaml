@@ -3,37 +3,42 @@ info:
   title: wxkeeper
   version: "1"
   description: |
-    Keeps WeChat access tokens and tickets. Any node answers any request, and names itself in `X-Wxkeeper-Node`.
+    Manages WeChat access tokens and tickets. Any node can serve any request, and returns its name in `X-Wxkeeper-Node`.
     Send `Accept-Language: zh` for messages in Chinese. On paths that need a key, an unknown parameter is an error.
 
-    Clients with the right `call` can also use WeChat's other API paths here; WeChat's documentation describes those.
-    They send a pass or their key as `access_token`, or the key as `Bearer`; Basic from browsers and operators is refused.
+    Clients with the `call` permission can also call WeChat's other APIs here, as described in WeChat's documentation.
+    They send a pass or their key as `access_token`, or the key as a `Bearer` token. Basic authentication from
+    browsers and operators is rejected.
 
-    `/sns/userinfo`, `/sns/auth` and `/sns/oauth2/refresh_token` need no key, but an address of a client with `login`;
-    `/cgi-bin/webhook/*` needs an address of a client with `call`. Anybody else gets a 307 to WeChat.
+    `/sns/userinfo`, `/sns/auth` and `/sns/oauth2/refresh_token` require no key, but the request must come from the
+    address of a client with the `login` permission. The same applies to `/cgi-bin/webhook/*` and the `call`
+    permission. Requests from other addresses are redirected to WeChat with a 307.
 servers: [{ url: / }]
 security: [{ bearer: [] }, { basic: [] }]
 tags:
-  - { name: credentials, description: "For business servers; needs the right `read`, or `refresh` to report a token." }
+  - name: credentials
+    description: For business servers. Requires the `read` permission, or `refresh` to report a token.
   - name: drop-in
     description: |
-      WeChat's own paths, for unmodified SDKs; the secret is a client key. As at WeChat, errors come with HTTP 200, and
-      the GET paths also take their parameters by POST. A client that can `call` gets a pass instead of the token.
+      WeChat-compatible paths for unmodified SDKs. Use a client key as the secret. As in WeChat's API, errors are
+      returned with HTTP 200, and the GET paths also accept POST. A client with the `call` permission receives a pass
+      instead of the token.
   - name: login
     description: |
-      WeChat's paths for user login; the secret is the key of a client with the right `login`. The node puts the
-      AppSecret in and sends the call once. Errors come with HTTP 200, unless the code may have been used.
-  - { name: callbacks, description: For WeChat's servers; needs their signature instead of a key. }
-  - { name: events, description: For subscribers that fetch; needs the right `listen`. }
-  - { name: health, description: For load balancers and supervisors; needs no key and names no app. }
-  - { name: observation, description: Needs the right `observe`. }
-  - { name: operation, description: Needs the right `operate`. }
-  - { name: session, description: The login of the page. }
+      WeChat's paths for user login. Use the key of a client with the `login` permission as the secret. The node
+      substitutes the AppSecret and never retries the call. Errors are returned with HTTP 200, unless the code may have
+      been used.
+  - { name: callbacks, description: For WeChat's servers. Authenticated by signature instead of a key. }
+  - { name: events, description: For pull subscribers. Requires the `listen` permission. }
+  - { name: health, description: For load balancers and supervisors. Requires no key and exposes no app names. }
+  - { name: observation, description: Requires the `observe` permission. }
+  - { name: operation, description: Requires the `operate` permission. }
+  - { name: session, description: Console login and logout. }
   - name: administration
     description: |
-      Needs the right `admin`. Any node takes a change, and answers once it is stored and every living node has applied
-      it; after two seconds, those that have not are listed in `pending`. A `PUT` is a JSON merge patch: `null` resets a
-      setting. `If-Match` takes a version or `*`, and `If-None-Match: *` only adds.
+      Requires the `admin` permission. Any node accepts a change, and responds once it is stored and every live node
+      has applied it. Nodes that have not applied it after two seconds are listed in `pending`. A `PUT` is a JSON merge
+      patch, so `null` resets a setting. `If-Match` takes a version or `*`. Use `If-None-Match: *` to create only.
 
 paths:
   /token:
@@ -48,8 +53,8 @@ paths:
   /token/refresh:
     post:
       operationId: refreshToken
-      summary: Report a token that WeChat refused, and get one that works
-      description: However many callers report a token, WeChat is asked once. The answer can take 10 seconds.
+      summary: Report a token that WeChat rejected and get a valid one
+      description: Reports of the same token share one request to WeChat. The response can take 10 seconds.
       tags: [credentials]
       requestBody:
         required: true
@@ -61,7 +66,7 @@ paths:
               additionalProperties: false
               properties:
                 appid: { $ref: "#/components/schemas/AppID" }
-                access_token: { type: string, minLength: 1, maxLength: 8192, description: The refused token. }
+                access_token: { type: string, minLength: 1, maxLength: 8192, description: The rejected token. }
       responses:
         "200": { $ref: "#/components/responses/Token" }
         default: { $ref: "#/components/responses/Failure" }
@@ -124,7 +129,7 @@ paths:
         - { name: openid, in: query, schema: { type: string } }
       responses:
         "200":
-          description: The members of cardExt.
+          description: The fields of cardExt.
           content:
             application/json:
               schema:
@@ -161,12 +166,12 @@ paths:
                 grant_type: { type: string, enum: [client_credential] }
                 appid: { $ref: "#/components/schemas/AppID" }
                 secret: { type: string }
-                force_refresh: { type: boolean, description: Reports the current token as refused. }
+                force_refresh: { type: boolean, description: Reports the current token as rejected. }
       responses: { "200": { $ref: "#/components/responses/WeChat" } }
   /cgi-bin/gettoken:
     get:
       operationId: dropInWeComToken
-      summary: Get the token of the one WeCom application that the key may use
+      summary: Get the token of the only WeCom app that the key can access
       tags: [drop-in]
       security: []
       parameters:
@@ -176,7 +181,7 @@ paths:
   /cgi-bin/ticket/getticket:
     get:
       operationId: dropInTicket
-      summary: Get a ticket of an Official Account
+      summary: Get a ticket for an Official Account
       tags: [drop-in]
       security: []
       parameters: [$ref: "#/components/parameters/access_token", $ref: "#/components/parameters/type"]
@@ -184,7 +189,7 @@ paths:
   /cgi-bin/ticket/get:
     get:
       operationId: dropInAgentTicket
-      summary: Get a ticket of a WeCom application
+      summary: Get a ticket for a WeCom app
       tags: [drop-in]
       security: []
       parameters: [$ref: "#/components/parameters/access_token", $ref: "#/components/parameters/type"]
@@ -201,7 +206,7 @@ paths:
   /sns/jscode2session:
     get:
       operationId: loginSession
-      summary: Exchange the code of a Mini Program's user for a session
+      summary: Exchange a Mini Program login code for a session
       tags: [login]
       security: []
       parameters:
@@ -215,7 +220,7 @@ paths:
   /sns/oauth2/access_token:
     get:
       operationId: loginUserToken
-      summary: Exchange the code of a web or mobile user for that user's token
+      summary: Exchange a web or mobile authorization code for the user's token
       tags: [login]
       security: []
       parameters:
@@ -232,28 +237,28 @@ paths:
       - { name: name, in: path, required: true, description: The appid., schema: { type: string } }
     get:
       operationId: checkCallbackURL
-      summary: WeChat's or WeCom's check of the callback URL, with the query that their documentation gives
+      summary: Verify the callback URL, using the query parameters that WeChat and WeCom document
       tags: [callbacks]
       security: []
       responses:
-        "200": { description: The echo., content: { text/plain: { schema: { type: string } } } }
+        "200": { description: The echo string., content: { text/plain: { schema: { type: string } } } }
         default: { $ref: "#/components/responses/Failure" }
     post:
       operationId: receivePush
-      summary: A push from WeChat or WeCom, which is stored before it is answered
-      description: "403: it is not genuine. 503, after six seconds: it could not be stored, or not be answered."
+      summary: Receive a push from WeChat or WeCom, and store it before responding
+      description: Returns 403 if verification fails, or 503 after six seconds if storing or replying fails.
       tags: [callbacks]
       security: []
       responses:
         "200":
-          description: The word `success`, or a subscriber's reply, sealed for WeChat.
+          description: The string `success`, or a subscriber's reply encrypted for WeChat.
           content: { text/plain: { schema: { type: string } }, text/xml: {}, application/json: {} }
         default: { $ref: "#/components/responses/Failure" }
   /events:
     get:
       operationId: fetchEvents
-      summary: Up to 100 of the events that wait for this client
-      description: What is not acknowledged comes again after 60 seconds. 503 while Redis is away.
+      summary: Pull up to 100 of this client's undelivered events
+      description: Unacknowledged events are redelivered after 60 seconds. Returns 503 while Redis is unavailable.
       tags: [events]
       parameters:
         - $ref: "#/components/parameters/appid"
@@ -263,11 +268,13 @@ paths:
           schema: { type: integer, minimum: 0, maximum: 50, default: 0 }
         - name: push
           in: query
-          description: Adds the request with which WeChat would push each event, under the subscriber's keys. 403 unless those differ from the account's.
+          description: |
+            Also return each event as a WeChat push request, signed with the subscriber's keys. Returns 403 unless
+            those keys differ from the account's.
           schema: { type: boolean, default: false }
       responses:
         "200":
-          description: New events in their order, then those that come again.
+          description: New events in order, followed by redelivered events.
           content:
             application/json:
               schema:
@@ -279,7 +286,7 @@ paths:
   /events/ack:
     post:
       operationId: acknowledgeEvents
-      summary: Say that events are done; an id that is not waiting is ignored
+      summary: Acknowledge events, ignoring ids that are not in the backlog
       tags: [events]
       requestBody:
         required: true
@@ -293,56 +300,56 @@ paths:
                 ids: { type: array, maxItems: 400, items: { type: string } }
       responses:
         "200":
-          description: They will not come again.
+          description: The events will not be redelivered.
           content: { application/json: { schema: { type: object, properties: { errcode: { const: 0 } } } } }
         default: { $ref: "#/components/responses/Failure" }
   /inbox:
     get:
       operationId: getInbox
-      summary: Each subscriber's backlog and last error, and the last 100 events without their content
+      summary: Get each subscriber's backlog and last error, and the last 100 events without their content
       tags: [observation]
       responses:
         "200":
-          description: At most a second old, unless there is an `error`.
+          description: The data is at most one second old, unless `error` is set.
           content:
             application/json:
               schema:
                 type: object
                 required: [bytes, max_bytes, spooled, subscribers, subscriber_count, recent]
                 properties:
-                  bytes: { type: integer, description: What events and receipts take on this node's disk. }
+                  bytes: { type: integer, description: Disk space used by events and receipts on this node. }
                   max_bytes: { type: integer }
-                  queue_bytes: { type: integer, description: What they take in Redis. }
+                  queue_bytes: { type: integer, description: Space used by events and receipts in Redis. }
                   max_queue_bytes: { type: integer }
-                  spooled: { type: integer, description: How many of a cluster's events exist only on a node's disk. }
+                  spooled: { type: integer, description: The number of events in the cluster that are only on disk. }
                   error: { type: string, description: Why the figures are incomplete. }
                   subscriber_count: { type: integer }
                   subscribers:
                     type: array
-                    description: The 1 000 with the largest backlog.
+                    description: The 1,000 subscribers with the largest backlogs.
                     items: { $ref: "#/components/schemas/Backlog" }
                   recent: { type: array, items: { $ref: "#/components/schemas/CallbackEvent" } }
         default: { $ref: "#/components/responses/Failure" }
   /operate/events/retry:
     post:
       operationId: retryEvents
-      summary: Make a subscriber's waiting events due at once
+      summary: Retry a subscriber's backlog immediately
       tags: [operation]
       requestBody: { $ref: "#/components/requestBodies/Subscriber" }
       responses:
         "200":
-          description: About how many there are.
+          description: The approximate number of events to be retried.
           content: { application/json: { schema: { type: object, properties: { due: { type: integer } } } } }
         default: { $ref: "#/components/responses/Failure" }
   /operate/events/discard:
     post:
       operationId: discardEvents
-      summary: Drop all of a subscriber's waiting events
+      summary: Discard a subscriber's backlog
       tags: [operation]
       requestBody: { $ref: "#/components/requestBodies/Subscriber" }
       responses:
         "200":
-          description: The running nodes have deleted them, and so has Redis.
+          description: The events were deleted from Redis and from the running nodes.
           content:
             application/json:
               schema:
@@ -352,57 +359,57 @@ paths:
                   discarded: { type: integer }
                   pending:
                     type: array
-                    description: The nodes that did not confirm. Their events are delivered when they return.
+                    description: The nodes that did not confirm. They deliver their events when they rejoin.
                     items: { type: string }
         default: { $ref: "#/components/responses/Failure" }
 
   /livez:
     get:
       operationId: isAlive
-      summary: Whether the node's loop has run in the last 10 seconds
+      summary: Check that the node's loop has run in the last 10 seconds
       tags: [health]
       security: []
-      responses: { "200": { description: It has. }, "503": { description: The node is stuck; restart it. } }
+      responses: { "200": { description: The node is live. }, "503": { description: The node is stuck. Restart it. } }
   /readyz:
     get:
       operationId: isReady
-      summary: Whether callers should be sent to this node
+      summary: Check whether the node is ready for traffic
       tags: [health]
       security: []
       responses: { "200": { $ref: "#/components/responses/Health" }, "503": { $ref: "#/components/responses/Health" } }
   /health:
     get:
       operationId: getHealth
-      summary: The same as /readyz
+      summary: Check readiness (same as /readyz)
       tags: [health]
       security: []
       responses: { "200": { $ref: "#/components/responses/Health" }, "503": { $ref: "#/components/responses/Health" } }
   /leader:
     get:
       operationId: isLeader
-      summary: Whether this node leads
+      summary: Check whether the node is the leader
       tags: [health]
       security: []
-      responses: { "200": { description: It does. }, "503": { description: It does not. } }
+      responses: { "200": { description: The node is the leader. }, "503": { description: The node is a follower. } }
   /openapi.yaml:
     get:
       operationId: getOpenAPI
-      summary: This document
+      summary: Get this document
       security: []
       responses: { "200": { description: OpenAPI 3.1., content: { application/yaml: {} } } }
 
   /:
     get:
       operationId: getConsole
-      summary: The status page
+      summary: Open the console
       tags: [observation]
       responses:
-        "200": { description: In Chinese and English., content: { text/html: {} } }
+        "200": { description: The console in Chinese and English., content: { text/html: {} } }
         default: { $ref: "#/components/responses/Failure" }
   /status:
     get:
       operationId: getStatus
-      summary: The cluster as this node sees it
+      summary: Get this node's view of the cluster
       tags: [observation]
       parameters:
         - { name: search, in: query, description: "Part of a name or appid, or an errcode.", schema: { type: string } }
@@ -411,20 +418,20 @@ paths:
         - { name: limit, in: query, schema: { type: integer, minimum: 1, maximum: 1000, default: 1000 } }
       responses:
         "200":
-          description: Contains no token or secret.
+          description: The cluster status, which never includes tokens or secrets.
           content: { application/json: { schema: { $ref: "#/components/schemas/Status" } } }
         default: { $ref: "#/components/responses/Failure" }
   /history:
     get:
       operationId: getHistory
-      summary: Who led, what became of tokens, and who changed what
+      summary: List leader changes, token rotations, and changes to apps and clients
       tags: [observation]
       parameters:
         - { name: appid, in: query, description: Only this app's rotations and changes., schema: { type: string } }
         - { name: limit, in: query, schema: { type: integer, minimum: 1, maximum: 2000, default: 50 } }
       responses:
         "200":
-          description: Newest first, and the same on every node.
+          description: The history, newest first. Every node returns the same entries.
           content:
             application/json:
               schema:
@@ -438,13 +445,13 @@ paths:
   /calls:
     get:
       operationId: getCalls
-      summary: The cluster's last calls through the gateway, logins included
-      description: The last 10 000 that succeeded and the last 10 000 that failed. 503 while the store is away.
+      summary: List recent gateway calls and logins across the cluster
+      description: Covers the last 10,000 successful and 10,000 failed calls. Returns 503 if the store is unavailable.
       tags: [observation]
       parameters:
         - name: search
           in: query
-          description: A whole errcode, or part of a rid, path, client, appid, node or error.
+          description: An exact errcode, or part of a rid, path, client, appid, node or error.
           schema: { type: string }
         - { name: client, in: query, schema: { type: string } }
         - { name: appid, in: query, schema: { type: string } }
@@ -471,30 +478,33 @@ paths:
                         client: { type: string, description: Empty for a call that needs no key. }
                         appid: { type: string, description: Empty if the call has no app. }
                         path: { type: string, description: A segment that is not a word is shown as `*`. }
-                        status: { type: integer, description: The HTTP status that the caller got. }
+                        status: { type: integer, description: The HTTP status returned to the caller. }
                         errcode: { type: integer }
                         rid: { type: string, description: WeChat's rid or WeCom's hint. }
-                        ms: { type: integer, description: The time until the answer began. }
-                        error: { type: string, description: "A code, if wxkeeper refused the call or got no answer." }
+                        ms: { type: integer, description: The time to the first byte of the response. }
+                        error: { type: string, description: A code if wxkeeper rejected the call or got no response. }
                   explanations:
                     type: object
-                    description: What the failures mean and what to do, by their `error` or else their `errcode`.
+                    description: An explanation and advice for each failure, keyed by `error` if set, or by `errcode`.
                     additionalProperties: { type: string }
         default: { $ref: "#/components/responses/Failure" }
   /usage:
     get:
       operationId: getUsage
-      summary: The cluster's calls and reads of one day, by client, app and path
-      description: Today and the 30 days before it are kept. 503 while the store is away.
+      summary: Get one day's calls and reads across the cluster, by client, app and path
+      description: Covers today and the previous 30 days. Returns 503 if the store is unavailable.
       tags: [observation]
       parameters:
-        - { name: day, in: query, description: A day in Beijing; today by default., schema: { type: string, format: date } }
+        - name: day
+          in: query
+          description: The date in Beijing time. Defaults to today.
+          schema: { type: string, format: date }
         - { name: client, in: query, schema: { type: string } }
         - { name: appid, in: query, schema: { type: string } }
         - { name: limit, in: query, schema: { type: integer, minimum: 1, maximum: 10000, default: 10000 } }
       responses:
         "200":
-          description: Most calls first. Only `usage` is filtered and cut; `hours` and `clients` are the whole day's.
+          description: Most calls first. Filters and `limit` apply only to `usage`, not to `hours` or `clients`.
           content:
             application/json:
               schema:
@@ -517,7 +527,7 @@ paths:
                       required: [hour, reads]
                       properties:
                         hour: { type: integer, minimum: 0, maximum: 23 }
-                        reads: { type: integer, format: int64, description: The part of `calls` that were reads. }
+                        reads: { type: integer, format: int64, description: How many of `calls` were reads. }
                   clients:
                     type: array
                     items:
@@ -528,24 +538,25 @@ paths:
   /metrics:
     get:
       operationId: getMetrics
-      summary: Metrics for Prometheus, with series for up to 100 troubled apps or for all apps
+      summary: Get Prometheus metrics, with series for up to 100 unhealthy apps or for all apps
       tags: [observation]
       parameters: [{ name: apps, in: query, schema: { type: string, enum: [unhealthy, all], default: unhealthy } }]
       responses:
-        "200": { description: Prometheus's text format., content: { text/plain: {} } }
+        "200": { description: The Prometheus text format., content: { text/plain: {} } }
         default: { $ref: "#/components/responses/Failure" }
 
   /operate/step-down:
     post:
       operationId: stepDown
-      summary: Make the leader hand over; any node passes this on to it
+      summary: Transfer leadership to another node
       description: |
-        409: no other node could take over, or another just has. 502: the leader did not answer, and may have stepped
+        Any node forwards this request to the leader.
+        409: no other node can take over, or one just did. 502: the leader did not respond, and may have stepped
         down. 503: there is no leader. 504: no node has taken over yet.
       tags: [operation]
       responses:
         "200":
-          description: Another node leads.
+          description: Another node is now the leader.
           content:
             application/json:
               schema:
@@ -554,7 +565,7 @@ paths:
                 properties:
                   leader: { type: string }
                   epoch: { type: integer, format: int64 }
-                  gap_ms: { type: integer, description: How long nobody led. }
+                  gap_ms: { type: integer, description: How long the cluster had no leader. }
                   took_ms: { type: integer }
         default: { $ref: "#/components/responses/Failure" }
   /operate/alarm-test:
@@ -565,7 +576,7 @@ paths:
       tags: [operation]
       responses:
         "200":
-          description: The webhook took the message.
+          description: The webhook accepted the message.
           content:
             application/json:
               schema:
@@ -578,7 +589,7 @@ paths:
   /operate/refresh:
     post:
       operationId: forceRefresh
-      summary: Fetch another token now, even if the current one works
+      summary: Fetch a new token now, even if the current one is valid
       tags: [operation]
       requestBody:
         required: true
@@ -599,7 +610,7 @@ paths:
                 properties:
                   appid: { type: string }
                   name: { type: string }
-                  access_token: { type: string, description: Only for a client that can also `read`. }
+                  access_token: { type: string, description: Present only if the client has the `read` permission. }
                   fingerprint: { type: string }
                   expires_in: { type: integer }
                   refreshed:
@@ -610,8 +621,10 @@ paths:
   /login:
     post:
       operationId: logIn
-      summary: Exchange a key that can `observe` for the page's cookie
-      description: The cookie works at every node for 12 hours, ends with its key, and never gets a token or makes a call.
+      summary: Exchange a key with the `observe` permission for a console session cookie
+      description: |
+        The cookie is valid on every node for 12 hours, or until its key expires or is revoked. It cannot be used to
+        read tokens or call WeChat.
       tags: [session]
       security: []
       requestBody:
@@ -627,21 +640,21 @@ paths:
   /logout:
     post:
       operationId: logOut
-      summary: Have the browser forget the cookie
+      summary: Clear the session cookie
       tags: [session]
       security: []
       responses:
-        "200": { description: Done., content: { application/json: { schema: { type: object } } } }
+        "200": { description: The cookie was cleared., content: { application/json: { schema: { type: object } } } }
         default: { $ref: "#/components/responses/Failure" }
 
   /admin/clients:
     get:
       operationId: listClients
-      summary: The clients, and when and from where each key was last used
+      summary: List the clients, with the time and address of each key's last use
       tags: [observation]
       responses:
         "200":
-          description: All of them, by name.
+          description: All clients, sorted by name.
           content:
             application/json:
               schema:
@@ -653,7 +666,7 @@ paths:
     parameters: [{ name: name, in: path, required: true, schema: { type: string, pattern: "^[A-Za-z0-9._-]{1,64}$" } }]
     get:
       operationId: getClient
-      summary: One client, with its version in `ETag`
+      summary: Get a client, with its version in `ETag`
       tags: [observation]
       responses:
         "200":
@@ -662,31 +675,31 @@ paths:
         default: { $ref: "#/components/responses/Failure" }
     put:
       operationId: putClient
-      summary: Add a client, or change the settings that the body names
+      summary: Add a client, or update the settings given in the body
       tags: [administration]
       parameters: [$ref: "#/components/parameters/force"]
       requestBody:
         content: { application/json: { schema: { $ref: "#/components/schemas/ClientSettings" } } }
       responses:
         "200":
-          description: A new client comes with its `key`, this once.
+          description: The client. A new client's `key` is returned only in this response.
           content: { application/json: { schema: { $ref: "#/components/schemas/Client" } } }
         default: { $ref: "#/components/responses/ChangeError" }
     delete:
       operationId: revokeClient
-      summary: End a client's keys and passes for good, even if it is in the file
+      summary: Permanently revoke a client's keys and passes, even if it is defined in the configuration file
       tags: [administration]
       parameters: [$ref: "#/components/parameters/force"]
       responses:
         "200":
-          description: The keys have ended.
+          description: The keys were revoked.
           content: { application/json: { schema: { $ref: "#/components/schemas/Removal" } } }
         default: { $ref: "#/components/responses/ChangeError" }
   /admin/clients/{name}/rotate:
     parameters: [{ name: name, in: path, required: true, schema: { type: string, pattern: "^[A-Za-z0-9._-]{1,64}$" } }]
     post:
       operationId: rotateKey
-      summary: Give a client a new key
+      summary: Rotate a client's key
       tags: [administration]
       requestBody:
         content:
@@ -695,20 +708,23 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                grace: { type: string, default: 24h, description: "How long the old keys and their passes work: 0s to 720h." }
+                grace:
+                  type: string
+                  default: 24h
+                  description: How long the old keys and their passes remain valid, from 0s to 720h.
       responses:
         "200":
-          description: The client with its new `key`, this once.
+          description: The client. Its new `key` is returned only in this response.
           content: { application/json: { schema: { $ref: "#/components/schemas/Client" } } }
         default: { $ref: "#/components/responses/ChangeError" }
   /admin/apps:
     get:
       operationId: listApps
-      summary: The apps and their settings, without secrets
+      summary: List the apps and their settings, without secrets
       tags: [observation]
       responses:
         "200":
-          description: All of them, by name.
+          description: All apps, sorted by name.
           content:
             application/json:
               schema:
@@ -720,7 +736,7 @@ paths:
     parameters: [{ name: name, in: path, required: true, schema: { type: string, pattern: "^[A-Za-z0-9_-]{1,64}$" } }]
     get:
       operationId: getApp
-      summary: One app, with its version in `ETag`
+      summary: Get an app, with its version in `ETag`
       tags: [observation]
       responses:
         "200":
@@ -729,24 +745,24 @@ paths:
         default: { $ref: "#/components/responses/Failure" }
     put:
       operationId: putApp
-      summary: Add an app, or change the settings that the body names
-      description: A new secret is tried at WeChat first, by a call that replaces no token.
+      summary: Add an app, or update the settings given in the body
+      description: A new secret is first verified with WeChat, using a call that does not replace the token.
       tags: [administration]
       parameters: [$ref: "#/components/parameters/force"]
       requestBody:
         content: { application/json: { schema: { $ref: "#/components/schemas/AppSettings" } } }
       responses:
         "200":
-          description: The app; its first token may take a few seconds more.
+          description: The app. Its first token may take a few more seconds.
           content: { application/json: { schema: { $ref: "#/components/schemas/App" } } }
         default: { $ref: "#/components/responses/ChangeError" }
     delete:
       operationId: removeApp
-      summary: Stop keeping an app's token
+      summary: Remove an app and stop refreshing its token
       tags: [administration]
       responses:
         "200":
-          description: The app is gone.
+          description: The app was removed.
           content: { application/json: { schema: { $ref: "#/components/schemas/Removal" } } }
         default: { $ref: "#/components/responses/ChangeError" }
 
@@ -762,7 +778,7 @@ components:
     force:
       name: force
       in: query
-      description: Go ahead although no admin would be left, or WeChat cannot be asked about the secret.
+      description: Proceed even if no admin would be left, or if the secret cannot be verified with WeChat.
       schema: { type: boolean, default: false }
   requestBodies:
     Subscriber:
@@ -779,9 +795,10 @@ components:
   responses:
     ChangeError:
       description: |
-        400: mistakes, all at once. 404: no such name. 409: it comes from the file, or is the last admin. 412: the
-        precondition fails. 502: WeChat could not check the secret. 503: no Redis or no disk; only here can the
-        change have been made all the same, and `errmsg` then says so.
+        400: invalid settings, with all errors listed. 404: no such name. 409: the entry is defined in the configuration
+        file, or is the last admin. 412: the precondition failed. 502: the secret could not be verified with WeChat.
+        503: Redis or the disk is unavailable. Only after a 503 may the change still have been applied, in which case
+        `errmsg` says so.
       content:
         application/json:
           schema:
@@ -790,7 +807,7 @@ components:
             properties:
               errcode: { type: integer }
               errmsg: { type: string }
-              can_force: { type: boolean, description: "`force=true` would override the refusal." }
+              can_force: { type: boolean, description: Whether `force=true` would override the rejection. }
               problems:
                 type: array
                 items: { type: object, properties: { key: { type: string }, message: { type: string } } }
@@ -804,25 +821,27 @@ components:
             properties:
               appid: { type: string }
               access_token: { type: string }
-              expires_in: { type: integer, description: The seconds that are really left. }
+              expires_in: { type: integer, description: The actual remaining lifetime in seconds. }
               stale: { type: boolean, description: The node cannot confirm that it is up to date. }
               refreshed: { type: boolean, description: Whether the reported token was replaced just now. }
               still_valid: { type: boolean, description: WeChat still accepts the reported token. }
     Failure:
       description: |
-        400: a mistake in the request. 401: missing or unknown key. 403: not allowed for this key. 404: no such app or
-        ticket. 429: too often. 502: WeChat refused. 503: no valid token, no leader or no Redis.
-      headers: { Retry-After: { description: Seconds until a retry makes sense., schema: { type: integer } } }
+        400: invalid request. 401: missing or unknown key. 403: permission denied. 404: no such app or ticket.
+        429: rate limit exceeded. 502: WeChat rejected the request. 503: no valid token, no leader or no Redis.
+      headers: { Retry-After: { description: Seconds to wait before retrying., schema: { type: integer } } }
       content:
         application/json:
           schema:
             type: object
             required: [errcode, errmsg]
             properties:
-              errcode: { type: integer, description: "WeChat's code if it gave one, otherwise the HTTP status." }
+              errcode: { type: integer, description: "WeChat's error code if any, otherwise the HTTP status." }
               errmsg: { type: string, description: What happened and what to do. }
     Login:
-      description: WeChat's answer with its own type, or an errcode of ours (40125, 48001, 45011, or -1 if nothing was sent).
+      description: |
+        WeChat's response with its original content type, or an errcode from wxkeeper (40125, 48001, 45011, or -1 if
+        nothing was sent).
       content:
         "*/*": { schema: {} }
     WeChat:
@@ -877,7 +896,7 @@ components:
       properties:
         level: { $ref: "#/components/schemas/Level" }
         summary: { type: string }
-        problems: { type: array, maxItems: 20, description: Gravest first., items: { $ref: "#/components/schemas/Problem" } }
+        problems: { type: array, maxItems: 20, description: Worst first., items: { $ref: "#/components/schemas/Problem" } }
         cluster: { type: string }
         node:
           type: object
@@ -892,7 +911,7 @@ components:
           type: object
           required: [apps, unhealthy_apps, reads, fetches_succeeded, fetches_failed]
           additionalProperties: { type: integer, format: int64 }
-        client: { type: string, description: The id of the client that asks. }
+        client: { type: string, description: The id of the requesting client. }
         can_operate: { type: boolean }
         can_admin: { type: boolean }
         accepts_changes: { type: boolean, description: False without Redis or without a writable `node.state`. }
@@ -943,13 +962,13 @@ components:
         rotations_today: { type: integer }
     Names: { type: [array, "null"], items: { type: string } }
     Source: { type: string, enum: [file, api] }
-    Pending: { type: array, items: { type: string }, description: The living nodes that have not confirmed the change. }
+    Pending: { type: array, items: { type: string }, description: The live nodes that have not confirmed the change. }
     Origin:
       type: object
       required: [source]
       properties:
         source: { $ref: "#/components/schemas/Source" }
-        version: { type: string, description: This and the next two are absent if the source is the file. }
+        version: { type: string, description: "Like `changed_by` and `changed_at`, absent if `source` is `file`." }
         changed_by: { type: string }
         changed_at: { type: string, format: date-time }
         pending: { $ref: "#/components/schemas/Pending" }
@@ -959,7 +978,7 @@ components:
       properties: { id: { type: string }, appid: { type: string }, pending: { $ref: "#/components/schemas/Pending" } }
     ClientSettings:
       type: object
-      description: The keys of a client in the configuration file, without `key`.
+      description: The same client settings as in the configuration file, except `key`.
       properties:
         apps: { oneOf: [{ const: all }, $ref: "#/components/schemas/Names"] }
         can: { type: [array, "null"], items: { enum: [read, refresh, login, call, listen, observe, operate, admin] } }
@@ -971,13 +990,13 @@ components:
       required: [id, apps, can, limits, keys]
       properties:
         id: { type: string }
-        key: { type: string, description: Only in the answer to the change that has made it. }
+        key: { type: string, description: Returned only by the request that created the key. }
         keys: { type: array, items: { $ref: "#/components/schemas/Key" } }
     Key:
       type: object
       required: [id, state]
       properties:
-        id: { type: string, description: Tells keys apart; it is no part of the key or of its hash. }
+        id: { type: string, description: Identifies the key without revealing any part of it or its hash. }
         state: { type: string, enum: [current, expiring, expired] }
         created_at: { type: string, format: date-time }
         until: { type: string, format: date-time }
@@ -985,11 +1004,13 @@ components:
         last_address: { type: string }
         seen:
           type: array
-          description: The last use from each of a few addresses, newest first; absent while Redis is away, and after a change.
+          description: |
+            The last use from each of a few addresses, newest first. Absent while Redis is unavailable, and in the
+            response to a change.
           items: { type: object, properties: { address: { type: string }, at: { type: string, format: date-time } } }
     AppSettings:
       type: object
-      description: The keys of an app in the configuration file, without `base-url`; `publish` takes only presets.
+      description: The same app settings as in the configuration file, except `base-url`. `publish` takes only presets.
       properties:
         secret: { type: string, writeOnly: true }
         name: { type: [string, "null"] }
@@ -1002,21 +1023,21 @@ components:
         publish: { $ref: "#/components/schemas/Names" }
         callback:
           type: [object, "null"]
-          description: An answer has no `token` and no `aes-key`.
+          description: Responses omit `token` and `aes-key`.
           properties:
             token: { type: [string, "null"], writeOnly: true }
             aes-key: { type: [string, "null"], writeOnly: true }
             mode: { enum: [safe, compatible, plain, null] }
             subscribers:
               type: [array, "null"]
-              description: Replaces the list. A bare name stands for the present subscriber with that `id`.
+              description: Replaces the list. Use a bare `id` to keep an existing subscriber.
               items: { anyOf: [$ref: "#/components/schemas/Subscriber", type: string] }
     Subscriber:
       type: object
       required: [id]
       properties:
         id: { type: string }
-        url: { type: string, description: An answer leaves its query out. }
+        url: { type: string, description: Responses omit the query string. }
         client: { type: string }
         replies: { enum: [true, false, "true", "false", only] }
         types: { type: array, items: { type: string } }
@@ -1028,10 +1049,10 @@ components:
       required: [appid, backlog, lost]
       properties:
         appid: { type: string }
-        name: { type: string, description: The app's. }
+        name: { type: string, description: The app's display name. }
         corpid: { type: string }
-        removed: { type: boolean, description: "It is no longer configured, but events still wait for it." }
-        problem: { type: string, description: Why its client cannot fetch. }
+        removed: { type: boolean, description: The subscriber is no longer configured but still has a backlog. }
+        problem: { type: string, description: Why the subscriber's client cannot pull events. }
         backlog: { type: integer }
         oldest_at: { type: string, format: date-time }
         lost: { type: integer }
@@ -1043,7 +1064,7 @@ components:
       allOf: [$ref: "#/components/schemas/CallbackEvent"]
       required: [message]
       properties:
-        message: { type: string, description: "The XML or JSON as WeChat wrote it, decrypted." }
+        message: { type: string, description: "The original XML or JSON from WeChat, decrypted." }
         push:
           type: object
           properties: { query: { type: string }, content_type: { type: string }, body: { type: string } }
@@ -1051,9 +1072,9 @@ components:
       type: object
       required: [id, appid, type, received_at]
       properties:
-        id: { type: string, description: The same at every subscriber and in every delivery. }
+        id: { type: string, description: Identical across subscribers and redeliveries. }
         appid: { type: string }
-        type: { type: string, description: "`Event`, or else `MsgType`.", examples: [text, subscribe] }
+        type: { type: string, description: "`Event` if present, otherwise `MsgType`.", examples: [text, subscribe] }
         received_at: { type: string, format: date-time }
     App:
       allOf: [$ref: "#/components/schemas/Origin", $ref: "#/components/schemas/AppSettings"]
