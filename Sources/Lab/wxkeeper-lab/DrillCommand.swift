@@ -178,7 +178,7 @@ struct DrillCommand: AsyncParsableCommand {
         do {
             try html.write(toFile: report, atomically: false, encoding: .utf8)
         } catch {
-            throw LabError("cannot write \(report); check that its folder exists and is writable")
+            throw LabError("cannot write \(report); check that its directory exists and is writable")
         }
     }
 }

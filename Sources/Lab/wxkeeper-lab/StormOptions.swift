@@ -18,7 +18,9 @@ struct StormOptions: ParsableArguments {
     @Flag(help: "Run Redis under Sentinel, and add failovers.")
     var sentinel = false
 
-    @Option(help: ArgumentHelp("The folder in which to save the nodes' logs, as storm-SEED.log.", valueName: "folder"))
+    @Option(
+        help: ArgumentHelp("The directory in which to save the nodes' logs, as storm-SEED.log.", valueName: "directory")
+    )
     var logs: String?
 
     var isAnyGiven: Bool { seed != nil || duration != nil || sentinel || logs != nil }
@@ -33,7 +35,7 @@ struct StormOptions: ParsableArguments {
         do {
             try FileManager.default.createDirectory(atPath: logs, withIntermediateDirectories: true)
         } catch {
-            throw LabError("cannot create \(logs); set --logs to a writable folder")
+            throw LabError("cannot create \(logs); set --logs to a writable directory")
         }
     }
 

@@ -54,7 +54,7 @@ package enum InitPhrase {
 
     package static func fileExists(_ path: String) -> Localized {
         Localized(
-            en: "\(verbatim: path) already exists; edit it, or choose another folder",
+            en: "\(verbatim: path) already exists; edit it, or choose another directory",
             zh: "\(verbatim: path) 已存在；请直接修改，或换一个目录"
         )
     }
@@ -121,7 +121,7 @@ package enum InitPhrase {
     )
 
     package static let howToAddNode = Localized(
-        en: "To add a node, copy the folder to its machine as ./first and run:",
+        en: "To add a node, copy the directory to its machine as ./first and run:",
         zh: "添加节点时，把该目录复制到新机器的 ./first，再执行："
     )
 }

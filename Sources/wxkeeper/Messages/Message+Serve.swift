@@ -46,7 +46,7 @@ extension Message {
             zh: "无法在 node.state 下创建 reload.sock，wxkeeper reload 将找不到本节点"
         ),
         advice: Localized(
-            en: "use a writable folder with a path of at most 95 bytes, or reload with SIGHUP",
+            en: "use a writable directory with a path of at most 95 bytes, or reload with SIGHUP",
             zh: "请换一个可写且路径不超过 95 字节的目录，或改用 SIGHUP 重新加载"
         )
     )

@@ -5,8 +5,8 @@ package enum ReloadPhrase {
     package static func noNode(socket: String) -> Localized {
         Localized(
             en: """
-                no node with this configuration is listening on \(verbatim: socket); start the node, \
-                check --config, or set WXKEEPER_STATE to the state folder that the node uses
+                no node with this configuration is listening on \(verbatim: socket); start the node, check --config, \
+                or set WXKEEPER_STATE to the state directory that the node uses
                 """,
             zh: """
                 \(verbatim: socket) 上没有使用该配置的节点在监听；\

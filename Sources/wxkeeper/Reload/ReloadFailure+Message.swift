@@ -46,7 +46,7 @@ extension ReloadFailure {
                     zh: "\(item) 是在线添加的，而配置文件里出现了同名的项或相同的 publish 键"
                 ),
                 advice: Localized(
-                    en: "remove it from the file, or run wxkeeper app remove or wxkeeper client revoke first",
+                    en: "remove it from the file, or first run wxkeeper app remove or wxkeeper client revoke",
                     zh: "请从配置文件中删除；或者先用 wxkeeper app remove 或 wxkeeper client revoke 删除在线添加的那一项"
                 )
             )

@@ -131,7 +131,7 @@ extension Alarm {
             ),
             advice: Localized(
                 en: """
-                    start a node with its node.state folder; if the disk is lost, wait for the other events to be \
+                    start a node with its node.state directory; if the disk is lost, wait for the other events to be \
                     delivered, then discard the remaining backlog
                     """,
                 zh: "请用它的 node.state 目录启动一个节点；如果磁盘已经损毁，等其他事件投递完，再清空剩余的积压"
@@ -250,7 +250,7 @@ extension Alarm {
                 zh: "节点 \(node) 使用了新的 outbox.sqlite，旧文件里还有 \(count) 个事件没有投递"
             ),
             advice: Localized(
-                en: "if its old node.state folder still exists, start a node with it",
+                en: "if its old node.state directory still exists, start a node with it",
                 zh: "如果原来的 node.state 目录还在，请用它启动一个节点"
             )
         )

@@ -303,7 +303,7 @@ extension Message {
                 zh: "\(folder) 空间不足或不可写，大文件上传遇到 token 失效时不能自动重试"
             ),
             advice: Localized(
-                en: "free some space, or point TMPDIR at a writable folder",
+                en: "free some space, or point TMPDIR at a writable directory",
                 zh: "请清理磁盘，或把 TMPDIR 设为可写目录"
             )
         )

@@ -25,7 +25,7 @@ package enum Program {
         }
 
         guard let path = candidates.first(where: FileManager.default.isExecutableFile) else {
-            throw LabError("cannot find the program \(name): install it, or add its folder to PATH")
+            throw LabError("cannot find the program \(name): install it, or add its directory to PATH")
         }
         return path
     }

@@ -28,7 +28,7 @@ package final class Sandbox: Sendable {
         path = FileManager.default.temporaryDirectory.path + "/wxkeeper-lab-" + UUID().uuidString.prefix(8)
         // SAFETY: `mkdir` only reads the path, and only during the call.
         guard unsafe mkdir(path, 0o700) == 0 else {
-            throw LabError("cannot create \(path) (errno \(errno)); set TMPDIR to a writable folder")
+            throw LabError("cannot create \(path) (errno \(errno)); set TMPDIR to a writable directory")
         }
     }
 

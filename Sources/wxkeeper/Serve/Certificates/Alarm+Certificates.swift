@@ -118,7 +118,7 @@ extension CertificateFailure {
         switch self {
         case .unreadable:
             Localized(
-                en: "give the node's user read access to the file and its parent folders",
+                en: "give the node's user read access to the file and its parent directories",
                 zh: "请确认文件存在，且运行节点的用户能读取该文件、进入各级上级目录"
             )
         case .malformed:

@@ -18,14 +18,14 @@ struct InitCommand: AsyncParsableCommand {
         ).translated
     )
 
-    @Argument(help: ArgumentHelp(en: "The folder to write to.", zh: "输出目录。"), completion: .directory)
+    @Argument(help: ArgumentHelp(en: "The directory to write to.", zh: "输出目录。"), completion: .directory)
     var folder = "wxkeeper"
 
     @OptionGroup var options: InitOptions
 
     @Option(
         help: ArgumentHelp(
-            en: "Join an existing cluster, using a copy of another node's configuration folder.",
+            en: "Join an existing cluster, using a copy of another node's configuration directory.",
             zh: "加入已有集群：指定从其他节点复制来的配置目录。"
         )
     )
