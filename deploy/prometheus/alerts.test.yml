@@ -135,7 +135,7 @@ tests:
           - exp_labels: { job: no-token, severity: critical }
             exp_annotations:
               summary: 'Missing tokens or tickets: 7'
-              description: 'Callers get 503. The status page says why. Affected: wx1 '
+              description: 'Callers get 503. The console says why. Affected: wx1 '
               runbook: docs/operating.md#alarms
       - alertname: WxkeeperCredentialsRejected
         eval_time: 8m
@@ -179,7 +179,7 @@ tests:
           - exp_labels: { namespace: prod, job: w, severity: critical }
             exp_annotations:
               summary: 'Missing tokens or tickets: 5'
-              description: 'Callers get 503. The status page says why. Affected: wx1 '
+              description: 'Callers get 503. The console says why. Affected: wx1 '
               runbook: docs/operating.md#alarms
 
   - name: a leader that only Prometheus cannot reach still counts

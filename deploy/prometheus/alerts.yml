@@ -44,7 +44,7 @@ groups:
         annotations:
           summary: 'Missing tokens or tickets: {{ $value }}'
           description: >-
-            Callers get 503. The status page says why. Affected:
+            Callers get 503. The console says why. Affected:
             {{ range printf "topk(5, max by (app) (wxkeeper_credential_ttl_seconds{namespace=%q,job=%q} == 0) + 1)" $labels.namespace $labels.job | query }}{{ .Labels.app }} {{ end }}
           runbook: docs/operating.md#alarms
 
@@ -58,7 +58,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'A token expires in {{ humanizeDuration $value }} and has not been renewed'
-          description: Callers will get 503 when it expires. The status page says why renewal fails.
+          description: Callers will get 503 when it expires. The console says why renewal fails.
           runbook: docs/operating.md#alarms
 
       - alert: WxkeeperCredentialsRejected
@@ -89,7 +89,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'Nodes that get errors from Redis: {{ $value }}'
-          description: Redis may be full or read-only, or the user lacks a permission. The status page says which.
+          description: Redis may be full or read-only, or the user lacks a permission. The console says which.
           runbook: docs/operating.md#alarms
 
       - alert: WxkeeperRedisForeignData
@@ -150,7 +150,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Missing nodes: {{ $value }}'
-          description: The status page names them. Start them, or check their connection to Redis.
+          description: The console names them. Start them, or check their connection to Redis.
           runbook: docs/operating.md#alarms
 
       - alert: WxkeeperNodeNotReady
@@ -159,7 +159,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The node at {{ $labels.instance }} is not ready'
-          description: The load balancer sends it no callers. Its status page says why.
+          description: The load balancer sends it no callers. Its console says why.
           runbook: docs/operating.md#alarms
 
       - alert: WxkeeperAppsDiffer
@@ -168,7 +168,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The nodes have different apps
-          description: The status page names the node and the app. Make them the same, then reload.
+          description: The console names the node and the app. Make them the same, then reload.
           runbook: docs/operating.md#alarms
 
       - alert: WxkeeperClientsDiffer
@@ -178,7 +178,7 @@ groups:
         annotations:
           summary: The nodes have different clients
           description: >-
-            A key that was removed works as long as any node lists it. The status page names the node and the client.
+            A key that was removed works as long as any node lists it. The console names the node and the client.
           runbook: docs/operating.md#alarms
 
       - alert: WxkeeperReloadFailed
@@ -195,7 +195,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The node at {{ $labels.instance }} cannot deliver its alarms'
-          description: Its status page shows what the webhook answers. Correct that, then run wxkeeper alarm test.
+          description: Its console shows what the webhook answers. Correct that, then run wxkeeper alarm test.
           runbook: docs/operating.md#alarms
 
       - alert: WxkeeperDuplicateNodeName
@@ -213,7 +213,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'A certificate of the node at {{ $labels.instance }} expires within 14 days'
-          description: The status page says which. Replace its files; the node picks them up by itself.
+          description: The console says which. Replace its files; the node picks them up by itself.
           runbook: docs/operating.md#alarms
 
       - alert: WxkeeperCertificateExpired
@@ -221,7 +221,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'A certificate of the node at {{ $labels.instance }} has expired'
-          description: The status page says which. Replace its files; the node picks them up by itself.
+          description: The console says which. Replace its files; the node picks them up by itself.
           runbook: docs/operating.md#alarms
 
       - alert: WxkeeperCertificateUnusable
@@ -230,7 +230,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The node at {{ $labels.instance }} cannot use its certificate files'
-          description: It keeps the previous certificate, and would not start again. The status page says what is wrong.
+          description: It keeps the previous certificate, and would not start again. The console says what is wrong.
           runbook: docs/operating.md#alarms
 
       - alert: WxkeeperAddressRejected
@@ -239,7 +239,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'WeChat refuses gateway calls from {{ $labels.instance }}'
-          description: That node's status page names the address and where to allow it.
+          description: That node's console names the address and where to allow it.
           runbook: docs/operating.md#alarms
 
       - alert: WxkeeperStateFile
@@ -258,7 +258,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'Paths that WeChat refuses because they were called too often: {{ $value }}'
-          description: The status page names the app, the path and the clients that called most. Stop or limit them.
+          description: The console names the app, the path and the clients that called most. Stop or limit them.
           runbook: docs/calls.md#who-used-the-quota-up
 
       - alert: WxkeeperCallsFailing
@@ -266,7 +266,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'Apps whose gateway calls have mostly failed for five minutes: {{ $value }}'
-          description: The status page names the app, the path and the clients. wxkeeper calls --failed says why.
+          description: The console names the app, the path and the clients. wxkeeper calls --failed says why.
           runbook: docs/calls.md#why-did-this-call-fail
 
       - alert: WxkeeperCallLogFailing
@@ -275,7 +275,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The node at {{ $labels.instance }} cannot record its calls'
-          description: Calls are served, but the call log and the usage lack them. Its status page says why.
+          description: Calls are served, but the call log and the usage lack them. Its console says why.
           runbook: docs/calls.md#where-it-is-kept
 
       - alert: WxkeeperEventsWaiting
@@ -283,7 +283,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Subscribers whose events have waited five minutes: {{ $value }}'
-          description: The status page names them, with the last error.
+          description: The console names them, with the last error.
           runbook: docs/callbacks.md#when-something-is-wrong
 
       - alert: WxkeeperEventsLost
@@ -308,7 +308,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'Nodes that cannot store or queue events: {{ $value }}'
-          description: The status page says whether the disk or Redis is at fault.
+          description: The console says whether the disk or Redis is at fault.
           runbook: docs/callbacks.md#when-something-is-wrong
 
       - alert: WxkeeperPushesRejected
@@ -317,7 +317,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Pushes from WeChat keep being refused'
-          description: The keys may differ from those in WeChat's console. The status page names the app.
+          description: The keys may differ from those in WeChat's console. The console names the app.
           runbook: docs/callbacks.md#when-something-is-wrong
 
       - alert: WxkeeperRepliesFailing
@@ -325,5 +325,5 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Users get no reply from a subscriber'
-          description: A reply was late or unusable, or the subscriber that must answer has failed. See the status page.
+          description: A reply was late or unusable, or the subscriber that must answer has failed. See the console.
           runbook: docs/callbacks.md#when-something-is-wrong

@@ -18,7 +18,10 @@ struct InitCommand: AsyncParsableCommand {
         ).translated
     )
 
-    @Argument(help: ArgumentHelp(en: "The directory to write to.", zh: "输出目录。"), completion: .directory)
+    @Argument(
+        help: ArgumentHelp(en: "The directory to write to.", zh: "输出目录。", valueName: "directory"),
+        completion: .directory
+    )
     var folder = "wxkeeper"
 
     @OptionGroup var options: InitOptions
